@@ -21,6 +21,11 @@ final class Leaving {
     private static final int HAND_OVER_LIMIT_MS = 700;
     private static final int LOOP_LIMIT_MS = 300;
     private static final int POLL_MS = 5;
+    /**
+     * About twice what a hand-over takes. Asking how far it is, and ending, is code that runs for the first time, and
+     * would take the processor from what writes are waiting for.
+     */
+    private static final int QUIET_MS = 50;
 
     private final Executor loop;
     private final Supplier<Observation> observe;
@@ -42,6 +47,7 @@ final class Leaving {
      */
     void leave(int drainMs) throws InterruptedException {
         loop.execute(() -> handOver.accept("it ends"));
+        Thread.sleep(QUIET_MS);
         await(Leaving::isFreeToGo, HAND_OVER_LIMIT_MS);
         // Who has led might be named again by its successor, should that end too; who is asked while it follows
         // declines.

@@ -42,9 +42,9 @@ public final class Main {
         Staged.delete(work);
         Files.createDirectories(work);
         var time = Instant.parse(get("timestamp"));
-        var staged = Staged.of(work.resolve("root"), path("root").resolve(product.id()).resolve("target"), product,
-                get("version"), time);
-        JavaRuntime.link(staged.javaHome(), product.modules(), product.options());
+        var module = path("root").resolve(product.id());
+        var staged = Staged.of(work.resolve("root"), module.resolve("target"), product, get("version"), time);
+        JavaRuntime.link(staged.javaHome(), product.modules(), product.allOptions(module));
         ClassArchive.write(staged, product, work);
         var name = "quorate/" + product.id() + ":" + get("version");
         var tar = path("output").resolve(product.id() + ".tar");

@@ -4,8 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.File;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -21,6 +24,22 @@ class ImagesTest {
         try (var files = Files.walk(BUILT.resolve("ensemble").resolve("root"))) {
             long bytes = files.map(Path::toFile).filter(File::isFile).mapToLong(File::length).sum();
             assertThat(bytes).isBetween(20_000_000L, 87_000_000L);
+        }
+    }
+
+    @Test
+    void theServerInItsImageCompilesAsInTheBenchmark() throws IOException {
+        assertThat(compilerFlags()).isNotEmpty().isEqualTo(compilerFlags("@../ensemble/src/main/compiler.options"));
+    }
+
+    /** The values that the runtime of the image goes by, when it is given these arguments. */
+    private static List<String> compilerFlags(String... arguments) throws IOException {
+        var command = new ArrayList<>(List.of(arguments));
+        command.addFirst(BUILT.resolve("ensemble/root/opt/java/bin/java").toString());
+        command.addAll(List.of("-XX:+PrintFlagsFinal", "-version"));
+        try (var flags = new ProcessBuilder(command).start().inputReader(StandardCharsets.UTF_8)) {
+            return flags.lines().filter(line -> line.contains("Inline") || line.contains("Tier4"))
+                    .map(line -> line.substring(0, line.indexOf('{'))).toList();
         }
     }
 

@@ -43,8 +43,8 @@ public final class MemberProcess {
         var command = new ArrayList<String>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(List.of("-Xms" + settings.heap(), "-Xmx" + settings.heap()));
-        command.addAll(settings.jvmFlags());
         command.addAll(product.ownFlags());
+        command.addAll(settings.jvmFlags()); // the later flag wins
         if (settings.recordings() != null) {
             command.addAll(Profile.flags());
         }
