@@ -70,7 +70,7 @@ final class Contender implements AutoCloseable {
             case Row.Throughput throughput -> Sample.of(throughput.library()
                     ? LibraryLoad.run(throughput.load(), target)
                     : Generator.run(throughput.load(), warmedFor(throughput.load())));
-            case Row.LeaderGap gap -> gap.end().takesCommand() && side.product() == Product.ZOOKEEPER
+            case Row.LeaderGap gap -> gap.end() == Row.End.COMMAND && side.product() == Product.ZOOKEEPER
                     ? Sample.of(Double.NaN)
                     : LeaderGaps.measure(members, gap.end());
         };

@@ -39,9 +39,6 @@ final class LeaderGaps {
         int disconnects = 0;
         int uncounted = end == Row.End.COMMAND ? UNCOUNTED_HAND_OVERS : UNCOUNTED_ROUNDS;
         for (int round = -uncounted; round < ROUNDS; round++) {
-            if (end == Row.End.TERMINATE_PRACTISED) {
-                letAllLead(members);
-            }
             MemberProcess leader = members.leader();
             List<Writer> writers = goThrough(members, leader, end);
             if (round >= 0) {
@@ -54,13 +51,6 @@ final class LeaderGaps {
             members.awaitServing();
         }
         return Sample.ofGap(Results.median(gapsMs), disconnects);
-    }
-
-    private static void letAllLead(Members members) throws IOException, InterruptedException {
-        for (int i = 0; i < UNCOUNTED_HAND_OVERS; i++) {
-            goThrough(members, members.leader(), Row.End.COMMAND);
-            members.awaitServing();
-        }
     }
 
     /** The leader goes while clients of the other members write; gives those back, ended. */
@@ -77,7 +67,7 @@ final class LeaderGaps {
             writers.forEach(Writer::forget);
             switch (end) {
                 case KILL -> leader.kill();
-                case TERMINATE, TERMINATE_PRACTISED -> leader.terminate();
+                case TERMINATE -> leader.terminate();
                 case COMMAND -> leader.handOver();
             }
             if (end != Row.End.COMMAND) {

@@ -54,15 +54,8 @@ sealed interface Row {
         KILL,
         /** SIGTERM. */
         TERMINATE,
-        /** SIGTERM after every member has led several times, by the command. */
-        TERMINATE_PRACTISED,
         /** The command to hand over; the process lives on. */
-        COMMAND;
-
-        /** Whether it takes the command to hand over, which only Quorate has. */
-        boolean takesCommand() {
-            return this == COMMAND || this == TERMINATE_PRACTISED;
-        }
+        COMMAND
     }
 
     /** Live heap for each znode of {@value #SMALL} bytes, on a single member. */
@@ -120,8 +113,6 @@ sealed interface Row {
                 library("java-mixed", "Java client: 70 % reads, 30 % writes", Load.pipelined(Mix.MIXED, SMALL)),
                 new LeaderGap("leader-kill", "leader killed: gap of writes", End.KILL),
                 new LeaderGap("leader-end", "leader asked to end: gap of writes", End.TERMINATE),
-                new LeaderGap("end-practised", "leader asked to end, where all have led: gap of writes",
-                        End.TERMINATE_PRACTISED),
                 new LeaderGap("hand-over", "leader hands over by command: gap of writes", End.COMMAND),
                 new HeapPerZnode("heap", "heap per znode of 100 B"),
                 new StartToServing("start", "process start to first read"));

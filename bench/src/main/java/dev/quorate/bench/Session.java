@@ -15,6 +15,8 @@ final class Session {
     /** The part of the CPU time that the generator may take. */
     private static final double GENERATOR_SHARE_LIMIT = 0.25;
     private static final double PERCENT = 100;
+    /** Else the row in which a heap is first filled pays for its pages, which a server that has run for long has. */
+    private static final String TOUCHED_HEAP = "-XX:+AlwaysPreTouch";
 
     /**
      * How much is measured.
@@ -53,7 +55,7 @@ final class Session {
         for (int run = 1; run <= plan.runs(); run++) {
             System.err.printf("run %d of %d%n", run, plan.runs());
             List<Side> order = run % 2 == 1 ? sides : sides.reversed();
-            contest(only(Row.Throughput.class), order, settings);
+            contest(only(Row.Throughput.class), order, settings.withFlag(TOUCHED_HEAP));
             contest(only(Row.LeaderGap.class), order, settings.withoutRecordings());
             measureAlone(only(Row.StartToServing.class), order);
         }
