@@ -10,15 +10,19 @@ import dev.quorate.e2e.local.LocalCluster;
 import dev.quorate.operator.desired.Labels;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaimBuilder;
+import io.fabric8.kubernetes.client.dsl.Resource;
 import io.fabric8.kubernetes.client.dsl.base.PatchContext;
 import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** All volumes are lost and put back from a backup: under new claims, which name a node that is no more. */
 @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
@@ -26,34 +30,75 @@ class BackupTest {
     @Test
     void theCommandOfTheMessageBringsBackWhatWasInTheBackup(@TempDir Path folder) throws Exception {
         try (var cluster = LocalCluster.start(folder.resolve("cluster"))) {
-            cluster.startOperator();
-            cluster.client().resource(Clusters.ensemble(cluster, "zk", 3)).fieldManager("scenario").serverSideApply();
-            QuorumLossTest.awaitStatus(cluster, QuorumLossTest::isReady);
-            try (var zookeeper = QuorumLossTest.connect(cluster, "zk-1")) {
-                zookeeper.create().forPath(QuorumLossTest.KEPT, "data".getBytes(UTF_8));
-            }
-            cluster.stopOperator();
-            var pods = cluster.client().pods().inNamespace(cluster.namespace());
-            pods.delete();
-            await().atMost(QuorumLossTest.LIMIT).until(() -> pods.list().getItems().isEmpty());
-            for (var claim : cluster.client().persistentVolumeClaims().inNamespace(cluster.namespace()).list()
-                    .getItems()) {
-                replace(cluster, claim, folder);
-            }
-            cluster.startOperator();
-
-            EnsembleStatus lost = QuorumLossTest.awaitStatus(cluster,
-                    status -> message(status).contains("Nobody votes with a restored volume by itself"));
-            var patch = QuorumLossTest.PATCH.matcher(message(lost));
-            assertThat(patch.find()).isTrue();
-            cluster.client().resources(Ensemble.class).inNamespace(cluster.namespace()).withName("zk")
-                    .patch(PatchContext.of(PatchType.JSON_MERGE), patch.group(1));
+            restore(cluster, folder, 3, claim -> true);
+            assertThat(consent(cluster, QuorumLossTest.awaitStatus(cluster,
+                    status -> message(status).contains("Nobody votes with a restored volume by itself")))).isTrue();
             await("all of them vote").atMost(QuorumLossTest.LIMIT).ignoreExceptions()
                     .until(() -> QuorumLossTest.voters(cluster), List.of(1, 2, 3)::equals);
             for (var member : QuorumLossTest.awaitStatus(cluster, QuorumLossTest::isReady).members()) {
                 QuorumLossTest.assertKept(cluster, member.pod());
             }
         }
+    }
+
+    /** That of a founder, and that of a member that came later, which takes a second consent. */
+    @ParameterizedTest
+    @CsvSource({"3, data-zk-2", "4, data-zk-4"})
+    void oneClaimIsEnough(int replicas, String claim, @TempDir Path folder) throws Exception {
+        try (var cluster = LocalCluster.start(folder.resolve("cluster"))) {
+            restore(cluster, folder, replicas, claim::equals);
+            QuorumLossTest.awaitStatus(cluster, status -> consent(cluster, status));
+            EnsembleStatus whole = QuorumLossTest.awaitStatus(cluster,
+                    status -> !consent(cluster, status) && isSettled(status, replicas));
+            for (var member : whole.members()) {
+                QuorumLossTest.assertKept(cluster, member.pod());
+            }
+        }
+    }
+
+    /** An Ensemble with data loses all its claims; those in the backup come back. */
+    private static void restore(LocalCluster cluster, Path folder, int replicas, Predicate<String> isInBackup)
+            throws Exception {
+        cluster.startOperator();
+        cluster.client().resource(Clusters.ensemble(cluster, "zk", 3)).fieldManager("scenario").serverSideApply();
+        QuorumLossTest.awaitStatus(cluster, QuorumLossTest::isReady);
+        try (var zookeeper = QuorumLossTest.connect(cluster, "zk-2")) {
+            zookeeper.create().forPath(QuorumLossTest.KEPT, "data".getBytes(UTF_8));
+        }
+        ensemble(cluster).scale(replicas);
+        QuorumLossTest.awaitStatus(cluster, status -> isSettled(status, replicas));
+        cluster.stopOperator();
+        var pods = cluster.client().pods().inNamespace(cluster.namespace());
+        pods.delete();
+        await().atMost(QuorumLossTest.LIMIT).until(() -> pods.list().getItems().isEmpty());
+        for (var claim : cluster.client().persistentVolumeClaims().inNamespace(cluster.namespace()).list().getItems()) {
+            if (isInBackup.test(claim.getMetadata().getName())) {
+                replace(cluster, claim, folder);
+            } else {
+                cluster.client().resource(claim).delete();
+            }
+        }
+        cluster.startOperator();
+    }
+
+    /** All serve, and those that should vote do. */
+    private static boolean isSettled(EnsembleStatus status, int replicas) {
+        return status.readyMembers() == replicas
+                && QuorumLossTest.condition(status, "Progressing").reason().equals("Settled");
+    }
+
+    /** Gives the command of the message; false where it has none. */
+    private static boolean consent(LocalCluster cluster, EnsembleStatus status) {
+        var patch = QuorumLossTest.PATCH.matcher(message(status));
+        boolean asked = patch.find();
+        if (asked) {
+            ensemble(cluster).patch(PatchContext.of(PatchType.JSON_MERGE), patch.group(1));
+        }
+        return asked;
+    }
+
+    private static Resource<Ensemble> ensemble(LocalCluster cluster) {
+        return cluster.client().resources(Ensemble.class).inNamespace(cluster.namespace()).withName("zk");
     }
 
     private static String message(EnsembleStatus status) {
