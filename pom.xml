@@ -71,6 +71,7 @@
     <errorprone.tests>-XepDisableAllWarnings</errorprone.tests>
     <!-- the long forms of tests run with -Pfull -->
     <quorate.full>false</quorate.full>
+    <test.jit.level>4</test.jit.level>
     <test.jvm.args></test.jvm.args>
   </properties>
   <dependencyManagement>
@@ -330,7 +331,7 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.6.1</version>
           <configuration>
-            <argLine>-XX:+UseSerialGC -XX:TieredStopAtLevel=4 --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Dquorate.full=${quorate.full} ${test.jvm.args}</argLine>
+            <argLine>-XX:+UseSerialGC -XX:TieredStopAtLevel=${test.jit.level} --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Dquorate.full=${quorate.full} ${test.jvm.args}</argLine>
             <trimStackTrace>false</trimStackTrace>
             <redirectTestOutputToFile>true</redirectTestOutputToFile>
           </configuration>

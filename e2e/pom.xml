@@ -14,6 +14,8 @@
   <properties>
     <!-- while one test waits, for an election or a timeout, another one has the processor -->
     <forkCount>2</forkCount>
+    <!-- much code that runs briefly: the second compiler would take more CPU time than it saves, from the members, too -->
+    <test.jit.level>1</test.jit.level>
   </properties>
 
   <dependencies>

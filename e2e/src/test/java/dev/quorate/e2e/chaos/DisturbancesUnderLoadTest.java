@@ -90,7 +90,7 @@ class DisturbancesUnderLoadTest {
     @Test
     @Order(2)
     void aKilledLeaderIsReplaced() {
-        ensemble.scenario("the leader's process killed", () -> {
+        ensemble.fault("the leader's process killed", () -> {
             String leader = ensemble.leader();
             cluster.killProcess(leader);
             await().atMost(LoadedEnsemble.LIMIT)
@@ -229,7 +229,7 @@ class DisturbancesUnderLoadTest {
     @Order(12)
     void aNodeThatStandsStillIsDoneWithout() {
         String node = spareNodes().getFirst();
-        ensemble.scenario("a node stands still until it is given up, and comes back", () -> {
+        ensemble.fault("a node stands still until it is given up, and comes back", () -> {
             cluster.freeze(node);
             try {
                 ensemble.awaitStatus(status -> status.readyMembers() == 2);
@@ -271,7 +271,7 @@ class DisturbancesUnderLoadTest {
         String node = spareNodes().stream().filter(each -> podsOn(each).size() == 1).findFirst().orElseThrow();
         String lost = podsOn(node).getFirst().getMetadata().getName();
         ensemble.change("{\"heal\":{\"replaceAfterSeconds\":60}}");
-        ensemble.scenario("a node lost, its member replaced unasked after 60 s", () -> {
+        ensemble.fault("a node lost, its member replaced unasked after 60 s", () -> {
             cluster.freeze(node);
             try {
                 ensemble.awaitStatus(status -> status.readyMembers() == 3

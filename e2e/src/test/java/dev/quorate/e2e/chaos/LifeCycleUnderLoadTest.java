@@ -9,6 +9,7 @@ import dev.quorate.e2e.Cluster;
 import dev.quorate.e2e.Clusters;
 import dev.quorate.e2e.StorageClasses;
 import io.fabric8.kubernetes.api.model.Quantity;
+import io.fabric8.kubernetes.api.model.autoscaling.v2.HorizontalPodAutoscalerBuilder;
 import io.fabric8.kubernetes.api.model.storage.StorageClass;
 import io.fabric8.kubernetes.client.dsl.base.PatchContext;
 import io.fabric8.kubernetes.client.dsl.base.PatchType;
@@ -91,8 +92,24 @@ class LifeCycleUnderLoadTest {
                 .until(() -> ensemble.claims() == claims - 1);
     }
 
+    /** Its bounds need no metrics, which this cluster may not have. */
     @Test
     @Order(4)
+    void anAutoscalerScalesIt() {
+        assumeTrue(cluster.client().hasApiGroup("autoscaling", false), "skipped: this cluster has no autoscalers");
+        var autoscaler = cluster.client().resource(new HorizontalPodAutoscalerBuilder().withNewMetadata().withName("zk")
+                .withNamespace(cluster.namespace()).endMetadata().withNewSpec().withMinReplicas(4).withMaxReplicas(4)
+                .withNewScaleTargetRef("quorate.dev/v1alpha1", "Ensemble", "zk").endSpec().build());
+        ensemble.scenario("scaled to 4 by an autoscaler, and back by hand", () -> {
+            autoscaler.create();
+            ensemble.awaitSettled(4);
+            autoscaler.delete();
+            ensemble.scale(3);
+        });
+    }
+
+    @Test
+    @Order(5)
     @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
     void aBadImageHaltsAtTheFirstMemberAndIsTakenBack() {
         List<String> before = ensemble.uids();
@@ -112,7 +129,7 @@ class LifeCycleUnderLoadTest {
     }
 
     @Test
-    @Order(5)
+    @Order(6)
     @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
     void theLeadersPodIsDeletedDuringARoll() {
         List<String> before = ensemble.uids();
@@ -127,7 +144,7 @@ class LifeCycleUnderLoadTest {
     }
 
     @Test
-    @Order(6)
+    @Order(7)
     @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
     void anUnfinishedScaleIsTurnedAround() {
         ensemble.scenario("scaled to 5, and back before it is done", () -> {
@@ -139,7 +156,7 @@ class LifeCycleUnderLoadTest {
     }
 
     @Test
-    @Order(7)
+    @Order(8)
     void aMemberWhoseVolumeIsLostIsReplacedByANewOne() {
         String lost = ensemble.pods().getLast().getMetadata().getName();
         String id = lost.substring(lost.lastIndexOf('-') + 1);
@@ -158,7 +175,7 @@ class LifeCycleUnderLoadTest {
     }
 
     @Test
-    @Order(8)
+    @Order(9)
     @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
     void allMembersRunTheNextImage() {
         ensemble.scenario("upgraded to the next image", () -> {
@@ -170,7 +187,7 @@ class LifeCycleUnderLoadTest {
     }
 
     @Test
-    @Order(9)
+    @Order(10)
     void volumesGrowOneAfterTheOther() {
         assumeTrue(Boolean.TRUE.equals(StorageClasses.defaultOne(cluster.client()).getAllowVolumeExpansion()),
                 "skipped: volumes of the default StorageClass do not grow");
@@ -189,7 +206,7 @@ class LifeCycleUnderLoadTest {
     }
 
     @Test
-    @Order(10)
+    @Order(11)
     @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
     void membersMoveToAnotherStorageClassWhoseVolumesDoNotGrow() {
         StorageClass fixed = StorageClasses.makeFixed(cluster.client(), cluster.namespace() + "-fixed");
@@ -221,7 +238,7 @@ class LifeCycleUnderLoadTest {
     }
 
     @Test
-    @Order(11)
+    @Order(12)
     void nothingAcknowledgedIsLostAndNothingOldIsRead() throws InterruptedException {
         ensemble.finish();
     }

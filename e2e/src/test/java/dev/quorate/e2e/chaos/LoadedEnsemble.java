@@ -16,7 +16,6 @@ import dev.quorate.sim.history.Op;
 import dev.quorate.sim.history.Violation;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.KubernetesClient;
-import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.fabric8.kubernetes.client.dsl.PodResource;
 import io.fabric8.kubernetes.client.dsl.Resource;
 import io.fabric8.kubernetes.client.dsl.base.PatchContext;
@@ -32,6 +31,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -39,19 +41,25 @@ import java.util.stream.Stream;
 final class LoadedEnsemble implements AutoCloseable {
     /** On a machine that is busy with other things, too. */
     static final Duration LIMIT = Duration.ofMinutes(6);
-    /** Many times what is usual, which docs/testing.md has: machines may be busy with other things. */
-    private static final Duration USUAL_GAP = Duration.ofSeconds(5);
+    /** A member that fails has to be missed first, by the others and by its clients. */
+    private static final Duration FAULT_GAP = Duration.ofSeconds(5);
+    /** In scales, rolls, upgrades and drains. The short forms share the machine with other tests. */
+    private static final Duration PLANNED_GAP = Duration.ofMillis(
+            Long.getLong("quorate.test.gapMs", Boolean.getBoolean("quorate.full") ? 1000 : FAULT_GAP.toMillis()));
     private static final Duration OUTAGE = Duration.ofSeconds(90);
     private static final int CLIENT_PORT = 2181;
+    private static final int LOOK_MS = 200;
     private static final ObjectMapper JSON = new ObjectMapper();
 
     private final Cluster cluster;
     private final KubernetesClient client;
     private final String name;
     private final List<Load> clients = new ArrayList<>();
-    private final Scenarios scenarios = new Scenarios();
+    private final Scenarios scenarios = new Scenarios(System::nanoTime);
     private final Map<String, InetSocketAddress> addresses = new ConcurrentHashMap<>();
-    private volatile List<InetSocketAddress> lastKnown = List.of();
+    /** Clients do not ask the API server themselves: a slow one would look like a gap of the ensemble. */
+    private final ScheduledExecutorService lookout = Executors.newSingleThreadScheduledExecutor();
+    private volatile List<InetSocketAddress> members = List.of();
 
     LoadedEnsemble(Cluster cluster, String name) {
         this.cluster = cluster;
@@ -72,8 +80,9 @@ final class LoadedEnsemble implements AutoCloseable {
             }
             awaitSettled(replicas);
         });
+        var unused = lookout.scheduleWithFixedDelay(() -> members = findMembers(), 0, LOOK_MS, TimeUnit.MILLISECONDS);
         for (int i = 0; i < load; i++) {
-            clients.add(new Load(i, this::members, 1));
+            clients.add(new Load(i, () -> members, 1));
             clients.getLast().start();
         }
         awaitWrites();
@@ -86,24 +95,30 @@ final class LoadedEnsemble implements AutoCloseable {
 
     /** Does it, and waits until every client writes again. How long it took and what clients saw is told at the end. */
     void scenario(String what, Action action) {
-        scenario(what, USUAL_GAP, action);
+        keepingSessions(what, PLANNED_GAP, action);
+    }
+
+    /** The same where a member ends or stands still without notice. */
+    void fault(String what, Action action) {
+        keepingSessions(what, FAULT_GAP, action);
     }
 
     /** The same where for a while no quorum is there that could serve. */
     void outage(String what, Action action) {
-        scenario(what, OUTAGE, action);
+        play(what, OUTAGE, action);
     }
 
-    /** The same where there may be no write of any client for so long. */
-    void scenario(String what, Duration longestGap, Action action) {
+    private void keepingSessions(String what, Duration longestGap, Action action) {
         int expired = expired();
+        play(what, longestGap, action);
+        assertThat(expired()).as("sessions that expired: " + what).isEqualTo(expired);
+    }
+
+    private void play(String what, Duration longestGap, Action action) {
         scenarios.add(what, longestGap, () -> {
             action.run();
             awaitWrites();
         });
-        if (longestGap.equals(USUAL_GAP)) {
-            assertThat(expired()).as("sessions that expired: " + what).isEqualTo(expired);
-        }
     }
 
     private int expired() {
@@ -154,6 +169,7 @@ final class LoadedEnsemble implements AutoCloseable {
         for (Load load : clients) {
             load.close();
         }
+        lookout.close();
     }
 
     Resource<Ensemble> resource() {
@@ -243,15 +259,15 @@ final class LoadedEnsemble implements AutoCloseable {
     }
 
     /** Where members serve clients now; where they last did when the API server does not answer. */
-    private List<InetSocketAddress> members() {
+    private List<InetSocketAddress> findMembers() {
         try {
-            List<Pod> pods = pods().stream().filter(pod -> pod.getStatus().getPodIP() != null).toList();
+            List<Pod> pods = pods().stream()
+                    .filter(pod -> pod.getStatus() != null && pod.getStatus().getPodIP() != null).toList();
             List<Pod> ready = pods.stream().filter(LoadedEnsemble::isReady).toList();
-            lastKnown = (ready.isEmpty() ? pods : ready).stream().map(this::address).toList();
-        } catch (KubernetesClientException unanswered) {
-            return lastKnown;
+            return (ready.isEmpty() ? pods : ready).stream().map(this::address).toList();
+        } catch (RuntimeException unansweredOrPodGone) {
+            return members;
         }
-        return lastKnown;
     }
 
     static boolean isReady(Pod pod) {

@@ -8,10 +8,17 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.LongSupplier;
 
 /** What happened, from when to when, and what clients saw meanwhile. */
 final class Scenarios {
     private final List<Window> windows = new ArrayList<>();
+    private final LongSupplier clockNs;
+
+    /** @param clockNs the one by which operations are timed */
+    Scenarios(LongSupplier clockNs) {
+        this.clockNs = clockNs;
+    }
 
     private record Window(String what, Duration longestGap, long fromNs, long toNs) {
         boolean has(long ns) {
@@ -25,7 +32,7 @@ final class Scenarios {
      * @param longestGap how long there may be no write of any client
      */
     void add(String what, Duration longestGap, LoadedEnsemble.Action action) {
-        long fromNs = System.nanoTime();
+        long fromNs = clockNs.getAsLong();
         try {
             action.run();
         } catch (RuntimeException failed) {
@@ -33,7 +40,7 @@ final class Scenarios {
         } catch (Exception failed) {
             throw new IllegalStateException(what, failed);
         }
-        windows.add(new Window(what, longestGap, fromNs, System.nanoTime()));
+        windows.add(new Window(what, longestGap, fromNs, clockNs.getAsLong()));
     }
 
     /** A line for each scenario, as docs/testing.md has them. */
@@ -42,18 +49,19 @@ final class Scenarios {
                 "| scenario | seconds | writes | p50 ms | longest gap ms |\n|---|---|---|---|---|\n");
         for (Window window : windows) {
             List<Op> within = within(window, ops);
-            long[] tookNs = within.stream().mapToLong(op -> doneNs(op) - op.invokedNs()).sorted().toArray();
             table.append("| %s | %.1f | %d | %.1f | %d |%n".formatted(window.what,
-                    (window.toNs - window.fromNs) / 1e9, tookNs.length,
-                    tookNs.length == 0 ? 0 : tookNs[tookNs.length / 2] / 1e6, longestGap(within).toMillis()));
+                    (window.toNs - window.fromNs) / 1e9, within.size(), median(within).toNanos() / 1e6,
+                    longestGap(window, ops).toMillis()));
         }
         return table.toString();
     }
 
-    /** Fails when nobody wrote for longer than a scenario allows. */
+    /** Fails when nobody wrote for longer than a scenario allows, or most of its writes took a tenth of that. */
     void checkGaps(List<Op> ops) {
         for (Window window : windows) {
-            assertThat(longestGap(within(window, ops))).as(window.what).isLessThan(window.longestGap);
+            assertThat(longestGap(window, ops)).as("longest gap: " + window.what).isLessThan(window.longestGap);
+            assertThat(median(within(window, ops))).as("median write: " + window.what)
+                    .isLessThan(window.longestGap.dividedBy(10));
         }
     }
 
@@ -61,12 +69,18 @@ final class Scenarios {
         return writes(ops).stream().filter(op -> window.has(doneNs(op))).toList();
     }
 
-    /** Between two writes of any clients. */
-    private static Duration longestGap(List<Op> ops) {
-        long[] doneNs = writes(ops).stream().mapToLong(Scenarios::doneNs).sorted().toArray();
+    private static Duration median(List<Op> writes) {
+        return Duration.ofNanos(writes.stream().mapToLong(op -> doneNs(op) - op.invokedNs()).sorted()
+                .skip(writes.size() / 2).findFirst().orElse(0));
+    }
+
+    /** Before a write of any client; before the first one, too, since a scenario may stop all writes at once. */
+    private static Duration longestGap(Window window, List<Op> ops) {
+        long lastNs = window.fromNs;
         long longestNs = 0;
-        for (int i = 1; i < doneNs.length; i++) {
-            longestNs = Math.max(longestNs, doneNs[i] - doneNs[i - 1]);
+        for (long doneNs : within(window, ops).stream().mapToLong(Scenarios::doneNs).sorted().toArray()) {
+            longestNs = Math.max(longestNs, doneNs - lastNs);
+            lastNs = doneNs;
         }
         return Duration.ofNanos(longestNs);
     }
