@@ -25,7 +25,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /**
  * The operator is killed after some of its calls while it changes an Ensemble in one way or another; another one, which
- * nobody disturbs, goes on. {@code -Dquorate.calls.step=1} takes all calls; {@link OneChangeEachTest} always does, but
+ * nobody disturbs, goes on. {@code -Dquorate.calls.step=1} takes all calls; {@link EachChangeTest} always does, but
  * lets nobody go on undisturbed.
  */
 @Execution(ExecutionMode.CONCURRENT)

@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
@@ -15,18 +16,25 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Whatever the operator changes, it fails at first: the operator looks again soon, and gets through. */
+/**
+ * The whole life of an Ensemble, with something going wrong at each change that the operator makes. Side by side: while
+ * one test waits to try again, the other has the processor.
+ */
 @Execution(ExecutionMode.CONCURRENT)
-class FailedChangesTest {
+@EnabledIfSystemProperty(named = "quorate.full", matches = "true")
+class EachChangeTest {
     /** Shorter than the time after which an operator looks again without a cause. */
     private static final Duration SOON = Duration.ofSeconds(20);
 
     /** Each test has Pods of its own addresses. */
     private static final AtomicInteger NETWORKS = new AtomicInteger();
 
+    /** Operators that die after one change: no chapter takes a quarter of them. */
+    private static final int TOO_MANY = 250;
+
+    /** Whatever the operator changes, it fails at first: the operator looks again soon, and gets through. */
     @ParameterizedTest
     @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "NONE")
-    @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
     void everyStoryGetsThrough(Door.Failure failure, @TempDir Path folder) throws Exception {
         try (var cluster = ModelCluster.start(folder, "127.79." + NETWORKS.getAndIncrement());
                 var door = Door.open(cluster.url(), Door.Rules.failing(failure));
@@ -44,5 +52,27 @@ class FailedChangesTest {
         door.nextChapter();
         await(what).atMost(ModelCluster.SETTLED_WITHIN).until(reached::getAsBoolean);
         assertThat(door.failures()).as("failures until it was " + what).isGreaterThan(before + 5);
+    }
+
+    /** Each state that one operator can leave behind is one that another goes on from. */
+    @Test
+    void operatorsThatDieAfterOneChangeSeeEveryStoryThrough(@TempDir Path folder) throws Exception {
+        try (var cluster = ModelCluster.start(folder, "127.78.0")) {
+            new Stories(cluster).wholeLife((what, isDone) -> relay(cluster, what, isDone));
+        }
+    }
+
+    private static void relay(ModelCluster cluster, String what, BooleanSupplier isDone) throws Exception {
+        int operators = 0;
+        int changes = 1;
+        String last = null;
+        do {
+            String before = last;
+            last = MortalOperator.work(cluster.url(), Door.Rules.shutAfter(changes, false), isDone);
+            // Who only does again what the one before has done may go one step further.
+            changes = last != null && last.equals(before) ? changes + 1 : 1;
+            assertThat(++operators).as("operators until it was " + what).isLessThan(TOO_MANY);
+        } while (last != null);
+        assertThat(operators).as("operators until it was " + what).isGreaterThan(10);
     }
 }
