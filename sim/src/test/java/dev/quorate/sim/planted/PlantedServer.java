@@ -91,21 +91,15 @@ final class PlantedServer {
 
     /** Runs seeds, up to the first that fails; returns what the program printed. */
     String search(long from, long to, int seconds) throws IOException {
-        return run("-XX:TieredStopAtLevel=4", "--seeds", from + ".." + to, "--seconds", Integer.toString(seconds),
-                "--no-shrink", "--threads", "2");
+        return simulate("--seeds", from + ".." + to, "--seconds", Integer.toString(seconds), "--no-shrink");
     }
 
-    /** Runs the simulator over a seed or a few; returns what it printed. */
+    /** Runs the simulator, which is over before the second compiler would pay for itself; returns what it printed. */
     String simulate(String... arguments) throws IOException {
-        // It is over before a better compiler has paid for itself.
-        return run("-XX:TieredStopAtLevel=1", arguments);
-    }
-
-    private String run(String compiler, String... arguments) throws IOException {
         List<String> command = new ArrayList<>(
                 List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        compiler, "-XX:+UseSerialGC", "-Xmx1g", "-Xmn600m", "--enable-native-access=ALL-UNNAMED",
-                        "--sun-misc-unsafe-memory-access=allow",
+                        "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xmx1g", "-Xmn128m",
+                        "--enable-native-access=ALL-UNNAMED", "--sun-misc-unsafe-memory-access=allow",
                         "-Dlogback.configurationFile=dev/quorate/sim/silent-logback.xml",
                         "-cp", classPath, Simulate.class.getName()));
         command.addAll(List.of(arguments));
