@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import dev.quorate.crds.Ensemble;
 import dev.quorate.crds.EnsembleStatus;
 import dev.quorate.e2e.local.LocalCluster;
+import dev.quorate.e2e.process.DataFolders;
 import dev.quorate.operator.desired.Labels;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaimBuilder;
@@ -23,8 +24,9 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** All volumes are lost and put back from a backup: under new claims, which name a node that is no more. */
+/** Volumes are put back from a backup: under new claims, which name a node that is no more, or in place. */
 @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
 class BackupTest {
     @Test
@@ -56,21 +58,67 @@ class BackupTest {
         }
     }
 
-    /** An Ensemble with data loses all its claims; those in the backup come back. */
-    private static void restore(LocalCluster cluster, Path folder, int replicas, Predicate<String> isInBackup)
-            throws Exception {
+    /** One of them heals by itself; for two it takes a consent to go on with the third. */
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void volumesThatAreRevertedInPlaceCostNoWrite(int reverted, @TempDir Path folder) throws Exception {
+        try (var cluster = LocalCluster.start(folder.resolve("cluster"))) {
+            found(cluster);
+            for (int id = 1; id <= reverted; id++) {
+                DataFolders.copy(volume(cluster, folder, id), folder.resolve("snapshot-" + id));
+            }
+            long zxid = write(cluster);
+            for (int id = 1; id <= reverted; id++) {
+                DataFolders.awaitWitness(volume(cluster, folder, 3), id, zxid);
+            }
+            stopAll(cluster);
+            for (int id = 1; id <= reverted; id++) {
+                DataFolders.copy(folder.resolve("snapshot-" + id), volume(cluster, folder, id));
+            }
+            cluster.startOperator();
+            if (reverted == 2) {
+                QuorumLossTest.awaitStatus(cluster, status -> consent(cluster, status));
+            } else {
+                await("it has begun anew, and votes").atMost(QuorumLossTest.LIMIT).ignoreExceptions()
+                        .until(() -> Files.exists(volume(cluster, folder, 1).resolve("history-2"))
+                                && cluster.ask("zk-1", "/v1/status")
+                                        .contains("\"inSync\":true,\"stayOutReason\":null"));
+            }
+            for (var member : QuorumLossTest.awaitStatus(cluster, status -> isSettled(status, 3)).members()) {
+                QuorumLossTest.assertKept(cluster, member.pod());
+            }
+        }
+    }
+
+    private static void found(LocalCluster cluster) throws Exception {
         cluster.startOperator();
         cluster.client().resource(Clusters.ensemble(cluster, "zk", 3)).fieldManager("scenario").serverSideApply();
         QuorumLossTest.awaitStatus(cluster, QuorumLossTest::isReady);
+    }
+
+    /** Gives the zxid of what is to be kept. */
+    private static long write(LocalCluster cluster) throws Exception {
         try (var zookeeper = QuorumLossTest.connect(cluster, "zk-2")) {
             zookeeper.create().forPath(QuorumLossTest.KEPT, "data".getBytes(UTF_8));
+            return zookeeper.checkExists().forPath(QuorumLossTest.KEPT).getCzxid();
         }
-        ensemble(cluster).scale(replicas);
-        QuorumLossTest.awaitStatus(cluster, status -> isSettled(status, replicas));
+    }
+
+    private static void stopAll(LocalCluster cluster) throws Exception {
         cluster.stopOperator();
         var pods = cluster.client().pods().inNamespace(cluster.namespace());
         pods.delete();
         await().atMost(QuorumLossTest.LIMIT).until(() -> pods.list().getItems().isEmpty());
+    }
+
+    /** An Ensemble with data loses all its claims; those in the backup come back. */
+    private static void restore(LocalCluster cluster, Path folder, int replicas, Predicate<String> isInBackup)
+            throws Exception {
+        found(cluster);
+        write(cluster);
+        ensemble(cluster).scale(replicas);
+        QuorumLossTest.awaitStatus(cluster, status -> isSettled(status, replicas));
+        stopAll(cluster);
         for (var claim : cluster.client().persistentVolumeClaims().inNamespace(cluster.namespace()).list().getItems()) {
             if (isInBackup.test(claim.getMetadata().getName())) {
                 replace(cluster, claim, folder);
@@ -108,25 +156,22 @@ class BackupTest {
     /** As a backup program does it: the same name, labels, annotations and content, and another uid. */
     private static void replace(LocalCluster cluster, PersistentVolumeClaim old, Path folder) throws IOException {
         Path backup = folder.resolve(old.getMetadata().getName());
-        copy(volume(folder, old), backup);
+        DataFolders.copy(volume(folder, old), backup);
         cluster.client().resource(old).delete();
         await().atMost(QuorumLossTest.LIMIT).until(() -> !Files.exists(volume(folder, old)));
         var restored = new PersistentVolumeClaimBuilder().withNewMetadata().withName(old.getMetadata().getName())
                 .withNamespace(cluster.namespace()).withLabels(old.getMetadata().getLabels())
                 .withAnnotations(old.getMetadata().getAnnotations()).addToAnnotations(Labels.NODE, "gone").endMetadata()
                 .withSpec(old.getSpec()).editSpec().withVolumeName(null).endSpec().build();
-        copy(backup, volume(folder, cluster.client().resource(restored).create()));
+        DataFolders.copy(backup, volume(folder, cluster.client().resource(restored).create()));
+    }
+
+    private static Path volume(LocalCluster cluster, Path folder, int id) {
+        return volume(folder, cluster.client().persistentVolumeClaims().inNamespace(cluster.namespace())
+                .withName("data-zk-" + id).get());
     }
 
     private static Path volume(Path folder, PersistentVolumeClaim claim) {
         return folder.resolve("cluster").resolve("claims").resolve("pvc-" + claim.getMetadata().getUid());
-    }
-
-    private static void copy(Path from, Path to) throws IOException {
-        try (var files = Files.walk(from)) {
-            for (var file : files.toList()) {
-                Files.copy(file, to.resolve(from.relativize(file)));
-            }
-        }
     }
 }

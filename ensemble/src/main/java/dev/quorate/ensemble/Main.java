@@ -68,11 +68,9 @@ public final class Main {
         if (config.servers().size() > 1) {
             Rehearsing.begin(JOINING_MS);
         }
-        server.whenRestorable(() -> orEnd(() -> {
-            log().warn("this member starts again, with the data that it had set aside");
+        server.whenToRestart(restart -> orEnd(() -> {
             running.set(null);
-            server.close();
-            Server.restore(config);
+            restart.prepare(config);
             start(config, running);
         }));
     }

@@ -10,6 +10,7 @@ import dev.quorate.ensemble.admin.Observation;
 import dev.quorate.ensemble.admin.RecoverCommand;
 import dev.quorate.ensemble.admin.SettingsCommand;
 import dev.quorate.ensemble.member.Histogram;
+import dev.quorate.ensemble.member.Life;
 import dev.quorate.ensemble.member.Loop;
 import dev.quorate.ensemble.member.Member;
 import dev.quorate.ensemble.member.MemberSettings;
@@ -20,6 +21,7 @@ import dev.quorate.ensemble.net.Network;
 import dev.quorate.ensemble.net.PeerTransport;
 import dev.quorate.ensemble.storage.Disk;
 import dev.quorate.ensemble.storage.FileStorage;
+import dev.quorate.ensemble.storage.LivesFile;
 import dev.quorate.ensemble.storage.LogThread;
 import dev.quorate.ensemble.storage.NioDisk;
 import dev.quorate.ensemble.storage.StorageSettings;
@@ -59,12 +61,18 @@ final class Server implements AutoCloseable {
     private final HttpServer http;
     private final LiveSettings live;
     private final int drainMs;
-    private final CompletableFuture<Survival> restorable = new CompletableFuture<>();
+    private final Witness witness;
+    private final CompletableFuture<Restart> restart = new CompletableFuture<>();
     private volatile boolean leaving;
 
     /** Ends the process; does not return. */
     interface Fatal {
         void end(ExitCode code, String what, Throwable cause);
+    }
+
+    /** Ends this server, and changes which data the next one finds. */
+    interface Restart {
+        void prepare(Config config) throws IOException;
     }
 
     /** A port that can't be listened on. */
@@ -82,10 +90,13 @@ final class Server implements AutoCloseable {
         var posted = new Posted();
         // The data waits for the disk and the network for its classes: one while the other does.
         var networkReady = Meanwhile.start("network-start", () -> new Network(config.networkThreads()));
-        storage = FileStorage.open(disk.apply(fsyncNs::record), new LogThread("log"), posted::execute,
-                storageSettings(config, random));
+        var files = disk.apply(fsyncNs::record);
+        storage = FileStorage.open(files, new LogThread("log"), posted::execute, storageSettings(config, random));
+        witness = new Witness(new LivesFile(files, config.data().dataDir().toString()),
+                Life.begun(config.identity().id(), storage.identity(), random.nextLong()),
+                () -> posted.execute(this::tellKept), this::outdated);
         network = networkReady.join();
-        transport = new PeerTransport(network, config.peers(), posted, storage::isFull);
+        transport = new PeerTransport(network, config.peers(), witness.lives(), posted, storage::isFull);
         live = new LiveSettings(config.live(), this::changed);
         member = new Member(memberSettings(config, live, this::clientPort), peerSettings(config), storage, transport,
                 new SystemClock(),
@@ -122,6 +133,7 @@ final class Server implements AutoCloseable {
         server.listen(config);
         server.loop.start();
         server.loop.post(server.member::start);
+        server.witness.start();
         LOG.info("member {} of {} runs, version {}: clients at {}, data in {}", config.identity().id(),
                 Math.max(1, config.servers().size()), server.build.version(), config.clientAddress(),
                 config.data().dataDir());
@@ -138,10 +150,19 @@ final class Server implements AutoCloseable {
             LOG.info("this member ends");
             leaving = true;
             new Leaving(loop::post, this::observe, member::handOver).leave(drainMs);
+            end();
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private void end() {
+        try {
             http.close();
             clients.close();
             loop.stop();
             transport.close();
+            witness.close();
             storage.close();
             network.close();
         } catch (InterruptedException interrupted) {
@@ -215,19 +236,39 @@ final class Server implements AutoCloseable {
         var unused = answer.thenAccept(survival -> {
             if (survival instanceof Survival.Restorable) {
                 // Whoever asked is to hear of it before this member ends.
-                restorable.completeOnTimeout(survival, ANSWER_MS, TimeUnit.MILLISECONDS);
+                restart.completeOnTimeout(this::restore, ANSWER_MS, TimeUnit.MILLISECONDS);
             }
         });
     }
 
-    /** Runs this, in a thread that keeps the process alive, when people want the data that was set aside. */
-    void whenRestorable(Runnable restore) {
-        var unused = restorable.thenRun(() -> Thread.ofPlatform().name("restore").daemon(false).start(restore));
+    private void restore(Config config) throws IOException {
+        LOG.warn("this member starts again, with the data that it had set aside");
+        close();
+        FileStorage.putBackSetAside(new NioDisk(unusedNs -> {}), storageSettings(config, new SystemRandom()));
     }
 
-    /** Has the next start go on with the data that was set aside; while no server runs on it. */
-    static void restore(Config config) throws IOException {
-        FileStorage.putBackSetAside(new NioDisk(unusedNs -> {}), storageSettings(config, new SystemRandom()));
+    private void tellKept() {
+        transport.tellKept(member.status().peer().keptZxid());
+    }
+
+    /** Whom the ensemble went on without can't take its votes away by coming back. */
+    private void outdated(int peer, String evidence) {
+        if (!member.status().peer().configuration().hasRemoved(peer)) {
+            restart.complete(config -> setAside(config,
+                    "the data is an older state than member " + peer + " has seen (" + evidence + ")"));
+        }
+    }
+
+    private void setAside(Config config, String why) throws IOException {
+        LOG.warn("{}: this member sets it aside, and starts again without a vote", why);
+        end(); // with such data it hands nothing over, and serves nobody a last moment
+        FileStorage.setAsideOutdated(new NioDisk(unusedNs -> {}), storageSettings(config, new SystemRandom()), why);
+    }
+
+    /** Runs this, in a thread that keeps the process alive, when the member has to start again with other data. */
+    void whenToRestart(Consumer<Restart> run) {
+        var unused = restart
+                .thenAccept(how -> Thread.ofPlatform().name("restart").daemon(false).start(() -> run.accept(how)));
     }
 
     /** On the loop. */

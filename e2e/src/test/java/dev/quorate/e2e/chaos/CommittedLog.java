@@ -2,6 +2,7 @@ package dev.quorate.e2e.chaos;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.e2e.process.DataFolders;
 import dev.quorate.ensemble.member.Storage;
 import dev.quorate.ensemble.storage.Exec;
 import dev.quorate.ensemble.storage.FileStorage;
@@ -15,11 +16,9 @@ import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 
 /**
  * The log of an ensemble, put together from those on its members' disks: an entry is preceded by the same one wherever
@@ -41,7 +40,7 @@ final class CommittedLog {
      */
     void add(int id, Path data, Path scratch) throws IOException {
         Path copy = Files.createTempDirectory(scratch, "disk");
-        copy(data, copy);
+        DataFolders.copy(data, copy);
         var settings = new StorageSettings(copy.toString(), copy.toString(), id, "", "", false,
                 StorageSettings.Limits.DEFAULT, () -> 1);
         var storage = FileStorage.open(new NioDisk(), new Exec() {
@@ -68,7 +67,7 @@ final class CommittedLog {
             previous = entry.zxid();
         }
         storage.close();
-        delete(copy);
+        DataFolders.delete(copy);
     }
 
     /** From the first entry of all to this one, which is committed. */
@@ -99,25 +98,5 @@ final class CommittedLog {
                 }));
         storage.readHistory(1, found.floorZxid(), Long.MAX_VALUE, Integer.MAX_VALUE);
         return read;
-    }
-
-    private static void copy(Path from, Path to) throws IOException {
-        for (Path each : tree(from)) {
-            if (!each.equals(from)) {
-                Files.copy(each, to.resolve(from.relativize(each).toString()));
-            }
-        }
-    }
-
-    private static void delete(Path folder) throws IOException {
-        for (Path each : tree(folder).reversed()) {
-            Files.delete(each);
-        }
-    }
-
-    private static List<Path> tree(Path folder) throws IOException {
-        try (Stream<Path> walk = Files.walk(folder)) {
-            return walk.sorted(Comparator.naturalOrder()).toList();
-        }
     }
 }

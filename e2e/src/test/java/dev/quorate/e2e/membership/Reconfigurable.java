@@ -54,6 +54,12 @@ abstract class Reconfigurable {
                 Files.createTempDirectory(folder, "members"), size).with(settings));
     }
 
+    /** Status and body of the answer. */
+    static String recover(MemberProcess member, String lost) throws Exception {
+        var answer = post(member, "/v1/recover", "{\"lost\":" + lost + "}", TOKEN);
+        return answer.statusCode() + " " + answer.body();
+    }
+
     /** A command of the admin port, and its answer. */
     static HttpResponse<String> post(MemberProcess member, String path, String body, String token) throws Exception {
         return HTTP.send(HttpRequest.newBuilder(member.adminAddress().resolve(path)).timeout(Duration.ofSeconds(40))

@@ -4,17 +4,16 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.quorate.e2e.process.DataFolders;
 import dev.quorate.e2e.process.MemberProcess;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.time.Duration;
-import java.util.Comparator;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.ZooDefs.Ids;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /** After most voters are lost for good, one that is left goes on with the data it has, when it is asked to. */
 @DisabledIfSystemProperty(named = "quorate.test.server", matches = "zookeeper", disabledReason = "it can't do that")
@@ -138,16 +137,7 @@ class RecoveryTest extends Reconfigurable {
     /** The process is killed and its folder deleted. */
     private static void lose(MemberProcess member) throws IOException {
         member.kill();
-        try (var files = Files.walk(member.folder())) {
-            for (var file : files.sorted(Comparator.reverseOrder()).toList()) {
-                Files.delete(file);
-            }
-        }
-    }
-
-    private static String recover(MemberProcess member, String lost) throws Exception {
-        var answer = post(member, "/v1/recover", "{\"lost\":" + lost + "}", TOKEN);
-        return answer.statusCode() + " " + answer.body();
+        DataFolders.delete(member.folder());
     }
 
     private static void assertRefused(MemberProcess member, String lost, String code, String says) throws Exception {

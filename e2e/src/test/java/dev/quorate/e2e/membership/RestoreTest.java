@@ -89,9 +89,4 @@ class RestoreTest extends Reconfigurable {
             member.start();
         }
     }
-
-    private static String recover(MemberProcess member, String lost) throws Exception {
-        var answer = post(member, "/v1/recover", "{\"lost\":" + lost + "}", TOKEN);
-        return answer.statusCode() + " " + answer.body();
-    }
 }

@@ -86,7 +86,7 @@ public final class Member implements Loop.Ticked, Transport.Listener {
         this.received = new SnapshotReceiver(storage, replica, slowDisk, clock);
         this.contacts = new Contacts(settings.id(), transport, settings.seeds());
         this.disk = new DiskEvents(new DiskOwner(), storage, replica, snapshots, received, feeder, lender);
-        this.view = new PeerView(RoleName.LOOKING, 0, 0, 0, false, 0, 0, List.of(), 0,
+        this.view = new PeerView(RoleName.LOOKING, 0, 0, 0, false, 0, 0, 0, List.of(), 0,
                 Configuration.founding(settings.founders()), null);
     }
 

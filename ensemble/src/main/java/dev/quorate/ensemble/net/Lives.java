@@ -1,33 +1,75 @@
 package dev.quorate.ensemble.net;
 
-import dev.quorate.ensemble.member.Transport.LocalInfo;
-import dev.quorate.ensemble.zab.PeerInfo;
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
+import dev.quorate.ensemble.member.Life;
+import dev.quorate.ensemble.zab.Zxid;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How often each member had been started when it was last here. A disk that counts fewer starts than that was put back
- * to an older state: it has forgotten what it promised and acknowledged, so its votes could undo what clients were told.
+ * The last life that was seen on each disk of the other members. One that was put back to an older state has forgotten
+ * what it promised and acknowledged, so its votes could undo what clients were told. Changed on the loop, read anywhere.
  */
-final class Lives {
-    private final Map<Integer, PeerInfo> last = new ConcurrentHashMap<>();
+public final class Lives {
+    /** Far more disks than an ensemble has at a time; those that were not heard of for longest are forgotten. */
+    static final int MAX_DISKS = 256;
 
-    void seen(LocalInfo member) {
-        last.put(member.id(), member.info());
+    private final Life start;
+    private final Listener listener;
+    private volatile List<Life> last;
+
+    /** Called on the loop. */
+    public interface Listener {
+        /** A member that has proved who it is remembers more of this one's disk than that holds, and wants no link. */
+        void outdated(int witness, String evidence);
     }
 
-    /** Why this member must not take part; null when it may. */
-    @Nullable
-    String objection(LocalInfo member) {
-        var before = last.get(member.id());
-        if (before == null || before.incarnation() != member.info().incarnation()
-                || before.boot() <= member.info().boot()) {
-            return null;
+    /**
+     * @param start this member's own life, with what it found on its disk
+     * @param remembered from its earlier lives, as {@link #all} gave it
+     */
+    public Lives(Life start, List<Life> remembered, Listener listener) {
+        this.start = start;
+        this.last = List.copyOf(remembered);
+        this.listener = listener;
+    }
+
+    /** What is worth keeping for the next start. */
+    public List<Life> all() {
+        return last;
+    }
+
+    Life start() {
+        return start;
+    }
+
+    void outdated(int witness, String evidence) {
+        listener.outdated(witness, evidence);
+    }
+
+    /** @param life with a zxid that is durable and committed: no truncation takes that away */
+    void seen(Life life) {
+        var next = new ArrayList<Life>();
+        long before = Zxid.NONE;
+        for (var each : last) {
+            if (each.isOnDiskOf(life)) {
+                before = each.zxid();
+            } else {
+                next.add(each);
+            }
         }
-        return "the data of member " + member.id() + " is older than what it had: it was started " + before.boot()
-                + " times, and this data knows of " + member.info().boot()
-                + ". One member is not restored from a backup: empty its dataDir and start it, and it gets everything"
-                + " from the others";
+        next.add(life.at(Math.max(before, life.zxid())));
+        last = List.copyOf(next.subList(Math.max(0, next.size() - MAX_DISKS), next.size()));
+    }
+
+    /** What shows that a member started on an older state of its disk; null when nothing does. */
+    @Nullable
+    String evidenceAgainst(Life started) {
+        for (var each : last) {
+            if (each.isOnDiskOf(started)) {
+                return each.forgottenBy(started);
+            }
+        }
+        return null;
     }
 }

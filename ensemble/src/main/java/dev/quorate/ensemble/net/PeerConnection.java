@@ -2,6 +2,7 @@ package dev.quorate.ensemble.net;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.quorate.ensemble.member.Life;
 import dev.quorate.ensemble.member.Transport.LocalInfo;
 import dev.quorate.ensemble.wire.MalformedPacket;
 import dev.quorate.ensemble.wire.PeerCodec;
@@ -60,7 +61,9 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
     private long batchBytes;
     private long toldOfPartNs = System.nanoTime();
     private volatile String closeReason = "the connection broke";
-    private volatile @Nullable LocalInfo other;
+    private volatile @Nullable PeerHello other;
+    /** What shows that the other side runs on an older state of its disk; null when nothing does. */
+    private @Nullable String evidence;
 
     /** The loop's own: the link that this connection became. */
     @Nullable
@@ -87,6 +90,15 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
 
     /** Who is on the other side, once it has proved it. */
     LocalInfo other() {
+        return greeting().member();
+    }
+
+    /** The life on the other side, with what it found on its disk. */
+    Life otherStart() {
+        return greeting().start();
+    }
+
+    private PeerHello greeting() {
         var known = other;
         if (known == null) {
             throw new IllegalStateException("the other side is not authenticated yet");
@@ -229,6 +241,11 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
         send(PeerFrames.Kind.DIRECTORY, directory);
     }
 
+    /** From the loop: how far this member's history is committed and durable. */
+    void tellKept(long zxid) {
+        send(PeerFrames.Kind.KEPT, Unpooled.copyLong(zxid).array());
+    }
+
     /** From any thread. */
     void close(String reason) {
         closeReason = reason;
@@ -238,7 +255,7 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
     private void read(PeerFrames.Kind kind, ByteBuf body) throws MalformedPacket {
         switch (kind) {
             case HELLO -> greeted(body);
-            case PROOF -> proved(ByteBufUtil.getBytes(body));
+            case PROOF -> proved(body);
             case ADOPT -> adopted(body);
             case MESSAGE -> {
                 require(phase == Phase.OPEN, "a message before the handshake was through");
@@ -250,10 +267,15 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
                 var directory = PeerDirectory.decode(body);
                 transport.loop().execute(() -> transport.heardOf(this, directory));
             }
+            case KEPT -> {
+                require(phase == Phase.OPEN && body.readableBytes() == Long.BYTES, "a zxid out of turn");
+                long zxid = body.readLong();
+                transport.loop().execute(() -> transport.kept(this, zxid));
+            }
             case REFUSAL -> {
                 // Whoever connects here could write into the log what it likes.
                 if (dialed != 0 && phase != Phase.OPEN) {
-                    transport.refusedBy(dialed, body.toString(UTF_8).replaceAll("\\p{Cntrl}", " "));
+                    transport.refusedBy(dialed, text(body));
                 }
             }
             // The other side's link is open before its loop gets round to the adoption.
@@ -272,19 +294,38 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
             return;
         }
         phase = Phase.PROVING;
-        other = hello.member();
-        var proof = transport.proof();
-        send(PeerFrames.Kind.PROOF, proof == null ? new byte[0] : proof.of(dialed != 0, ownHello, otherHello));
+        other = hello;
+        evidence = transport.lives().evidenceAgainst(hello.start());
+        prove(evidence == null ? new byte[0] : evidence.getBytes(UTF_8));
     }
 
-    private void proved(byte[] given) {
-        require(phase == Phase.PROVING, "a proof out of turn");
+    /** Evidence goes with the proof: a member gives up its vote on it, and each side may have some against the other. */
+    private void prove(byte[] told) {
         var proof = transport.proof();
-        if (proof != null && !PeerProof.matches(proof.of(dialed == 0, otherHello, ownHello), given)) {
+        byte[] own = proof == null ? new byte[PeerProof.BYTES] : proof.of(dialed != 0, told, ownHello, otherHello);
+        send(PeerFrames.Kind.PROOF, ByteBufUtil.getBytes(Unpooled.buffer().writeBytes(own).writeBytes(told)));
+    }
+
+    private void proved(ByteBuf body) {
+        require(phase == Phase.PROVING && body.readableBytes() >= PeerProof.BYTES, "a proof out of turn");
+        byte[] given = ByteBufUtil.getBytes(body.readSlice(PeerProof.BYTES));
+        byte[] told = ByteBufUtil.getBytes(body);
+        var proof = transport.proof();
+        if (proof != null && !PeerProof.matches(proof.of(dialed == 0, told, otherHello, ownHello), given)) {
             transport.counters().authFailures.increment();
             refuse("its key is not ours: give all members the same quorate.peerKeyFile");
-            return;
+        } else if (told.length > 0) {
+            var against = text(body);
+            transport.loop().execute(() -> transport.lives().outdated(other().id(), against));
+            refuse("it knows a later state of this member's data: " + against);
+        } else if (evidence != null) {
+            refuse("its data was put back to an older state, and must not vote: " + evidence);
+        } else {
+            open();
         }
+    }
+
+    private void open() {
         frames.authenticated();
         transport.proved(channel);
         if (transport.selfId() > other().id()) {
@@ -364,9 +405,14 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
     private void refuse(String why) {
         phase = Phase.CLOSED;
         var known = other;
-        transport.refused(known == null ? String.valueOf(channel.remoteAddress()) : "member " + known.id(), why);
+        transport.refused(known == null ? String.valueOf(channel.remoteAddress()) : "member " + known.member().id(),
+                why);
         send(PeerFrames.Kind.REFUSAL, why.getBytes(UTF_8));
         close(why);
+    }
+
+    private static String text(ByteBuf body) {
+        return body.toString(UTF_8).replaceAll("\\p{Cntrl}", " ");
     }
 
     private static void require(boolean condition, String otherwise) {

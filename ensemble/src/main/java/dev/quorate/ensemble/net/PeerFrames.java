@@ -22,7 +22,8 @@ final class PeerFrames extends LengthFieldBasedFrameDecoder {
         MESSAGE(4),
         KEEPALIVE(5),
         DIRECTORY(6),
-        REFUSAL(7);
+        REFUSAL(7),
+        KEPT(8);
 
         private final int code;
 

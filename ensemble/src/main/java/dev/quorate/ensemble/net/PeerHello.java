@@ -1,5 +1,6 @@
 package dev.quorate.ensemble.net;
 
+import dev.quorate.ensemble.member.Life;
 import dev.quorate.ensemble.member.Transport.LocalInfo;
 import dev.quorate.ensemble.zab.PeerInfo;
 import io.netty.buffer.ByteBuf;
@@ -10,14 +11,15 @@ import java.nio.charset.StandardCharsets;
  * The first thing both sides of a link say.
  *
  * @param member who speaks
+ * @param start its life, with what it found on its disk
  * @param authenticates whether it has a key and so demands a proof
  * @param nonce random, different for each connection: a recorded proof is worth nothing
  */
-record PeerHello(LocalInfo member, boolean authenticates, byte[] nonce) {
+record PeerHello(LocalInfo member, Life start, boolean authenticates, byte[] nonce) {
     static final int NONCE_BYTES = 32;
 
     private static final int MAGIC = 0x51525052; // "QRPR"
-    private static final int VERSION = 2;
+    private static final int VERSION = 3;
     private static final int MAX_TEXT_BYTES = 300;
 
     void encode(ByteBuf out) {
@@ -28,6 +30,8 @@ record PeerHello(LocalInfo member, boolean authenticates, byte[] nonce) {
         out.writeLong(member.info().boot());
         out.writeBoolean(member.info().founded());
         out.writeInt(member.info().level());
+        out.writeLong(start.nonce());
+        out.writeLong(start.zxid());
         out.writeBoolean(authenticates);
         writeText(member.clusterId(), out);
         out.writeBytes(nonce);
@@ -46,11 +50,12 @@ record PeerHello(LocalInfo member, boolean authenticates, byte[] nonce) {
             }
             int id = in.readInt();
             var info = new PeerInfo(in.readLong(), in.readLong(), in.readBoolean(), in.readInt());
+            var start = new Life(id, info.incarnation(), info.boot(), in.readLong(), in.readLong());
             boolean authenticates = in.readBoolean();
             var member = new LocalInfo(id, readText(in), info);
             byte[] nonce = new byte[NONCE_BYTES];
             in.readBytes(nonce);
-            return new PeerHello(member, authenticates, nonce);
+            return new PeerHello(member, start, authenticates, nonce);
         } catch (IndexOutOfBoundsException tooShort) {
             throw new CorruptedFrameException("a greeting that ends too early", tooShort);
         }

@@ -11,6 +11,8 @@ import javax.crypto.spec.SecretKeySpec;
  * and one pair of members.
  */
 final class PeerProof {
+    static final int BYTES = 32;
+
     private static final String ALGORITHM = "HmacSHA256";
 
     private final byte[] key;
@@ -19,12 +21,17 @@ final class PeerProof {
         this.key = key;
     }
 
-    /** @param dialer whether the side that proves itself opened the connection */
-    byte[] of(boolean dialer, byte[] proverHello, byte[] verifierHello) {
+    /**
+     * @param dialer whether the side that proves itself opened the connection
+     * @param evidence what it holds against the other's disk, and vouches for by this proof; usually empty
+     */
+    byte[] of(boolean dialer, byte[] evidence, byte[] proverHello, byte[] verifierHello) {
         try {
             var mac = Mac.getInstance(ALGORITHM);
             mac.init(new SecretKeySpec(key, ALGORITHM));
             mac.update((byte) (dialer ? 1 : 2));
+            mac.update(lengthOf(evidence));
+            mac.update(evidence);
             mac.update(lengthOf(proverHello));
             mac.update(proverHello);
             mac.update(verifierHello);

@@ -3,6 +3,7 @@ package dev.quorate.ensemble.net;
 import dev.quorate.ensemble.member.Transport;
 import dev.quorate.ensemble.tree.ServerLine;
 import dev.quorate.ensemble.zab.Message;
+import dev.quorate.ensemble.zab.Zxid;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
@@ -60,18 +61,21 @@ public final class PeerTransport implements Transport, AutoCloseable {
     private final Set<PeerConnection> held = new LinkedHashSet<>();
     private final List<PeerLink> dirty = new ArrayList<>();
     private final ListeningPort port;
-    private final Lives lives = new Lives();
+    private final Lives lives;
     private Directory members = Directory.EMPTY;
     private @Nullable Listener listener;
     private volatile @Nullable LocalInfo self;
     private volatile boolean closing;
     private long lastLink;
+    private long keptZxid = Zxid.NONE;
 
     /**
      * @param loop runs on the loop what is handed to it, in order
      * @param diskIsFull whether a leader's entries should wait in the network, asked on the loop
      */
-    public PeerTransport(Network network, TransportSettings settings, Executor loop, BooleanSupplier diskIsFull) {
+    public PeerTransport(Network network, TransportSettings settings, Lives lives, Executor loop,
+            BooleanSupplier diskIsFull) {
+        this.lives = lives;
         this.diskIsFull = diskIsFull;
         this.network = network;
         this.settings = settings;
@@ -193,6 +197,14 @@ public final class PeerTransport implements Transport, AutoCloseable {
         }
     }
 
+    /** On the loop: the others are to remember that this member's history is committed and durable up to this zxid. */
+    public void tellKept(long zxid) {
+        if (zxid > keptZxid) {
+            keptZxid = zxid;
+            links.values().forEach(link -> link.connection.tellKept(zxid));
+        }
+    }
+
     /** Ends all links and accepts nobody any more; from the thread that ends the process. */
     @Override
     public void close() {
@@ -216,6 +228,10 @@ public final class PeerTransport implements Transport, AutoCloseable {
     @Nullable
     PeerProof proof() {
         return proof;
+    }
+
+    Lives lives() {
+        return lives;
     }
 
     int selfId() {
@@ -244,7 +260,7 @@ public final class PeerTransport implements Transport, AutoCloseable {
                     ? "it has a key and this member has none: set quorate.peerKeyFile here too"
                     : "it has no key: set quorate.peerKeyFile there too";
         }
-        return lives.objection(other);
+        return null;
     }
 
     /** From the network's thread: the other side has proved who it is. */
@@ -298,8 +314,8 @@ public final class PeerTransport implements Transport, AutoCloseable {
             older.connection.close("a newer connection replaces it");
         }
         links.put(link.peerId(), link);
-        lives.seen(link.peer);
         connection.link = link;
+        connection.tellKept(keptZxid);
         tellWhereMembersAre();
         dialers.linkUp(link.peerId());
         counters.linksUp.increment();
@@ -334,6 +350,14 @@ public final class PeerTransport implements Transport, AutoCloseable {
         if (link != null && isCurrent(link)) {
             dialers.seen(link.peerId(), theirs.seen());
             listener().heardOf(link.peerId(), theirs.members());
+        }
+    }
+
+    /** On the loop: how far a peer's history is committed and durable; the first thing that it says on a link. */
+    void kept(PeerConnection connection, long zxid) {
+        var link = connection.link;
+        if (link != null && isCurrent(link)) {
+            lives.seen(connection.otherStart().at(zxid));
         }
     }
 
@@ -439,7 +463,7 @@ public final class PeerTransport implements Transport, AutoCloseable {
             channel.pipeline().addLast(
                     new IdleStateHandler(2L * timeoutMs, Math.max(1, timeoutMs / 3), 0, TimeUnit.MILLISECONDS), frames,
                     new PeerConnection(PeerTransport.this, channel, frames, dialed,
-                            new PeerHello(local, proof != null, nonce)));
+                            new PeerHello(local, lives.start(), proof != null, nonce)));
         }
     }
 }

@@ -54,8 +54,19 @@ public final class FileStorage implements Storage {
     public static FileStorage open(Disk disk, Exec exec, Consumer<Runnable> loop, StorageSettings settings)
             throws IOException {
         Window window = new Window();
-        Opened opened = Opened.open(disk, settings, window);
+        Opened opened = Opened.open(disk, settings, window, null);
         return new FileStorage(exec, loop, settings, opened, new HistoryReader(disk, window));
+    }
+
+    /**
+     * Sets the data aside: the member has another incarnation and an empty history when it is opened next. Until then
+     * nobody may have it open. What is interrupted has happened altogether or not at all.
+     *
+     * @param why as the beginning of a sentence
+     * @throws IOException when the disk fails, or somebody uses the data
+     */
+    public static void setAsideOutdated(Disk disk, StorageSettings settings, String why) throws IOException {
+        Opened.open(disk, settings, new Window(), why).close();
     }
 
     /**

@@ -21,7 +21,9 @@ record Opened(Storage.Identity identity, HistoryStore store, List<Closeable> loc
         implements
             Closeable {
 
-    static Opened open(Disk disk, StorageSettings settings, Window window) throws IOException {
+    /** @param outdated null, or why the data that is there is to be set aside */
+    static Opened open(Disk disk, StorageSettings settings, Window window, @Nullable String outdated)
+            throws IOException {
         Folders folders = new Folders(disk, settings);
         List<Closeable> locks = new ArrayList<>();
         boolean done = false;
@@ -30,7 +32,8 @@ record Opened(Storage.Identity identity, HistoryStore store, List<Closeable> loc
                 disk.createDirs(root);
                 locks.add(lock(disk, root));
             }
-            Opened opened = new Opening(disk, settings, window, folders, locks).run();
+            Opening opening = new Opening(disk, settings, window, folders, locks);
+            Opened opened = outdated == null ? opening.run() : opening.outdated(outdated);
             done = true;
             return opened;
         } finally {

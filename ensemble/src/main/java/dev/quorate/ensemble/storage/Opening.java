@@ -36,6 +36,16 @@ final class Opening {
         };
     }
 
+    /** Begins anew beside the data, whatever that looks like: others know that it is an older state. */
+    Opened outdated(String why) throws IOException {
+        return epochFile.read() instanceof EpochFile.Found.State found ? setAside(found.state(), why) : run();
+    }
+
+    private Opened setAside(DiskState state, String why) throws IOException {
+        new SetAsideHistory(disk, folders).keep(state);
+        return beginAnew(state, why);
+    }
+
     private Opened fresh() throws IOException {
         if (disk.list(settings.dataDir()).contains("version-2"))
             throw new DataRefused(
@@ -82,11 +92,9 @@ final class Opening {
                             + clusterId + ": correct the clusterId (QUORATE_CLUSTER_ID) or the folder (dataDir).");
         boolean otherClaim = !owner.claimUid().isEmpty() && !settings.claimUid().isEmpty()
                 && !owner.claimUid().equals(settings.claimUid());
-        if (otherClaim) {
-            new SetAsideHistory(disk, folders).keep(state);
-            return beginAnew(state, "the data was written under the claim " + owner.claimUid()
+        if (otherClaim)
+            return setAside(state, "the data was written under the claim " + owner.claimUid()
                     + ", and this is the claim " + settings.claimUid() + ": it is a copy, or an older state");
-        }
         if (settings.mustBeFounded() && state.isUnused() && owner.lost() == null)
             return emptied(state);
         LogFormat.SegmentHeader newest = state.newest();

@@ -5,7 +5,7 @@ import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A history that was written under another claim. The member begins anew beside it, and votes with nothing of it. What
+ * A history that was written under another claim, or of which others know a later state. The member begins anew beside it, and votes with nothing of it. What
  * the epoch file said of it is kept in its folder, and goes with that: so it can be put back when people say that nobody
  * has anything newer, and is gone as soon as the member has a leader's history.
  */

@@ -109,6 +109,11 @@ public record Configuration(
         return coming != null ? coming : find(members, id);
     }
 
+    /** Whether this id was a member's and is none any more: ids grow, and are never given again. */
+    public boolean hasRemoved(int id) {
+        return member(id) == null && id <= highestId;
+    }
+
     private static @Nullable ConfigMember find(List<ConfigMember> among, int id) {
         for (int i = 0; i < among.size(); i++) {
             if (among.get(i).id() == id) {

@@ -117,7 +117,7 @@ final class Context {
     @Nullable
     String removal() {
         Configuration committed = history.committedConfiguration();
-        if (committed == null || committed.member(id()) != null || id() > committed.highestId()) {
+        if (committed == null || !committed.hasRemoved(id())) {
             return null;
         }
         return "member " + id() + " is not part of the ensemble any more (configuration "

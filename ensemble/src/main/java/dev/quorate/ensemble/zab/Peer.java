@@ -98,8 +98,8 @@ public final class Peer {
         if (view == null) {
             view = new PeerView(
                     role.name(), context.currentEpoch(), role.leader(), role.leaderLink(), serves(),
-                    context.history().claimedZxid(), context.history().committedZxid(), role.learners(), elections,
-                    context.configuration(), stayOutReason());
+                    context.history().claimedZxid(), context.history().committedZxid(), context.history().durableZxid(),
+                    role.learners(), elections, context.configuration(), stayOutReason());
             seen = view;
         }
         return view;

@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  *     learner that is up to date with one
  * @param lastLoggedZxid the end of its history
  * @param committedZxid the highest zxid it knows to be committed
+ * @param durableZxid up to where its history is on its own disk
  * @param learners the leader's learners, ascending by id; empty elsewhere
  * @param elections how many elections this process went through
  * @param configuration the one in force here, committed or not
@@ -27,10 +28,16 @@ public record PeerView(
         boolean inSync,
         long lastLoggedZxid,
         long committedZxid,
+        long durableZxid,
         List<LearnerView> learners,
         long elections,
         Configuration configuration,
         @Nullable String stayOutReason) {
+
+    /** Up to where its history is committed and durable: each later start on this disk finds at least that much. */
+    public long keptZxid() {
+        return Math.min(committedZxid, durableZxid);
+    }
 
     /** Leader only: up to which zxid the quickest other voter in sync has everything; {@link Zxid#NONE} without one. */
     public long ackedByOtherVoter() {

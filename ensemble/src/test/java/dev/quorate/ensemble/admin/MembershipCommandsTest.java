@@ -102,7 +102,7 @@ class MembershipCommandsTest {
     private CompletableFuture<String> post(String path, String body, int limitMs) {
         var configuration = new Configuration(0x100000001L, 1, 4, List.of(new ConfigMember(1, 1, true, "a:1:2;3"),
                 new ConfigMember(2, 1, true, "b:1:2;3"), new ConfigMember(4, 1, false, "d:1:2:observer;3")), null);
-        var view = new PeerView(RoleName.FOLLOWING, 2, 1, 5, inSync, 1, 1, List.of(), 1, configuration, null);
+        var view = new PeerView(RoleName.FOLLOWING, 2, 1, 5, inSync, 1, 1, 1, List.of(), 1, configuration, null);
         var status = new Status(new Status.Identity(1, "c", 1, 1, true, "h:2181", 5), view,
                 new Status.Membership(configuration, null), new Status.Tree(1, 1, 1, 1, 1, 1, 1),
                 new Status.Work(1, 1, 1, 1, 1, 1), new Status.Disk(1, false, false, 1));

@@ -76,7 +76,7 @@ class RecoverCommandTest {
     }
 
     private CompletableFuture<String> post(String body, int limitMs) {
-        var view = new PeerView(RoleName.LOOKING, 2, 0, 0, false, 1, 1, List.of(), 1, PRESENT, null);
+        var view = new PeerView(RoleName.LOOKING, 2, 0, 0, false, 1, 1, 1, List.of(), 1, PRESENT, null);
         var status = new Status(new Status.Identity(1, "c", 1, 1, true, "h:2181", 5), view,
                 new Status.Membership(PRESENT, null), new Status.Tree(1, 1, 1, 1, 1, 1, 1),
                 new Status.Work(1, 1, 1, 1, 1, 1), new Status.Disk(1, false, false, 1));

@@ -46,7 +46,7 @@ class ReconfigTest {
     }
 
     private static PeerView view(LearnerView... learners) {
-        return new PeerView(RoleName.LEADING, 1, 1, 0, true, 0, 0, List.of(learners), 1, PRESENT, null);
+        return new PeerView(RoleName.LEADING, 1, 1, 0, true, 0, 0, 0, List.of(learners), 1, PRESENT, null);
     }
 
     private static Membership wanting(ConfigMember... members) {

@@ -24,7 +24,7 @@ class SlowDiskTest {
     private static PeerView view(long acked, boolean both) {
         LearnerView quick = new LearnerView(2, 12, 1, true, true, true, acked);
         LearnerView other = new LearnerView(3, 13, 1, true, true, true, 0);
-        return new PeerView(RoleName.LEADING, 1, 1, 0, true, 0, 0, both ? List.of(quick, other) : List.of(quick), 1,
+        return new PeerView(RoleName.LEADING, 1, 1, 0, true, 0, 0, 0, both ? List.of(quick, other) : List.of(quick), 1,
                 MEMBERS, null);
     }
 

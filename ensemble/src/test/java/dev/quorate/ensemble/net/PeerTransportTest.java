@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.quorate.ensemble.member.Life;
 import dev.quorate.ensemble.member.Transport.Directory;
 import dev.quorate.ensemble.member.Transport.PeerAddress;
 import dev.quorate.ensemble.zab.Entry;
@@ -16,10 +17,11 @@ import java.net.Socket;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
-import java.util.Random;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
@@ -173,20 +175,32 @@ class PeerTransportTest {
     }
 
     @Test
-    void aMemberWhoseDiskWasPutBackToAnOlderStateIsRefused() throws IOException {
+    void aMemberWhoseDiskWasPutBackToAnOlderStateIsRefusedAndTold() throws IOException {
         startPair(KEY);
-        peers.get(1).close();
-        await().untilAsserted(() -> assertThat(peers.get(0).links).isEmpty());
-        var older = new TestPeer(2, addresses, KEY);
-        older.boot = 6;
-        peers.set(1, older.start("c"));
-        await().untilAsserted(() -> assertThat(peers.get(0).transport.counters().refused()).isGreaterThan(2));
+        peers.get(1).onLoop(Executors.callable(() -> peers.get(1).transport.tellKept(0x50)));
+        await().untilAsserted(() -> assertThat(peers.get(0).lives.all()).containsExactly(TestPeer.life(2).at(0x50)));
+        peers.removeLast().close();
+        var older = start(new Life(2, 1002, 8, 80, 0x4f), List.of(), KEY);
+        await().untilAsserted(() -> assertThat(older.outdated).first().asString().contains("1: ", "0x50", "0x4f"));
+        awaitRefusal();
         assertThat(older.events).isEmpty();
-        older.close();
-        var next = new TestPeer(2, addresses, KEY);
-        next.boot = 8;
-        peers.set(1, next.start("c"));
+        peers.removeLast().close();
+        start(new Life(2, 1002, 8, 81, 0x50), List.of(), KEY);
         awaitPair();
+    }
+
+    @Test
+    void twoThatKnowLaterStatesOfEachOtherAreBothTold() throws IOException {
+        startWitnessesOfEachOther(KEY);
+        await().untilAsserted(() -> assertThat(peers).noneMatch(member -> member.outdated.isEmpty()));
+        assertNeverLinked();
+    }
+
+    @Test
+    void nobodyLosesItsVoteOnTheWordOfAStranger() throws IOException {
+        startWitnessesOfEachOther("another key".getBytes(UTF_8));
+        awaitRefusal();
+        assertThat(peers).allMatch(member -> member.outdated.isEmpty());
     }
 
     @Test
@@ -389,6 +403,17 @@ class PeerTransportTest {
         addresses = TestPeer.addresses(2);
         peers.add(new TestPeer(1, addresses, key1).start(cluster1));
         peers.add(new TestPeer(2, addresses, key2).start(cluster2));
+    }
+
+    private void startWitnessesOfEachOther(byte[] secondKey) throws IOException {
+        addresses = TestPeer.addresses(2);
+        start(TestPeer.life(1), List.of(new Life(2, 1002, 9, 90, 0)), KEY);
+        start(TestPeer.life(2), List.of(new Life(1, 1001, 9, 90, 0)), secondKey);
+    }
+
+    private TestPeer start(Life life, List<Life> remembered, byte[] key) throws IOException {
+        peers.add(new TestPeer(life, remembered, addresses, key, 1 << 20).start("c"));
+        return peers.getLast();
     }
 
     private void awaitPair() {

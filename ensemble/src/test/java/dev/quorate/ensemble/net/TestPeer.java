@@ -2,6 +2,7 @@ package dev.quorate.ensemble.net;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.ensemble.member.Life;
 import dev.quorate.ensemble.member.Transport.Directory;
 import dev.quorate.ensemble.member.Transport.Listener;
 import dev.quorate.ensemble.member.Transport.LocalInfo;
@@ -35,10 +36,17 @@ final class TestPeer implements Listener, AutoCloseable {
     final Map<Integer, Directory> directories = new ConcurrentHashMap<>();
     final List<Message> messages = new CopyOnWriteArrayList<>();
     volatile boolean diskIsFull;
-    int boot = 7;
+    final Lives lives;
+    /** Who said what against this member's disk. */
+    final List<String> outdated = new CopyOnWriteArrayList<>();
     private final Network network = new Network(1);
     /** The network's own thread, as in a member. */
     private final ExecutorService loop = network.loop();
+
+    /** The life of a member unless a test gives it another. */
+    static Life life(int id) {
+        return new Life(id, 1000 + id, 7, 70, 0);
+    }
 
     /** Addresses for members 1..count, free a moment ago. */
     static List<InetSocketAddress> addresses(int count) throws IOException {
@@ -57,7 +65,14 @@ final class TestPeer implements Listener, AutoCloseable {
 
     TestPeer(int id, List<InetSocketAddress> addresses, byte @Nullable [] key, long maxQueuedBytes)
             throws IOException {
-        this.id = id;
+        this(life(id), List.of(), addresses, key, maxQueuedBytes);
+    }
+
+    TestPeer(Life start, List<Life> remembered, List<InetSocketAddress> addresses, byte @Nullable [] key,
+            long maxQueuedBytes)
+            throws IOException {
+        this.id = start.id();
+        this.lives = new Lives(start, remembered, (witness, evidence) -> outdated.add(witness + ": " + evidence));
         this.members = new ArrayList<>();
         for (int member = 1; member <= addresses.size(); member++) {
             var address = addresses.get(member - 1);
@@ -66,7 +81,7 @@ final class TestPeer implements Listener, AutoCloseable {
         this.transport = new PeerTransport(network,
                 new TransportSettings(id <= addresses.size() ? addresses.get(id - 1) : null, null, key, TIMEOUT_MS,
                         maxQueuedBytes),
-                loop, () -> diskIsFull);
+                lives, loop, () -> diskIsFull);
         transport.listen();
     }
 
@@ -89,7 +104,8 @@ final class TestPeer implements Listener, AutoCloseable {
     }
 
     private LocalInfo self(int claimedId, String clusterId) {
-        return new LocalInfo(claimedId, clusterId, new PeerInfo(1000 + id, boot, true, 1));
+        return new LocalInfo(claimedId, clusterId,
+                new PeerInfo(lives.start().incarnation(), lives.start().boot(), true, 1));
     }
 
     /** The configuration names these members from now on. */

@@ -70,6 +70,32 @@ class SetAsideTest {
     }
 
     @Test
+    void whatOthersKnowToBeOldIsSetAsideAltogetherOrNotAtAll() throws IOException {
+        Random random = new Random(9);
+        var sameClaim = new StorageSettings("data", "log", 1, "cluster", "claim-1", true, StorageRig.SMALL, () -> 77);
+        boolean crashed = true;
+        for (long crashAt = 0; crashed; crashAt++) {
+            FakeDisk disk = written();
+            disk.crashAfter(crashAt);
+            try {
+                FileStorage.setAsideOutdated(disk, sameClaim, "it is old");
+                crashed = false;
+            } catch (FakeDisk.Crash e) {
+                crashed = true;
+            }
+            disk.loseVolatile(random);
+            StorageRig next = open(disk, "claim-1");
+            if (next.storage.identity().incarnation() == 77) {
+                assertThat(next.recovered().lastZxid()).isZero();
+                assertThat(setAside(next)).isEqualTo(new SetAside("it is old", 3, LAST, null));
+            } else {
+                assertThat(crashed).isTrue();
+                assertWhole(next);
+            }
+        }
+    }
+
+    @Test
     void whoHasALeadersHistoryKeepsThat() {
         FakeDisk disk = written();
         StorageRig anew = open(disk, "claim-2").append(StorageRig.entries(5, 1, 2));

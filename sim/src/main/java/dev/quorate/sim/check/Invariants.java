@@ -1,5 +1,6 @@
 package dev.quorate.sim.check;
 
+import dev.quorate.ensemble.member.Life;
 import dev.quorate.ensemble.member.Status;
 import dev.quorate.ensemble.wire.TxnCodec;
 import dev.quorate.ensemble.zab.Configuration;
@@ -23,6 +24,7 @@ public final class Invariants {
     private final Consumer<Entry> onCommit;
     private final Ledger[] ledgers;
     private final Seen[] seen;
+    private final @Nullable Life[] witnessed;
     /** With which history each established epoch began. */
     private final Map<Long, Long> beginnings = new HashMap<>();
     private final Map<Long, String> leaderOfEpoch = new HashMap<>();
@@ -33,11 +35,13 @@ public final class Invariants {
     private final Map<Long, Long> digestAt = new HashMap<>();
     /** All that were ever committed, with their places. */
     private final List<ConfigurationAt> configurations = new ArrayList<>();
+    private long starts;
 
     /** How far a running process was checked. */
     private static final class Seen {
         long incarnation;
         long boot;
+        long nonce;
         int log;
         int checked;
         long committedZxid;
@@ -50,6 +54,7 @@ public final class Invariants {
         this.onCommit = onCommit;
         this.ledgers = new Ledger[members + 1];
         this.seen = new Seen[members + 1];
+        this.witnessed = new Life[members + 1];
         Proposals proposals = new Proposals();
         for (int id = 1; id <= members; id++) {
             ledgers[id] = new Ledger(id, proposals);
@@ -73,14 +78,27 @@ public final class Invariants {
      * A process has started and recovered its disk: whoever is in an epoch has the history that the epoch began with.
      */
     public void started(int member, long incarnation, long boot, Recovered found) {
+        Life start = new Life(member, incarnation, boot, ++starts, found.lastZxid());
         seen[member] = new Seen();
         seen[member].incarnation = incarnation;
         seen[member].boot = boot;
+        seen[member].nonce = starts;
         ledgers[member].recovered(found);
         long began = beginnings.getOrDefault(found.currentEpoch(), Zxid.NONE);
         Broken.unless(found.lastZxid() >= began,
                 () -> "the disk of member %d is in epoch %d, which began with history up to %s, and ends at %s"
                         .formatted(member, found.currentEpoch(), Zxid.text(began), Zxid.text(found.lastZxid())));
+        Life before = witnessed[member];
+        String evidence = before == null ? null : before.forgottenBy(start);
+        Broken.unless(evidence == null, () -> "member %d would pass for put back: %s".formatted(member, evidence));
+    }
+
+    /** As another member that hears of everything at once, and forgets nothing. */
+    private void witness(Life now) {
+        Life before = witnessed[now.id()];
+        witnessed[now.id()] = before != null && before.isOnDiskOf(now) && before.zxid() > now.zxid()
+                ? now.at(before.zxid())
+                : now;
     }
 
     /** A loop has finished a batch. */
@@ -88,6 +106,7 @@ public final class Invariants {
         PeerView view = status.peer();
         Seen process = seen[member];
         checkLeader(member, process, view);
+        witness(new Life(member, process.incarnation, process.boot, process.nonce, view.keptZxid()));
         if (view.committedZxid() != process.committedZxid) {
             checkCommitted(member, process, view.committedZxid());
         }

@@ -1,0 +1,118 @@
+package dev.quorate.e2e.membership;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.quorate.e2e.process.DataFolders;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import org.apache.zookeeper.CreateMode;
+import org.apache.zookeeper.ZooDefs.Ids;
+import org.apache.zookeeper.data.Stat;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Volumes are reverted in place: nothing on them or around them shows it, but the other members remember. */
+@DisabledIfSystemProperty(named = "quorate.test.server", matches = "zookeeper", disabledReason = "it can't do that")
+class RevertTest extends Reconfigurable {
+    @TempDir
+    private Path snapshots;
+
+    @Test
+    void whoForgotAWriteFormsNoQuorumWithWhoMissedIt() throws Exception {
+        takeSnapshot(2);
+        DataFolders.awaitWitness(data(3), 2, create(2, "/seen"));
+        ensemble.member(3).kill();
+        create(2, "/missed");
+        ensemble.member(1).kill();
+        revert(2);
+        ensemble.member(3).start();
+        awaitStatus(2, "\"setAside\":\\{|\"inSync\":true");
+        ensemble.member(1).start();
+        awaitStatus(2, "\"change\":null.*\"inSync\":true,\"stayOutReason\":null");
+        ensemble.member(1).kill();
+        create(2, "/after");
+        assertThat(children(2)).contains("seen", "missed", "after");
+        assertThat(ensemble.member(2).log()).content().contains("the data is an older state than member 3 has seen");
+    }
+
+    @Test
+    @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
+    void twoThatElectedEachOtherDoNotTakeTheDataOfTheThird() throws Exception {
+        revertTwoBehindTheThird();
+        ensemble.member(3).start();
+        awaitStatus(1, "\"setAside\":\\{");
+        awaitStatus(2, "\"setAside\":\\{");
+        await().atMost(AdminClient.LIMIT).until(() -> recover(ensemble.member(3), "[]").startsWith("200"));
+        assertThat(children(1)).contains("seen").doesNotContain("apart");
+    }
+
+    @Test
+    @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
+    void whoWasRemovedMeanwhileStopsNobody() throws Exception {
+        revertTwoBehindTheThird();
+        assertThat(post(ensemble.member(1), "/v1/reconfig", "{\"remove\":[3]}", TOKEN).statusCode()).isEqualTo(200);
+        ensemble.member(3).start();
+        await().atMost(AdminClient.LIMIT).untilAsserted(
+                () -> assertThat(ensemble.member(1).log()).content().contains("it knows a later state"));
+        create(1, "/after");
+        assertThat(children(2)).contains("apart", "after");
+    }
+
+    /** The third is down, and alone in having /seen; the others go on, and have /apart. */
+    private void revertTwoBehindTheThird() throws Exception {
+        takeSnapshot(1, 2);
+        long zxid = create(3, "/seen");
+        DataFolders.awaitWitness(data(3), 1, zxid);
+        DataFolders.awaitWitness(data(3), 2, zxid);
+        DataFolders.awaitWitness(data(1), 3, zxid);
+        ensemble.member(3).kill();
+        revert(1, 2);
+        create(1, "/apart");
+    }
+
+    /** Of members that run on afterwards: their boot numbers will show nothing. */
+    private void takeSnapshot(int... ids) throws IOException {
+        for (int id : ids) {
+            ensemble.member(id).pause();
+            DataFolders.copy(data(id), snapshots.resolve("of-" + id));
+            ensemble.member(id).resume();
+        }
+    }
+
+    private void revert(int... ids) throws IOException {
+        for (int id : ids) {
+            ensemble.member(id).kill();
+        }
+        for (int id : ids) {
+            DataFolders.copy(snapshots.resolve("of-" + id), data(id));
+            ensemble.member(id).start();
+        }
+    }
+
+    private Path data(int id) {
+        return ensemble.member(id).folder().resolve("data");
+    }
+
+    private void awaitStatus(int id, String pattern) {
+        await().atMost(AdminClient.LIMIT)
+                .untilAsserted(() -> assertThat(ensemble.member(id).status().orElse("")).containsPattern(pattern));
+    }
+
+    private long create(int id, String path) throws Exception {
+        try (var admin = new AdminClient(ensemble.member(id))) {
+            var stat = new Stat();
+            admin.client.create(path, new byte[0], Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT, stat);
+            return stat.getCzxid();
+        }
+    }
+
+    private List<String> children(int id) throws Exception {
+        try (var admin = new AdminClient(ensemble.member(id))) {
+            return admin.client.getChildren("/", false);
+        }
+    }
+}

@@ -1,0 +1,45 @@
+package dev.quorate.e2e.process;
+
+import static org.awaitility.Awaitility.await;
+
+import dev.quorate.ensemble.storage.LivesFile;
+import dev.quorate.ensemble.storage.NioDisk;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+
+/** What backup programs and accidents do to the folders of members. */
+public final class DataFolders {
+    private DataFolders() {}
+
+    /** Makes {@code to} a copy of {@code from}, whatever it held. */
+    public static void copy(Path from, Path to) throws IOException {
+        if (Files.exists(to)) {
+            delete(to);
+        }
+        for (var file : tree(from)) {
+            Files.copy(file, to.resolve(from.relativize(file)));
+        }
+    }
+
+    public static void delete(Path folder) throws IOException {
+        for (var file : tree(folder).reversed()) {
+            Files.delete(file);
+        }
+    }
+
+    /** Waits until it stands in a member's dataDir that the disk of member {@code id} has come so far. */
+    public static void awaitWitness(Path dataDir, int id, long zxid) {
+        var file = new LivesFile(new NioDisk(unusedNs -> {}), dataDir.toString());
+        await().atMost(Duration.ofMinutes(1))
+                .until(() -> file.read().stream().anyMatch(life -> life.id() == id && life.zxid() >= zxid));
+    }
+
+    private static List<Path> tree(Path folder) throws IOException {
+        try (var files = Files.walk(folder)) {
+            return files.sorted().toList();
+        }
+    }
+}

@@ -1,0 +1,62 @@
+package dev.quorate.ensemble.net;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorate.ensemble.member.Life;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class LivesTest {
+    private static final long DISK = 22;
+    private static final Life SEEN = new Life(2, DISK, 7, 70, 0x50);
+
+    private final Lives lives = new Lives(new Life(1, 11, 1, 10, 0), List.of(SEEN), (witness, evidence) -> {});
+
+    @Test
+    void aLaterStartThatHasAllIsWelcome() {
+        assertThat(lives.evidenceAgainst(new Life(2, DISK, 8, 80, 0x50))).isNull();
+    }
+
+    @Test
+    void theSameLifeHadLessWhenItStarted() {
+        assertThat(lives.evidenceAgainst(SEEN.at(0x10))).isNull();
+    }
+
+    @Test
+    void anotherDiskOwesNothing() {
+        assertThat(lives.evidenceAgainst(new Life(2, 23, 1, 80, 0))).isNull();
+    }
+
+    @Test
+    void aShorterLogShowsHoweverOftenItIsStarted() {
+        assertThat(lives.evidenceAgainst(new Life(2, DISK, 99, 80, 0x4f))).contains("0x50", "0x4f");
+    }
+
+    @Test
+    void aBootNumberShowsThatWasGivenBefore() {
+        assertThat(lives.evidenceAgainst(new Life(2, DISK, 7, 80, 0x50))).contains("start 7", "as 7");
+        assertThat(lives.evidenceAgainst(new Life(2, DISK, 6, 80, 0x50))).contains("start 7", "as 6");
+    }
+
+    @Test
+    void whoKnowsOfNoCommitYetStillOwesWhatItHad() {
+        lives.seen(new Life(2, DISK, 8, 80, 0));
+        assertThat(lives.all()).containsExactly(new Life(2, DISK, 8, 80, 0x50));
+    }
+
+    /** It has its vote until the next one is readmitted. */
+    @Test
+    void aDiskIsRememberedBesideItsSuccessor() {
+        lives.seen(new Life(2, 23, 1, 80, 0));
+        assertThat(lives.evidenceAgainst(new Life(2, DISK, 8, 90, 0x10))).isNotNull();
+    }
+
+    @Test
+    void thoseNotHeardOfForLongestAreForgotten() {
+        for (int disk = 1; disk <= Lives.MAX_DISKS; disk++) {
+            lives.seen(SEEN);
+            lives.seen(new Life(3, disk, 1, 1, 0));
+        }
+        assertThat(lives.all()).hasSize(Lives.MAX_DISKS).contains(SEEN).doesNotContain(new Life(3, 1, 1, 1, 0));
+    }
+}
