@@ -9,7 +9,6 @@ import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.Set;
@@ -33,7 +32,18 @@ final class Fields {
     private Fields() {}
 
     static NavigableSet<List<String>> newSet() {
-        return new TreeSet<>(Comparator.comparing(path -> String.join("\u0000", path)));
+        return new TreeSet<>(Fields::compare);
+    }
+
+    /** Step by step; a path comes right before those that it begins. */
+    private static int compare(List<String> one, List<String> other) {
+        for (int i = 0; i < one.size() && i < other.size(); i++) {
+            int order = one.get(i).compareTo(other.get(i));
+            if (order != 0) {
+                return order;
+            }
+        }
+        return Integer.compare(one.size(), other.size());
     }
 
     /** Every leaf that the object states. */

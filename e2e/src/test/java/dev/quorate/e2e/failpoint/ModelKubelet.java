@@ -35,7 +35,7 @@ import java.util.function.Function;
 final class ModelKubelet implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(ModelKubelet.class.getName());
     private static final String NODE = "model";
-    private static final int PERIOD_MS = 20;
+    private static final int PERIOD_MS = 60;
     private static final int MEMBERS = 3;
     private static final int ADMIN_PORT = 8080;
 
