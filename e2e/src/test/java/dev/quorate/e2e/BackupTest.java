@@ -24,7 +24,6 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Volumes are put back from a backup: under new claims, which name a node that is no more, or in place. */
 @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
@@ -58,32 +57,23 @@ class BackupTest {
         }
     }
 
-    /** One of them heals by itself; for two it takes a consent to go on with the third. */
-    @ParameterizedTest
-    @ValueSource(ints = {1, 2})
-    void volumesThatAreRevertedInPlaceCostNoWrite(int reverted, @TempDir Path folder) throws Exception {
+    @Test
+    void twoVolumesThatAreRevertedInPlaceCostNoWrite(@TempDir Path folder) throws Exception {
         try (var cluster = LocalCluster.start(folder.resolve("cluster"))) {
             found(cluster);
-            for (int id = 1; id <= reverted; id++) {
+            for (int id = 1; id <= 2; id++) { // as good as snapshots: nobody writes
                 DataFolders.copy(volume(cluster, folder, id), folder.resolve("snapshot-" + id));
             }
             long zxid = write(cluster);
-            for (int id = 1; id <= reverted; id++) {
-                DataFolders.awaitWitness(volume(cluster, folder, 3), id, zxid);
-            }
+            DataFolders.awaitWitness(volume(cluster, folder, 3), 1, zxid);
+            DataFolders.awaitWitness(volume(cluster, folder, 3), 2, zxid);
             stopAll(cluster);
-            for (int id = 1; id <= reverted; id++) {
+            for (int id = 1; id <= 2; id++) {
                 DataFolders.copy(folder.resolve("snapshot-" + id), volume(cluster, folder, id));
             }
             cluster.startOperator();
-            if (reverted == 2) {
-                QuorumLossTest.awaitStatus(cluster, status -> consent(cluster, status));
-            } else {
-                await("it has begun anew, and votes").atMost(QuorumLossTest.LIMIT).ignoreExceptions()
-                        .until(() -> Files.exists(volume(cluster, folder, 1).resolve("history-2"))
-                                && cluster.ask("zk-1", "/v1/status")
-                                        .contains("\"inSync\":true,\"stayOutReason\":null"));
-            }
+            QuorumLossTest.awaitStatus(cluster,
+                    status -> message(status).contains("was put back") && consent(cluster, status));
             for (var member : QuorumLossTest.awaitStatus(cluster, status -> isSettled(status, 3)).members()) {
                 QuorumLossTest.assertKept(cluster, member.pod());
             }

@@ -37,7 +37,7 @@ public final class Main {
             logging.join();
             // Recovery may take long; SIGTERM is heard from the start. What is on disk can be left at any moment.
             var running = new AtomicReference<@Nullable Server>();
-            Runtime.getRuntime().addShutdownHook(new Thread(() -> shutDown(running.get()), "shutdown"));
+            Runtime.getRuntime().addShutdownHook(new Thread(() -> shutDown(running), "shutdown"));
             start(config, running);
         });
     }
@@ -69,10 +69,27 @@ public final class Main {
             Rehearsing.begin(JOINING_MS);
         }
         server.whenToRestart(restart -> orEnd(() -> {
-            running.set(null);
-            restart.prepare(config);
-            start(config, running);
+            if (prepare(restart, config, running)) {
+                start(config, running);
+            }
         }));
+    }
+
+    /** False where SIGTERM came first; one that comes now waits, or the next process might vote with the old data. */
+    private static synchronized boolean prepare(Server.Restart restart, Config config,
+            AtomicReference<@Nullable Server> running) throws IOException {
+        if (running.getAndSet(null) == null) {
+            return false;
+        }
+        restart.prepare(config);
+        return true;
+    }
+
+    private static synchronized void close(AtomicReference<@Nullable Server> running) {
+        var server = running.getAndSet(null);
+        if (server != null) {
+            server.close();
+        }
     }
 
     /** What must be set before the first logger, the first host name and the first thread. */
@@ -96,14 +113,12 @@ public final class Main {
         }
     }
 
-    /** @param server null while the data is being opened */
-    private static void shutDown(@Nullable Server server) {
+    /** @param running holds null while the data is being opened */
+    private static void shutDown(AtomicReference<@Nullable Server> running) {
         try {
-            if (server != null) {
-                var closing = Thread.ofPlatform().name("closing").daemon().start(server::close);
-                if (!closing.join(CLOSE_LIMIT)) {
-                    log().warn("a disk that does not answer keeps this member from ending in order");
-                }
+            var closing = Thread.ofPlatform().name("closing").daemon().start(() -> close(running));
+            if (!closing.join(CLOSE_LIMIT)) {
+                log().warn("a disk that does not answer keeps this member from ending in order");
             }
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();

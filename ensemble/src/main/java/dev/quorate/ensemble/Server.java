@@ -158,9 +158,9 @@ final class Server implements AutoCloseable {
 
     private void end() {
         try {
+            loop.stop();
             http.close();
             clients.close();
-            loop.stop();
             transport.close();
             witness.close();
             storage.close();

@@ -52,10 +52,12 @@ public final class Lives {
         var next = new ArrayList<Life>();
         long before = Zxid.NONE;
         for (var each : last) {
-            if (each.isOnDiskOf(life)) {
-                before = each.zxid();
-            } else {
+            if (!each.isOnDiskOf(life)) {
                 next.add(each);
+            } else if (each.boot() > life.boot()) {
+                return; // the late word of a process that has ended
+            } else {
+                before = each.zxid();
             }
         }
         next.add(life.at(Math.max(before, life.zxid())));

@@ -59,6 +59,14 @@ public final class LivesFile {
         written = buffer;
     }
 
+    /** Forgets everything, durably. */
+    void delete() throws IOException {
+        if (exists()) {
+            disk.delete(path());
+            disk.syncDir(dir);
+        }
+    }
+
     private ByteBuffer encode(List<Life> lives) {
         ByteBuffer buffer = ByteBuffer.allocate(lives.size() * RECORD_BYTES);
         int at = 0;

@@ -72,6 +72,7 @@ final class Opening {
      * An empty history beside what is there, under a new incarnation: nothing that this disk once said counts any more.
      */
     private Opened beginAnew(DiskState before, String lost) throws IOException {
+        new LivesFile(disk, settings.dataDir()).delete(); // who has no data must not stop those that have some
         long number = folders.histories().isEmpty() ? 1 : folders.histories().last() + 1;
         DiskState state = before.anew(newIncarnation(), number, settings.claimUid(), lost);
         epochFile.write(state);

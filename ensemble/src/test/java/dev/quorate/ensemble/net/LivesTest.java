@@ -44,6 +44,12 @@ class LivesTest {
         assertThat(lives.all()).containsExactly(new Life(2, DISK, 8, 80, 0x50));
     }
 
+    @Test
+    void theLateWordOfAnEarlierLifeChangesNothing() {
+        lives.seen(new Life(2, DISK, 6, 60, 0x10));
+        assertThat(lives.all()).containsExactly(SEEN);
+    }
+
     /** It has its vote until the next one is readmitted. */
     @Test
     void aDiskIsRememberedBesideItsSuccessor() {

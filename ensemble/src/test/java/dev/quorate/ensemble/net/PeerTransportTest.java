@@ -197,6 +197,14 @@ class PeerTransportTest {
     }
 
     @Test
+    void aProofFitsNoOtherEvidence() {
+        var proof = new PeerProof(KEY);
+        byte[] hello = {1};
+        assertThat(proof.of(true, new byte[]{1}, hello, hello))
+                .isNotEqualTo(proof.of(true, new byte[]{2}, hello, hello));
+    }
+
+    @Test
     void nobodyLosesItsVoteOnTheWordOfAStranger() throws IOException {
         startWitnessesOfEachOther("another key".getBytes(UTF_8));
         awaitRefusal();

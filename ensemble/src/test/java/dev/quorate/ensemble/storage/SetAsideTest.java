@@ -3,6 +3,7 @@ package dev.quorate.ensemble.storage;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.quorate.ensemble.member.Life;
 import dev.quorate.ensemble.member.SetAside;
 import dev.quorate.ensemble.zab.FoundingMember;
 import dev.quorate.ensemble.zab.Zxid;
@@ -93,6 +94,17 @@ class SetAsideTest {
                 assertWhole(next);
             }
         }
+    }
+
+    @Test
+    void whoBeginsAnewHoldsNothingAgainstTheOthers() throws IOException {
+        FakeDisk disk = written();
+        LivesFile lives = new LivesFile(disk, "data");
+        lives.write(List.of(new Life(2, 22, 1, 1, LAST)));
+        open(disk, "claim-1").close();
+        assertThat(lives.read()).hasSize(1);
+        open(disk, "claim-2");
+        assertThat(lives.read()).isEmpty();
     }
 
     @Test

@@ -71,11 +71,29 @@ final class Recovery {
                 return "Nobody votes with a restored volume by itself. To go on with the newest one, that of "
                         + restored.get().name() + ", and without all that was written later: " + command(seen, lost);
             }
-            return "If they are lost for good, go on without what only they have: " + command(seen, lost);
+            return laterAside(seen, membership, lost) + "If they are lost for good, go on without what only they have: "
+                    + command(seen, lost);
         }
         return silent.isEmpty()
                 ? "It goes on with the newest data that is left"
                 : "It goes on without them as soon as these say what they have: " + pods(seen, silent);
+    }
+
+    /** Volumes that were put back may have served each other for long, or be newer than a member that was behind. */
+    private static String laterAside(Observed seen, Membership membership, SortedMap<Integer, String> lost) {
+        PodSeen left = newest(seen, membership, lost).orElse(null);
+        PodSeen restored = restored(seen, lost).orElse(null);
+        if (left == null || restored == null) {
+            return "";
+        }
+        long own = answer(seen, left.id()).lastLoggedZxid();
+        long aside = setAside(seen, restored.id()).orElseThrow().lastZxid();
+        if (aside <= own) {
+            return "";
+        }
+        return "Take care: the volume of " + restored.name() + " has later writes (up to 0x" + Long.toHexString(aside)
+                + ") than " + left.name() + " (0x" + Long.toHexString(own) + "), and may lack earlier ones. Only one"
+                + " side can be kept: see \"A volume was reverted in place\" in docs/operate.md. ";
     }
 
     /** Members that can't run now have their data all the same, as long as there are their claims. */
@@ -115,8 +133,8 @@ final class Recovery {
      */
     private static Optional<PodSeen> newest(Observed seen, Membership membership, SortedMap<Integer, String> lost) {
         return membership.all().stream()
-                .filter(id -> !lost.containsKey(id) && answer(seen, id).committed().names(id)
-                        && answer(seen, id).epoch() > 0)
+                .filter(id -> !lost.containsKey(id) && seen.answer(id).isPresent())
+                .filter(id -> answer(seen, id).committed().names(id) && answer(seen, id).epoch() > 0)
                 .max(Comparator
                         .<Integer>comparingLong(id -> answer(seen, id).epoch())
                         .thenComparing(id -> answer(seen, id).lastLoggedZxid(), Long::compareUnsigned)

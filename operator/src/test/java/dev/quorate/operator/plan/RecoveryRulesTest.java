@@ -227,6 +227,25 @@ class RecoveryRulesTest {
         assertThat(recovery(restored(1, 7, 9, 8)).member().id()).as("it has taken its data up already").isEqualTo(1);
     }
 
+    @Test
+    void whoConsentsIsToldOfLaterWritesThatWereSetAside() {
+        run();
+        world.settle();
+        assertThat(message(thirdHasItsOwn(restored(0, 7, 9, 0), 9))).contains("lost for good")
+                .doesNotContain("Take care");
+        Observed seen = thirdHasItsOwn(restored(0, 7, 9, 0), 8);
+        assertThat(message(seen)).contains("the volume of zk-2 has later writes (up to 0x9) than zk-3 (0x8)");
+        assertThat(consentAskedFor(seen)).contains(List.of(1, 2));
+    }
+
+    private static Observed thirdHasItsOwn(Observed seen, long zxid) {
+        Answer third = seen.answer(3).orElseThrow();
+        Answer own = new Answer(third.atMs(), third.podUid(), third.apiVersion(), third.version(), third.clusterId(),
+                Answer.Role.LOOKING, 0, 1, zxid, new Committed(1, 1, 3, List.of(1, 2, 3), List.of(), false, List.of()),
+                true, false, null, 1, null);
+        return answering(seen, answer -> answer.equals(third) ? own : answer, 1, 2, 3);
+    }
+
     /** All three members answer that their data was set aside, up to these zxids; one has taken it up. */
     private Observed restored(int takenUp, long... zxids) {
         return answering(world.look(), answer -> {

@@ -42,6 +42,7 @@ public final class Invariants {
         long incarnation;
         long boot;
         long nonce;
+        boolean reachable;
         int log;
         int checked;
         long committedZxid;
@@ -93,6 +94,11 @@ public final class Invariants {
         Broken.unless(evidence == null, () -> "member %d would pass for put back: %s".formatted(member, evidence));
     }
 
+    /** Others may meet this process from now on. Of one that ends while it opens its disk nobody ever knows. */
+    public void reachable(int member) {
+        seen[member].reachable = true;
+    }
+
     /** As another member that hears of everything at once, and forgets nothing. */
     private void witness(Life now) {
         Life before = witnessed[now.id()];
@@ -106,7 +112,9 @@ public final class Invariants {
         PeerView view = status.peer();
         Seen process = seen[member];
         checkLeader(member, process, view);
-        witness(new Life(member, process.incarnation, process.boot, process.nonce, view.keptZxid()));
+        if (process.reachable) {
+            witness(new Life(member, process.incarnation, process.boot, process.nonce, view.keptZxid()));
+        }
         if (view.committedZxid() != process.committedZxid) {
             checkCommitted(member, process, view.committedZxid());
         }

@@ -29,6 +29,7 @@ final class ProbedTransport implements Transport {
 
     @Override
     public void start(Listener listener, LocalInfo self) {
+        world.invariants().reachable(member);
         transport.start(new Heard(listener), self);
     }
 
