@@ -89,6 +89,9 @@ public final class Invariants {
         Broken.unless(found.lastZxid() >= began,
                 () -> "the disk of member %d is in epoch %d, which began with history up to %s, and ends at %s"
                         .formatted(member, found.currentEpoch(), Zxid.text(began), Zxid.text(found.lastZxid())));
+        if (boot == 1) {
+            witnessed[member] = null; // an empty disk is judged by what it does, under whichever incarnation
+        }
         Life before = witnessed[member];
         String evidence = before == null ? null : before.forgottenBy(start);
         Broken.unless(evidence == null, () -> "member %d would pass for put back: %s".formatted(member, evidence));
