@@ -73,12 +73,14 @@ public final class AdminClient implements AutoCloseable {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+        String stayOutReason = text(status.path("stayOutReason"));
+        // One that waits for its readmission has all data, but can't stand in for a voter that is restarted.
+        boolean inSync = status.path("inSync").asBoolean() && stayOutReason == null;
         return new Answer(atMs, podUid, status.path("apiVersion").asText(), status.path("version").asText(),
                 status.path("clusterId").asText(""), role(status.path("role").asText()),
                 status.path("leader").asInt(), status.path("epoch").asLong(),
                 zxid(status.path("lastLoggedZxid").asText()), committed(status),
-                status.path("founded").asBoolean(), status.path("inSync").asBoolean(),
-                text(status.path("stayOutReason")), status.path("supportedLevel").asInt(),
+                status.path("founded").asBoolean(), inSync, stayOutReason, status.path("supportedLevel").asInt(),
                 settings(status.path("settings")), setAside(status.path("setAside")),
                 new Disk(status.path("diskShort").asBoolean(), status.path("writesRefused").asBoolean()));
     }

@@ -33,6 +33,14 @@ class AdminClientTest {
     }
 
     @Test
+    void aMemberThatHasAllDataButStaysOutIsInNoQuorum() {
+        try (var admin = new AdminClient()) {
+            assertThat(admin.parse("{\"inSync\":true,\"stayOutReason\":\"another disk\"}", "uid", 0).inSync())
+                    .isFalse();
+        }
+    }
+
+    @Test
     void aRoleOfALaterReleaseIsUnknown() {
         try (var admin = new AdminClient()) {
             assertThat(admin.parse("{\"role\":\"witness\"}", "uid", 0).role()).isEqualTo(Role.UNKNOWN);
