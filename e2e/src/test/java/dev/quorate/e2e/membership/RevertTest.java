@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import dev.quorate.e2e.process.DataFolders;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.ZooDefs.Ids;
@@ -32,7 +33,7 @@ class RevertTest extends Reconfigurable {
         ensemble.member(3).start();
         awaitStatus(2, "\"setAside\":\\{|\"inSync\":true");
         ensemble.member(1).start();
-        awaitStatus(2, "\"change\":null.*\"inSync\":true,\"stayOutReason\":null");
+        awaitStatus(2, "\"inSync\":true,\"stayOutReason\":null");
         ensemble.member(1).kill();
         create(2, "/after");
         assertThat(children(2)).contains("seen", "missed", "after");
@@ -97,8 +98,9 @@ class RevertTest extends Reconfigurable {
         return ensemble.member(id).folder().resolve("data");
     }
 
+    /** Asks often: what a member says must hold from the first moment. */
     private void awaitStatus(int id, String pattern) {
-        await().atMost(AdminClient.LIMIT)
+        await().atMost(AdminClient.LIMIT).pollInterval(Duration.ofMillis(1))
                 .untilAsserted(() -> assertThat(ensemble.member(id).status().orElse("")).containsPattern(pattern));
     }
 

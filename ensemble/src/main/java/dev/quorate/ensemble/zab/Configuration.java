@@ -98,6 +98,16 @@ public record Configuration(
         return member != null && member.voter() && member.incarnation() == incarnation;
     }
 
+    /** Whether the vote of this id is that of another disk, among the old members or the next ones. */
+    boolean countsOtherDisk(int id, long incarnation) {
+        return countsOtherDisk(members, id, incarnation) || (next != null && countsOtherDisk(next, id, incarnation));
+    }
+
+    private static boolean countsOtherDisk(List<ConfigMember> among, int id, long incarnation) {
+        ConfigMember member = find(among, id);
+        return member != null && member.voter() && member.incarnation() != incarnation;
+    }
+
     /** Whether this disk's votes will still count when the change that is under way, if any, is done. */
     public boolean staysVoter(int id, long incarnation) {
         return isVoter(next == null ? members : next, id, incarnation);

@@ -6,6 +6,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A member whose disk is not the one that the ensemble gave a vote: what the other one promised is not known here. It
  * founds nothing, learns from a leader, and votes again only when a change of the configuration names this disk.
+ * While that change is joint the old quorum still does without it: were it ready then, another voter might be taken away.
  */
 final class OtherDisk {
     private OtherDisk() {}
@@ -17,8 +18,8 @@ final class OtherDisk {
      * @param inSync whether it has the ensemble's history
      */
     static @Nullable String describe(Context context, @Nullable String lost, boolean inSync) {
-        ConfigMember known = context.configuration().member(context.id());
-        boolean another = !context.founding().isEmpty() && known != null && known.voter() && !context.isVoter();
+        boolean another = !context.founding().isEmpty()
+                && context.configuration().countsOtherDisk(context.id(), context.settings().incarnation());
         boolean refilled = context.history().lastZxid() != Zxid.NONE;
         if (!another && (lost == null || refilled || context.isVoter())) {
             return null;
@@ -34,7 +35,7 @@ final class OtherDisk {
                     + "There is no other voter that could refill it: put back an intact copy of the data folder, or"
                     + " begin with an empty one without the data";
         }
-        return before + "It founds no ensemble, and waits for a leader to refill it: most of the voters " + voters
-                + " are needed with their data, or one of them is told to go on alone (POST /v1/recover)";
+        return before + "It founds no ensemble, and waits for a leader to refill and readmit it: most of the voters "
+                + voters + " are needed with their data, or one of them is told to go on alone (POST /v1/recover)";
     }
 }

@@ -213,11 +213,41 @@ class ReconfigRulesTest {
                 List.of(new ConfigurationAt(Zxid.of(1, 1), OLD.changed(9, 1, voters(2, 3))))).fenced(E1).linkUp(2);
         rig.receive(2, Rig.ballot(1, E1, 0));
         assertThat(rig.sentTo(2)).noneMatch(m -> m instanceof Message.Ballot b && b.viable());
+        assertThat(catchUp(rig).peer.view().inSync()).isFalse();
+        assertThat(rig.peer.view().stayOutReason()).contains("not part of the ensemble any more");
+    }
+
+    @Test
+    void anotherDiskStaysOutUntilItsReadmissionIsFinal() {
+        List<ConfigMember> formerDisk = voters(2, 3);
+        formerDisk.add(new ConfigMember(1, 666, true, "m1"));
+        Configuration before = OLD.changed(9, 1, formerDisk);
+        assertThat(inSyncUnder(before).stayOutReason()).contains("readmits");
+        assertThat(inSyncUnder(before.joint(voters(1, 2, 3))).stayOutReason()).as("2 and 3 are both still needed")
+                .contains("readmits");
+        assertThat(inSyncUnder(OLD).stayOutReason()).isNull();
+        assertThat(inSyncUnder(OLD.joint(formerDisk)).stayOutReason()).contains("readmits");
+    }
+
+    @Test
+    void whoBecomesAVoterOrCeasesToBeOneDoesNotStayOut() {
+        List<ConfigMember> observing = voters(2, 3, 4);
+        observing.add(new ConfigMember(1, 0, false, "m1"));
+        assertThat(inSyncUnder(OLD.changed(9, 1, observing).joint(voters(1, 2, 3))).stayOutReason()).isNull();
+        assertThat(inSyncUnder(OLD.joint(observing)).stayOutReason()).isNull();
+    }
+
+    /** Member 1, up to date with leader 2. */
+    private static PeerView inSyncUnder(Configuration inForce) {
+        Rig rig = new Rig(Rig.SETTINGS, Rig.founders(3), Rig.recovered(3, 1, 1, E1),
+                List.of(new ConfigurationAt(Zxid.of(1, 1), inForce))).fenced(E1).linkUp(2);
+        return catchUp(rig).peer.view();
+    }
+
+    private static Rig catchUp(Rig rig) {
         rig.receive(2, new Message.Lead(2, true, 2, E1)).receive(2, new Message.NewEpoch(2)).saved();
         rig.receive(2, new Message.Diff(2, E1)).receive(2, new Message.NewLeader(2, E1)).saved();
-        rig.receive(2, new Message.UpToDate(2, E1));
-        assertThat(rig.peer.view().inSync()).isFalse();
-        assertThat(rig.peer.view().stayOutReason()).contains("not part of the ensemble any more");
+        return rig.receive(2, new Message.UpToDate(2, E1));
     }
 
     @Test
