@@ -1,5 +1,8 @@
 package dev.quorate.e2e.membership;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
 import dev.quorate.e2e.process.EnsembleProcesses;
 import dev.quorate.e2e.process.MemberProcess;
 import dev.quorate.e2e.process.ServerKind;
@@ -52,6 +55,16 @@ abstract class Reconfigurable {
         }
         return EnsembleProcesses.start(new EnsembleProcesses.Options(ServerKind.chosen(),
                 Files.createTempDirectory(folder, "members"), size).with(settings));
+    }
+
+    Path data(int id) {
+        return ensemble.member(id).folder().resolve("data");
+    }
+
+    /** Asks often: what a member says must hold from the first moment. */
+    void awaitStatus(int id, String pattern) {
+        await().atMost(AdminClient.LIMIT).pollInterval(Duration.ofMillis(1))
+                .untilAsserted(() -> assertThat(ensemble.member(id).status().orElse("")).containsPattern(pattern));
     }
 
     /** Status and body of the answer. */

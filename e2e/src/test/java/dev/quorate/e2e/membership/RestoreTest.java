@@ -4,10 +4,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.quorate.e2e.process.DataFolders;
 import dev.quorate.e2e.process.MemberProcess;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.ZooDefs.Ids;
@@ -26,6 +28,8 @@ class RestoreTest extends Reconfigurable {
         ensemble.awaitServing(AdminClient.LIMIT);
         try (var client = new AdminClient(ensemble.member(1))) {
             client.client.create("/kept", "1".getBytes(UTF_8), Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
+            // The other two are a quorum, but it is the second that goes on.
+            DataFolders.awaitWitness(data(1), 2, client.client.exists("/kept", false).getCzxid());
         }
     }
 
@@ -34,20 +38,20 @@ class RestoreTest extends Reconfigurable {
         startUnder("second", 1, 2, 3);
         var chosen = ensemble.member(2);
         for (var member : ensemble.members()) {
-            await().atMost(AdminClient.LIMIT).until(() -> member.status().orElse("").contains("\"setAside\":{"));
-            assertThat(member.status().orElseThrow()).contains("\"role\":\"founding\"", "\"damage\":null");
+            awaitStatus(member.id(), "\"setAside\":\\{");
+            assertThat(status(member)).contains("\"role\":\"founding\"", "\"damage\":null");
         }
         assertThat(recover(chosen, "[]")).startsWith("202").contains("send the same again");
         await().atMost(AdminClient.LIMIT).ignoreExceptions().until(() -> recover(chosen, "[]").startsWith("200"));
         chosen.checkAlive();
-        assertThat(chosen.status().orElseThrow()).contains("\"voters\":[2]", "\"observers\":[1,3]",
+        assertThat(status(chosen)).contains("\"voters\":[2]", "\"observers\":[1,3]",
                 "\"setAside\":null");
 
         var lines = ensemble.members().stream().filter(member -> !member.equals(chosen))
                 .map(MemberProcess::serverLine).collect(Collectors.joining("\",\""));
         await().atMost(AdminClient.LIMIT).pollInterval(Duration.ofMillis(100)).until(() -> post(chosen,
                 "/v1/reconfig", "{\"add\":[\"" + lines + "\"]}", TOKEN).statusCode() == 200);
-        assertThat(chosen.status().orElseThrow()).contains("\"voters\":[1,2,3]");
+        assertThat(status(chosen)).contains("\"voters\":[1,2,3]");
         chosen.kill();
         try (var client = new AdminClient(ensemble.member(3))) {
             assertThat(client.client.getData("/kept", false, null)).isEqualTo("1".getBytes(UTF_8));
@@ -63,21 +67,25 @@ class RestoreTest extends Reconfigurable {
         await().atMost(AdminClient.LIMIT).ignoreExceptions()
                 .until(() -> recover(ensemble.member(2), "[]").contains("member 1 has data"));
         await().atMost(AdminClient.LIMIT).until(() -> recover(survivor, "[]").startsWith("200"));
-        assertThat(survivor.status().orElseThrow()).contains("\"voters\":[1]", "\"observers\":[2,3]");
+        assertThat(status(survivor)).contains("\"voters\":[1]", "\"observers\":[2,3]");
         await().atMost(AdminClient.LIMIT).until(() -> ensemble.member(2).role().filter("observer"::equals).isPresent());
-        assertThat(ensemble.member(2).status().orElseThrow()).contains("\"setAside\":null");
+        assertThat(status(ensemble.member(2))).contains("\"setAside\":null");
     }
 
     @Test
     void aQuorumThatServesRefillsWhoeverWasRestored() throws Exception {
         startUnder("second", 2);
         var restored = ensemble.member(2);
-        await().atMost(AdminClient.LIMIT).until(() -> restored.status().orElse("").contains("\"inSync\":true"));
+        awaitStatus(restored.id(), "\"inSync\":true");
         assertThat(recover(restored, "[1]")).startsWith("409").contains("QuorumLeft");
-        assertThat(restored.status().orElseThrow()).contains("\"setAside\":null");
+        assertThat(status(restored)).contains("\"setAside\":null");
         // Once it is in sync, the leader readmits it.
-        await().atMost(AdminClient.LIMIT)
-                .until(() -> restored.status().orElse("").contains("\"stayOutReason\":null"));
+        awaitStatus(restored.id(), "\"stayOutReason\":null");
+    }
+
+    /** A busy machine may leave one question unanswered. */
+    private static String status(MemberProcess member) {
+        return await().atMost(AdminClient.LIMIT).until(member::status, Optional::isPresent).orElseThrow();
     }
 
     /** These members are killed, and started on volumes that are the same in all but their claims. */

@@ -6,7 +6,6 @@ import static org.awaitility.Awaitility.await;
 import dev.quorate.e2e.process.DataFolders;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.ZooDefs.Ids;
@@ -75,10 +74,12 @@ class RevertTest extends Reconfigurable {
         create(1, "/apart");
     }
 
-    /** Of members that run on afterwards: their boot numbers will show nothing. */
+    /** At one moment, of members that run on afterwards: their boot numbers will show nothing. */
     private void takeSnapshot(int... ids) throws IOException {
         for (int id : ids) {
             ensemble.member(id).pause();
+        }
+        for (int id : ids) {
             DataFolders.copy(data(id), snapshots.resolve("of-" + id));
             ensemble.member(id).resume();
         }
@@ -92,16 +93,6 @@ class RevertTest extends Reconfigurable {
             DataFolders.copy(snapshots.resolve("of-" + id), data(id));
             ensemble.member(id).start();
         }
-    }
-
-    private Path data(int id) {
-        return ensemble.member(id).folder().resolve("data");
-    }
-
-    /** Asks often: what a member says must hold from the first moment. */
-    private void awaitStatus(int id, String pattern) {
-        await().atMost(AdminClient.LIMIT).pollInterval(Duration.ofMillis(1))
-                .untilAsserted(() -> assertThat(ensemble.member(id).status().orElse("")).containsPattern(pattern));
     }
 
     private long create(int id, String path) throws Exception {
