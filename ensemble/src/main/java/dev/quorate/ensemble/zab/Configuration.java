@@ -99,7 +99,7 @@ public record Configuration(
     }
 
     /** Whether the vote of this id is that of another disk, among the old members or the next ones. */
-    boolean countsOtherDisk(int id, long incarnation) {
+    public boolean countsOtherDisk(int id, long incarnation) {
         return countsOtherDisk(members, id, incarnation) || (next != null && countsOtherDisk(next, id, incarnation));
     }
 

@@ -107,6 +107,9 @@ final class Leading implements Role {
                 return next;
             }
         }
+        if (sync != null) {
+            sync.beginAccepted(learners);
+        }
         if (context.nowMs() >= nextRoundMs) {
             callForLearners();
             beginRound();
@@ -269,7 +272,7 @@ final class Leading implements Role {
         boolean ahead = learners.isAhead(learner.link(), ack.currentEpoch(), ack.lastZxid());
         learner.accepted(ack.intactZxid());
         if (sync != null) {
-            sync.begin(learner, ack.intactZxid());
+            sync.beginAccepted(learners);
             return Next.STAY;
         }
         if (!context.isVoter(learner.link())) {
@@ -294,11 +297,7 @@ final class Leading implements Role {
         sync = started;
         broadcast = new Broadcast(context, learners, started, epoch);
         save(epoch);
-        for (Learner learner : learners.all()) {
-            if (learner.state() == Learner.State.ACCEPTED) {
-                started.begin(learner, learner.lastZxid());
-            }
-        }
+        started.beginAccepted(learners);
         beginRound();
         return Next.STAY;
     }

@@ -20,6 +20,22 @@ final class LearnerSync {
         this.epoch = epoch;
     }
 
+    /**
+     * Begins with those that have accepted the epoch. A voter's other disk gives up what it has set aside when it is
+     * refilled, so it waits while this leader has no quorum: then a person may have to choose which data goes on.
+     */
+    void beginAccepted(Learners learners) {
+        for (Learner learner : learners.all()) {
+            if (learner.state() == Learner.State.ACCEPTED && (!hasOtherDisk(learner) || learners.areQuorum(epoch))) {
+                begin(learner, learner.lastZxid());
+            }
+        }
+    }
+
+    private boolean hasOtherDisk(Learner learner) {
+        return context.configuration().countsOtherDisk(learner.id(), learner.link().info().incarnation());
+    }
+
     /** Plans for a learner whose history, or staged snapshot, ends at {@code lastZxid}. */
     void begin(Learner learner, long lastZxid) {
         History history = context.history();

@@ -230,6 +230,16 @@ class ReconfigRulesTest {
     }
 
     @Test
+    void anotherDiskIsRefilledOnlyByALeaderThatHasAQuorum() {
+        Rig rig = Rig.founded(3, 1, 1, E1).activate(2).linkDown(2).linkUp(2, 666, true)
+                .receive(2, new Message.LearnerInfo(0)).receive(2, new Message.AckEpoch(2, true, 0, Zxid.NONE));
+        assertThat(rig.sentTo(2)).isEmpty();
+        assertThat(rig.tickAfter(10).sentTo(2)).noneMatch(Message.Diff.class::isInstance);
+        rig.linkUp(3).receive(3, new Message.LearnerInfo(1));
+        assertThat(rig.tickAfter(10).sentTo(2)).anyMatch(Message.Diff.class::isInstance);
+    }
+
+    @Test
     void whoBecomesAVoterOrCeasesToBeOneDoesNotStayOut() {
         List<ConfigMember> observing = voters(2, 3, 4);
         observing.add(new ConfigMember(1, 0, false, "m1"));
