@@ -34,6 +34,13 @@ public record Observation(Status status, Traffic traffic, boolean leaving) {
         return status.peer().inSync() && status.peer().stayOutReason() == null;
     }
 
+    /** Whether a leader has refilled this member's disk, while its vote is still that of the former one. */
+    boolean awaitsReadmission() {
+        var who = status.identity();
+        return status.peer().epoch() > 0 && status.setAside() == null
+                && status.peer().configuration().countsOtherDisk(who.id(), who.incarnation());
+    }
+
     /** Why it does not serve, or soon will not, in one line. */
     public String reasonNotServing() {
         if (leaving) {

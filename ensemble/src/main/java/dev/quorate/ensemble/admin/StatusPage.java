@@ -117,6 +117,7 @@ final class StatusPage {
         json.writeBooleanField("founded", who.founded());
         json.writeBooleanField("inSync", seen.status().peer().inSync());
         json.writeStringField("stayOutReason", seen.status().peer().stayOutReason());
+        json.writeBooleanField("awaitsReadmission", seen.awaitsReadmission());
         setAside(seen.status().setAside(), json);
         json.writeStringField("clientAddress", who.clientAddress());
         json.writeNumberField("sessions", tree.sessions());

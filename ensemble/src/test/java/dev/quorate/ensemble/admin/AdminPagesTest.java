@@ -28,6 +28,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class AdminPagesTest {
+    private long votingIncarnation = 0xff;
     private static final String VERSION = "3.9.5-quorate-1.2.3, built on 11/21/2026 00:00 UTC";
     private static final Executor HUNG = input -> {};
 
@@ -48,10 +49,17 @@ class AdminPagesTest {
                 + member(1, "voter", "b") + "],\"learners\":["
                 + "{\"id\":2,\"incarnation\":\"c\",\"inSync\":true,\"lag\":1},"
                 + "{\"id\":4,\"incarnation\":\"e\",\"inSync\":false,\"lag\":9}],\"founded\":true,\"inSync\":true,\"stayOutReason\":null,"
+                + "\"awaitsReadmission\":false,"
                 + "\"setAside\":null,\"clientAddress\":\"h:2181\",\"sessions\":6,\"connections\":5,\"znodes\":40,\"watches\":7,"
                 + "\"digest\":\"abc\",\"diskUsableBytes\":4096,\"diskShort\":false,\"writesRefused\":false,"
                 + "\"settings\":{\"snapCount\":\"500\"}}\n");
         assertThat(fields(page.substring(page.indexOf('{')))).contains("stayOutReason", "digest");
+    }
+
+    @Test
+    void aMemberWithDataWhoseVoteIsAnotherDisksAwaitsItsReadmission() throws Exception {
+        votingIncarnation = 0xee;
+        assertThat(get(Runnable::run, looking("another disk"), "/v1/status")).contains("\"awaitsReadmission\":true");
     }
 
     @Test
@@ -235,7 +243,8 @@ class AdminPagesTest {
             List<LearnerView> learners, List<Integer> voters, List<Integer> observers) {
         return new Status(new Status.Identity(1, "c", 0xff, 3, true, "h:2181", 5000),
                 new PeerView(role, 2, 1, 0, inSync, 0x200000009L, 0x200000008L, 0x200000008L, learners, 13,
-                        Configuration.founding(List.of(new ConfigMember(1, 0, true, ""))), stayOutReason),
+                        Configuration.founding(List.of(new ConfigMember(1, votingIncarnation, true, ""))),
+                        stayOutReason),
                 new Status.Membership(configuration(voters, observers),
                         role == RoleName.LEADING ? configuration(List.of(1), List.of()).members() : null),
                 new Status.Tree(0x200000007L, 0xabc, 40, 2, 7, 1000, 6), new Status.Work(101, 102, 1, 0, 5000, 20),

@@ -82,7 +82,8 @@ public final class AdminClient implements AutoCloseable {
                 zxid(status.path("lastLoggedZxid").asText()), committed(status),
                 status.path("founded").asBoolean(), inSync, stayOutReason, status.path("supportedLevel").asInt(),
                 settings(status.path("settings")), setAside(status.path("setAside")),
-                new Disk(status.path("diskShort").asBoolean(), status.path("writesRefused").asBoolean()));
+                new Disk(status.path("diskShort").asBoolean(), status.path("writesRefused").asBoolean()),
+                status.path("awaitsReadmission").asBoolean());
     }
 
     private static Committed committed(JsonNode status) {

@@ -23,11 +23,13 @@ import org.jspecify.annotations.Nullable;
  * @param settings what it was given of the settings that change while it runs; null of a release that has none
  * @param setAside data that it found on its volume and does not go on with by itself; null without it
  * @param disk whether there is room for more data
+ * @param awaitsReadmission whether it has the data from a leader, while its vote is still that of its former disk
  */
 public record Answer(long atMs, String podUid, String apiVersion, String version, String clusterId, Role role,
         int leader, long epoch, long lastLoggedZxid, Committed committed, boolean founded, boolean inSync,
         @Nullable String stayOutReason,
-        int supportedLevel, @Nullable SortedMap<String, String> settings, @Nullable SetAside setAside, Disk disk) {
+        int supportedLevel, @Nullable SortedMap<String, String> settings, @Nullable SetAside setAside, Disk disk,
+        boolean awaitsReadmission) {
     /** The version of the admin API that this operator speaks. A member of another one gets no voluntary step. */
     public static final String API_VERSION = "v1";
 
@@ -36,7 +38,7 @@ public record Answer(long atMs, String podUid, String apiVersion, String version
             int leader, long epoch, long lastLoggedZxid, Committed committed, boolean founded, boolean inSync,
             @Nullable String stayOutReason, int supportedLevel, @Nullable SortedMap<String, String> settings) {
         this(atMs, podUid, apiVersion, version, clusterId, role, leader, epoch, lastLoggedZxid, committed, founded,
-                inSync, stayOutReason, supportedLevel, settings, null, Disk.WITH_ROOM);
+                inSync, stayOutReason, supportedLevel, settings, null, Disk.WITH_ROOM, false);
     }
 
     /**
@@ -105,6 +107,6 @@ public record Answer(long atMs, String podUid, String apiVersion, String version
     /** The same without what moves with time and load: what is left to compare is news. */
     public Answer news() {
         return new Answer(0, podUid, apiVersion, version, clusterId, role, leader, epoch, 0, committed, founded,
-                inSync, stayOutReason, supportedLevel, settings, setAside, disk);
+                inSync, stayOutReason, supportedLevel, settings, setAside, disk, awaitsReadmission);
     }
 }

@@ -31,7 +31,13 @@ final class Recovery {
     /** Where the ensemble goes on with what was restored, all who were restored stay members and are refilled. */
     private static List<Integer> givenUp(Observed seen, Membership membership, SortedMap<Integer, String> lost) {
         boolean restored = newest(seen, membership, lost).isEmpty();
-        return lost.keySet().stream().filter(id -> !restored || setAside(seen, id).isEmpty()).toList();
+        return lost.keySet().stream().filter(id -> !isRefilled(seen, id))
+                .filter(id -> !restored || setAside(seen, id).isEmpty()).toList();
+    }
+
+    /** Its vote was lost with its former disk, but it has data, maybe the newest: it stays a member. */
+    private static boolean isRefilled(Observed seen, int id) {
+        return seen.answer(id).filter(Answer::awaitsReadmission).isPresent();
     }
 
     private static Optional<Answer.SetAside> setAside(Observed seen, int id) {
@@ -133,7 +139,7 @@ final class Recovery {
      */
     private static Optional<PodSeen> newest(Observed seen, Membership membership, SortedMap<Integer, String> lost) {
         return membership.all().stream()
-                .filter(id -> !lost.containsKey(id) && seen.answer(id).isPresent())
+                .filter(id -> isRefilled(seen, id) || (!lost.containsKey(id) && seen.answer(id).isPresent()))
                 .filter(id -> answer(seen, id).committed().names(id) && answer(seen, id).epoch() > 0)
                 .max(Comparator
                         .<Integer>comparingLong(id -> answer(seen, id).epoch())

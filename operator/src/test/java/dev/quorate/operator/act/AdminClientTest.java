@@ -28,15 +28,17 @@ class AdminClientTest {
                     "uid", 7);
             assertThat(answer).isEqualTo(new Answer(7, "uid", "v1", "0.1.0", "c", Role.FOLLOWER, 1, 2, 0x200000007L,
                     new Committed(0x200000001L, 1, 5, List.of(1, 2, 3), List.of(4), true, List.of(1, 5)), true, true,
-                    null, 2, new TreeMap<>(Map.of("snapCount", "500")), null, new Disk(true, false)));
+                    null, 2, new TreeMap<>(Map.of("snapCount", "500")), null, new Disk(true, false), false));
         }
     }
 
     @Test
     void aMemberThatHasAllDataButStaysOutIsInNoQuorum() {
         try (var admin = new AdminClient()) {
-            assertThat(admin.parse("{\"inSync\":true,\"stayOutReason\":\"another disk\"}", "uid", 0).inSync())
-                    .isFalse();
+            Answer answer = admin.parse("""
+                    {"inSync":true,"stayOutReason":"another disk","awaitsReadmission":true}""", "uid", 0);
+            assertThat(answer.inSync()).isFalse();
+            assertThat(answer.awaitsReadmission()).isTrue();
         }
     }
 

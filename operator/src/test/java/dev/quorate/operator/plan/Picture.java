@@ -123,6 +123,6 @@ final class Picture {
                 claim.identity.clusterId(), role,
                 inSync ? world.leader : 0, 1, claim.logged, committed, claim.diskOf != null, inSync, stayOut,
                 World.supportedLevel(World.image(member)), member.settings, null,
-                new Answer.Disk(world.full.contains(id), world.full.size() > world.voters.size() / 2));
+                new Answer.Disk(world.full.contains(id), world.full.size() > world.voters.size() / 2), false);
     }
 }

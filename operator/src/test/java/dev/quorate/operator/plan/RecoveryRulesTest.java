@@ -238,6 +238,33 @@ class RecoveryRulesTest {
         assertThat(consentAskedFor(seen)).contains(List.of(1, 2));
     }
 
+    @Test
+    void whoWasRefilledButNotReadmittedIsNotGivenUpAndMayHaveTheNewestData() {
+        run();
+        lose(1);
+        world.settle();
+        assertThat(consentAskedFor(secondIsRefilled(7, 2, 3))).contains(List.of(1, 2));
+        world.spec = Specs.giveUp(world.spec, List.of(1, 2));
+        assertThat(recovery(secondIsRefilled(7, 2, 3)).lost()).containsExactly(1);
+        assertThat(recovery(secondIsRefilled(7, 2, 3)).member().id()).isEqualTo(3);
+        assertThat(recovery(secondIsRefilled(9, 2, 3)).member().id()).isEqualTo(2);
+        lose(3);
+        assertThat(consentAskedFor(secondIsRefilled(7, 2))).as("it alone is left").contains(List.of(1, 2, 3));
+        world.spec = Specs.giveUp(world.spec, List.of(1, 2, 3));
+        assertThat(recovery(secondIsRefilled(7, 2)).lost()).containsExactly(1, 3);
+    }
+
+    /** These members look for a leader: the second with data up to this zxid, others up to 8. */
+    private Observed secondIsRefilled(long zxid, Integer... ids) {
+        Observed seen = world.look();
+        return answering(seen, answer -> {
+            boolean second = answer.equals(seen.answer(2).orElseThrow());
+            return new Answer(answer.atMs(), answer.podUid(), answer.apiVersion(), answer.version(),
+                    answer.clusterId(), Answer.Role.LOOKING, 0, 1, second ? zxid : 8, answer.committed(), true, false,
+                    second ? "another disk" : null, 1, null, null, Answer.Disk.WITH_ROOM, second);
+        }, ids);
+    }
+
     private static Observed thirdHasItsOwn(Observed seen, long zxid) {
         Answer third = seen.answer(3).orElseThrow();
         Answer own = new Answer(third.atMs(), third.podUid(), third.apiVersion(), third.version(), third.clusterId(),
@@ -255,7 +282,7 @@ class RecoveryRulesTest {
             return new Answer(answer.atMs(), answer.podUid(), answer.apiVersion(), answer.version(),
                     answer.clusterId(), Answer.Role.FOUNDING, 0, own == 0 ? 0 : 1, own,
                     new Committed(0, 0, 3, List.of(1, 2, 3), List.of(), false, List.of()), false, false, "a copy", 1,
-                    null, new Answer.SetAside(1, zxids[id - 1], false), Answer.Disk.WITH_ROOM);
+                    null, new Answer.SetAside(1, zxids[id - 1], false), Answer.Disk.WITH_ROOM, false);
         }, 1, 2, 3);
     }
 
