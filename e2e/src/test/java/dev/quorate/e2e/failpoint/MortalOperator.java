@@ -21,10 +21,14 @@ final class MortalOperator {
      */
     static @Nullable String work(String server, Door.Rules rules, BooleanSupplier isDone) throws Exception {
         try (var door = Door.open(server, rules); var connection = ModelCluster.connect(door.url())) {
-            BooleanSupplier isOver = () -> door.lastCall().isDone() || isDone.getAsBoolean();
-            var running = CompletableFuture.runAsync(() -> run(connection, door, isOver), Thread::startVirtualThread);
-            await().atMost(ModelCluster.SETTLED_WITHIN)
-                    .until(() -> isOver.getAsBoolean() || running.isCompletedExceptionally());
+            var killed = new CompletableFuture<Void>();
+            var running = CompletableFuture.runAsync(() -> run(connection, door, killed), Thread::startVirtualThread);
+            try {
+                await().atMost(ModelCluster.SETTLED_WITHIN)
+                        .until(() -> door.lastCall().isDone() || isDone.getAsBoolean() || running.isDone());
+            } finally {
+                killed.complete(null);
+            }
             String lastCall = door.lastCall().getNow(null);
             connection.close(); // dead: it can neither write nor read any more
             running.get(30, TimeUnit.SECONDS);
@@ -32,12 +36,12 @@ final class MortalOperator {
         }
     }
 
-    private static void run(KubernetesClient connection, Door door, BooleanSupplier isOver) {
+    private static void run(KubernetesClient connection, Door door, CompletableFuture<Void> killed) {
         try (var operator = Operator.start(connection, ModelCluster.SETTINGS, expected -> {})) {
-            await().atMost(ModelCluster.SETTLED_WITHIN).until(isOver::getAsBoolean);
+            killed.join();
         } catch (OperatorException failed) {
-            // The door shuts while it starts: that ends such a process, too.
-            if (!door.shuts()) {
+            // While it starts the door shuts, or what the one before did last turns out to have been all.
+            if (!killed.isDone() && !door.shuts()) {
                 throw failed;
             }
         }
