@@ -124,9 +124,33 @@
       <properties>
         <!-- hundreds of operators that were killed half way leave threads behind, which would disturb other tests -->
         <reuseForks>false</reuseForks>
-        <!-- the long forms say how long clients waited -->
-        <forkCount>1</forkCount>
       </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>default-test</id>
+                <configuration>
+                  <groups>!timed</groups>
+                </configuration>
+              </execution>
+              <execution>
+                <!-- the long forms that say how long clients waited have the machine for themselves -->
+                <id>timed</id>
+                <goals><goal>test</goal></goals>
+                <configuration>
+                  <groups>timed</groups>
+                  <forkCount>1</forkCount>
+                  <reuseForks>true</reuseForks>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
     <profile>
       <!-- the scenarios a second time, on a real Kubernetes -->
@@ -156,6 +180,12 @@
                 <id>default-test</id>
                 <configuration>
                   <!-- the longest scenarios run once, there -->
+                  <excludedGroups>longest</excludedGroups>
+                </configuration>
+              </execution>
+              <execution>
+                <id>timed</id>
+                <configuration>
                   <excludedGroups>longest</excludedGroups>
                 </configuration>
               </execution>

@@ -34,6 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** What users and their applications hold on to: roles as labels, the binding, and settings that restart nobody. */
 @Tag("cluster")
+@Tag("timed")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class RolesAndSettingsTest {
     private static final Duration LIMIT = Duration.ofMinutes(3);

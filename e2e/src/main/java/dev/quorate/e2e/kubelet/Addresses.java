@@ -28,7 +28,8 @@ final class Addresses implements AutoCloseable {
     static Addresses reserve() throws IOException {
         for (int tried = 0; tried < TRIES; tried++) {
             var random = ThreadLocalRandom.current();
-            var prefix = "127." + random.nextInt(10, 250) + "." + random.nextInt(1, 255) + ".";
+            // Below 100 are the networks that tests choose without a lock.
+            var prefix = "127." + random.nextInt(100, 250) + "." + random.nextInt(1, 255) + ".";
             var lock = new ServerSocket();
             try {
                 lock.bind(new InetSocketAddress(prefix + "1", LOCK_PORT));

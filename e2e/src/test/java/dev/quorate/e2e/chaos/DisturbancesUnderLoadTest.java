@@ -31,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
  * server that is away, operators that end, change, and come in between each other.
  */
 @Tag("cluster")
+@Tag("timed")
 @Tag("longest")
 @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)

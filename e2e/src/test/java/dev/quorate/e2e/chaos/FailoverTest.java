@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -25,6 +26,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /**
  * Leadership moves between real processes again and again: clients of the other members see nothing but a short wait.
  */
+@Tag("timed")
 class FailoverTest {
     private static final boolean FULL = Boolean.getBoolean("quorate.full");
     private static final int SHORT_ROUNDS = 3;

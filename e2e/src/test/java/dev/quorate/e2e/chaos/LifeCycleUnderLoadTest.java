@@ -31,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
  * is checked by zxid at the end.
  */
 @Tag("cluster")
+@Tag("timed")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class LifeCycleUnderLoadTest {

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** An Ensemble that the release before founded, under load while the operator's chart is upgraded to this one. */
 @Tag("cluster")
+@Tag("timed")
 @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
 @EnabledIfSystemProperty(named = "quorate.test.before", matches = ".+",
         disabledReason = "-Dquorate.test.before names no release before this one")

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Two Ensembles in one namespace, both under load, and the end of one, of its return, and of all. */
 @Tag("cluster")
+@Tag("timed")
 @Tag("longest")
 @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
