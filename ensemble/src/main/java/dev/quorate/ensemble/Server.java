@@ -50,7 +50,7 @@ final class Server implements AutoCloseable {
     /** Clients are read up to twice the limit: what takes more is of those that have left. */
     private static final int UNAPPLIED_PER_OUTSTANDING = 3;
 
-    private final BuildInfo build = BuildInfo.load();
+    private final BuildInfo build;
     private final Histogram fsyncNs = new Histogram();
     private final Network network;
     private final PeerTransport transport;
@@ -85,11 +85,12 @@ final class Server implements AutoCloseable {
     }
 
     private Server(Config config, Function<LongConsumer, Disk> disk, Fatal fatal) throws IOException {
+        // First of all: the network's classes take longer than all that is done until it is needed.
+        var networkReady = Meanwhile.start("network-start", () -> new Network(config.networkThreads()));
+        build = BuildInfo.load();
         var random = new SystemRandom();
         // The loop and the member need each other; nothing is posted before the loop is there.
         var posted = new Posted();
-        // The data waits for the disk and the network for its classes: one while the other does.
-        var networkReady = Meanwhile.start("network-start", () -> new Network(config.networkThreads()));
         var files = disk.apply(fsyncNs::record);
         storage = FileStorage.open(files, new LogThread("log"), posted::execute, storageSettings(config, random));
         witness = new Witness(new LivesFile(files, config.data().dataDir().toString()),

@@ -3,9 +3,9 @@ package dev.quorate.images;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
 import java.util.spi.ToolProvider;
 
 /** The Java runtime of an image: the modules that are needed, and the flags that hold without being given. */
@@ -30,8 +30,18 @@ final class JavaRuntime {
         if (code != 0) {
             throw new IllegalStateException("jlink ended with " + code + ", see above");
         }
+        var security = folder.resolve("conf/security/java.security");
         // Pods move between addresses: a name is worth what its server says now.
-        Files.writeString(folder.resolve("conf/security/java.security"),
-                "networkaddress.cache.ttl=0\nnetworkaddress.cache.negative.ttl=0\n", StandardOpenOption.APPEND);
+        Files.writeString(security, withHmacEarly(Files.readString(security))
+                + "networkaddress.cache.ttl=0\nnetworkaddress.cache.negative.ttl=0\n");
+    }
+
+    /**
+     * Providers are set up in their order until one has the algorithm. The one for HMAC changes places with the one for
+     * RSA signatures, so that a member sets up neither elliptic curves nor TLS. They have no algorithm in common.
+     */
+    private static String withHmacEarly(String security) {
+        return Pattern.compile("(?m)^(security\\.provider\\.\\d+=)(SunJCE|SunRsaSign)$").matcher(security)
+                .replaceAll(line -> line.group(2).equals("SunJCE") ? "$1SunRsaSign" : "$1SunJCE");
     }
 }

@@ -36,7 +36,12 @@ record Product(String id, String title, String mainClass, List<String> arguments
             new Product("ensemble", "The server of Quorate, a ZooKeeper-compatible coordination service",
                     "dev.quorate.ensemble.Main", List.of("/etc/quorate/zoo.cfg"), List.of(2181, 2888, 8080), List.of(),
                     // The data has the heap. What network and disk hold outside of it is bounded by as much again.
-                    List.of("-XX:MaxRAMPercentage=45", "-XX:+UseG1GC", "-XX:MaxGCPauseMillis=20"),
+                    List.of("-XX:MaxRAMPercentage=45", "-XX:+UseG1GC", "-XX:MaxGCPauseMillis=20",
+                            // Here this only raises the first size of the heap, and unlike -Xms clashes with no other
+                            // flag. A small container would begin with 8 MB, and mark them twice while it starts.
+                            "-XX:NewSize=16m",
+                            // A member reflects to start and to dial, too seldom to generate classes for it.
+                            "-Djdk.reflect.useNativeAccessorOnly=true"),
                     List.of("src/main/compiler.options")),
             new Product("operator", "The Kubernetes operator of Quorate", "dev.quorate.operator.Main", List.of(),
                     List.of(8081), List.of("java.net.http", "jdk.httpserver"),
