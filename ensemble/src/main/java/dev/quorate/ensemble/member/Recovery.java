@@ -11,9 +11,7 @@ import dev.quorate.ensemble.zab.Configuration;
 import dev.quorate.ensemble.zab.Event;
 import dev.quorate.ensemble.zab.Payload;
 import dev.quorate.ensemble.zab.Peer;
-import dev.quorate.ensemble.zab.PeerView;
 import dev.quorate.ensemble.zab.Survival;
-import dev.quorate.ensemble.zab.Zxid;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -63,14 +61,11 @@ final class Recovery {
     /** Who has no data may have some that was set aside; with that it goes on only where nobody else could. */
     private Survival survival(Peer peer, List<Integer> lost) {
         SetAside setAside = storage.setAside();
-        PeerView now = peer.view();
-        if (setAside == null || now.inSync())
+        if (setAside == null || peer.view().inSync())
             return peer.survival(lost);
         if (setAside.damage() != null)
             return new Survival.Refused(Survival.Reason.DAMAGED, setAside.damage());
-        return now.epoch() == 0 && now.lastLoggedZxid() == Zxid.NONE
-                ? peer.restoration()
-                : peer.survivalWithRestored(lost);
+        return peer.survivalWithRestored(lost);
     }
 
     private static Payload payload(Configuration next) {

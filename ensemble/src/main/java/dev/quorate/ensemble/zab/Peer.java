@@ -153,12 +153,18 @@ public final class Peer {
      * Whether data that was set aside may be put back in its place, for a member that has no other. It does not vote
      * with it; but who has data of its own comes first. While that is undecided it may be asked again.
      */
-    public Survival restoration() {
+    Survival restoration() {
         return role.restoration();
     }
 
-    /** As {@link #survival}, with data that was put back: any voter that has its own comes first, however old. */
+    /**
+     * As {@link #survival}, with data that was set aside. That has to be put back first, also where a refill broke off
+     * and left some entries; then any voter that has its own comes first, however old.
+     */
     public Survival survivalWithRestored(List<Integer> lost) {
+        if (context.currentEpoch() == 0) {
+            return restoration();
+        }
         Survival survival = survival(lost);
         List<Integer> voters = context.links().stream().filter(context::isVoter).map(Link::peer).toList();
         return survival instanceof Survival.Possible && !voters.isEmpty()

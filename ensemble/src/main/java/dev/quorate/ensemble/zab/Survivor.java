@@ -46,13 +46,14 @@ final class Survivor {
 
     /**
      * Whether a member without data may take up what it had set aside. Whoever is linked was told of the founding, and
-     * says in a ballot what it has; who says nothing may follow a leader.
+     * says in a ballot what it has; who says nothing may follow a leader. Entries without an epoch are no data: they are
+     * the beginning of a refill that broke off.
      */
     static Survival restoration(Context context, Map<Integer, Message.Ballot> ballots) {
         boolean silent = false;
         for (Link link : context.links()) {
             Message.Ballot ballot = ballots.get(link.peer());
-            if (ballot != null && (ballot.currentEpoch() > 0 || ballot.lastZxid() != Zxid.NONE)) {
+            if (ballot != null && ballot.currentEpoch() > 0) {
                 return refused(Reason.MEMBER_NEWER,
                         "member " + link.peer() + " has data, and this one only what was set"
                                 + " aside: ask that one; or stop it and name it as lost, too, if it can't go on");

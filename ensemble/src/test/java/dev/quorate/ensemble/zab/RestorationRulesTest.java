@@ -49,6 +49,19 @@ class RestorationRulesTest {
     }
 
     @Test
+    void theEntriesOfARefillThatBrokeOffAreNothingToGoOnWith() {
+        Rig rig = new Rig(PeerSettings.defaults(1, 900), Rig.founders(3), Rig.recovered(3, 1, 0, E1)).fenced(E1)
+                .pass(2100);
+        assertThat(rig.peer.survivalWithRestored(List.of(2, 3, 4))).isEqualTo(new Survival.Restorable());
+    }
+
+    @Test
+    void anothersRefillThatBrokeOffIsNoObstacle() {
+        Rig rig = told().pass(2100).receive(2, Rig.ballot(0, E1, 0));
+        assertThat(rig.peer.restoration()).isEqualTo(new Survival.Restorable());
+    }
+
+    @Test
     void withALeaderThereIsNothingToPutBack() {
         assertThat(Rig.founded(3, 1, 1, E1).activate(2).peer.restoration()).isEqualTo(new Survival.Undecided());
     }
