@@ -21,11 +21,20 @@ final class Recovery {
     static Optional<Step> recover(Observed seen, Desired desired, Membership membership) {
         SortedMap<Integer, String> lost = QuorumLoss.lost(seen, membership);
         boolean agreed = !lost.isEmpty() && named(seen, membership).equals(lost.keySet())
-                && silent(seen, membership, lost).isEmpty();
+                && !isUsedUp(seen, membership, lost) && silent(seen, membership, lost).isEmpty();
         return agreed
                 ? newest(seen, membership, lost).or(() -> restored(seen, lost)).flatMap(Contacts::of)
                         .map(member -> new Step.RecoverQuorum(member, givenUp(seen, membership, lost)))
                 : Optional.empty();
+    }
+
+    /**
+     * A consent that names a former member is of an earlier loss. Whoever else it names has stayed, and may be the very
+     * one that went on. Of restored data that can't be told: who its members are is known only after the consent.
+     */
+    private static boolean isUsedUp(Observed seen, Membership membership, SortedMap<Integer, String> lost) {
+        return newest(seen, membership, lost).isPresent() && seen.spec().lostMembers().stream()
+                .anyMatch(id -> id <= membership.highestId() && !membership.running().contains(id));
     }
 
     /** Where the ensemble goes on with what was restored, all who were restored stay members and are refilled. */
@@ -78,6 +87,11 @@ final class Recovery {
                         + restored.get().name() + ", and without all that was written later: " + command(seen, lost);
             }
             return laterAside(seen, membership, lost) + "If they are lost for good, go on without what only they have: "
+                    + command(seen, lost);
+        }
+        if (isUsedUp(seen, membership, lost)) {
+            return "spec.recovery.lostMembers names former members, so it is taken for the consent to an earlier loss. "
+                    + laterAside(seen, membership, lost) + "To go on without those that are lost now: "
                     + command(seen, lost);
         }
         return silent.isEmpty()

@@ -162,7 +162,8 @@ final class StatusWriter {
                 .filter(seen.spec().lostMembers()::contains).map(seen.names()::pod).collect(Collectors.joining(", "));
         return names.isEmpty()
                 ? ""
-                : ". But spec.recovery.lostMembers gives up " + names + " as soon as a quorum is lost: take them out";
+                : ". But spec.recovery.lostMembers may give up " + names
+                        + " as soon as a quorum is lost: take them out";
     }
 
     private Condition progressing() {

@@ -254,6 +254,27 @@ class RecoveryRulesTest {
         assertThat(recovery(secondIsRefilled(7, 2)).lost()).containsExactly(1, 3);
     }
 
+    @Test
+    void theConsentByWhichAMemberWentOnDoesNotGiveItUpLater() {
+        run();
+        lose(1, 2);
+        world.settle();
+        while (Planner.plan(thirdObservesSecond()).step() instanceof Step.ApplyObjects objects) {
+            new ModelActuator(world).perform(objects);
+        }
+        world.spec = Specs.giveUp(world.spec, List.of(1, 2));
+        assertThat(Planner.plan(thirdObservesSecond()).step()).isNotInstanceOf(Step.RecoverQuorum.class);
+        assertThat(consentAskedFor(thirdObservesSecond())).contains(List.of(2));
+        world.spec = Specs.giveUp(world.spec, List.of(2));
+        assertThat(recovery(thirdObservesSecond()).lost()).containsExactly(2);
+    }
+
+    private Observed thirdObservesSecond() {
+        return answering(world.look(), answer -> new Answer(answer.atMs(), answer.podUid(), answer.apiVersion(),
+                answer.version(), answer.clusterId(), Answer.Role.LOOKING, 0, 1, 1,
+                new Committed(1, 1, 3, List.of(2), List.of(3), false, List.of()), true, false, null, 1, null), 3);
+    }
+
     /** These members look for a leader: the second with data up to this zxid, others up to 8. */
     private Observed secondIsRefilled(long zxid, Integer... ids) {
         Observed seen = world.look();

@@ -68,7 +68,7 @@ class StatusWriterTest {
                 HealSpec.defaults(), null, new RecoverySpec(List.of(3, 9)));
         EnsembleStatus status = status(seen(spec, Set.of(1, 2, 3), 0), DONE, null);
         is(status, "Ready", Status.True, "AllMembersServe");
-        assertThat(condition(status, "Ready").message()).contains("lostMembers gives up zk-3 as soon as");
+        assertThat(condition(status, "Ready").message()).contains("lostMembers may give up zk-3 as soon as");
     }
 
     @Test
