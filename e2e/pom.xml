@@ -94,6 +94,7 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <systemPropertyVariables>
+            <quorate.fork>$${surefire.forkNumber}</quorate.fork>
             <quorate.archive>${project.build.directory}/member-tests.jsa</quorate.archive>
             <quorate.classes>${maven.multiModuleProjectDirectory}/images/src/main/resources/dev/quorate/images/ensemble.classes</quorate.classes>
           </systemPropertyVariables>
@@ -138,13 +139,12 @@
                 </configuration>
               </execution>
               <execution>
-                <!-- the long forms that say how long clients waited have the machine for themselves -->
+                <!-- the long forms that judge how long something takes have the machine for themselves -->
                 <id>timed</id>
                 <goals><goal>test</goal></goals>
                 <configuration>
                   <groups>timed</groups>
                   <forkCount>1</forkCount>
-                  <reuseForks>true</reuseForks>
                 </configuration>
               </execution>
             </executions>

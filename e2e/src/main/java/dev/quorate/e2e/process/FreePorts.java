@@ -12,8 +12,9 @@ import java.util.concurrent.ThreadLocalRandom;
  * moment.
  */
 public final class FreePorts {
-    private static final int FIRST = 12_000;
-    private static final int LAST = 31_999;
+    /** For the same reason the two JVMs that run tests at a time have a range each. */
+    private static final int FIRST = Integer.getInteger("quorate.fork", 1) % 2 == 1 ? 12_000 : 22_000;
+    private static final int LAST = FIRST + 9_999;
 
     private int next = ThreadLocalRandom.current().nextInt(FIRST, LAST);
 

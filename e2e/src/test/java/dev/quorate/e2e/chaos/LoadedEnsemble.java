@@ -227,13 +227,17 @@ final class LoadedEnsemble implements AutoCloseable {
         }
     }
 
-    /** What the spec asks for is reached, and said of this spec; Pods that were taken back are gone, too. */
     void awaitSettled(int replicas) {
-        awaitStatus(status -> status.readyMembers() == replicas && status.members().size() == replicas
+        awaitStatus(status -> isSettled(status, replicas));
+    }
+
+    /** What the spec asks for is reached, and said of this spec; Pods that were taken back are gone, too. */
+    boolean isSettled(EnsembleStatus status, int replicas) {
+        return status.readyMembers() == replicas && status.members().size() == replicas
                 && is(status, "Ready", Condition.Status.True, "AllMembersServe")
                 && is(status, "Progressing", Condition.Status.False, "Settled")
                 && status.observedGeneration() == resource().require().getMetadata().getGeneration()
-                && pods().size() == replicas);
+                && pods().size() == replicas;
     }
 
     void awaitStatus(Predicate<EnsembleStatus> reached) {

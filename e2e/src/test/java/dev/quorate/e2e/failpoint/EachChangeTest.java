@@ -29,9 +29,6 @@ class EachChangeTest {
     /** Each test has Pods of its own addresses. */
     private static final AtomicInteger NETWORKS = new AtomicInteger();
 
-    /** Operators that die after one change: no chapter takes a quarter of them. */
-    private static final int TOO_MANY = 250;
-
     /** Whatever the operator changes, it fails at first: the operator looks again soon, and gets through. */
     @ParameterizedTest
     @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "NONE")
@@ -58,21 +55,8 @@ class EachChangeTest {
     @Test
     void operatorsThatDieAfterOneChangeSeeEveryStoryThrough(@TempDir Path folder) throws Exception {
         try (var cluster = ModelCluster.start(folder, "127.78.0")) {
-            new Stories(cluster).wholeLife((what, isDone) -> relay(cluster, what, isDone));
+            new Stories(cluster).wholeLife((what, isDone) -> assertThat(TroubledOperators.dying(cluster.url(), isDone))
+                    .as("operators until it was " + what).isGreaterThan(10));
         }
-    }
-
-    private static void relay(ModelCluster cluster, String what, BooleanSupplier isDone) throws Exception {
-        int operators = 0;
-        int changes = 1;
-        String last = null;
-        do {
-            String before = last;
-            last = MortalOperator.work(cluster.url(), Door.Rules.shutAfter(changes, false), isDone);
-            // Who only does again what the one before has done may go one step further.
-            changes = last != null && last.equals(before) ? changes + 1 : 1;
-            assertThat(++operators).as("operators until it was " + what).isLessThan(TOO_MANY);
-        } while (last != null);
-        assertThat(operators).as("operators until it was " + what).isGreaterThan(10);
     }
 }

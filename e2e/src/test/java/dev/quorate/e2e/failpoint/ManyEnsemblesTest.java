@@ -25,12 +25,14 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What one ensemble costs the API server and the operator does not depend on how many others there are. */
 @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
+@Tag("timed")
 class ManyEnsemblesTest {
     private static final Duration LIMIT = Duration.ofMinutes(5);
     private static final Duration QUIET = Duration.ofMillis(1500);

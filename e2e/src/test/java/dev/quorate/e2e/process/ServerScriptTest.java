@@ -12,10 +12,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code bin/quorate-server} runs a member in the foreground until it is told to end. */
+@Tag("timed")
 class ServerScriptTest {
     private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
 

@@ -1,0 +1,63 @@
+package dev.quorate.e2e.chaos;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorate.e2e.failpoint.TroubledOperators;
+import dev.quorate.e2e.local.LocalCluster;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Real members under load, while something goes wrong for the operator at each step of a scale and of a roll. On the
+ * local cluster, where a test can stand between the operator and the API server.
+ */
+@Tag("timed")
+@EnabledIfSystemProperty(named = "quorate.full", matches = "true")
+class EachStepUnderLoadTest {
+    private static final int CLIENTS = 4;
+
+    @TempDir
+    Path folder;
+
+    private interface Operators {
+        /** Tells how often something went wrong. */
+        int work(String server, BooleanSupplier isDone) throws Exception;
+    }
+
+    @Test
+    void theOperatorIsKilledAfterEachChange() throws Exception {
+        scaleAndRoll("the operator killed after each change", TroubledOperators::dying);
+    }
+
+    @Test
+    void eachUpdateMeetsAConflict() throws Exception {
+        scaleAndRoll("a conflict at each update", TroubledOperators::inConflict);
+    }
+
+    private void scaleAndRoll(String what, Operators operators) throws Exception {
+        try (var cluster = LocalCluster.start(folder); var ensemble = new LoadedEnsemble(cluster, "zk")) {
+            String server = "http://" + cluster.client().getMasterUrl().getAuthority();
+            cluster.startOperator();
+            ensemble.start(3, CLIENTS);
+            cluster.stopOperator();
+            List<String> before = ensemble.uids();
+            ensemble.scenario(what + ": to 5, to 3, and a roll", () -> {
+                for (String spec : List.of("{\"replicas\":5}", "{\"replicas\":3}",
+                        "{\"config\":{\"autopurge.snapRetainCount\":\"4\"}}")) {
+                    ensemble.change(spec);
+                    int replicas = ensemble.resource().require().getSpec().replicas();
+                    assertThat(operators.work(server, () -> ensemble.isSettled(ensemble.status(), replicas)))
+                            .as("troubles on the way to " + spec).isGreaterThan(5);
+                    assertThat(ensemble.voters()).hasSize(replicas);
+                }
+            });
+            assertThat(ensemble.uids()).doesNotContainAnyElementsOf(before);
+            ensemble.finish();
+        }
+    }
+}
