@@ -105,11 +105,16 @@ final class ModelCluster implements AutoCloseable {
 
     /** Whether all is as the spec says, by the word of an operator that has seen this spec. */
     boolean isSettled() {
+        return isSettledWithout(List.of());
+    }
+
+    /** The same, where the status names none of these members. */
+    boolean isSettledWithout(List<Integer> former) {
         var ensemble = client.resources(Ensemble.class).inNamespace("default").withName("zk").get();
         var status = ensemble.getStatus();
         return status != null && status.observedGeneration() == ensemble.getMetadata().getGeneration()
                 && status.members().size() == ensemble.getSpec().replicas()
-                && isSettled(status);
+                && status.members().stream().noneMatch(member -> former.contains(member.id())) && isSettled(status);
     }
 
     /** Whether there is nothing to do now; the members of the model know a level that comes into force later. */

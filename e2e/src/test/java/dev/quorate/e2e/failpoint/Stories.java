@@ -37,6 +37,7 @@ record Stories(ModelCluster cluster) {
         int replaced = cluster.members().voters().iterator().next();
         replace(replaced);
         operators.reach("without a member that was to be replaced", () -> isWhole(List.of(replaced)));
+        assertThat(cluster.pods()).hasSize(3);
         spec(on(3, StorageSpec.of("20Gi", "another", null)));
         operators.reach("moved to another StorageClass", cluster::isSettled);
         assertThat(volumes(null, "another")).isEqualTo(3);
@@ -88,8 +89,9 @@ record Stories(ModelCluster cluster) {
         });
     }
 
+    /** An annotation makes no new generation: a status that is settled may be from before, but then it names them. */
     boolean isWhole(List<Integer> lost) {
-        return cluster.isSettled() && cluster.members().voters().stream().noneMatch(lost::contains);
+        return cluster.isSettledWithout(lost) && cluster.members().voters().stream().noneMatch(lost::contains);
     }
 
     /** Deletes the Ensemble and creates one of the same name on its claims. */
