@@ -51,8 +51,8 @@ public final class RecoverCommand {
         if (!asked.has(LOST)) {
             throw new CommandBody.Malformed("name the members whose data is given up: {\"lost\": [1, 3]}");
         }
-        // Who has no data does not know who the members are.
-        int highest = seen.status().peer().lastLoggedZxid() == Zxid.NONE
+        // Who has no data, or but the beginning of a refill, does not know who the members are.
+        int highest = seen.status().peer().epoch() == 0
                 ? Integer.MAX_VALUE
                 : seen.status().peer().configuration().highestId();
         var lost = new ArrayList<Integer>();

@@ -35,7 +35,8 @@ final class Survivor {
             return refused(Reason.NOT_A_MEMBER, "this one is no member: ask one of "
                     + context.configuration().all().stream().map(ConfigMember::id).toList());
         }
-        if (context.history().lastZxid() == Zxid.NONE) {
+        // Entries without an epoch are the beginning of a refill that broke off.
+        if (context.history().lastZxid() == Zxid.NONE || context.currentEpoch() == 0) {
             return refused(Reason.DAMAGED, "this member has no data to go on with: ask another one");
         }
         return context.history().isDamaged()

@@ -62,6 +62,12 @@ class RecoverCommandTest {
     }
 
     @Test
+    void aRefillThatBrokeOffDoesNotTellWhichMembersThereWere() {
+        assertThat(post("{\"lost\":[2,5]}", 60_000, 0)).isNotDone();
+        assertThat(asked).containsExactly(List.of(2, 5));
+    }
+
+    @Test
     void whoStartsAgainWithWhatItHadSetAsideIsToBeAskedAgain() throws Exception {
         var answer = post("{\"lost\":[]}", 60_000);
         deciding.getFirst().complete(new Survival.Restorable());
@@ -76,7 +82,11 @@ class RecoverCommandTest {
     }
 
     private CompletableFuture<String> post(String body, int limitMs) {
-        var view = new PeerView(RoleName.LOOKING, 2, 0, 0, false, 1, 1, 1, List.of(), 1, PRESENT, null);
+        return post(body, limitMs, 2);
+    }
+
+    private CompletableFuture<String> post(String body, int limitMs, long epoch) {
+        var view = new PeerView(RoleName.LOOKING, epoch, 0, 0, false, 1, 1, 1, List.of(), 1, PRESENT, null);
         var status = new Status(new Status.Identity(1, "c", 1, 1, true, "h:2181", 5), view,
                 new Status.Membership(PRESENT, null), new Status.Tree(1, 1, 1, 1, 1, 1, 1),
                 new Status.Work(1, 1, 1, 1, 1, 1), new Status.Disk(1, false, false, 1));

@@ -160,6 +160,13 @@ class RecoveryRulesTest {
                 "the log of this member is damaged", 2, 3);
     }
 
+    /** With an epoch the history that lies beside them would be deleted. */
+    @Test
+    void theEntriesOfARefillThatBrokeOffAreNoData() {
+        assertRefused(new Rig(Rig.SETTINGS, Rig.founders(3), Rig.recovered(3, 1, 0, E1)).fenced(E1).pass(2100),
+                Reason.DAMAGED, "has no data", 2, 3);
+    }
+
     @Test
     void oneEntryInANewEraMakesItAQuorumByItself() {
         Rig rig = recovered();

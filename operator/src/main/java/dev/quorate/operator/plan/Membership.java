@@ -38,8 +38,9 @@ public record Membership(boolean known, long version, int level, int highestId, 
                 .orElseGet(() -> guessed(seen, identity));
     }
 
+    /** Who has no epoch knows the founders at most, or the members of some point at which its refill broke off. */
     private static Optional<Committed> newest(Observed seen, Identity identity, boolean inSync) {
-        return seen.freshAnswers().stream()
+        return seen.freshAnswers().stream().filter(answer -> answer.epoch() > 0)
                 .filter(answer -> (answer.inSync() || !inSync) && answer.clusterId().equals(identity.clusterId())
                         && !answer.committed().voters().isEmpty())
                 .map(Answer::committed).max(Comparator.comparingLong(Committed::version));

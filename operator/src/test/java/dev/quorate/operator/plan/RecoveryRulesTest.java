@@ -228,6 +228,20 @@ class RecoveryRulesTest {
     }
 
     @Test
+    void aRefillThatBrokeOffDoesNotTellWhoTheMembersAre() {
+        run();
+        world.spec = Specs.spec(4, world.spec.image());
+        run();
+        lose(1, 2, 3);
+        world.settle();
+        var founders = new Committed(1, 1, 3, List.of(1, 2, 3), List.of(), false, List.of());
+        Observed seen = answering(world.look(), answer -> new Answer(answer.atMs(), answer.podUid(),
+                answer.apiVersion(), answer.version(), answer.clusterId(), Answer.Role.LOOKING, 0, 0, 2, founders,
+                true, false, "a copy", 1, null, new Answer.SetAside(1, 9, false), Answer.Disk.WITH_ROOM, false), 4);
+        assertThat(message(seen)).contains("the newest one, that of zk-4").doesNotContain("No member is left");
+    }
+
+    @Test
     void whoConsentsIsToldOfLaterWritesThatWereSetAside() {
         run();
         world.settle();
