@@ -36,7 +36,7 @@ rules:
     resources: [configmaps]
     verbs: [get, list, watch, create, patch, delete]
   # Makes the credentials of an ensemble once, does not change them, and shows the token to members. It reads Secrets by
-  # name only: it can't find out what others there are.
+  # name only, and can't list them. Names are not known beforehand, so this holds for any Secret where it watches.
   - apiGroups: [""]
     resources: [secrets]
     verbs: [get, create]
