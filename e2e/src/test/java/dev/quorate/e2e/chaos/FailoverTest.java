@@ -38,6 +38,7 @@ class FailoverTest {
 
     private WrittenEnsemble ensemble;
     private final List<Long> endsMs = new ArrayList<>();
+    private final List<Boolean> followedSuccessor = new ArrayList<>();
     private final HttpClient http = HttpClient.newHttpClient();
 
     /** How many times every writer has written before the leader goes, while it is seen how busy the machine is. */
@@ -105,6 +106,11 @@ class FailoverTest {
         System.out.printf("%s: longest gaps of writes, ms: %s, before: %s%n", end, gapsMs, calmMs);
         assertThat(median(gapsMs)).as("median of the gaps %s; before: %s", gapsMs, calmMs)
                 .isLessThan(end.limitMs + CALM_GAPS * median(calmMs));
+        if (end == End.SIGTERM) {
+            // Its gap alone would not tell it from a kill. On a busy machine a hand-over may take too long at times.
+            assertThat(followedSuccessor).as("leaders that followed their successor before they ended")
+                    .filteredOn(followed -> followed).hasSizeGreaterThan(gapsMs.size() / 2);
+        }
         if (FULL && end == End.SIGTERM) {
             assertThat(median(endsMs)).as("from SIGTERM to the end: %s ms", endsMs).isLessThan(2_000);
         }
@@ -121,6 +127,8 @@ class FailoverTest {
                 long sinceNs = System.nanoTime();
                 assertThat(leader.stop(Duration.ofSeconds(20))).as("exit code").isZero();
                 endsMs.add(Duration.ofNanos(System.nanoTime() - sinceNs).toMillis());
+                String log = Files.readString(leader.log());
+                followedSuccessor.add(log.lastIndexOf("FOLLOWING in epoch") > log.lastIndexOf("LEADING in epoch"));
             }
             case COMMAND -> {
                 assertThat(post(leader, "wrong").statusCode()).isEqualTo(401);
