@@ -7,6 +7,7 @@ import dev.quorate.e2e.local.LocalCluster;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
@@ -26,7 +27,7 @@ class EachStepUnderLoadTest {
 
     private interface Operators {
         /** Tells how often something went wrong. */
-        int work(String server, BooleanSupplier isDone) throws Exception;
+        int work(String server, Supplier<String> members, BooleanSupplier isDone) throws Exception;
     }
 
     @Test
@@ -36,7 +37,8 @@ class EachStepUnderLoadTest {
 
     @Test
     void eachUpdateMeetsAConflict() throws Exception {
-        scaleAndRoll("a conflict at each update", TroubledOperators::inConflict);
+        scaleAndRoll("a conflict at each update",
+                (server, members, isDone) -> TroubledOperators.inConflict(server, isDone));
     }
 
     private void scaleAndRoll(String what, Operators operators) throws Exception {
@@ -51,7 +53,8 @@ class EachStepUnderLoadTest {
                         "{\"config\":{\"autopurge.snapRetainCount\":\"4\"}}")) {
                     ensemble.change(spec);
                     int replicas = ensemble.resource().require().getSpec().replicas();
-                    assertThat(operators.work(server, () -> ensemble.isSettled(ensemble.status(), replicas)))
+                    assertThat(operators.work(server, ensemble::versionAndEpoch,
+                            () -> ensemble.isSettled(ensemble.status(), replicas)))
                             .as("troubles on the way to " + spec).isGreaterThan(5);
                     assertThat(ensemble.voters()).hasSize(replicas);
                 }

@@ -204,6 +204,22 @@ final class LoadedEnsemble implements AutoCloseable {
                 .toList();
     }
 
+    /** The newest configuration and epoch that a member knows of. */
+    String versionAndEpoch() {
+        long version = 0;
+        long epoch = 0;
+        for (Pod pod : pods()) {
+            try {
+                JsonNode status = answer(pod.getMetadata().getName());
+                version = Math.max(version, Long.decode(status.path("configVersion").asText()));
+                epoch = Math.max(epoch, status.path("epoch").asLong());
+            } catch (UncheckedIOException | IllegalStateException startsOrEnds) {
+                // The others know as much.
+            }
+        }
+        return "version " + version + ", epoch " + epoch;
+    }
+
     /** The Pod of the member that leads. */
     String leader() {
         return await().atMost(LIMIT).until(() -> status().leader(), Objects::nonNull);

@@ -26,6 +26,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -61,8 +62,17 @@ final class Door implements AutoCloseable {
         }
     }
 
-    /** What is let through. */
-    record Rules(int calls, boolean countReads, boolean oldLists, String oldVersion, Failure failure) {
+    /**
+     * What is let through.
+     *
+     * @param members tells their state, of which the operator's commands to them leave a trace
+     */
+    record Rules(int calls, boolean countReads, boolean oldLists, String oldVersion, Failure failure,
+            Supplier<String> members) {
+        private Rules(int calls, boolean countReads, boolean oldLists, String oldVersion, Failure failure) {
+            this(calls, countReads, oldLists, oldVersion, failure, () -> "");
+        }
+
         static Rules open() {
             return failing(Failure.NONE);
         }
@@ -81,6 +91,11 @@ final class Door implements AutoCloseable {
             return new Rules(calls, countReads, false, "", Failure.NONE);
         }
 
+        /** Commands to members do not pass here: it shuts before the change that follows one. */
+        Rules orAfterACommand(Supplier<String> state) {
+            return new Rules(calls, countReads, oldLists, oldVersion, failure, state);
+        }
+
         /** The first list of everything but Ensembles is as empty as at the given version, and news of it come late. */
         static Rules old(String version) {
             return new Rules(Integer.MAX_VALUE, false, true, version, Failure.NONE);
@@ -97,6 +112,7 @@ final class Door implements AutoCloseable {
 
     private final String server;
     private final Rules rules;
+    private final String membersAtFirst;
     private final HttpServer http;
     private final HttpClient client = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
@@ -111,6 +127,7 @@ final class Door implements AutoCloseable {
     private Door(String server, Rules rules, HttpServer http) {
         this.server = server;
         this.rules = rules;
+        this.membersAtFirst = rules.members().get();
         this.http = http;
     }
 
@@ -183,6 +200,9 @@ final class Door implements AutoCloseable {
                 exchange.sendResponseHeaders(200, -1); // tells the client to watch over plain HTTP
                 return;
             }
+            if (isChange(exchange)) {
+                shutAfterACommand();
+            }
             if (lastCall.isDone()) {
                 return;
             }
@@ -203,6 +223,13 @@ final class Door implements AutoCloseable {
             }
         } catch (InterruptedException closing) {
             Thread.currentThread().interrupt();
+        }
+    }
+
+    private void shutAfterACommand() {
+        String members = rules.members().get();
+        if (!members.equals(membersAtFirst)) {
+            lastCall.complete("a command to the members: " + members);
         }
     }
 

@@ -55,7 +55,8 @@ class EachChangeTest {
     @Test
     void operatorsThatDieAfterOneChangeSeeEveryStoryThrough(@TempDir Path folder) throws Exception {
         try (var cluster = ModelCluster.start(folder, "127.78.0")) {
-            new Stories(cluster).wholeLife((what, isDone) -> assertThat(TroubledOperators.dying(cluster.url(), isDone))
+            new Stories(cluster).wholeLife((what, isDone) -> assertThat(
+                    TroubledOperators.dying(cluster.url(), cluster.members()::state, isDone))
                     .as("operators until it was " + what).isGreaterThan(10));
         }
     }

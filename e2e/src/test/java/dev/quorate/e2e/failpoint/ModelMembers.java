@@ -41,6 +41,11 @@ final class ModelMembers {
         return Set.copyOf(voters);
     }
 
+    /** Another one after each command that was carried out. */
+    synchronized String state() {
+        return "version " + version + ", leader " + leader;
+    }
+
     /** Each time that a founded ensemble had no quorum. */
     synchronized List<String> losses() {
         return List.copyOf(losses);

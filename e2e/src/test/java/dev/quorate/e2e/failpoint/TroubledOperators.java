@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import dev.quorate.operator.Operator;
 import java.io.IOException;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 
 /** Operators of this JVM for which something goes wrong at each change. They work at an API server until all is done. */
 public final class TroubledOperators {
@@ -14,14 +15,18 @@ public final class TroubledOperators {
 
     private TroubledOperators() {}
 
-    /** Each is killed after the first thing that it changes; tells how many it took. */
-    public static int dying(String server, BooleanSupplier isDone) throws Exception {
+    /**
+     * Each is killed after the first thing that it changes; tells how many it took.
+     *
+     * @param members tells a state of theirs that is another one after each command
+     */
+    public static int dying(String server, Supplier<String> members, BooleanSupplier isDone) throws Exception {
         int operators = 0;
         int changes = 1;
         String last = null;
         do {
             String before = last;
-            last = MortalOperator.work(server, Door.Rules.shutAfter(changes, false), isDone);
+            last = MortalOperator.work(server, Door.Rules.shutAfter(changes, false).orAfterACommand(members), isDone);
             // Who only does again what the one before has done may go one step further.
             changes = last != null && last.equals(before) ? changes + 1 : 1;
             assertThat(++operators).as("operators, the last of which did " + last).isLessThan(TOO_MANY);
