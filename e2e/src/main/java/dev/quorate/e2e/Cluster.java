@@ -28,7 +28,7 @@ public interface Cluster extends AutoCloseable {
         return image() + "-before";
     }
 
-    /** kill -9 of the process of a member's container; the pod stays. */
+    /** kill -9 of the process of a pod's container; the pod stays. */
     void killProcess(String pod);
 
     /**
@@ -44,7 +44,7 @@ public interface Cluster extends AutoCloseable {
     /** Starts the operator anew after {@link #stopOperator()}. */
     void startOperator();
 
-    /** Ends the operator as a crash would; everything else goes on. */
+    /** Ends the operator at once, wherever it is in its work; everything else goes on. */
     void stopOperator();
 
     /** Ends the operator that is at work as a crash would; returns when another one is. */
@@ -90,6 +90,12 @@ public interface Cluster extends AutoCloseable {
 
     /** Lets a frozen node go on. */
     void thaw(String node);
+
+    /** The machine of a spare node is killed, with all that runs on it. */
+    void switchOff(String node);
+
+    /** Starts a node again that was switched off, with what its disk holds. */
+    void switchOn(String node);
 
     /** Takes away all that this object made; nothing it started is left. */
     @Override

@@ -143,6 +143,7 @@ final class KubernetesCluster implements Cluster {
     public void replaceOperator() {
         String active = holder();
         String pod = active.substring(0, active.lastIndexOf('-')); // the rest is the id of the process
+        killProcess(pod); // a deletion alone would let it give its Lease back
         assertThat(client.pods().inNamespace(namespace).withName(pod).withGracePeriod(0).delete()).isNotEmpty();
         await().atMost(LIMIT).until(() -> !active.equals(holder()));
     }
@@ -286,6 +287,16 @@ final class KubernetesCluster implements Cluster {
     @Override
     public void thaw(String node) {
         nodes.thaw(node);
+    }
+
+    @Override
+    public void switchOff(String node) {
+        nodes.switchOff(node);
+    }
+
+    @Override
+    public void switchOn(String node) {
+        nodes.switchOn(node);
     }
 
     private RollableScalableResource<Deployment> deployment() {

@@ -199,6 +199,19 @@ final class KubernetesNodes {
         agent.getDockerClient().unpauseContainerCmd(agent.getContainerId()).exec();
     }
 
+    /** All processes of the node are killed. */
+    void switchOff(String node) {
+        var agent = agent(node);
+        agent.getDockerClient().killContainerCmd(agent.getContainerId()).exec();
+    }
+
+    /** It starts again, with what its disk holds. */
+    void switchOn(String node) {
+        var agent = agent(node);
+        agent.getDockerClient().startContainerCmd(agent.getContainerId()).exec();
+        awaitReady();
+    }
+
     private GenericContainer<?> agent(String node) {
         var agent = agents.get(node);
         if (agent == null) {

@@ -192,12 +192,26 @@ public final class LocalCluster implements Cluster {
 
     @Override
     public void freeze(String node) {
-        throw new IllegalArgumentException("not a spare node: " + node);
+        throw notSpare(node);
     }
 
     @Override
     public void thaw(String node) {
-        throw new IllegalArgumentException("not a spare node: " + node);
+        throw notSpare(node);
+    }
+
+    @Override
+    public void switchOff(String node) {
+        throw notSpare(node);
+    }
+
+    @Override
+    public void switchOn(String node) {
+        throw notSpare(node);
+    }
+
+    private static IllegalArgumentException notSpare(String node) {
+        return new IllegalArgumentException("not a spare node: " + node);
     }
 
     @Override

@@ -125,8 +125,7 @@ class DisturbancesUnderLoadTest {
                 int members = ensemble.pods().size();
                 ensemble.resource().scale(replicas);
                 await().atMost(LoadedEnsemble.LIMIT).until(() -> ensemble.pods().size() != members);
-                cluster.stopOperator();
-                cluster.startOperator();
+                cluster.replaceOperator();
                 ensemble.awaitSettled(replicas);
             }
         });
@@ -243,6 +242,24 @@ class DisturbancesUnderLoadTest {
     }
 
     @Test
+    @Order(12)
+    void aMemberComesBackWithItsNodeThatWasKilled() {
+        String node = nodeOfOneMember();
+        List<Integer> voters = ensemble.voters();
+        ensemble.fault("a node killed, and started again", () -> {
+            cluster.switchOff(node);
+            try {
+                ensemble.awaitStatus(status -> status.readyMembers() == 2);
+                ensemble.awaitWrites();
+            } finally {
+                cluster.switchOn(node);
+            }
+            ensemble.awaitSettled(3);
+        });
+        assertThat(ensemble.voters()).isEqualTo(voters);
+    }
+
+    @Test
     @Order(20)
     void nothingAcknowledgedIsLostAndNothingOldIsRead() throws InterruptedException {
         ensemble.finish();
@@ -269,7 +286,7 @@ class DisturbancesUnderLoadTest {
     @Test
     @Order(13)
     void aMemberOnALostNodeIsReplacedUnasked() {
-        String node = spareNodes().stream().filter(each -> podsOn(each).size() == 1).findFirst().orElseThrow();
+        String node = nodeOfOneMember();
         String lost = podsOn(node).getFirst().getMetadata().getName();
         ensemble.change("{\"heal\":{\"replaceAfterSeconds\":60}}");
         ensemble.fault("a node lost, its member replaced unasked after 60 s", () -> {
@@ -324,6 +341,10 @@ class DisturbancesUnderLoadTest {
         List<String> nodes = cluster.spareNodes();
         assumeFalse(nodes.isEmpty(), "skipped: this cluster has no node to spare");
         return nodes;
+    }
+
+    private String nodeOfOneMember() {
+        return spareNodes().stream().filter(node -> podsOn(node).size() == 1).findFirst().orElseThrow();
     }
 
     private Map<String, Integer> restarts() {
