@@ -21,6 +21,7 @@ final class JavaRuntime {
     static void link(Path folder, List<String> modules, List<String> options) throws IOException {
         var jlink = ToolProvider.findFirst("jlink")
                 .orElseThrow(() -> new IllegalStateException("no jlink here: build with a JDK, not with a JRE"));
+        warnOfAnotherJdk();
         var arguments = new ArrayList<>(List.of("--add-modules", String.join(",", modules), "--strip-debug",
                 "--no-header-files", "--no-man-pages",
                 // It writes classes that differ from run to run; the class archive has its own.
@@ -34,6 +35,16 @@ final class JavaRuntime {
         // Pods move between addresses: a name is worth what its server says now.
         Files.writeString(security, withHmacEarly(Files.readString(security))
                 + "networkaddress.cache.ttl=0\nnetworkaddress.cache.negative.ttl=0\n");
+    }
+
+    /** The runtime is cut from the JDK that builds, and nothing here runs it on the base. */
+    private static void warnOfAnotherJdk() {
+        String vendor = System.getProperty("java.vendor");
+        if (!vendor.equals("Eclipse Adoptium")) {
+            System.err.println("WARNING: this JDK is of " + vendor + ". Temurin needs only a C library in the base"
+                    + " image; the JDK of a Linux distribution needs zlib and libstdc++, too, and does not start"
+                    + " without. Build with Temurin 25, or name a base that has them by -DBASE=.");
+        }
     }
 
     /**
