@@ -81,7 +81,7 @@ groups:
           summary: The next member that Ensemble {{ $labels.namespace }}/{{ $labels.quorate_dev_ensemble }} loses ends its service
           description: Just a quorum of the voters is in sync.
       - alert: QuorateElectionsRepeat
-        expr: sum by (namespace, quorate_dev_ensemble) (increase(elections{quorate_dev_ensemble!=""}[15m])) > 9
+        expr: avg by (namespace, quorate_dev_ensemble) (increase(elections{quorate_dev_ensemble!=""}[15m])) > 3
         labels:
           severity: warning
         annotations:

@@ -11,7 +11,12 @@ tests:
       - {series: 'role{namespace="a", pod="zk-1", quorate_dev_ensemble="zk", role="leader"}', values: '1x60'}
       - {series: 'synced_followers{namespace="a", pod="zk-1", quorate_dev_ensemble="zk"}', values: '2x60'}
       - {series: 'quorum_size{namespace="a", pod="zk-1", quorate_dev_ensemble="zk"}', values: '3x60'}
-      - {series: 'elections{namespace="a", pod="zk-1", quorate_dev_ensemble="zk"}', values: '1x60'}
+      # Two hand-overs, which each of the members counts.
+      - {series: 'elections{namespace="a", pod="zk-1", quorate_dev_ensemble="zk"}', values: '1x50 2x3 3x5'}
+      - {series: 'elections{namespace="a", pod="zk-2", quorate_dev_ensemble="zk"}', values: '1x50 2x3 3x5'}
+      - {series: 'elections{namespace="a", pod="zk-3", quorate_dev_ensemble="zk"}', values: '1x50 2x3 3x5'}
+      - {series: 'elections{namespace="a", pod="zk-4", quorate_dev_ensemble="zk"}', values: '1x50 2x3 3x5'}
+      - {series: 'elections{namespace="a", pod="zk-5", quorate_dev_ensemble="zk"}', values: '1x50 2x3 3x5'}
       - {series: 'in_sync{namespace="a", pod="zk-1", quorate_dev_ensemble="zk"}', values: '1x60'}
       - {series: 'quorate_operator_reconcile_seconds_count{namespace="ops", pod="op"}', values: '0+1x60'}
       - {series: 'fsynctime_sum{namespace="a", pod="zk-1", quorate_dev_ensemble="zk"}', values: '0+100x60'}
