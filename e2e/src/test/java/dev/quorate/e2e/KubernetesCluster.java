@@ -143,7 +143,9 @@ final class KubernetesCluster implements Cluster {
     public void replaceOperator() {
         String active = holder();
         String pod = active.substring(0, active.lastIndexOf('-')); // the rest is the id of the process
-        killProcess(pod); // a deletion alone would let it give its Lease back
+        if (!nodes.spare().isEmpty()) {
+            killProcess(pod); // where the nodes are out of reach it is only deleted, and gives its Lease back
+        }
         assertThat(client.pods().inNamespace(namespace).withName(pod).withGracePeriod(0).delete()).isNotEmpty();
         await().atMost(LIMIT).until(() -> !active.equals(holder()));
     }

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
+import org.opentest4j.TestAbortedException;
 
 /**
  * What others do to an Ensemble and to its operator while clients read and write: evictions, drains, lost nodes, an API
@@ -310,7 +311,12 @@ class DisturbancesUnderLoadTest {
         ensemble.scenario(what, () -> {
             ensemble.change("{\"config\":{\"autopurge.snapRetainCount\":\"" + retained + "\"}}");
             await().atMost(LoadedEnsemble.LIMIT).until(() -> !before.containsAll(ensemble.uids()));
-            meanwhile.run();
+            try {
+                meanwhile.run();
+            } catch (TestAbortedException notOnThisCluster) {
+                ensemble.awaitSettled(3); // for the next test
+                throw notOnThisCluster;
+            }
             ensemble.awaitSettled(3);
         });
         assertThat(ensemble.uids()).hasSize(3).doesNotContainAnyElementsOf(before);
