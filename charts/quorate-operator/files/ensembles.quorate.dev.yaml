@@ -1128,7 +1128,7 @@ spec:
               conditions:
                 description: "Available: clients are served by a quorum. Ready: all\
                   \ members serve and are as the spec says. Progressing: the operator\
-                  \ is at work. Degraded: something is broken or waits for a human.\
+                  \ is at work. Degraded: something is broken, or a member is missing.\
                   \ Initialized: the ensemble was founded."
                 items:
                   properties:

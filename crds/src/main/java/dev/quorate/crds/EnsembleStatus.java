@@ -36,8 +36,8 @@ public record EnsembleStatus(
         @JsonPropertyDescription("The members, by id.") List<MemberStatus> members,
 
         @JsonPropertyDescription("Available: clients are served by a quorum. Ready: all members serve and are as the "
-                + "spec says. Progressing: the operator is at work. Degraded: something is broken or waits for a "
-                + "human. Initialized: the ensemble was founded.") List<Condition> conditions) {
+                + "spec says. Progressing: the operator is at work. Degraded: something is broken, or a member is "
+                + "missing. Initialized: the ensemble was founded.") List<Condition> conditions) {
 
     @SuppressWarnings("NullAway") // a decoder hands in null for what is left out
     public EnsembleStatus {

@@ -5,6 +5,7 @@ import dev.quorate.crds.Condition.Status;
 import dev.quorate.crds.Ensemble;
 import dev.quorate.crds.EnsembleStatus;
 import dev.quorate.operator.desired.InputHash;
+import dev.quorate.operator.plan.Problem.Reason;
 import io.fabric8.kubernetes.api.model.Event;
 import io.fabric8.kubernetes.api.model.EventBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
@@ -12,6 +13,9 @@ import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.net.HttpURLConnection;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -22,6 +26,8 @@ import org.slf4j.LoggerFactory;
  */
 final class Events {
     private static final Logger LOG = LoggerFactory.getLogger(Events.class);
+    private static final Set<String> AS_ASKED = Stream.of(Reason.Scaling, Reason.Rolling, Reason.VolumesGrowing,
+            Reason.MaintenanceWindow, Reason.LevelSettling).map(Reason::name).collect(Collectors.toUnmodifiableSet());
 
     private final KubernetesClient client;
 
@@ -77,7 +83,7 @@ final class Events {
                 + condition.reason());
         return new EventBuilder().withNewMetadata().withName(ensemble.getMetadata().getName() + "." + key)
                 .withNamespace(ensemble.getMetadata().getNamespace()).endMetadata()
-                .withType(isGood(condition) ? "Normal" : "Warning").withReason(condition.reason())
+                .withType(type(condition)).withReason(condition.reason())
                 .withMessage(condition.type() + " is " + condition.status() + ": " + condition.message())
                 .withCount(1).withFirstTimestamp(now.toString()).withLastTimestamp(now.toString())
                 .withNewSource().withComponent("quorate-operator").endSource()
@@ -86,6 +92,11 @@ final class Events {
                 .withKind(Ensemble.KIND).withName(ensemble.getMetadata().getName())
                 .withNamespace(ensemble.getMetadata().getNamespace()).withUid(ensemble.getMetadata().getUid())
                 .endInvolvedObject().build();
+    }
+
+    /** People forward warnings: what they asked for themselves, and what only takes its time, is none. */
+    static String type(Condition condition) {
+        return isGood(condition) || AS_ASKED.contains(condition.reason()) ? "Normal" : "Warning";
     }
 
     private static boolean isGood(Condition condition) {

@@ -127,7 +127,8 @@ final class StatusWriter {
                     "It is not known who the members are");
         }
         long silent = membership.voters().stream().filter(this::mayServeUnseen).count();
-        return silent >= membership.quorum()
+        long mostFollowers = membership.voters().stream().mapToLong(id -> followers(membership, id)).max().orElse(0);
+        return silent + mostFollowers >= membership.quorum()
                 ? condition("Available", Status.Unknown, StatusReason.NoContact.name(),
                         "Members run but do not answer the operator, so it can't tell whether they serve")
                 : condition("Available", Status.False, StatusReason.NoQuorum.name(),

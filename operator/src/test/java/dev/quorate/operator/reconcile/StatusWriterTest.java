@@ -113,6 +113,11 @@ class StatusWriterTest {
     }
 
     @Test
+    void aMemberThatRunsButDoesNotAnswerMayCompleteAQuorum() {
+        is(status(with(seen(SPEC, Set.of(1), 0), Set.of(1, 2)), DONE, null), "Available", Status.Unknown, "NoContact");
+    }
+
+    @Test
     void whatAsksForAHumanIsNotReadyButServes() {
         var spec = new EnsembleSpec(5, 7, "other", StorageSpec.defaults(), null, null, null, true, 600, 0,
                 HealSpec.defaults(), null, null);
