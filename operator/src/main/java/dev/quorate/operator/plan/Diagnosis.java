@@ -35,7 +35,7 @@ public final class Diagnosis {
             for (int id : membership.all()) {
                 // On a guess, who has no volume may have been removed long ago; a lost quorum is told above.
                 if (!membership.isGuess() || seen.claims().containsKey(id) || !isFounded(seen)) {
-                    member(seen, identity.get(), id)
+                    justRemoved(seen, identity.get(), membership, id).or(() -> member(seen, identity.get(), id))
                             .filter(problem -> problem.reason() != Reason.ClaimLost || !isTold(lost, membership, id))
                             .ifPresent(problems::add);
                 }
@@ -46,6 +46,13 @@ public final class Diagnosis {
         }
         problems.sort(Comparator.comparing(Problem::gravity));
         return problems;
+    }
+
+    /** A member may tell of its removal before the others were asked again. */
+    private static Optional<Problem> justRemoved(Observed seen, Identity identity, Membership membership, int id) {
+        return seen.answer(id).filter(answer -> membership.known() && answer.clusterId().equals(identity.clusterId()))
+                .map(Answer::committed).filter(own -> own.version() > membership.version() && !own.names(id))
+                .map(own -> new Problem(Reason.Scaling, seen.names().pod(id) + " has just been removed"));
     }
 
     /** Whether what became of the member is said with the loss of the quorum. */

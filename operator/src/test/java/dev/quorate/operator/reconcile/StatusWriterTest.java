@@ -80,6 +80,24 @@ class StatusWriterTest {
     }
 
     @Test
+    void aMemberThatTellsOfItsRemovalBeforeTheOthersDoIsNotBroken() {
+        is(status(thirdIsRemovedBy(2), DONE, null), "Degraded", Status.False, "Sound");
+        is(status(thirdIsRemovedBy(2), DONE, null), "Ready", Status.False, "Scaling");
+        is(status(thirdIsRemovedBy(0), DONE, null), "Degraded", Status.True, "MemberStaysOut");
+    }
+
+    /** The others tell of version 1, in which it is a member. */
+    private static Observed thirdIsRemovedBy(long version) {
+        Observed seen = seen(SPEC, Set.of(1, 2, 3), 0);
+        var answers = new TreeMap<>(seen.answers());
+        answers.put(3, new Answer(0, "p3", "v1", "0.1.0", "cr", Role.LOOKING, 0, 1, 0,
+                new Committed(version, 1, 4, List.of(1, 2, 4), List.of(), false, List.of()), true, false, "removed", 1,
+                null));
+        return new Observed(seen.nowMs(), seen.names(), seen.owner(), seen.spec(), seen.founded(), null, seen.claims(),
+                seen.pods(), answers, seen.objects());
+    }
+
+    @Test
     void withoutAQuorumThereIsNoLeader() {
         EnsembleStatus status = status(seen(SPEC, Set.of(1), 0), DONE, null);
         assertThat(status.leader()).isNull();
