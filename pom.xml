@@ -16,12 +16,14 @@
     </license>
   </licenses>
   <modules>
+    <module>admin-api</module>
     <module>crds</module>
     <module>ensemble</module>
     <module>sim</module>
     <module>operator</module>
     <module>images</module>
     <module>charts</module>
+    <module>localcluster</module>
     <module>e2e</module>
     <module>bench</module>
   </modules>
@@ -66,7 +68,7 @@
     <nullaway.version>0.14.3</nullaway.version>
     <spotless.version>3.11.0</spotless.version>
     <spotless.check.phase>process-sources</spotless.check.phase>
-    <errorprone.options>-XepDisableWarningsInGeneratedCode -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:HandleTestAssertionLibraries=true -Xep:MissingSummary:OFF -Xep:InvalidBlockTag:OFF -Xep:StringSplitter:OFF -Xep:ArrayRecordComponent:OFF -Xep:DoNotCallSuggester:OFF -Xep:UnnamedVariable:OFF</errorprone.options>
+    <errorprone.options>-XepDisableWarningsInGeneratedCode -Xep:MissingBraces:ERROR -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:HandleTestAssertionLibraries=true -Xep:MissingSummary:OFF -Xep:InvalidBlockTag:OFF -Xep:StringSplitter:OFF -Xep:ArrayRecordComponent:OFF -Xep:DoNotCallSuggester:OFF -Xep:UnnamedVariable:OFF</errorprone.options>
     <!-- of tests only errors: the warnings take nearly half of their compilation, and come with -Pfull -->
     <errorprone.tests>-XepDisableAllWarnings</errorprone.tests>
     <!-- the long forms of tests run with -Pfull -->
@@ -106,6 +108,11 @@
       </dependency>
       <dependency>
         <groupId>dev.quorate</groupId>
+        <artifactId>admin-api</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.quorate</groupId>
         <artifactId>crds</artifactId>
         <version>${project.version}</version>
       </dependency>
@@ -126,7 +133,7 @@
       </dependency>
       <dependency>
         <groupId>dev.quorate</groupId>
-        <artifactId>e2e</artifactId>
+        <artifactId>localcluster</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -380,6 +387,9 @@
             <eclipse>
               <file>${maven.multiModuleProjectDirectory}/.style/java.xml</file>
             </eclipse>
+            <importOrder>
+              <order>\#,</order>
+            </importOrder>
             <removeUnusedImports/>
             <trimTrailingWhitespace/>
             <endWithNewline/>

@@ -9,7 +9,7 @@
     <version>0.1.0-SNAPSHOT</version>
   </parent>
   <artifactId>e2e</artifactId>
-  <description>The local cluster, the quickstart, and the scenarios that run on it and on Kubernetes.</description>
+  <description>End-to-end tests: real processes, real clients, and the operator on the local cluster and on Kubernetes.</description>
 
   <properties>
     <!-- while one test waits, for an election or a timeout, another one has the processor -->
@@ -32,12 +32,8 @@
       <artifactId>sim</artifactId>
     </dependency>
     <dependency>
-      <groupId>info.picocli</groupId>
-      <artifactId>picocli</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>dev.cel</groupId>
-      <artifactId>cel</artifactId>
+      <groupId>dev.quorate</groupId>
+      <artifactId>localcluster</artifactId>
     </dependency>
     <dependency>
       <groupId>org.apache.zookeeper</groupId>
@@ -99,22 +95,6 @@
             <quorate.classes>${maven.multiModuleProjectDirectory}/images/src/main/resources/dev/quorate/images/ensemble.classes</quorate.classes>
           </systemPropertyVariables>
         </configuration>
-      </plugin>
-      <plugin>
-        <!-- bin/quickstart starts from this class path -->
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-dependency-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>quickstart-class-path</id>
-            <phase>package</phase>
-            <goals><goal>build-classpath</goal></goals>
-            <configuration>
-              <includeScope>runtime</includeScope>
-              <outputFile>${project.build.directory}/quickstart.classpath</outputFile>
-            </configuration>
-          </execution>
-        </executions>
       </plugin>
     </plugins>
   </build>

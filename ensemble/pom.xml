@@ -13,6 +13,10 @@
 
   <dependencies>
     <dependency>
+      <groupId>dev.quorate</groupId>
+      <artifactId>admin-api</artifactId>
+    </dependency>
+    <dependency>
       <groupId>io.netty</groupId>
       <artifactId>netty-handler</artifactId>
     </dependency>

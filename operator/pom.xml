@@ -14,6 +14,10 @@
   <dependencies>
     <dependency>
       <groupId>dev.quorate</groupId>
+      <artifactId>admin-api</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.quorate</groupId>
       <artifactId>crds</artifactId>
     </dependency>
     <dependency>

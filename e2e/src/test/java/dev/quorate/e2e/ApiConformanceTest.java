@@ -1,5 +1,6 @@
 package dev.quorate.e2e;
 
+import dev.quorate.localcluster.Cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;

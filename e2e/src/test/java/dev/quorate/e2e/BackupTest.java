@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.quorate.crds.Ensemble;
 import dev.quorate.crds.EnsembleStatus;
-import dev.quorate.e2e.local.LocalCluster;
+import dev.quorate.localcluster.LocalCluster;
 import dev.quorate.e2e.process.DataFolders;
 import dev.quorate.operator.desired.Labels;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;

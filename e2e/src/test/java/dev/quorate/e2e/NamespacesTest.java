@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.quorate.crds.Condition;
 import dev.quorate.crds.Ensemble;
-import dev.quorate.e2e.local.LocalCluster;
+import dev.quorate.localcluster.LocalCluster;
 import io.fabric8.kubernetes.api.model.NamespaceBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import java.nio.file.Path;

@@ -1,5 +1,6 @@
 package dev.quorate.e2e;
 
+import dev.quorate.localcluster.Cluster;
 import io.fabric8.kubernetes.api.model.storage.StorageClass;
 import io.fabric8.kubernetes.api.model.storage.StorageClassBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;

@@ -1,5 +1,7 @@
 package dev.quorate.e2e.process;
 
+import dev.quorate.localcluster.process.ServerClasses;
+import dev.quorate.localcluster.process.Tether;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

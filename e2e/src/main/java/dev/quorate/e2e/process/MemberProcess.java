@@ -1,5 +1,6 @@
 package dev.quorate.e2e.process;
 
+import dev.quorate.localcluster.process.Tether;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -3,7 +3,7 @@ package dev.quorate.e2e.chaos;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.e2e.failpoint.TroubledOperators;
-import dev.quorate.e2e.local.LocalCluster;
+import dev.quorate.localcluster.LocalCluster;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.BooleanSupplier;

@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.quorate.crds.Condition;
-import dev.quorate.e2e.Cluster;
+import dev.quorate.localcluster.Cluster;
 import dev.quorate.e2e.Clusters;
 import dev.quorate.e2e.StorageClasses;
 import io.fabric8.kubernetes.api.model.Quantity;

@@ -8,7 +8,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.quorate.crds.Condition;
 import dev.quorate.crds.Ensemble;
 import dev.quorate.crds.EnsembleStatus;
-import dev.quorate.e2e.Cluster;
+import dev.quorate.localcluster.Cluster;
 import dev.quorate.e2e.Clusters;
 import dev.quorate.sim.history.Fired;
 import dev.quorate.sim.history.HistoryChecker;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
-import dev.quorate.e2e.Cluster;
+import dev.quorate.localcluster.Cluster;
 import dev.quorate.e2e.Clusters;
 import java.nio.file.Path;
 import java.util.List;

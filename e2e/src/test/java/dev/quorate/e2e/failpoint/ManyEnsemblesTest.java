@@ -7,7 +7,7 @@ import dev.quorate.crds.Ensemble;
 import dev.quorate.crds.EnsembleSpec;
 import dev.quorate.crds.StorageSpec;
 import dev.quorate.e2e.Clusters;
-import dev.quorate.e2e.apiserver.ApiServer;
+import dev.quorate.localcluster.apiserver.ApiServer;
 import dev.quorate.operator.Operator;
 import dev.quorate.operator.Settings;
 import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;

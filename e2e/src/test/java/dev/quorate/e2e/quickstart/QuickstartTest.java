@@ -3,7 +3,8 @@ package dev.quorate.e2e.quickstart;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.quorate.e2e.process.ServerClasses;
+import dev.quorate.localcluster.process.ServerClasses;
+import dev.quorate.localcluster.quickstart.Quickstart;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
