@@ -6,8 +6,8 @@ import static org.awaitility.Awaitility.await;
 
 import dev.quorate.crds.Ensemble;
 import dev.quorate.crds.EnsembleStatus;
-import dev.quorate.localcluster.LocalCluster;
 import dev.quorate.e2e.process.DataFolders;
+import dev.quorate.localcluster.LocalCluster;
 import dev.quorate.operator.desired.Labels;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaimBuilder;

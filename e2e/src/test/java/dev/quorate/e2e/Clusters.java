@@ -1,11 +1,11 @@
 package dev.quorate.e2e;
 
-import dev.quorate.localcluster.Cluster;
 import static org.awaitility.Awaitility.await;
 
 import dev.quorate.crds.Ensemble;
 import dev.quorate.crds.EnsembleSpec;
 import dev.quorate.crds.StorageSpec;
+import dev.quorate.localcluster.Cluster;
 import dev.quorate.localcluster.LocalCluster;
 import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
 import io.fabric8.kubernetes.client.KubernetesClientException;

@@ -1,6 +1,5 @@
 package dev.quorate.e2e;
 
-import dev.quorate.localcluster.Cluster;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -8,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.quorate.crds.Condition;
 import dev.quorate.crds.Ensemble;
+import dev.quorate.localcluster.Cluster;
 import dev.quorate.operator.desired.Desired;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResourceBuilder;
 import io.fabric8.kubernetes.api.model.HasMetadata;

@@ -1,6 +1,6 @@
 package dev.quorate.ensemble;
 
-import dev.quorate.ensemble.tree.UnknownLevel;
+import dev.quorate.ensemble.tree.model.UnknownLevel;
 
 /** How a member's process ends. */
 enum ExitCode {

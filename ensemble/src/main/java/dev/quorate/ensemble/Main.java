@@ -1,5 +1,7 @@
 package dev.quorate.ensemble;
 
+import dev.quorate.ensemble.config.Config;
+import dev.quorate.ensemble.config.ConfigException;
 import dev.quorate.ensemble.storage.DataRefused;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -9,26 +9,28 @@ import dev.quorate.ensemble.admin.Metrics;
 import dev.quorate.ensemble.admin.Observation;
 import dev.quorate.ensemble.admin.RecoverCommand;
 import dev.quorate.ensemble.admin.SettingsCommand;
-import dev.quorate.ensemble.member.Histogram;
-import dev.quorate.ensemble.member.Life;
+import dev.quorate.ensemble.config.Config;
+import dev.quorate.ensemble.config.LiveSettings;
 import dev.quorate.ensemble.member.Loop;
 import dev.quorate.ensemble.member.Member;
-import dev.quorate.ensemble.member.MemberSettings;
-import dev.quorate.ensemble.member.MemberSettings.ServerLine;
-import dev.quorate.ensemble.net.ClientServer;
-import dev.quorate.ensemble.net.HttpServer;
+import dev.quorate.ensemble.member.port.DiskWatermark;
+import dev.quorate.ensemble.member.port.MemberSettings;
+import dev.quorate.ensemble.member.port.MemberSettings.ServerLine;
+import dev.quorate.ensemble.metrics.Histogram;
 import dev.quorate.ensemble.net.Network;
-import dev.quorate.ensemble.net.PeerTransport;
+import dev.quorate.ensemble.net.client.ClientServer;
+import dev.quorate.ensemble.net.http.HttpServer;
+import dev.quorate.ensemble.net.peer.PeerTransport;
 import dev.quorate.ensemble.storage.Disk;
 import dev.quorate.ensemble.storage.FileStorage;
-import dev.quorate.ensemble.storage.LivesFile;
 import dev.quorate.ensemble.storage.LogThread;
 import dev.quorate.ensemble.storage.NioDisk;
+import dev.quorate.ensemble.storage.PeerWatermarkFile;
 import dev.quorate.ensemble.storage.StorageSettings;
 import dev.quorate.ensemble.tree.Levels;
 import dev.quorate.ensemble.wire.TxnCodec;
+import dev.quorate.ensemble.zab.ForcedRecoveryResult;
 import dev.quorate.ensemble.zab.PeerSettings;
-import dev.quorate.ensemble.zab.Survival;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -42,7 +44,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** All parts of a member, put together. */
-final class Server implements AutoCloseable {
+public final class Server implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Server.class);
     private static final int ANSWER_TIMEOUT_MS = 5000;
     private static final int COMMAND_LIMIT_MS = 30_000;
@@ -61,7 +63,7 @@ final class Server implements AutoCloseable {
     private final HttpServer http;
     private final LiveSettings live;
     private final int drainMs;
-    private final Witness witness;
+    private final DiskRollbackDetector witness;
     private final CompletableFuture<Restart> restart = new CompletableFuture<>();
     private volatile boolean leaving;
 
@@ -90,11 +92,11 @@ final class Server implements AutoCloseable {
         build = BuildInfo.load();
         var random = new SystemRandom();
         // The loop and the member need each other; nothing is posted before the loop is there.
-        var posted = new Posted();
+        var posted = new DeferredExecutor();
         var files = disk.apply(fsyncNs::record);
         storage = FileStorage.open(files, new LogThread("log"), posted::execute, storageSettings(config, random));
-        witness = new Witness(new LivesFile(files, config.data().dataDir().toString()),
-                Life.begun(config.identity().id(), storage.identity(), random.nextLong()),
+        witness = new DiskRollbackDetector(new PeerWatermarkFile(files, config.data().dataDir().toString()),
+                DiskWatermark.begun(config.identity().id(), storage.identity(), random.nextLong()),
                 () -> posted.execute(this::tellKept), this::outdated);
         network = networkReady.join();
         transport = new PeerTransport(network, config.peers(), witness.lives(), posted, storage::isFull);
@@ -150,7 +152,7 @@ final class Server implements AutoCloseable {
         try {
             LOG.info("this member ends");
             leaving = true;
-            new Leaving(loop::post, this::observe, member::handOver).leave(drainMs);
+            new GracefulShutdown(loop::post, this::observe, member::handOver).leave(drainMs);
             end();
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
@@ -185,7 +187,7 @@ final class Server implements AutoCloseable {
     }
 
     /** What may be changed while it runs. */
-    LiveSettings settings() {
+    public LiveSettings settings() {
         return live;
     }
 
@@ -232,10 +234,10 @@ final class Server implements AutoCloseable {
         };
     }
 
-    private void recover(List<Integer> lost, CompletableFuture<Survival> answer) {
+    private void recover(List<Integer> lost, CompletableFuture<ForcedRecoveryResult> answer) {
         member.recover(lost, answer);
         var unused = answer.thenAccept(survival -> {
-            if (survival instanceof Survival.Restorable) {
+            if (survival instanceof ForcedRecoveryResult.Restorable) {
                 // Whoever asked is to hear of it before this member ends.
                 restart.completeOnTimeout(this::restore, ANSWER_MS, TimeUnit.MILLISECONDS);
             }

@@ -1,6 +1,6 @@
 package dev.quorate.ensemble;
 
-import dev.quorate.ensemble.member.Clock;
+import dev.quorate.ensemble.member.port.Clock;
 
 /** The clocks of this machine. */
 final class SystemClock implements Clock {

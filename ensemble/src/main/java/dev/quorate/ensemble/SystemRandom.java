@@ -1,6 +1,6 @@
 package dev.quorate.ensemble;
 
-import dev.quorate.ensemble.member.RandomSource;
+import dev.quorate.ensemble.member.port.RandomSource;
 import java.security.SecureRandom;
 
 /** Cryptographically strong randomness. */

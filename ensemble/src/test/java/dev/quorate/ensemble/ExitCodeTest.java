@@ -3,13 +3,13 @@ package dev.quorate.ensemble;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
-import dev.quorate.ensemble.tree.Bytes;
-import dev.quorate.ensemble.tree.Caller;
-import dev.quorate.ensemble.tree.Command;
 import dev.quorate.ensemble.tree.DataTree;
 import dev.quorate.ensemble.tree.Levels;
-import dev.quorate.ensemble.tree.Origin;
-import dev.quorate.ensemble.tree.Txn;
+import dev.quorate.ensemble.tree.model.Bytes;
+import dev.quorate.ensemble.tree.model.Caller;
+import dev.quorate.ensemble.tree.model.Command;
+import dev.quorate.ensemble.tree.model.Origin;
+import dev.quorate.ensemble.tree.model.Txn;
 import dev.quorate.ensemble.zab.ConfigMember;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -3,8 +3,8 @@ package dev.quorate.ensemble;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.quorate.ensemble.member.Storage;
-import dev.quorate.ensemble.net.RawClient;
+import dev.quorate.ensemble.member.port.Storage;
+import dev.quorate.ensemble.net.client.RawClient;
 import dev.quorate.ensemble.zab.PeerView;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

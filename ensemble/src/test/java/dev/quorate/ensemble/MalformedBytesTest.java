@@ -3,7 +3,8 @@ package dev.quorate.ensemble;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.quorate.ensemble.net.RawClient;
+import dev.quorate.ensemble.config.Config;
+import dev.quorate.ensemble.net.client.RawClient;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.InetAddress;

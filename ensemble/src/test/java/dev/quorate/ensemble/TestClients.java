@@ -21,7 +21,7 @@ import org.apache.zookeeper.ZooKeeper;
  * Clients of ZooKeeper's own library: some that load a member, and some that notice whether they are served all the
  * same.
  */
-final class TestClients implements AutoCloseable {
+public final class TestClients implements AutoCloseable {
     static final int SESSION_TIMEOUT_MS = 40_000;
     private static final int IN_FLIGHT = 16;
 
@@ -33,7 +33,7 @@ final class TestClients implements AutoCloseable {
     private volatile boolean ended;
 
     /** A session; it counts as lost when it is disconnected before {@link #close}. */
-    ZooKeeper connect(String address) throws IOException, InterruptedException {
+    public ZooKeeper connect(String address) throws IOException, InterruptedException {
         var connected = new CountDownLatch(1);
         var handle = new ZooKeeper(address, SESSION_TIMEOUT_MS, event -> seen(event, connected));
         handles.add(handle);
@@ -111,7 +111,7 @@ final class TestClients implements AutoCloseable {
     }
 
     /** How often a session lost its connection, or a probe failed. */
-    int losses() {
+    public int losses() {
         return losses.get();
     }
 

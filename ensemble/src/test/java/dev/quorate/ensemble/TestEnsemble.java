@@ -3,6 +3,7 @@ package dev.quorate.ensemble;
 import static org.awaitility.Awaitility.await;
 
 import dev.quorate.ensemble.admin.Observation;
+import dev.quorate.ensemble.config.Config;
 import dev.quorate.ensemble.storage.NioDisk;
 import dev.quorate.ensemble.zab.PeerView;
 import dev.quorate.ensemble.zab.PeerView.RoleName;
@@ -23,7 +24,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 
 /** Real members in this process, over real sockets and files. */
-final class TestEnsemble implements AutoCloseable {
+public final class TestEnsemble implements AutoCloseable {
     private static final Duration LIMIT = Duration.ofSeconds(60);
     /** Below the range from which the kernel takes the ports of outgoing connections. */
     private static final int FIRST_PORT = 12_000;
@@ -37,7 +38,7 @@ final class TestEnsemble implements AutoCloseable {
     private int port = ThreadLocalRandom.current().nextInt(FIRST_PORT, LAST_PORT);
 
     /** @param settings further lines of every zoo.cfg */
-    TestEnsemble(Path folder, int size, String... settings) throws Exception {
+    public TestEnsemble(Path folder, int size, String... settings) throws Exception {
         var lines = new StringBuilder("admin.enableServer=false\n" + String.join("\n", settings) + "\n");
         var clientPorts = new TreeMap<Integer, Integer>();
         for (int id = 1; id <= size; id++) {
@@ -102,7 +103,7 @@ final class TestEnsemble implements AutoCloseable {
         return Objects.requireNonNull(disks.get(id));
     }
 
-    Server server(int id) {
+    public Server server(int id) {
         var server = servers.get(id);
         if (server == null) {
             throw new IllegalStateException("member " + id + " does not run");
@@ -111,16 +112,16 @@ final class TestEnsemble implements AutoCloseable {
     }
 
     /** {@code host:port} for clients of a member. */
-    String address(int id) {
+    public String address(int id) {
         return config(id).clientAddress();
     }
 
-    InetSocketAddress socketAddress(int id) {
+    public InetSocketAddress socketAddress(int id) {
         return config(id).ports().client();
     }
 
     /** What the loop says, which has to say it soon. */
-    Observation observe(int id) {
+    public Observation observe(int id) {
         var server = server(id);
         var seen = new CompletableFuture<Observation>();
         server.loop().post(() -> seen.complete(server.observe()));

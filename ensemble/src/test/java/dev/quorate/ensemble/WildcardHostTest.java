@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.quorate.ensemble.admin.Observation;
+import dev.quorate.ensemble.config.Config;
 import dev.quorate.ensemble.zab.ConfigMember;
 import java.io.IOException;
 import java.net.ServerSocket;

@@ -33,10 +33,10 @@ public final class Operator implements AutoCloseable {
     private final io.javaoperatorsdk.operator.Operator framework;
     private final Optional<OperatorHttp> http;
     private final Namespaces missing;
-    private final Optional<Leadership> leadership;
+    private final Optional<LeaderElection> leadership;
 
     private Operator(io.javaoperatorsdk.operator.Operator framework, Optional<OperatorHttp> http,
-            Namespaces missing, Optional<Leadership> leadership) {
+            Namespaces missing, Optional<LeaderElection> leadership) {
         this.framework = framework;
         this.leadership = leadership;
         this.http = http;
@@ -53,7 +53,7 @@ public final class Operator implements AutoCloseable {
     public static Operator start(KubernetesClient client, Settings settings, Consumer<Throwable> onLoss) {
         Set<String> readable = Namespaces.readable(client, settings.namespaces());
         var registry = new CollectorRegistry();
-        var leadership = settings.lease().map(lease -> new Leadership(client, lease, onLoss));
+        var leadership = settings.lease().map(lease -> new LeaderElection(client, lease, onLoss));
         var framework = new io.javaoperatorsdk.operator.Operator(
                 overrider -> configure(overrider, client, leadership, onLoss));
         var reconciler = new EnsembleReconciler(client, registry, settings.busyPoll(), settings.settledPoll());
@@ -99,7 +99,7 @@ public final class Operator implements AutoCloseable {
     }
 
     private static void configure(ConfigurationServiceOverrider overrider, KubernetesClient client,
-            Optional<Leadership> leadership, Consumer<Throwable> onLoss) {
+            Optional<LeaderElection> leadership, Consumer<Throwable> onLoss) {
         overrider.withInformerStoppedHandler((informer, cause) -> {
             if (cause != null) {
                 onLoss.accept(cause);
@@ -146,8 +146,8 @@ public final class Operator implements AutoCloseable {
     public void close() {
         missing.close();
         http.ifPresent(OperatorHttp::close);
-        leadership.ifPresent(Leadership::leave);
+        leadership.ifPresent(LeaderElection::leave);
         stop(framework);
-        leadership.ifPresent(Leadership::release);
+        leadership.ifPresent(LeaderElection::release);
     }
 }

@@ -1,6 +1,6 @@
 package dev.quorate.sim;
 
-import dev.quorate.ensemble.tree.Command;
+import dev.quorate.ensemble.tree.model.Command;
 import dev.quorate.ensemble.zab.ConfigMember;
 import dev.quorate.ensemble.zab.Configuration;
 import dev.quorate.sim.kernel.Dice;

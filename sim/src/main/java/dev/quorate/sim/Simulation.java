@@ -1,13 +1,13 @@
 package dev.quorate.sim;
 
 import dev.quorate.ensemble.member.Status;
-import dev.quorate.ensemble.tree.Outcome;
+import dev.quorate.ensemble.tree.model.Outcome;
 import dev.quorate.ensemble.wire.MalformedPacket;
 import dev.quorate.ensemble.wire.TxnCodec;
 import dev.quorate.ensemble.zab.Configuration;
 import dev.quorate.ensemble.zab.Entry;
+import dev.quorate.ensemble.zab.ForcedRecoveryResult;
 import dev.quorate.ensemble.zab.PeerView;
-import dev.quorate.ensemble.zab.Survival;
 import dev.quorate.ensemble.zab.Zxid;
 import dev.quorate.sim.check.Broken;
 import dev.quorate.sim.check.Invariants;
@@ -362,12 +362,12 @@ public final class Simulation {
                 .toList();
         lost.forEach(faults::end);
         scheduler.runUntil(scheduler.nowNs() + 5 * SECOND_NS);
-        List<Survival> answers = new ArrayList<>();
+        List<ForcedRecoveryResult> answers = new ArrayList<>();
         List<SimMember> asked = members.stream().filter(member -> member.isMember() && !lost.contains(member)).toList();
         asked.forEach(member -> member.recover(lost.stream().map(SimMember::id).toList(), answers::add));
         await("an answer to who lets a member go on alone", scheduler.nowNs() + CALM_LIMIT_NS,
                 () -> answers.stream().anyMatch(Simulation::isDecided));
-        if (answers.stream().noneMatch(Survival.Done.class::isInstance)) {
+        if (answers.stream().noneMatch(ForcedRecoveryResult.Done.class::isInstance)) {
             // Some of the struck had their holes filled before, and those that are left only looked for a leader.
             await("a leader of the quorum that is left", scheduler.nowNs() + LEADER_LIMIT_NS, this::hasLeader);
             return false;
@@ -384,9 +384,10 @@ public final class Simulation {
         return true;
     }
 
-    private static boolean isDecided(Survival answer) {
-        return answer instanceof Survival.Done
-                || (answer instanceof Survival.Refused refused && refused.reason() == Survival.Reason.QUORUM_LEFT);
+    private static boolean isDecided(ForcedRecoveryResult answer) {
+        return answer instanceof ForcedRecoveryResult.Done
+                || (answer instanceof ForcedRecoveryResult.Refused refused
+                        && refused.reason() == ForcedRecoveryResult.Reason.QUORUM_LEFT);
     }
 
     /**

@@ -1,7 +1,7 @@
 package dev.quorate.sim;
 
-import dev.quorate.ensemble.tree.ErrorCode;
-import dev.quorate.ensemble.tree.Outcome;
+import dev.quorate.ensemble.tree.model.ErrorCode;
+import dev.quorate.ensemble.tree.model.Outcome;
 import dev.quorate.ensemble.wire.TxnCodec;
 import dev.quorate.ensemble.zab.ConfigMember;
 import dev.quorate.ensemble.zab.Configuration;

@@ -1,6 +1,5 @@
 package dev.quorate.e2e.process;
 
-import dev.quorate.localcluster.process.Tether;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -3,7 +3,7 @@ package dev.quorate.e2e.chaos;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.e2e.process.DataFolders;
-import dev.quorate.ensemble.member.Storage;
+import dev.quorate.ensemble.member.port.Storage;
 import dev.quorate.ensemble.storage.Exec;
 import dev.quorate.ensemble.storage.FileStorage;
 import dev.quorate.ensemble.storage.NioDisk;

@@ -76,8 +76,9 @@ class FailoverTest {
     @AfterEach
     void stop() throws Exception {
         http.close();
-        if (ensemble != null)
+        if (ensemble != null) {
             ensemble.close();
+        }
     }
 
     @ParameterizedTest
@@ -90,16 +91,18 @@ class FailoverTest {
             MemberProcess leader = ensemble.members().awaitLeader(WrittenEnsemble.LIMIT);
             Predicate<Writer> stays = end == End.COMMAND ? writer -> true : writer -> writer.member() != leader.id();
             calmMs.add(ensemble.longestGapMs(stays, () -> {
-                for (int i = 0; i < CALM_WRITES; i++)
+                for (int i = 0; i < CALM_WRITES; i++) {
                     ensemble.awaitWrites(writer -> true);
+                }
             }));
             Map<Writer, Integer> before = ensemble.disconnects();
             gapsMs.add(ensemble.longestGapMs(stays, () -> {
                 end(leader, end);
                 ensemble.awaitWrites(stays);
             }));
-            if (!leader.isAlive())
+            if (!leader.isAlive()) {
                 leader.start();
+            }
             ensemble.members().awaitServing(WrittenEnsemble.LIMIT);
             ensemble.checkConnections(stays, before, "round " + round);
         }

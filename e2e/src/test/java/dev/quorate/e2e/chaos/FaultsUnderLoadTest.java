@@ -3,6 +3,8 @@ package dev.quorate.e2e.chaos;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.quorate.e2e.process.EnsembleProcesses;
 import dev.quorate.e2e.process.MemberProcess;
 import dev.quorate.e2e.process.ServerKind;
@@ -11,8 +13,6 @@ import dev.quorate.sim.client.Settlement;
 import dev.quorate.sim.history.Fired;
 import dev.quorate.sim.history.HistoryChecker;
 import dev.quorate.sim.history.Op;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

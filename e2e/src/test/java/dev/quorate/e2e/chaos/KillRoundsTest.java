@@ -54,8 +54,9 @@ class KillRoundsTest {
 
     @AfterEach
     void stop() throws Exception {
-        if (ensemble != null)
+        if (ensemble != null) {
             ensemble.close();
+        }
     }
 
     @ParameterizedTest
@@ -84,10 +85,12 @@ class KillRoundsTest {
             }
             case KILL_THE_LEADER -> killAndRestart(leader);
             case KILL_ALL -> {
-                for (MemberProcess member : members.members())
+                for (MemberProcess member : members.members()) {
                     member.kill();
-                for (MemberProcess member : members.members())
+                }
+                for (MemberProcess member : members.members()) {
                     member.start();
+                }
             }
             case PAUSE_THE_LEADER -> {
                 leader.pause();
@@ -108,10 +111,12 @@ class KillRoundsTest {
         List<Writer> writers = ensemble.writers();
         writers.forEach(Writer::pause);
         await().atMost(WrittenEnsemble.LIMIT).until(() -> writers.stream().allMatch(Writer::isIdle));
-        for (MemberProcess member : ensemble.members().members())
+        for (MemberProcess member : ensemble.members().members()) {
             check(member);
-        for (Writer writer : writers)
+        }
+        for (Writer writer : writers) {
             checkedBefore.put(writer.parent(), writer.acknowledged().size());
+        }
         writers.forEach(Writer::resume);
     }
 
@@ -122,8 +127,9 @@ class KillRoundsTest {
             CountDownLatch synced = new CountDownLatch(1);
             client.sync("/", (rc, path, context) -> synced.countDown(), null);
             assertThat(synced.await(LIMIT_SECONDS, TimeUnit.SECONDS)).as("synced").isTrue();
-            for (Writer writer : ensemble.writers())
+            for (Writer writer : ensemble.writers()) {
                 check(client, writer, "member " + member.id());
+            }
         }
     }
 
@@ -151,8 +157,9 @@ class KillRoundsTest {
                     (code, path, context, stat) -> answer.complete(stat == null ? 0 : stat.getCzxid()), null);
         }
         List<Long> zxids = new ArrayList<>();
-        for (CompletableFuture<Long> answer : answers)
+        for (CompletableFuture<Long> answer : answers) {
             zxids.add(answer.get(LIMIT_SECONDS, TimeUnit.SECONDS));
+        }
         return zxids;
     }
 }

@@ -5,9 +5,9 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.quorate.crds.Condition;
-import dev.quorate.localcluster.Cluster;
 import dev.quorate.e2e.Clusters;
 import dev.quorate.e2e.StorageClasses;
+import dev.quorate.localcluster.Cluster;
 import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.api.model.autoscaling.v2.HorizontalPodAutoscalerBuilder;
 import io.fabric8.kubernetes.api.model.storage.StorageClass;

@@ -3,8 +3,8 @@ package dev.quorate.e2e.chaos;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import dev.quorate.localcluster.Cluster;
 import dev.quorate.e2e.Clusters;
+import dev.quorate.localcluster.Cluster;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
 import java.nio.file.Path;

@@ -96,8 +96,9 @@ final class Writer implements Watcher, AutoCloseable {
         synchronized (this) {
             notifyAll();
         }
-        if (!waiting.isAlive() && !stopped)
+        if (!waiting.isAlive() && !stopped) {
             throw new IllegalStateException("the writer " + parent + " died");
+        }
     }
 
     List<Acknowledged> acknowledged() {

@@ -90,8 +90,9 @@ final class WrittenEnsemble implements AutoCloseable {
 
     @Override
     public void close() throws InterruptedException {
-        for (Writer writer : writers)
+        for (Writer writer : writers) {
             writer.close();
+        }
         ensemble.close();
     }
 }

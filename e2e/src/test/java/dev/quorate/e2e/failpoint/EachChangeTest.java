@@ -32,19 +32,19 @@ class EachChangeTest {
     /** Whatever the operator changes, it fails at first: the operator looks again soon, and gets through. */
     @ParameterizedTest
     @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "NONE")
-    void everyStoryGetsThrough(Door.Failure failure, @TempDir Path folder) throws Exception {
+    void everyStoryGetsThrough(FaultInjectingProxy.Failure failure, @TempDir Path folder) throws Exception {
         try (var cluster = ModelCluster.start(folder, "127.79." + NETWORKS.getAndIncrement());
-                var door = Door.open(cluster.url(), Door.Rules.failing(failure));
+                var door = FaultInjectingProxy.open(cluster.url(), FaultInjectingProxy.Rules.failing(failure));
                 var connection = ModelCluster.connect(door.url());
                 var operator = Operator.start(connection, ModelCluster.SETTINGS, lost -> {})) {
             assertThat(operator.httpPort()).isEmpty();
-            new Stories(cluster).wholeLife((what, isDone) -> reach(door, what, isDone));
+            new LifecycleScenarios(cluster).wholeLife((what, isDone) -> reach(door, what, isDone));
             assertThat(door.latestReport()).isLessThan(SOON);
-            assertThat(door.latestReport().isPositive()).isEqualTo(failure != Door.Failure.UNREADABLE);
+            assertThat(door.latestReport().isPositive()).isEqualTo(failure != FaultInjectingProxy.Failure.UNREADABLE);
         }
     }
 
-    private static void reach(Door door, String what, BooleanSupplier reached) {
+    private static void reach(FaultInjectingProxy door, String what, BooleanSupplier reached) {
         int before = door.failures();
         door.nextChapter();
         await(what).atMost(ModelCluster.SETTLED_WITHIN).until(reached::getAsBoolean);
@@ -55,7 +55,7 @@ class EachChangeTest {
     @Test
     void operatorsThatDieAfterOneChangeSeeEveryStoryThrough(@TempDir Path folder) throws Exception {
         try (var cluster = ModelCluster.start(folder, "127.78.0")) {
-            new Stories(cluster).wholeLife((what, isDone) -> assertThat(
+            new LifecycleScenarios(cluster).wholeLife((what, isDone) -> assertThat(
                     TroubledOperators.dying(cluster.url(), cluster.members()::state, isDone))
                     .as("operators until it was " + what).isGreaterThan(10));
         }

@@ -37,12 +37,12 @@ class LifeCycleFailpointTest {
             Boolean.getBoolean("quorate.full") ? 13 : 29);
 
     private ModelCluster cluster;
-    private Stories stories;
+    private LifecycleScenarios stories;
 
     @BeforeEach
     void start(@TempDir Path folder) throws Exception {
         cluster = ModelCluster.start(folder, "127.76." + NETWORKS.getAndIncrement());
-        stories = new Stories(cluster);
+        stories = new LifecycleScenarios(cluster);
         cluster.finish(cluster::isSettled);
     }
 
@@ -116,7 +116,7 @@ class LifeCycleFailpointTest {
         boolean died = true;
         for (int calls = 1; died; calls += STEP) {
             String size = 10 + calls + "Gi";
-            died = disturbed(Stories.on(3, StorageSpec.of(size, null, null)), calls);
+            died = disturbed(LifecycleScenarios.on(3, StorageSpec.of(size, null, null)), calls);
             assertThat(stories.volumes(size, null)).as("killed after call " + calls).isEqualTo(3);
         }
     }
@@ -127,7 +127,7 @@ class LifeCycleFailpointTest {
         boolean died = true;
         for (int calls = 1; died; calls += STEP) {
             String className = "class-" + calls;
-            died = disturbed(Stories.on(3, StorageSpec.of(null, className, null)), calls);
+            died = disturbed(LifecycleScenarios.on(3, StorageSpec.of(null, className, null)), calls);
             assertThat(cluster.pods()).as("killed after call " + calls).hasSize(3);
             assertThat(stories.volumes(null, className)).isEqualTo(3);
         }
@@ -194,7 +194,8 @@ class LifeCycleFailpointTest {
     }
 
     private boolean disturbed(BooleanSupplier isDone, int calls) throws Exception {
-        boolean died = MortalOperator.work(cluster.url(), Door.Rules.shutAfter(calls, false), isDone) != null;
+        boolean died = CrashingOperator.work(cluster.url(), FaultInjectingProxy.Rules.shutAfter(calls, false),
+                isDone) != null;
         cluster.finish(isDone);
         return died;
     }

@@ -51,9 +51,9 @@ class ManyEnsemblesTest {
     void theCostOfAnEnsembleStaysFlat(@TempDir Path folder) throws Exception {
         try (var api = ApiServer.start(folder.resolve("objects.json"));
                 var client = ModelCluster.connect(api.url());
-                var door = Door.open(api.url(), Door.Rules.counting());
+                var door = FaultInjectingProxy.open(api.url(), FaultInjectingProxy.Rules.counting());
                 var connection = ModelCluster.connect(door.url());
-                var kubelet = new CrowdKubelet(client, "127.75")) {
+                var kubelet = new StubKubelet(client, "127.75")) {
             client.resource(Serialization.unmarshal(Ensemble.definitionYaml(), CustomResourceDefinition.class))
                     .create();
             var settings = new Settings(Set.of("default"), Optional.empty(),
@@ -106,7 +106,7 @@ class ManyEnsemblesTest {
     }
 
     /** The calls so far, once no more come. */
-    private static int quietCalls(Door door) {
+    private static int quietCalls(FaultInjectingProxy door) {
         var last = new int[]{-1};
         await().atMost(LIMIT).pollDelay(Duration.ZERO).pollInterval(QUIET).until(() -> {
             int now = door.counted();

@@ -73,9 +73,11 @@ class OperatorFailpointTest {
             String oldVersion = client.pods().inNamespace("default").list().getMetadata().getResourceVersion();
             try (var kubelet = new ModelKubelet(client, network())) {
                 client.resource(ensemble()).create();
-                boolean died = MortalOperator.work(api.url(), Door.Rules.shutAfter(calls, FULL),
+                boolean died = CrashingOperator.work(api.url(), FaultInjectingProxy.Rules.shutAfter(calls, FULL),
                         () -> isSettled(client)) != null;
-                secondOperator(api, oldLists && died ? Door.Rules.old(oldVersion) : Door.Rules.open(), client);
+                secondOperator(api,
+                        oldLists && died ? FaultInjectingProxy.Rules.old(oldVersion) : FaultInjectingProxy.Rules.open(),
+                        client);
                 verify(client, kubelet, calls);
                 return died;
             }
@@ -87,9 +89,10 @@ class OperatorFailpointTest {
         return "127." + (80 + number / 250) + "." + number % 250;
     }
 
-    private static void secondOperator(ApiServer api, Door.Rules rules, KubernetesClient client) throws IOException {
+    private static void secondOperator(ApiServer api, FaultInjectingProxy.Rules rules, KubernetesClient client)
+            throws IOException {
         var lost = new AtomicReference<@Nullable Throwable>();
-        try (var door = Door.open(api.url(), rules);
+        try (var door = FaultInjectingProxy.open(api.url(), rules);
                 var connection = ModelCluster.connect(door.url());
                 var operator = Operator.start(connection, SETTINGS, lost::set)) {
             await().atMost(SETTLED_WITHIN).until(() -> isSettled(client));

@@ -26,7 +26,8 @@ public final class TroubledOperators {
         String last = null;
         do {
             String before = last;
-            last = MortalOperator.work(server, Door.Rules.shutAfter(changes, false).orAfterACommand(members), isDone);
+            last = CrashingOperator.work(server,
+                    FaultInjectingProxy.Rules.shutAfter(changes, false).orAfterACommand(members), isDone);
             // Who only does again what the one before has done may go one step further.
             changes = last != null && last.equals(before) ? changes + 1 : 1;
             assertThat(++operators).as("operators, the last of which did " + last).isLessThan(TOO_MANY);
@@ -36,7 +37,8 @@ public final class TroubledOperators {
 
     /** Each update meets a conflict at first; tells how many there were. */
     public static int inConflict(String server, BooleanSupplier isDone) throws IOException {
-        try (var door = Door.open(server, Door.Rules.failing(Door.Failure.CONFLICT));
+        try (var door = FaultInjectingProxy.open(server,
+                FaultInjectingProxy.Rules.failing(FaultInjectingProxy.Failure.CONFLICT));
                 var connection = ModelCluster.connect(door.url());
                 var operator = Operator.start(connection, ModelCluster.SETTINGS, lost -> {})) {
             await().atMost(ModelCluster.SETTLED_WITHIN).until(isDone::getAsBoolean);

@@ -2,8 +2,8 @@ package dev.quorate.e2e.process;
 
 import static org.awaitility.Awaitility.await;
 
-import dev.quorate.ensemble.storage.LivesFile;
 import dev.quorate.ensemble.storage.NioDisk;
+import dev.quorate.ensemble.storage.PeerWatermarkFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -32,7 +32,7 @@ public final class DataFolders {
 
     /** Waits until it stands in a member's dataDir that the disk of member {@code id} has come so far. */
     public static void awaitWitness(Path dataDir, int id, long zxid) {
-        var file = new LivesFile(new NioDisk(unusedNs -> {}), dataDir.toString());
+        var file = new PeerWatermarkFile(new NioDisk(unusedNs -> {}), dataDir.toString());
         await().atMost(Duration.ofMinutes(1))
                 .until(() -> file.read().stream().anyMatch(life -> life.id() == id && life.zxid() >= zxid));
     }

@@ -1,8 +1,8 @@
 package dev.quorate.ensemble.admin;
 
 import com.sun.management.UnixOperatingSystemMXBean;
-import dev.quorate.ensemble.member.Histogram;
-import dev.quorate.ensemble.tree.ConfigText;
+import dev.quorate.ensemble.metrics.Histogram;
+import dev.quorate.ensemble.tree.model.ConfigText;
 import dev.quorate.ensemble.zab.Zxid;
 import java.lang.management.ManagementFactory;
 import java.util.Locale;

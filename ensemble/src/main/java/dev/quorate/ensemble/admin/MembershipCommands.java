@@ -1,12 +1,12 @@
 package dev.quorate.ensemble.admin;
 
-import dev.quorate.ensemble.member.Awaiting;
-import dev.quorate.ensemble.tree.BadServerLine;
-import dev.quorate.ensemble.tree.Command;
-import dev.quorate.ensemble.tree.ErrorCode;
-import dev.quorate.ensemble.tree.Outcome;
-import dev.quorate.ensemble.tree.ServerLine;
-import dev.quorate.ensemble.tree.ServerLines;
+import dev.quorate.ensemble.member.replica.OutcomeCallback;
+import dev.quorate.ensemble.tree.model.BadServerLine;
+import dev.quorate.ensemble.tree.model.Command;
+import dev.quorate.ensemble.tree.model.ErrorCode;
+import dev.quorate.ensemble.tree.model.Outcome;
+import dev.quorate.ensemble.tree.model.ServerLine;
+import dev.quorate.ensemble.tree.model.ServerLines;
 import dev.quorate.ensemble.zab.ConfigMember;
 import dev.quorate.ensemble.zab.Configuration;
 import dev.quorate.ensemble.zab.Zxid;
@@ -33,7 +33,7 @@ public final class MembershipCommands {
 
     /** Orders a command on behalf of the ensemble; called on the loop. */
     public interface Ordering {
-        void submit(Command command, Awaiting awaiting);
+        void submit(Command command, OutcomeCallback awaiting);
     }
 
     public MembershipCommands(Ordering ensemble) {

@@ -1,6 +1,6 @@
 package dev.quorate.ensemble.admin;
 
-import dev.quorate.ensemble.member.Histogram;
+import dev.quorate.ensemble.metrics.Histogram;
 import io.prometheus.client.Collector;
 import io.prometheus.client.Collector.MetricFamilySamples;
 import io.prometheus.client.Collector.MetricFamilySamples.Sample;

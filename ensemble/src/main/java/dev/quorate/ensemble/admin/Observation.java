@@ -1,7 +1,7 @@
 package dev.quorate.ensemble.admin;
 
-import dev.quorate.ensemble.member.Histogram;
 import dev.quorate.ensemble.member.Status;
+import dev.quorate.ensemble.metrics.Histogram;
 import dev.quorate.ensemble.zab.PeerView;
 
 /**

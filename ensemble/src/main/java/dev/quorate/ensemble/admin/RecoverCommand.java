@@ -1,8 +1,8 @@
 package dev.quorate.ensemble.admin;
 
-import dev.quorate.ensemble.tree.ConfigText;
-import dev.quorate.ensemble.tree.ErrorCode;
-import dev.quorate.ensemble.zab.Survival;
+import dev.quorate.ensemble.tree.model.ConfigText;
+import dev.quorate.ensemble.tree.model.ErrorCode;
+import dev.quorate.ensemble.zab.ForcedRecoveryResult;
 import dev.quorate.ensemble.zab.Zxid;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,7 +24,7 @@ public final class RecoverCommand {
     /** The member that is asked; called on the loop. */
     public interface Survivor {
         /** @param answer what becomes of it; nothing is begun any more once this is done */
-        void recover(List<Integer> lost, CompletableFuture<Survival> answer);
+        void recover(List<Integer> lost, CompletableFuture<ForcedRecoveryResult> answer);
     }
 
     public RecoverCommand(Survivor member) {
@@ -35,7 +35,7 @@ public final class RecoverCommand {
     public CompletionStage<CommandResult> recover(Observation seen, String body) {
         try {
             var lost = lost(seen, CommandBody.parse(body, Set.of(LOST)));
-            var decided = new CompletableFuture<Survival>();
+            var decided = new CompletableFuture<ForcedRecoveryResult>();
             var answer = decided.thenApply(RecoverCommand::result);
             // When nobody waits any more, nothing is to be begun.
             var unused = answer.whenComplete((result, failure) -> decided.cancel(false));
@@ -69,13 +69,14 @@ public final class RecoverCommand {
         return lost;
     }
 
-    private static CommandResult result(Survival decided) {
+    private static CommandResult result(ForcedRecoveryResult decided) {
         return switch (decided) {
-            case Survival.Done done -> CommandResult.done(200, Map.of("configVersion",
+            case ForcedRecoveryResult.Done done -> CommandResult.done(200, Map.of("configVersion",
                     Zxid.text(done.configuration().version()), "config", ConfigText.of(done.configuration())));
-            case Survival.Restorable unused -> CommandResult.done(202, Map.of("result", "this member had set its data"
-                    + " aside, and starts again with it: send the same again in a few seconds"));
-            case Survival.Refused refused -> CommandResult.refused(409, refused.reason(), refused.error());
+            case ForcedRecoveryResult.Restorable unused ->
+                CommandResult.done(202, Map.of("result", "this member had set its data"
+                        + " aside, and starts again with it: send the same again in a few seconds"));
+            case ForcedRecoveryResult.Refused refused -> CommandResult.refused(409, refused.reason(), refused.error());
             default -> throw new IllegalStateException("this is not decided: " + decided);
         };
     }

@@ -2,7 +2,7 @@ package dev.quorate.ensemble.admin;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
-import dev.quorate.ensemble.member.SetAside;
+import dev.quorate.ensemble.member.port.QuarantinedData;
 import dev.quorate.ensemble.zab.ConfigMember;
 import dev.quorate.ensemble.zab.PeerView.LearnerView;
 import dev.quorate.ensemble.zab.Zxid;
@@ -131,7 +131,7 @@ final class StatusPage {
         json.writeBooleanField("writesRefused", disk.refusing());
     }
 
-    private static void setAside(@Nullable SetAside data, JsonGenerator json) throws IOException {
+    private static void setAside(@Nullable QuarantinedData data, JsonGenerator json) throws IOException {
         json.writeFieldName("setAside");
         if (data == null) {
             json.writeNull();

@@ -1,5 +1,6 @@
 package dev.quorate.ensemble.member;
 
+import dev.quorate.ensemble.member.catchup.SnapshotTaker;
 import dev.quorate.ensemble.tree.DataTree;
 
 /** What this process has done so far. */

@@ -1,5 +1,11 @@
 package dev.quorate.ensemble.member;
 
+import dev.quorate.ensemble.member.catchup.CatchUpSender;
+import dev.quorate.ensemble.member.catchup.LogRepairSource;
+import dev.quorate.ensemble.member.catchup.SnapshotReceiver;
+import dev.quorate.ensemble.member.catchup.SnapshotTaker;
+import dev.quorate.ensemble.member.port.Storage;
+import dev.quorate.ensemble.member.replica.Replica;
 import dev.quorate.ensemble.zab.Entry;
 import dev.quorate.ensemble.zab.Event;
 import dev.quorate.ensemble.zab.Hole;
@@ -19,8 +25,8 @@ final class DiskEvents implements Storage.Listener {
     private final Replica replica;
     private final SnapshotTaker snapshots;
     private final SnapshotReceiver received;
-    private final Feeder feeder;
-    private final Lender lender;
+    private final CatchUpSender feeder;
+    private final LogRepairSource lender;
     private @Nullable Supplier<Event> afterLoading;
 
     /** The member whose disk it is. */
@@ -44,7 +50,7 @@ final class DiskEvents implements Storage.Listener {
     }
 
     DiskEvents(Owner owner, Storage storage, Replica replica, SnapshotTaker snapshots, SnapshotReceiver received,
-            Feeder feeder, Lender lender) {
+            CatchUpSender feeder, LogRepairSource lender) {
         this.owner = owner;
         this.storage = storage;
         this.replica = replica;
@@ -75,10 +81,11 @@ final class DiskEvents implements Storage.Listener {
         replica.endLoading(lastZxid);
         Supplier<Event> event = afterLoading;
         afterLoading = null;
-        if (event == null)
+        if (event == null) {
             owner.loaded();
-        else
+        } else {
             owner.loadedAgain(event.get());
+        }
     }
 
     @Override
@@ -90,10 +97,11 @@ final class DiskEvents implements Storage.Listener {
     @Override
     public void epochsSaved(long generation) {
         Event event = new Event.EpochsSaved(generation);
-        if (received.takeRefilled())
+        if (received.takeRefilled()) {
             loadAgain(() -> event);
-        else
+        } else {
             owner.step(event);
+        }
     }
 
     @Override
@@ -109,10 +117,11 @@ final class DiskEvents implements Storage.Listener {
 
     @Override
     public void filled(long generation, List<Hole> holes, @Nullable Recovered whole) {
-        if (whole == null)
+        if (whole == null) {
             owner.step(new Event.Filled(generation, holes));
-        else
+        } else {
             loadAgain(() -> new Event.Repaired(generation, whole, replica.loadedConfigurations()));
+        }
     }
 
     @Override
@@ -169,8 +178,9 @@ final class DiskEvents implements Storage.Listener {
     @Override
     public void staged(long generation) {
         Event event = received.staged(generation);
-        if (event != null)
+        if (event != null) {
             owner.step(event);
+        }
     }
 
     @Override

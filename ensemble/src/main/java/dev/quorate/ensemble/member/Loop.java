@@ -56,18 +56,21 @@ public final class Loop {
     /** Hands an input to the loop; from any thread, never blocks. What comes after {@link #stop} is dropped. */
     public void post(Runnable input) {
         inputs.add(input);
-        if (!stopped && awake.compareAndSet(false, true))
+        if (!stopped && awake.compareAndSet(false, true)) {
             thread.execute(this::step);
+        }
     }
 
     /** Ends the loop after the batch under way and waits for it, unless called from the loop itself. */
     public void stop() throws InterruptedException {
         stopped = true;
         var ticking = ticks;
-        if (ticking != null)
+        if (ticking != null) {
             ticking.cancel(false);
-        if (Thread.currentThread().equals(running))
+        }
+        if (Thread.currentThread().equals(running)) {
             return;
+        }
         var ended = new CountDownLatch(1);
         thread.execute(ended::countDown);
         ended.await();
@@ -82,13 +85,15 @@ public final class Loop {
         awake.set(false);
         // Whatever else the thread has to do gets its turn before the next batch: a task that is due at once waits for
         // it.
-        if (!inputs.isEmpty() && !stopped && awake.compareAndSet(false, true))
+        if (!inputs.isEmpty() && !stopped && awake.compareAndSet(false, true)) {
             thread.schedule(this::step, 0, TimeUnit.MILLISECONDS);
+        }
     }
 
     private void batch(Runnable part) {
-        if (stopped)
+        if (stopped) {
             return;
+        }
         running = Thread.currentThread();
         try {
             part.run();
@@ -113,8 +118,9 @@ public final class Loop {
     private void drain() {
         for (int i = 0; i < MAX_BATCH; i++) {
             Runnable input = inputs.poll();
-            if (input == null)
+            if (input == null) {
                 return;
+            }
             input.run();
         }
     }

@@ -1,16 +1,37 @@
 package dev.quorate.ensemble.member;
 
-import dev.quorate.ensemble.tree.Caller;
-import dev.quorate.ensemble.tree.Command;
-import dev.quorate.ensemble.tree.Outcome;
-import dev.quorate.ensemble.tree.Origin;
-import dev.quorate.ensemble.tree.Txn;
-import dev.quorate.ensemble.tree.WatchEvent;
+import dev.quorate.ensemble.member.catchup.CatchUpSender;
+import dev.quorate.ensemble.member.catchup.LogRepairSource;
+import dev.quorate.ensemble.member.catchup.SnapshotReceiver;
+import dev.quorate.ensemble.member.catchup.SnapshotTaker;
+import dev.quorate.ensemble.member.client.Client;
+import dev.quorate.ensemble.member.client.ClientTable;
+import dev.quorate.ensemble.member.client.Syncs;
+import dev.quorate.ensemble.member.health.DiskPressure;
+import dev.quorate.ensemble.member.health.SlowDisk;
+import dev.quorate.ensemble.member.leader.Leadership;
+import dev.quorate.ensemble.member.port.Clients;
+import dev.quorate.ensemble.member.port.Clock;
+import dev.quorate.ensemble.member.port.Fatal;
+import dev.quorate.ensemble.member.port.MemberSettings;
+import dev.quorate.ensemble.member.port.RandomSource;
+import dev.quorate.ensemble.member.port.Storage;
+import dev.quorate.ensemble.member.port.Transport;
+import dev.quorate.ensemble.member.replica.Forwarder;
+import dev.quorate.ensemble.member.replica.OutcomeCallback;
+import dev.quorate.ensemble.member.replica.Replica;
 import dev.quorate.ensemble.tree.DataTree;
+import dev.quorate.ensemble.tree.model.Caller;
+import dev.quorate.ensemble.tree.model.Command;
+import dev.quorate.ensemble.tree.model.Origin;
+import dev.quorate.ensemble.tree.model.Outcome;
+import dev.quorate.ensemble.tree.model.Txn;
+import dev.quorate.ensemble.tree.model.WatchEvent;
 import dev.quorate.ensemble.zab.Configuration;
 import dev.quorate.ensemble.zab.Effect;
 import dev.quorate.ensemble.zab.Entry;
 import dev.quorate.ensemble.zab.Event;
+import dev.quorate.ensemble.zab.ForcedRecoveryResult;
 import dev.quorate.ensemble.zab.Message;
 import dev.quorate.ensemble.zab.Payload;
 import dev.quorate.ensemble.zab.Peer;
@@ -18,7 +39,6 @@ import dev.quorate.ensemble.zab.PeerInfo;
 import dev.quorate.ensemble.zab.PeerSettings;
 import dev.quorate.ensemble.zab.PeerView;
 import dev.quorate.ensemble.zab.PeerView.RoleName;
-import dev.quorate.ensemble.zab.Survival;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -45,14 +65,14 @@ public final class Member implements Loop.Ticked, Transport.Listener {
     private final Forwarder forwarder;
     private final Syncs syncs = new Syncs();
     private final ClientTable clients;
-    private final Feeder feeder;
-    private final Lender lender;
+    private final CatchUpSender feeder;
+    private final LogRepairSource lender;
     private final SnapshotTaker snapshots;
     private final SnapshotReceiver received;
-    private final Contacts contacts;
+    private final PeerAddressBook contacts;
     private final DiskEvents disk;
     private final SlowDisk slowDisk = new SlowDisk();
-    private final DiskRoom room;
+    private final DiskPressure room;
     private final Recovery recovery;
     private final Counters counters = new Counters();
     private final ArrayDeque<Event> events = new ArrayDeque<>();
@@ -78,13 +98,13 @@ public final class Member implements Loop.Ticked, Transport.Listener {
         Storage.Identity ownDisk = storage.identity();
         this.replica = new Replica(this::fired, settings.levels());
         this.forwarder = new Forwarder(new Origin(settings.id(), ownDisk.incarnation(), ownDisk.boot()));
-        this.room = new DiskRoom(settings.id(), ownDisk.incarnation());
+        this.room = new DiskPressure(settings.id(), ownDisk.incarnation());
         this.clients = new ClientTable(settings, clock, forwarder, syncs, replica, room);
         this.snapshots = new SnapshotTaker(storage, replica, clock, settings, random);
-        this.feeder = new Feeder(storage, transport, this::step, snapshots::want);
-        this.lender = new Lender(storage, transport);
+        this.feeder = new CatchUpSender(storage, transport, this::step, snapshots::want);
+        this.lender = new LogRepairSource(storage, transport);
         this.received = new SnapshotReceiver(storage, replica, slowDisk, clock);
-        this.contacts = new Contacts(settings.id(), transport, settings.seeds());
+        this.contacts = new PeerAddressBook(settings.id(), transport, settings.seeds());
         this.disk = new DiskEvents(new DiskOwner(), storage, replica, snapshots, received, feeder, lender);
         this.view = new PeerView(RoleName.LOOKING, 0, 0, 0, false, 0, 0, 0, List.of(), 0,
                 Configuration.founding(settings.founders()), null);
@@ -108,16 +128,19 @@ public final class Member implements Loop.Ticked, Transport.Listener {
 
     @Override
     public void tick() {
-        if (peer == null || failed)
+        if (peer == null || failed) {
             return;
+        }
         long nowMs = clock.monotonicMs();
         step(new Event.Tick());
         storage.tick();
         received.tick();
-        if (room.isDue(nowMs))
+        if (room.isDue(nowMs)) {
             storage.checkRoom();
-        if (leadership != null)
+        }
+        if (leadership != null) {
             lead(leadership, peer, nowMs);
+        }
         reconfigure(nowMs);
         recovery.tick(peer, clock.wallMs(), this::step);
         report(nowMs);
@@ -131,28 +154,33 @@ public final class Member implements Loop.Ticked, Transport.Listener {
         room.leads(seen);
         leading.acknowledge(leader.quorumHeardMs(), (to, link, round) -> transport.send(to, link,
                 new Message.TouchAck(round, room.isRefusing())));
-        if (slowDisk.tells(seen, feeder.isFeeding(), nowMs))
+        if (slowDisk.tells(seen, feeder.isFeeding(), nowMs)) {
             handOver("the disk is slow: " + slowDisk);
-        else if (room.tellsToLeave(seen, nowMs))
+        } else if (room.tellsToLeave(seen, nowMs)) {
             handOver("the disk is short of room");
+        }
     }
 
     private void reconfigure(long nowMs) {
-        if (leadership == null || peer == null || !peer.freshQuorum() || !leadership.mayReconfigure(nowMs))
+        if (leadership == null || peer == null || !peer.freshQuorum() || !leadership.mayReconfigure(nowMs)) {
             return;
-        if (leadership.reconfigure(peer.view(), nowMs))
+        }
+        if (leadership.reconfigure(peer.view(), nowMs)) {
             step(new Event.NewEpochWanted());
+        }
     }
 
     /** Tells the leader which sessions were heard; the leader itself takes note at once. */
     private void report(long nowMs) {
-        if (peer == null || nowMs < nextReportMs)
+        if (peer == null || nowMs < nextReportMs) {
             return;
+        }
         nextReportMs = nowMs + settings.heartbeatMs();
         if (leadership != null) {
             leadership.touch(clients.heard(nowMs), nowMs);
-            if (peer.freshQuorum())
+            if (peer.freshQuorum()) {
                 clients.lease().renew(peer.quorumHeardMs());
+            }
         } else if (view.follows()) {
             sendToLeader(clients.report(nowMs));
         }
@@ -160,8 +188,9 @@ public final class Member implements Loop.Ticked, Transport.Listener {
 
     @Override
     public void endBatch() {
-        if (peer == null || failed)
+        if (peer == null || failed) {
             return;
+        }
         submit(peer);
         snapshots.step(view.inSync());
         clients.flush();
@@ -173,20 +202,23 @@ public final class Member implements Loop.Ticked, Transport.Listener {
         if (leadership != null) {
             Leadership leading = leadership;
             forwarder.takeUnsent((firstSeq, payloads) -> leading.order(settings.id(), payloads));
-            for (long token : syncs.takeUnsent())
+            for (long token : syncs.takeUnsent()) {
                 step(new Event.SyncRequested(leading.sync(new Leadership.Route(settings.id(), 0, token))));
+            }
             boolean hasRoom = present.freshQuorum() && feeder.logHasRoom()
                     && present.inForce().isQuorum((id, disk) -> id == settings.id() || feeder.hasRoom(id));
             List<Payload> submissions = hasRoom ? leading.takeSubmissions() : List.of();
-            if (submissions.isEmpty())
+            if (submissions.isEmpty()) {
                 return;
+            }
             counters.proposals += submissions.size();
             step(new Event.Submitted(submissions, clock.wallMs()));
         } else if (view.follows()) {
             forwarder.takeUnsent(() -> feeder.hasRoom(view.leader()),
                     (firstSeq, payloads) -> sendToLeader(new Message.Forward(firstSeq, payloads)));
-            for (long token : syncs.takeUnsent())
+            for (long token : syncs.takeUnsent()) {
                 sendToLeader(new Message.SyncRequest(token));
+            }
         }
     }
 
@@ -203,14 +235,16 @@ public final class Member implements Loop.Ticked, Transport.Listener {
 
     private void stepAll() {
         // While the tree is loaded again the protocol stands still; nothing may be committed to half a tree.
-        if (stepping || peer == null || disk.isLoadingAgain())
+        if (stepping || peer == null || disk.isLoadingAgain()) {
             return;
+        }
         stepping = true;
         try {
             for (Event next = events.poll(); next != null; next = events.poll()) {
                 List<Effect> effects = peer.step(next, clock.monotonicMs());
-                for (int i = 0; i < effects.size(); i++)
+                for (int i = 0; i < effects.size(); i++) {
                     perform(effects.get(i));
+                }
             }
         } finally {
             stepping = false;
@@ -240,7 +274,7 @@ public final class Member implements Loop.Ticked, Transport.Listener {
             case Effect.Disconnect disconnect ->
                 transport.disconnect(disconnect.peer(), disconnect.link(), disconnect.reason());
             case Effect.ConfigurationChanged changed -> {
-                contacts.inForce(Contacts.directory(changed.inForce()));
+                contacts.inForce(PeerAddressBook.directory(changed.inForce()));
                 identity.inForce(changed.inForce());
             }
             case Effect.RoleChanged changed -> roleChanged(changed.view());
@@ -259,16 +293,20 @@ public final class Member implements Loop.Ticked, Transport.Listener {
 
     /** After each entry: who waits for it hears of it before the next entry is applied. */
     private void applied(Entry entry, Txn txn, Outcome outcome) {
-        if (leadership != null)
+        if (leadership != null) {
             leadership.applied(outcome, clock.monotonicMs());
+        }
         boolean own = txn.origin().equals(forwarder.origin());
-        if (own)
+        if (own) {
             forwarder.applied(txn.seq(), entry.zxid(), outcome);
-        if (outcome instanceof Outcome.ChangeDone done && done.origin().equals(forwarder.origin()))
+        }
+        if (outcome instanceof Outcome.ChangeDone done && done.origin().equals(forwarder.origin())) {
             forwarder.changeDone(done.seq(), entry.zxid(), done.result());
+        }
         if (outcome instanceof Outcome.SessionClosed closed) {
-            if (txn.origin().id() == 0)
+            if (txn.origin().id() == 0) {
                 counters.sessionsExpired++;
+            }
             clients.sessionLeft(closed.sessionId());
         } else if (!own && outcome instanceof Outcome.SessionAttached attached) {
             clients.sessionLeft(attached.sessionId());
@@ -277,15 +315,17 @@ public final class Member implements Loop.Ticked, Transport.Listener {
     }
 
     private void release(long appliedZxid) {
-        for (Client client = syncs.releaseNext(appliedZxid); client != null; client = syncs.releaseNext(appliedZxid))
+        for (Client client = syncs.releaseNext(appliedZxid); client != null; client = syncs.releaseNext(appliedZxid)) {
             clients.released(client);
+        }
     }
 
     private void install(long zxid) {
         snapshots.abandon();
         replica.install();
-        if (replica.tree().lastZxid() < zxid)
+        if (replica.tree().lastZxid() < zxid) {
             throw new IllegalStateException("another snapshot was staged");
+        }
         forwarder.forgetChanges();
         release(zxid);
     }
@@ -293,18 +333,21 @@ public final class Member implements Loop.Ticked, Transport.Listener {
     private void roleChanged(PeerView changed) {
         boolean otherPath = changed.leader() != view.leader() || changed.leaderLink() != view.leaderLink()
                 || changed.epoch() != view.epoch() || changed.inSync() != view.inSync();
-        if (changed.role() != view.role() || changed.leader() != view.leader())
+        if (changed.role() != view.role() || changed.leader() != view.leader()) {
             slowDisk.forget();
+        }
         RoleLog.changed(view, changed);
-        if (changed.stayOutReason() != null && view.stayOutReason() == null)
+        if (changed.stayOutReason() != null && view.stayOutReason() == null) {
             clients.closeAll();
+        }
         view = changed;
         if (changed.role() != RoleName.LEADING) {
             leadership = null;
             feeder.stop();
         }
-        if (changed.inSync())
+        if (changed.inSync()) {
             forwarder.skipTo(replica.tree().origin(settings.id()));
+        }
         if (otherPath) {
             forwarder.rewind();
             syncs.rewind();
@@ -326,8 +369,9 @@ public final class Member implements Loop.Ticked, Transport.Listener {
     }
 
     private void syncReady(Effect.SyncReady ready) {
-        if (leadership == null)
+        if (leadership == null) {
             return;
+        }
         Leadership.Route route = leadership.syncReady(ready.token());
         if (route.link() == 0) {
             syncs.answered(route.token(), ready.committedZxid());
@@ -342,8 +386,9 @@ public final class Member implements Loop.Ticked, Transport.Listener {
     @Override
     public void linkUp(int peerId, long link, PeerInfo info, String peerClusterId) {
         feeder.linkUp(peerId, link);
-        if (identity.learnsClusterId(peerClusterId))
+        if (identity.learnsClusterId(peerClusterId)) {
             transport.update(identity.forPeers());
+        }
         step(new Event.LinkUp(peerId, link, info));
     }
 
@@ -355,8 +400,9 @@ public final class Member implements Loop.Ticked, Transport.Listener {
 
     @Override
     public void heard(int peerId, long link) {
-        if (peer != null)
+        if (peer != null) {
             peer.heard(peerId, link, clock.monotonicMs());
+        }
     }
 
     @Override
@@ -371,20 +417,24 @@ public final class Member implements Loop.Ticked, Transport.Listener {
 
     @Override
     public void received(int peerId, long link, Message message) {
-        if (failed)
+        if (failed) {
             return;
-        if (message instanceof Message.Shell)
+        }
+        if (message instanceof Message.Shell) {
             heard(peerId, link);
+        }
         switch (message) {
             case Message.Protocol protocol -> step(new Event.Received(peerId, link, protocol));
             case Message.Forward forward -> {
-                if (leadership != null)
+                if (leadership != null) {
                     leadership.order(peerId, forward.payloads());
+                }
             }
             case Message.Touch touch -> {
                 room.other(peerId, touch.diskShort());
-                if (leadership != null)
+                if (leadership != null) {
                     leadership.reported(peerId, link, touch, clock.monotonicMs());
+                }
             }
             case Message.TouchAck ack -> {
                 if (link == view.leaderLink()) {
@@ -393,16 +443,18 @@ public final class Member implements Loop.Ticked, Transport.Listener {
                 }
             }
             case Message.SyncRequest sync -> {
-                if (leadership != null)
+                if (leadership != null) {
                     step(new Event.SyncRequested(leadership.sync(new Leadership.Route(peerId, link, sync.token()))));
+                }
             }
             case Message.SyncReply reply -> {
                 syncs.answered(reply.token(), reply.zxid());
                 release(replica.tree().lastZxid());
             }
             case Message.SnapshotChunk chunk -> {
-                if (link == view.leaderLink())
+                if (link == view.leaderLink()) {
                     received.received(chunk);
+                }
             }
         }
     }
@@ -425,8 +477,9 @@ public final class Member implements Loop.Ticked, Transport.Listener {
             peer = new Peer(peerSettings, settings.founders(), storage.identity().recovered(),
                     replica.loadedConfigurations(), random::nextLong);
             transport.start(Member.this, identity.forPeers());
-            for (Effect effect : peer.start(clock.monotonicMs()))
+            for (Effect effect : peer.start(clock.monotonicMs())) {
                 perform(effect);
+            }
         }
 
         /** Outcomes of writes that are not applied one by one here will never be known. */
@@ -456,8 +509,9 @@ public final class Member implements Loop.Ticked, Transport.Listener {
 
         @Override
         public void failed(String what, Exception cause) {
-            if (failed)
+            if (failed) {
                 return;
+            }
             LOG.error("the disk failed: {}", what, cause);
             handOver("its disk failed"); // whoever has everything need not wait for an election
             Member.this.step(new Event.StayOut("the disk failed: " + what));
@@ -476,7 +530,7 @@ public final class Member implements Loop.Ticked, Transport.Listener {
     }
 
     /** Has a command ordered on behalf of the ensemble itself, by whoever leads. */
-    public void submit(Command command, Awaiting awaiting) {
+    public void submit(Command command, OutcomeCallback awaiting) {
         forwarder.submit(Caller.ENSEMBLE, command, awaiting);
     }
 
@@ -484,9 +538,9 @@ public final class Member implements Loop.Ticked, Transport.Listener {
      * Asks this member to go on alone, with the data that it has.
      *
      * @param lost ids of the members whose data is given up for good
-     * @param answer is told {@link Survival.Done} or {@link Survival.Refused}; once it is done nothing is begun
+     * @param answer is told {@link ForcedRecoveryResult.Done} or {@link ForcedRecoveryResult.Refused}; once it is done nothing is begun
      */
-    public void recover(List<Integer> lost, CompletableFuture<Survival> answer) {
+    public void recover(List<Integer> lost, CompletableFuture<ForcedRecoveryResult> answer) {
         recovery.ask(lost, answer);
     }
 

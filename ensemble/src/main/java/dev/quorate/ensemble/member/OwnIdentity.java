@@ -1,9 +1,14 @@
 package dev.quorate.ensemble.member;
 
-import dev.quorate.ensemble.tree.ServerLine;
+import dev.quorate.ensemble.member.leader.InitialConfiguration;
+import dev.quorate.ensemble.member.port.Clock;
+import dev.quorate.ensemble.member.port.MemberSettings;
+import dev.quorate.ensemble.member.port.Storage;
+import dev.quorate.ensemble.member.port.Transport;
+import dev.quorate.ensemble.tree.model.ServerLine;
 import dev.quorate.ensemble.zab.ConfigMember;
 import dev.quorate.ensemble.zab.Configuration;
-import dev.quorate.ensemble.zab.FoundingMember;
+import dev.quorate.ensemble.zab.InitialMember;
 import dev.quorate.ensemble.zab.PeerInfo;
 import java.util.List;
 
@@ -42,8 +47,8 @@ final class OwnIdentity {
     }
 
     /** Has the founding set saved, with the id that follows from it unless there is one. */
-    void found(List<FoundingMember> founding) {
-        clusterId = clusterId.isEmpty() ? Founding.clusterId(founding) : clusterId;
+    void found(List<InitialMember> founding) {
+        clusterId = clusterId.isEmpty() ? InitialConfiguration.clusterId(founding) : clusterId;
         storage.saveFounding(clusterId, founding);
     }
 
@@ -55,9 +60,10 @@ final class OwnIdentity {
     /** Clients are told of this member what the configuration in force says, and must find it there. */
     void inForce(Configuration configuration) {
         ConfigMember self = configuration.member(settings.id());
-        if (self == null || self.address().isEmpty())
+        if (self == null || self.address().isEmpty()) {
             return;
-        ServerLine line = Founding.line(self.id(), self.address());
+        }
+        ServerLine line = InitialConfiguration.line(self.id(), self.address());
         if (line.clientPort() > 0) {
             clientAddress = line.clientAddress();
             settings.clientPort().accept(line.clientPort());

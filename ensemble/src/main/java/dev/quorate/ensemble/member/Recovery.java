@@ -1,17 +1,20 @@
 package dev.quorate.ensemble.member;
 
-import dev.quorate.ensemble.tree.BadServerLine;
-import dev.quorate.ensemble.tree.Caller;
-import dev.quorate.ensemble.tree.Command;
-import dev.quorate.ensemble.tree.ServerLine;
-import dev.quorate.ensemble.tree.Txn;
+import dev.quorate.ensemble.member.leader.Leadership;
+import dev.quorate.ensemble.member.port.QuarantinedData;
+import dev.quorate.ensemble.member.port.Storage;
+import dev.quorate.ensemble.tree.model.BadServerLine;
+import dev.quorate.ensemble.tree.model.Caller;
+import dev.quorate.ensemble.tree.model.Command;
+import dev.quorate.ensemble.tree.model.ServerLine;
+import dev.quorate.ensemble.tree.model.Txn;
 import dev.quorate.ensemble.wire.TxnCodec;
 import dev.quorate.ensemble.zab.ConfigMember;
 import dev.quorate.ensemble.zab.Configuration;
 import dev.quorate.ensemble.zab.Event;
+import dev.quorate.ensemble.zab.ForcedRecoveryResult;
 import dev.quorate.ensemble.zab.Payload;
 import dev.quorate.ensemble.zab.Peer;
-import dev.quorate.ensemble.zab.Survival;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -29,14 +32,14 @@ final class Recovery {
     private final Storage storage;
     private final List<Asked> asked = new ArrayList<>();
 
-    private record Asked(List<Integer> lost, CompletableFuture<Survival> answer) {}
+    private record Asked(List<Integer> lost, CompletableFuture<ForcedRecoveryResult> answer) {}
 
     Recovery(Storage storage) {
         this.storage = storage;
     }
 
     /** @param answer is done when nobody waits any more: then nothing is done either */
-    void ask(List<Integer> lost, CompletableFuture<Survival> answer) {
+    void ask(List<Integer> lost, CompletableFuture<ForcedRecoveryResult> answer) {
         asked.add(new Asked(lost, answer));
     }
 
@@ -44,27 +47,29 @@ final class Recovery {
         asked.removeIf(each -> each.answer().isDone());
         for (Asked each : List.copyOf(asked)) {
             switch (survival(peer, each.lost())) {
-                case Survival.Undecided unused -> {
+                case ForcedRecoveryResult.Undecided unused -> {
                     // The next tick may tell.
                 }
-                case Survival.Possible possible -> {
+                case ForcedRecoveryResult.Possible possible -> {
                     LOG.warn("this member goes on alone with the data it has: members {} are given up", each.lost());
                     step.accept(new Event.Recover(payload(possible.next()), wallMs));
                 }
-                case Survival.Done done -> each.answer().complete(done);
-                case Survival.Restorable restorable -> each.answer().complete(restorable);
-                case Survival.Refused refused -> each.answer().complete(refused);
+                case ForcedRecoveryResult.Done done -> each.answer().complete(done);
+                case ForcedRecoveryResult.Restorable restorable -> each.answer().complete(restorable);
+                case ForcedRecoveryResult.Refused refused -> each.answer().complete(refused);
             }
         }
     }
 
     /** Who has no data may have some that was set aside; with that it goes on only where nobody else could. */
-    private Survival survival(Peer peer, List<Integer> lost) {
-        SetAside setAside = storage.setAside();
-        if (setAside == null || peer.view().inSync())
+    private ForcedRecoveryResult survival(Peer peer, List<Integer> lost) {
+        QuarantinedData setAside = storage.setAside();
+        if (setAside == null || peer.view().inSync()) {
             return peer.survival(lost);
-        if (setAside.damage() != null)
-            return new Survival.Refused(Survival.Reason.DAMAGED, setAside.damage());
+        }
+        if (setAside.damage() != null) {
+            return new ForcedRecoveryResult.Refused(ForcedRecoveryResult.Reason.DAMAGED, setAside.damage());
+        }
         return peer.survivalWithRestored(lost);
     }
 

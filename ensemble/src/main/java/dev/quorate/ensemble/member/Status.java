@@ -1,5 +1,6 @@
 package dev.quorate.ensemble.member;
 
+import dev.quorate.ensemble.member.port.QuarantinedData;
 import dev.quorate.ensemble.zab.ConfigMember;
 import dev.quorate.ensemble.zab.Configuration;
 import dev.quorate.ensemble.zab.PeerView;
@@ -19,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param setAside data that it found and does not go on with by itself; null without it
  */
 public record Status(Identity identity, PeerView peer, Membership membership, Tree tree, Work work, Disk disk,
-        @Nullable SetAside setAside) {
+        @Nullable QuarantinedData setAside) {
 
     /** A member that has set nothing aside. */
     public Status(Identity identity, PeerView peer, Membership membership, Tree tree, Work work, Disk disk) {
@@ -68,7 +69,7 @@ public record Status(Identity identity, PeerView peer, Membership membership, Tr
     }
 
     /** The committed configuration where one is replicated, else the one in force. */
-    static Membership membership(PeerView peer, dev.quorate.ensemble.tree.@Nullable Membership replicated) {
+    static Membership membership(PeerView peer, dev.quorate.ensemble.tree.model.Membership replicated) {
         return replicated == null
                 ? new Membership(peer.configuration(), null)
                 : new Membership(replicated.configuration(), replicated.wanted());

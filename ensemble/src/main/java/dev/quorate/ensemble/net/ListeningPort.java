@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
  * Where this member is reached: as the config file says at the start, then as the configuration in force says. What is
  * connected stays so when that changes. Only the loop touches it.
  */
-final class ListeningPort {
+public final class ListeningPort {
     private static final Logger LOG = LoggerFactory.getLogger(ListeningPort.class);
     private static final int RETRY_MS = 1000;
 
@@ -31,7 +31,7 @@ final class ListeningPort {
      * @param whom who is reached by it, for people
      * @param sockets makes the socket that listens, and those of who connects
      */
-    ListeningPort(String whom, ServerBootstrap sockets, Executor loop) {
+    public ListeningPort(String whom, ServerBootstrap sockets, Executor loop) {
         this.whom = whom;
         this.sockets = sockets.option(ChannelOption.SO_REUSEADDR, true);
         this.loop = loop;
@@ -42,7 +42,7 @@ final class ListeningPort {
      * @return the address that is listened on
      * @throws IOException when the address is taken or is not one of this machine
      */
-    InetSocketAddress listen(InetSocketAddress address) throws IOException {
+    public InetSocketAddress listen(InetSocketAddress address) throws IOException {
         var bound = sockets.bind(address).awaitUninterruptibly();
         if (!bound.isSuccess()) {
             throw new IOException("can't listen for " + whom + " on " + address + ": " + bound.cause().getMessage(),
@@ -58,7 +58,7 @@ final class ListeningPort {
      * The configuration names this address for this member: listens there too, and on the former one until that has
      * succeeded, where both can be.
      */
-    void follow(InetSocketAddress address) {
+    public void follow(InetSocketAddress address) {
         var former = wanted;
         if (former == null || !covers(former, address)) {
             wanted = address;
@@ -67,7 +67,7 @@ final class ListeningPort {
     }
 
     /** Follows to another port of the same address. */
-    void follow(int port) {
+    public void follow(int port) {
         var former = wanted;
         if (former != null && former.getPort() != port) {
             follow(new InetSocketAddress(former.getAddress(), port));
@@ -75,13 +75,13 @@ final class ListeningPort {
     }
 
     /** 0 while nothing is listened on. */
-    int number() {
+    public int number() {
         var address = wanted;
         return address == null ? 0 : address.getPort();
     }
 
     /** From the thread that ends the process. */
-    void close() {
+    public void close() {
         closed = true;
         var channel = listening;
         if (channel != null) {

@@ -45,19 +45,19 @@ public final class Network implements AutoCloseable {
         return home.next();
     }
 
-    EventLoop peers() {
+    public EventLoop peers() {
         return home.next();
     }
 
-    EventLoopGroup clients() {
+    public EventLoopGroup clients() {
         return clients;
     }
 
-    Class<? extends ServerChannel> serverChannel() {
+    public Class<? extends ServerChannel> serverChannel() {
         return epoll ? EpollServerSocketChannel.class : NioServerSocketChannel.class;
     }
 
-    Class<? extends SocketChannel> clientChannel() {
+    public Class<? extends SocketChannel> clientChannel() {
         return epoll ? EpollSocketChannel.class : NioSocketChannel.class;
     }
 

@@ -1,18 +1,18 @@
 package dev.quorate.ensemble.rehearsal;
 
-import dev.quorate.ensemble.member.Clients.ClientRequest;
 import dev.quorate.ensemble.member.Member;
-import dev.quorate.ensemble.member.MemberSettings;
-import dev.quorate.ensemble.member.MemberSettings.ServerLine;
-import dev.quorate.ensemble.member.RandomSource;
+import dev.quorate.ensemble.member.port.Clients.ClientRequest;
+import dev.quorate.ensemble.member.port.MemberSettings;
+import dev.quorate.ensemble.member.port.MemberSettings.ServerLine;
+import dev.quorate.ensemble.member.port.RandomSource;
 import dev.quorate.ensemble.storage.Exec;
 import dev.quorate.ensemble.storage.FileStorage;
 import dev.quorate.ensemble.storage.StorageSettings;
-import dev.quorate.ensemble.tree.Bytes;
-import dev.quorate.ensemble.tree.Command;
 import dev.quorate.ensemble.tree.Levels;
-import dev.quorate.ensemble.tree.ReadLimits;
-import dev.quorate.ensemble.tree.Request;
+import dev.quorate.ensemble.tree.model.Bytes;
+import dev.quorate.ensemble.tree.model.Command;
+import dev.quorate.ensemble.tree.model.ReadLimits;
+import dev.quorate.ensemble.tree.model.Request;
 import dev.quorate.ensemble.wire.TxnCodec;
 import dev.quorate.ensemble.zab.PeerSettings;
 import dev.quorate.ensemble.zab.PeerView;

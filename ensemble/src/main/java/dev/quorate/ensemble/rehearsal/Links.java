@@ -1,6 +1,6 @@
 package dev.quorate.ensemble.rehearsal;
 
-import dev.quorate.ensemble.member.Transport;
+import dev.quorate.ensemble.member.port.Transport;
 import dev.quorate.ensemble.wire.MalformedPacket;
 import dev.quorate.ensemble.wire.PeerCodec;
 import dev.quorate.ensemble.zab.Message;

@@ -1,6 +1,6 @@
 package dev.quorate.ensemble.rehearsal;
 
-import dev.quorate.ensemble.member.Clock;
+import dev.quorate.ensemble.member.port.Clock;
 
 /** The play's own time. */
 final class Time implements Clock {

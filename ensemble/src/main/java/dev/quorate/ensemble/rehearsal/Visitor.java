@@ -1,8 +1,8 @@
 package dev.quorate.ensemble.rehearsal;
 
-import dev.quorate.ensemble.member.ClientConnection;
-import dev.quorate.ensemble.tree.Response;
-import dev.quorate.ensemble.tree.WatchEvent;
+import dev.quorate.ensemble.member.port.ClientConnection;
+import dev.quorate.ensemble.tree.model.Response;
+import dev.quorate.ensemble.tree.model.WatchEvent;
 
 /** A client that counts what it is answered. */
 final class Visitor implements ClientConnection {

@@ -26,8 +26,9 @@ final class BadSectors {
 
     /** @throws IOException what the disk said, when something from {@code position} on could not be read */
     void check(long position) throws IOException {
-        if (failure != null && lastAt >= position)
+        if (failure != null && lastAt >= position) {
             throw failure;
+        }
     }
 
     /** Like {@link DiskFile#read}. */
@@ -56,16 +57,19 @@ final class BadSectors {
             target.put(page.clear());
             at += length;
         }
-        if (!any && !canReadAnything(file))
+        if (!any && !canReadAnything(file)) {
             throw why;
+        }
         return (int) Math.max(0, end - position);
     }
 
     /** Looks at places all over the file: sectors that fail are seldom alone. */
     private static boolean canReadAnything(DiskFile file) throws IOException {
-        for (int i = 0; i <= PROBES; i++)
-            if (canRead(file, ByteBuffer.allocate(1), (file.size() - 1) * i / PROBES))
+        for (int i = 0; i <= PROBES; i++) {
+            if (canRead(file, ByteBuffer.allocate(1), (file.size() - 1) * i / PROBES)) {
                 return true;
+            }
+        }
         return false;
     }
 

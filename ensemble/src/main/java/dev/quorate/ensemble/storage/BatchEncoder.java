@@ -27,8 +27,9 @@ final class BatchEncoder {
 
     /** Starts a batch that follows {@code point}, at the end of {@code to}. */
     void begin(LogPoint point, Segment to) {
-        if (buffer.capacity() > Math.max(FIRST_BYTES, largestKeptBytes))
+        if (buffer.capacity() > Math.max(FIRST_BYTES, largestKeptBytes)) {
             buffer = ByteBuffer.allocateDirect(FIRST_BYTES);
+        }
         buffer.clear().position(LogFormat.BATCH_HEADER_BYTES);
         start = point;
         segment = to;
@@ -38,8 +39,9 @@ final class BatchEncoder {
     }
 
     void add(Entry entry) {
-        if (!Zxid.follows(zxid, entry.zxid()))
+        if (!Zxid.follows(zxid, entry.zxid())) {
             throw new IllegalStateException("entry " + Zxid.text(entry.zxid()) + " cannot follow " + Zxid.text(zxid));
+        }
         makeRoom(LogFormat.RECORD_HEADER_BYTES + entry.payload().size());
         crc = LogFormat.putRecord(buffer, entry, crc, seed(buffer.position()), checksum);
         zxid = entry.zxid();
@@ -73,15 +75,17 @@ final class BatchEncoder {
         int bytes = buffer.position();
         int padding = (int) LogFormat.roundUp(bytes, segment().header.sectorBytes()) - bytes;
         makeRoom(padding);
-        for (int left = padding; left > 0; left -= ZEROS.length)
+        for (int left = padding; left > 0; left -= ZEROS.length) {
             buffer.put(ZEROS, 0, Math.min(left, ZEROS.length));
+        }
         LogFormat.putBatchHeader(buffer, start, bytes - LogFormat.BATCH_HEADER_BYTES, seed(0), checksum);
         return buffer.flip();
     }
 
     private void makeRoom(int bytes) {
-        if (buffer.remaining() >= bytes)
+        if (buffer.remaining() >= bytes) {
             return;
+        }
         int needed = Math.addExact(buffer.position(), bytes);
         ByteBuffer larger = ByteBuffer.allocateDirect(Math.max(needed, 2 * buffer.capacity()));
         buffer = larger.put(buffer.flip());

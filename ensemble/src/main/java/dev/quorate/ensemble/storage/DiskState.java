@@ -1,6 +1,6 @@
 package dev.quorate.ensemble.storage;
 
-import dev.quorate.ensemble.zab.FoundingMember;
+import dev.quorate.ensemble.zab.InitialMember;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -36,7 +36,7 @@ record DiskState(
      * @param lost null unless this member held data under an earlier incarnation that is lost; then what happened, as a
      *     sentence. Such a disk founds nothing
      */
-    record Owner(String clusterId, List<FoundingMember> founding, int memberId, long incarnation, String claimUid,
+    record Owner(String clusterId, List<InitialMember> founding, int memberId, long incarnation, String claimUid,
             @Nullable String lost) {
 
         /** Takes on what is given from outside, where it is. */

@@ -1,6 +1,6 @@
 package dev.quorate.ensemble.storage;
 
-import dev.quorate.ensemble.zab.FoundingMember;
+import dev.quorate.ensemble.zab.InitialMember;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -49,8 +49,9 @@ final class EpochFile implements Closeable {
     /** Reads both copies and makes them durable and equal, before anything else is written. */
     Found read() throws IOException {
         List<String> names = disk.list(dir);
-        if (names.contains(NAMES.get(0)))
+        if (names.contains(NAMES.get(0))) {
             disk.syncDir(dir); // the names that a killed process made may be in memory only, too
+        }
         Copy[] copies = new Copy[2];
         IOException unreadable = null;
         for (int i = 0; i < 2; i++) {
@@ -66,19 +67,24 @@ final class EpochFile implements Closeable {
             }
         }
         Copy best = newer(copies[0], copies[1]);
-        if (best == null && unreadable != null)
+        if (best == null && unreadable != null) {
             throw unreadable;
-        if (best == null)
+        }
+        if (best == null) {
             // The second copy is made only after the first is durable.
             return names.contains(NAMES.get(1)) ? new Found.Lost() : new Found.Nothing();
-        for (int i = 0; unreadable != null && i < 2; i++)
-            if (files[i] == null)
+        }
+        for (int i = 0; unreadable != null && i < 2; i++) {
+            if (files[i] == null) {
                 disk.delete(path(i)); // nothing can be written over a bad sector: the copy is made anew elsewhere
+            }
+        }
         generation = best.generation;
-        if (isFirstDurable(copies[0], copies[1], names.contains(NAMES.get(1))))
+        if (isFirstDurable(copies[0], copies[1], names.contains(NAMES.get(1)))) {
             write(1, best);
-        else
+        } else {
             write(best.state); // as a new generation: were both the same, the first would pass for durable
+        }
         return new Found.State(best.state);
     }
 
@@ -91,8 +97,9 @@ final class EpochFile implements Closeable {
     }
 
     private static @Nullable Copy newer(@Nullable Copy first, @Nullable Copy second) {
-        if (first == null || second == null)
+        if (first == null || second == null) {
             return first == null ? second : first;
+        }
         return second.generation > first.generation ? second : first;
     }
 
@@ -112,8 +119,9 @@ final class EpochFile implements Closeable {
         }
         file.write(encode(copy), 0);
         file.force();
-        if (created)
+        if (created) {
             disk.syncDir(dir);
+        }
     }
 
     private ByteBuffer encode(Copy copy) {
@@ -128,8 +136,9 @@ final class EpochFile implements Closeable {
         buffer.putInt(MAGIC).putInt(0).putInt(0).putLong(copy.generation);
         buffer.putInt(clusterId.length).put(clusterId);
         buffer.putInt(state.owner().founding().size());
-        for (FoundingMember each : state.owner().founding())
+        for (InitialMember each : state.owner().founding()) {
             buffer.putInt(each.id()).putLong(each.incarnation());
+        }
         buffer.putInt(state.owner().memberId()).putLong(state.owner().incarnation());
         buffer.putInt(claimUid.length).put(claimUid);
         buffer.putInt(lost.length).put(lost);
@@ -137,8 +146,9 @@ final class EpochFile implements Closeable {
         buffer.putLong(state.history());
         LogFormat.SegmentHeader newest = state.newest();
         buffer.put((byte) (newest == null ? 0 : 1));
-        if (newest != null)
+        if (newest != null) {
             LogFormat.putHeader(buffer, newest);
+        }
         LogFormat.putPoint(buffer, state.mark());
         buffer.flip().putInt(LENGTH_AT, buffer.limit());
         checksum.seal(buffer, 0, buffer.limit(), CRC_AT, 0);
@@ -149,12 +159,14 @@ final class EpochFile implements Closeable {
         ByteBuffer buffer = ByteBuffer.allocate((int) Math.min(file.size(), MAX_BYTES));
         file.read(buffer, 0);
         buffer.flip();
-        if (buffer.limit() < CRC_AT + Integer.BYTES || buffer.getInt(0) != MAGIC)
+        if (buffer.limit() < CRC_AT + Integer.BYTES || buffer.getInt(0) != MAGIC) {
             return null;
+        }
         int length = buffer.getInt(LENGTH_AT);
         if (length < CRC_AT + Integer.BYTES || length > buffer.limit()
-                || !checksum.matches(buffer, 0, length, CRC_AT, 0))
+                || !checksum.matches(buffer, 0, length, CRC_AT, 0)) {
             return null;
+        }
         buffer.position(CRC_AT + Integer.BYTES);
         return new Copy(buffer.getLong(), decode(buffer));
     }
@@ -162,9 +174,10 @@ final class EpochFile implements Closeable {
     private static DiskState decode(ByteBuffer buffer) {
         String clusterId = text(buffer);
         int count = buffer.getInt();
-        List<FoundingMember> founding = new ArrayList<>(count);
-        for (int i = 0; i < count; i++)
-            founding.add(new FoundingMember(buffer.getInt(), buffer.getLong()));
+        List<InitialMember> founding = new ArrayList<>(count);
+        for (int i = 0; i < count; i++) {
+            founding.add(new InitialMember(buffer.getInt(), buffer.getLong()));
+        }
         int memberId = buffer.getInt();
         long incarnation = buffer.getLong();
         String claimUid = text(buffer);
@@ -198,8 +211,10 @@ final class EpochFile implements Closeable {
 
     @Override
     public void close() throws IOException {
-        for (DiskFile each : files)
-            if (each != null)
+        for (DiskFile each : files) {
+            if (each != null) {
                 each.close();
+            }
+        }
     }
 }

@@ -1,10 +1,10 @@
 package dev.quorate.ensemble.storage;
 
-import dev.quorate.ensemble.member.SetAside;
-import dev.quorate.ensemble.member.Storage;
+import dev.quorate.ensemble.member.port.QuarantinedData;
+import dev.quorate.ensemble.member.port.Storage;
 import dev.quorate.ensemble.zab.Entry;
-import dev.quorate.ensemble.zab.FoundingMember;
 import dev.quorate.ensemble.zab.Hole;
+import dev.quorate.ensemble.zab.InitialMember;
 import dev.quorate.ensemble.zab.Payload;
 import dev.quorate.ensemble.zab.Recovered;
 import java.io.IOException;
@@ -20,7 +20,7 @@ public final class FileStorage implements Storage {
 
     private final Exec exec;
     private final Consumer<Runnable> loop;
-    private final Opened opened;
+    private final RecoveredDataDir opened;
     private final int batchBytes;
     private final HistoryReader reader;
     private final WorkQueue work;
@@ -30,10 +30,11 @@ public final class FileStorage implements Storage {
     private int ticks;
     /** Set by the loop, and taken back by the log's thread. */
     private volatile boolean markIsDue;
-    private @Nullable SetAside setAside;
+    private @Nullable QuarantinedData setAside;
 
     private FileStorage(
-            Exec exec, Consumer<Runnable> loop, StorageSettings settings, Opened opened, HistoryReader reader) {
+            Exec exec, Consumer<Runnable> loop, StorageSettings settings, RecoveredDataDir opened,
+            HistoryReader reader) {
         this.exec = exec;
         this.loop = loop;
         this.opened = opened;
@@ -54,7 +55,7 @@ public final class FileStorage implements Storage {
     public static FileStorage open(Disk disk, Exec exec, Consumer<Runnable> loop, StorageSettings settings)
             throws IOException {
         Window window = new Window();
-        Opened opened = Opened.open(disk, settings, window, null);
+        RecoveredDataDir opened = RecoveredDataDir.open(disk, settings, window, null);
         return new FileStorage(exec, loop, settings, opened, new HistoryReader(disk, window));
     }
 
@@ -66,7 +67,7 @@ public final class FileStorage implements Storage {
      * @throws IOException when the disk fails, or somebody uses the data
      */
     public static void setAsideOutdated(Disk disk, StorageSettings settings, String why) throws IOException {
-        Opened.open(disk, settings, new Window(), why).close();
+        RecoveredDataDir.open(disk, settings, new Window(), why).close();
     }
 
     /**
@@ -76,7 +77,7 @@ public final class FileStorage implements Storage {
      * @throws IOException when the disk fails, or somebody uses the data
      */
     public static void putBackSetAside(Disk disk, StorageSettings settings) throws IOException {
-        Opened.putBackSetAside(disk, settings);
+        RecoveredDataDir.putBackSetAside(disk, settings);
     }
 
     /** Names the listener; before any other call but {@link #identity}. */
@@ -90,7 +91,7 @@ public final class FileStorage implements Storage {
     }
 
     @Override
-    public @Nullable SetAside setAside() {
+    public @Nullable QuarantinedData setAside() {
         return setAside;
     }
 
@@ -121,8 +122,9 @@ public final class FileStorage implements Storage {
 
     @Override
     public void append(long generation, List<Entry> entries) {
-        if (entries.isEmpty())
+        if (entries.isEmpty()) {
             return;
+        }
         appendedSinceTick = true;
         markAsked = false;
         work.add(new WorkQueue.Work.Append(generation, entries));
@@ -133,15 +135,18 @@ public final class FileStorage implements Storage {
         log.beginBatch();
         for (WorkQueue.Work.Append next = first; next != null; next = log.batchBytes() < batchBytes
                 ? work.pollAppend(first.generation())
-                : null)
+                : null) {
             log.add(next.entries());
+        }
         log.commitBatch();
         long durable = log.end().zxid();
         answer(to -> to.appended(first.generation(), durable));
-        if (store().room().written(log.batchBytes()))
+        if (store().room().written(log.batchBytes())) {
             lookForRoom();
-        if (markIsDue)
+        }
+        if (markIsDue) {
             mark();
+        }
     }
 
     private void mark() throws IOException {
@@ -155,13 +160,14 @@ public final class FileStorage implements Storage {
     }
 
     private void lookForRoom() throws IOException {
-        Room room = store().room();
+        FreeSpace room = store().room();
         room.look();
         long usableBytes = room.usableBytes();
         boolean isShort = room.isShort();
         answer(to -> to.room(usableBytes, isShort));
-        if (isShort)
+        if (isShort) {
             spare();
+        }
     }
 
     private void spare() throws IOException {
@@ -181,8 +187,9 @@ public final class FileStorage implements Storage {
             markAsked = true;
             task("mark what is durable", this::mark);
         }
-        if (++ticks % TICKS_TO_A_MARK == 0)
+        if (++ticks % TICKS_TO_A_MARK == 0) {
             markIsDue = true;
+        }
         appendedSinceTick = false;
     }
 
@@ -238,7 +245,7 @@ public final class FileStorage implements Storage {
     }
 
     @Override
-    public void saveFounding(String clusterId, List<FoundingMember> founding) {
+    public void saveFounding(String clusterId, List<InitialMember> founding) {
         task("save the founding set", () -> {
             store().saveFounding(clusterId, founding);
             answer(Listener::foundingSaved);
@@ -284,16 +291,18 @@ public final class FileStorage implements Storage {
         task("end a snapshot", () -> {
             Long zxid = store().endSnapshot(reader.readFrom());
             long floor = store().current().log().floor().zxid();
-            if (zxid != null)
+            if (zxid != null) {
                 answer(to -> to.snapshotEnded(zxid, floor));
+            }
             deletePurged();
         });
     }
 
     /** A few files at a time: whatever else was asked for comes in between. */
     private void deletePurged() throws IOException {
-        if (store().current().log().deletePurged())
+        if (store().current().log().deletePurged()) {
             task("purge the log", this::deletePurged);
+        }
     }
 
     @Override

@@ -32,10 +32,13 @@ record Folders(Disk disk, String dataDir, String dataLogDir) {
     /** Numbers of all histories that have a directory. */
     TreeSet<Long> histories() throws IOException {
         TreeSet<Long> numbers = new TreeSet<>();
-        for (String root : roots())
-            for (String name : disk.list(root))
-                if (NAME.matcher(name).matches())
+        for (String root : roots()) {
+            for (String name : disk.list(root)) {
+                if (NAME.matcher(name).matches()) {
                     numbers.add(Long.valueOf(name.substring(PREFIX.length())));
+                }
+            }
+        }
         return numbers;
     }
 
@@ -60,8 +63,9 @@ record Folders(Disk disk, String dataDir, String dataLogDir) {
     void create(long history) throws IOException {
         disk.createDirs(logs(history));
         disk.createDirs(snapshots(history));
-        for (String root : roots())
+        for (String root : roots()) {
             disk.syncDir(root);
+        }
         String dir = snapshots(history);
         if (!isOneRoot() && !disk.list(dir).contains(ELSEWHERE)) {
             disk.create(dir + "/" + ELSEWHERE).close();
@@ -71,16 +75,19 @@ record Folders(Disk disk, String dataDir, String dataLogDir) {
 
     /** Deletes all histories but one. */
     void deleteOthers(long history) throws IOException {
-        for (Long number : histories())
-            if (number != history)
+        for (Long number : histories()) {
+            if (number != history) {
                 delete(number);
+            }
+        }
     }
 
     void delete(long history) throws IOException {
         for (String root : roots()) {
             String dir = root + "/" + PREFIX + history;
-            for (String name : disk.list(dir))
+            for (String name : disk.list(dir)) {
                 disk.delete(dir + "/" + name);
+            }
             disk.delete(dir);
             disk.syncDir(root);
         }

@@ -58,8 +58,9 @@ final class HistoryReader implements Closeable {
     /** Entries after {@code afterZxid}; none when the log does not reach back there. */
     List<Entry> readHistory(History history, long token, long afterZxid, long toZxid, int maxBytes)
             throws IOException {
-        if (afterZxid < history.log().floor().zxid())
+        if (afterZxid < history.log().floor().zxid()) {
             return List.of();
+        }
         reads.put(token, afterZxid);
         return entries(history.log(), afterZxid, toZxid, maxBytes, Integer.MAX_VALUE);
     }
@@ -73,19 +74,23 @@ final class HistoryReader implements Closeable {
         // Entries of one epoch are the same everywhere. Which ones precede an epoch is known to those who are in it.
         boolean sameBranch = Zxid.epoch(afterZxid) == Zxid.epoch(toZxid) || holds(runs, toZxid)
                 || holds(runs, Zxid.of(Zxid.epoch(toZxid), 1));
-        for (LogRun run : runs)
-            if (sameBranch && run.end().zxid() > afterZxid && holds(List.of(run), afterZxid))
+        for (LogRun run : runs) {
+            if (sameBranch && run.end().zxid() > afterZxid && holds(List.of(run), afterZxid)) {
                 return entries(run.segments(), run.end().zxid(), afterZxid, toZxid, maxBytes, Integer.MAX_VALUE);
+            }
+        }
         return List.of();
     }
 
     private boolean holds(List<LogRun> runs, long zxid) throws IOException {
         for (LogRun run : runs) {
-            if (run.segments().isEmpty() || !run.reachesFrom(zxid, zxid))
+            if (run.segments().isEmpty() || !run.reachesFrom(zxid, zxid)) {
                 continue;
+            }
             try (LogCursor cursor = new LogCursor(disk, run.segments(), run.end().zxid(), zxid, window)) {
-                if (cursor.pointAt(zxid) != null)
+                if (cursor.pointAt(zxid) != null) {
                     return true;
+                }
             }
         }
         return false;
@@ -95,8 +100,9 @@ final class HistoryReader implements Closeable {
         Snapshots snapshots = history.snapshots();
         while (true) {
             Snapshots.Reading reading = snapshots.reading(token, history.log().floor().zxid());
-            if (reading == null)
+            if (reading == null) {
                 return new SnapshotPiece(Zxid.NONE, new Payload(new byte[0]), true);
+            }
             try {
                 reads.put(token, reading.zxid());
                 Payload bytes = reading.reader().read(offset, maxBytes);
@@ -104,8 +110,9 @@ final class HistoryReader implements Closeable {
             } catch (SnapshotReader.Damaged e) {
                 snapshots.disregard(reading.zxid());
                 snapshots.endReading(token);
-                if (offset > 0)
+                if (offset > 0) {
                     return new SnapshotPiece(Zxid.NONE, new Payload(new byte[0]), true);
+                }
             }
         }
     }
@@ -118,8 +125,9 @@ final class HistoryReader implements Closeable {
     /** The lowest zxid after which somebody reads the log. */
     long readFrom() {
         long lowest = load == null ? Long.MAX_VALUE : load.afterZxid;
-        for (long each : reads.values())
+        for (long each : reads.values()) {
             lowest = Math.min(lowest, each);
+        }
         return lowest;
     }
 
@@ -128,18 +136,20 @@ final class HistoryReader implements Closeable {
         close();
         long endZxid = history.log().end().zxid();
         Long snapshot = history.snapshotBefore(endZxid);
-        if (snapshot != null)
+        if (snapshot != null) {
             load = new Load(history, endZxid, snapshot, history.snapshots().open(snapshot));
-        else
+        } else {
             load = new Load(history, history.log().floor().zxid() == Zxid.NONE ? endZxid : Zxid.NONE, Zxid.NONE, null);
+        }
     }
 
     /** The next piece; null when no load is under way. */
     @Nullable
     Piece nextPiece() throws IOException {
         Load loading = load;
-        if (loading == null)
+        if (loading == null) {
             return null;
+        }
         SnapshotReader snapshot = loading.snapshot;
         if (snapshot != null && !snapshot.atEnd()) {
             Payload bytes = snapshot.read(loading.offset, LOAD_BYTES);
@@ -149,8 +159,9 @@ final class HistoryReader implements Closeable {
         if (loading.afterZxid < loading.endZxid) {
             List<Entry> entries = entries(loading.history.log(), loading.afterZxid, loading.endZxid, LOAD_BYTES,
                     LOAD_ENTRIES);
-            if (entries.isEmpty())
+            if (entries.isEmpty()) {
                 throw new IOException(loading.history.log() + " was cut while it was read");
+            }
             loading.afterZxid = entries.getLast().zxid();
             return new Piece.OfLog(entries);
         }
@@ -170,8 +181,9 @@ final class HistoryReader implements Closeable {
         try (LogCursor cursor = new LogCursor(disk, segments, endZxid, afterZxid, window)) {
             while (bytes < maxBytes && entries.size() < maxEntries) {
                 Entry entry = cursor.next();
-                if (entry == null || entry.zxid() > toZxid)
+                if (entry == null || entry.zxid() > toZxid) {
                     break;
+                }
                 entries.add(entry);
                 bytes += entry.payload().size();
             }
@@ -181,8 +193,9 @@ final class HistoryReader implements Closeable {
 
     @Override
     public void close() throws IOException {
-        if (load != null && load.snapshot != null)
+        if (load != null && load.snapshot != null) {
             load.snapshot.close();
+        }
         load = null;
     }
 }

@@ -1,8 +1,8 @@
 package dev.quorate.ensemble.storage;
 
 import dev.quorate.ensemble.zab.Entry;
-import dev.quorate.ensemble.zab.FoundingMember;
 import dev.quorate.ensemble.zab.Hole;
+import dev.quorate.ensemble.zab.InitialMember;
 import dev.quorate.ensemble.zab.Payload;
 import dev.quorate.ensemble.zab.Recovered;
 import dev.quorate.ensemble.zab.Zxid;
@@ -22,15 +22,15 @@ final class HistoryStore implements Closeable {
     private final Folders folders;
     private final EpochFile epochFile;
     private final Window window;
-    private final Room room;
+    private final FreeSpace room;
     private DiskState state;
     private History current;
-    private Remains remains;
+    private RecoveredLog remains;
     private @Nullable Staged staged;
     /** What a leader's entries are appended to; the next epochs put it in the place of the damaged log. */
-    private @Nullable Refill refill;
+    private @Nullable LogResync refill;
     /** What others lend to make the damaged log what it was; in its place as soon as it is complete. */
-    private @Nullable Refill filling;
+    private @Nullable LogResync filling;
     private @Nullable SnapshotWriter snapshot;
     private long snapshotTimeMs;
     private boolean snapshotDidNotFit;
@@ -49,7 +49,7 @@ final class HistoryStore implements Closeable {
     }
 
     HistoryStore(Disk disk, StorageSettings settings, Window window, EpochFile epochFile, DiskState state,
-            History current, Remains remains) {
+            History current, RecoveredLog remains) {
         this.window = window;
         this.disk = disk;
         this.settings = settings;
@@ -58,7 +58,7 @@ final class HistoryStore implements Closeable {
         this.current = current;
         this.remains = remains;
         folders = new Folders(disk, settings);
-        room = new Room(disk, settings);
+        room = new FreeSpace(disk, settings);
         current.log().tell(this::segmentBegun);
     }
 
@@ -73,7 +73,7 @@ final class HistoryStore implements Closeable {
     }
 
     /** What is left for all this. */
-    Room room() {
+    FreeSpace room() {
         return room;
     }
 
@@ -92,8 +92,9 @@ final class HistoryStore implements Closeable {
 
     /** The log to which entries are appended now. */
     TxnLog log() {
-        if (refill != null)
+        if (refill != null) {
             return refill.log();
+        }
         return staged != null && staged.history != null ? staged.history.log() : current.log();
     }
 
@@ -112,11 +113,12 @@ final class HistoryStore implements Closeable {
      */
     void mark() throws IOException {
         LogPoint end = current.log().end();
-        if (remains.isWhole() && !state.mark().equals(end))
+        if (remains.isWhole() && !state.mark().equals(end)) {
             save(state.withLog(current.number(), current.log().newestHeader(), end));
+        }
     }
 
-    void saveFounding(String clusterId, List<FoundingMember> founding) throws IOException {
+    void saveFounding(String clusterId, List<InitialMember> founding) throws IOException {
         DiskState.Owner owner = state.owner();
         save(state.withOwner(new DiskState.Owner(clusterId, List.copyOf(founding), owner.memberId(),
                 owner.incarnation(), owner.claimUid(), owner.lost())));
@@ -126,16 +128,18 @@ final class HistoryStore implements Closeable {
     void saveEpochs(long acceptedEpoch, long currentEpoch) throws IOException {
         boolean first = state.currentEpoch() == 0 && currentEpoch > 0;
         DiskState saved = state.withEpochs(acceptedEpoch, currentEpoch);
-        if (refill != null)
+        if (refill != null) {
             refilled(saved, refill);
-        else if (staged != null && staged.history != null)
+        } else if (staged != null && staged.history != null) {
             replaced(saved, staged.history);
-        else if (remains.isWhole())
+        } else if (remains.isWhole()) {
             save(saved.withLog(current.number(), current.log().newestHeader(), current.log().end()));
-        else
+        } else {
             save(saved);
-        if (first)
+        }
+        if (first) {
             folders.deleteOthers(current.number());
+        }
     }
 
     private void replaced(DiskState saved, History next) throws IOException {
@@ -144,20 +148,20 @@ final class HistoryStore implements Closeable {
         History old = current;
         current = next;
         staged = null;
-        remains = Remains.whole(LogRun.empty(next.log().end()));
+        remains = RecoveredLog.whole(LogRun.empty(next.log().end()));
         next.log().tell(this::segmentBegun);
         old.close();
         folders.delete(old.number());
     }
 
     /** The damaged log is not needed any more, nor are snapshots that could not be read. */
-    private void refilled(DiskState saved, Refill done) throws IOException {
+    private void refilled(DiskState saved, LogResync done) throws IOException {
         TxnLog log = done.log();
         save(saved.withLog(current.number(), log.newestHeader(), log.end()));
         current.log().close();
         current.snapshots().cut(remains.intact().end().zxid());
         current = new History(current.number(), log, current.snapshots());
-        remains = Remains.whole(new LogRun(log.segments(), log.end(), done.epochEnds())).after(remains.earlier());
+        remains = RecoveredLog.whole(new LogRun(log.segments(), log.end(), done.epochEnds())).after(remains.earlier());
         refill = null;
         filling = null;
         log.tell(this::segmentBegun);
@@ -170,18 +174,20 @@ final class HistoryStore implements Closeable {
         refill = refillFrom(afterZxid);
     }
 
-    private Refill refillFrom(long afterZxid) throws IOException {
-        if (remains.isWhole())
+    private LogResync refillFrom(long afterZxid) throws IOException {
+        if (remains.isWhole()) {
             throw new IllegalStateException(current.log() + " is not damaged");
+        }
         current.snapshots().purgeOlder(); // a copy of what follows the damage may need the room
         TxnLog log = current.log();
         long floor = log.floor().zxid();
         boolean reachable = afterZxid == log.end().zxid()
                 || (afterZxid >= floor && (floor == Zxid.NONE || current.snapshotBefore(afterZxid) != null));
         LogPoint point = reachable ? log.find(afterZxid, window) : null;
-        if (point == null)
+        if (point == null) {
             throw new IllegalStateException(log + " cannot be refilled from " + Zxid.text(afterZxid));
-        return new Refill(disk, window, settings.limits().batchBytes(), remains, log, point, state.mark());
+        }
+        return new LogResync(disk, window, settings.limits().batchBytes(), remains, log, point, state.mark());
     }
 
     /**
@@ -191,37 +197,42 @@ final class HistoryStore implements Closeable {
      * @return what is still missing
      */
     List<Hole> fill(List<Entry> entries) throws IOException {
-        Refill lent = filling == null ? refillFrom(current.log().end().zxid()) : filling;
+        LogResync lent = filling == null ? refillFrom(current.log().end().zxid()) : filling;
         filling = lent;
         if (!lent.fill(entries)) {
             dropStaged();
             return remains.holes();
         }
         List<Hole> holes = lent.holes();
-        if (holes.isEmpty())
+        if (holes.isEmpty()) {
             refilled(state, lent);
+        }
         return holes;
     }
 
     /** What was set aside once and put back is a history like any other from now on. */
     void forgetSetAside() throws IOException {
-        new SetAsideHistory(disk, folders).forget(current.number());
+        new QuarantinedHistory(disk, folders).forget(current.number());
     }
 
     /** Drops all entries after {@code zxid}. */
     void truncate(long zxid) throws IOException {
-        if (staged != null || !remains.isWhole())
+        if (staged != null || !remains.isWhole()) {
             throw new IllegalStateException("a history that is staged or damaged cannot be cut");
+        }
         TxnLog log = current.log();
-        if (zxid == log.end().zxid())
+        if (zxid == log.end().zxid()) {
             return;
+        }
         long floor = log.floor().zxid();
         boolean reachable = zxid >= floor && (floor == Zxid.NONE || current.snapshotBefore(zxid) != null);
         LogPoint point = reachable && zxid < log.end().zxid() ? log.find(zxid, window) : null;
-        if (point == null)
+        if (point == null) {
             throw new IllegalStateException(log + " cannot be cut at " + Zxid.text(zxid));
-        if (snapshot != null && snapshot.zxid() > zxid)
+        }
+        if (snapshot != null && snapshot.zxid() > zxid) {
             abandonSnapshot();
+        }
         current.snapshots().cut(zxid);
         remains = remains.after(List.of()); // they may be in files that go now
         log.cut(point, this::segmentBegun);
@@ -237,18 +248,20 @@ final class HistoryStore implements Closeable {
             filling.drop(current.log());
             filling = null;
         }
-        if (staged == null)
+        if (staged == null) {
             return;
+        }
         closeStaged(staged);
         folders.delete(staged.number);
         staged = null;
     }
 
     private static void closeStaged(Staged staged) throws IOException {
-        if (staged.history != null)
+        if (staged.history != null) {
             staged.history.close();
-        else
+        } else {
             staged.snapshot.close();
+        }
     }
 
     /** Starts to stage; nothing is durable before {@link #endStaging}. */
@@ -261,14 +274,16 @@ final class HistoryStore implements Closeable {
     }
 
     void writeStaged(Payload bytes) throws IOException {
-        if (staged == null || staged.history != null)
+        if (staged == null || staged.history != null) {
             throw new IllegalStateException("no snapshot is being staged");
+        }
         staged.snapshot.write(bytes);
     }
 
     void endStaging(long lastTimeMs) throws IOException {
-        if (staged == null || staged.history != null)
+        if (staged == null || staged.history != null) {
             throw new IllegalStateException("no snapshot is being staged");
+        }
         SnapshotWriter writer = staged.snapshot;
         writer.finish(lastTimeMs);
         LogPoint start = new LogPoint(writer.zxid(), lastTimeMs, 0);
@@ -289,8 +304,9 @@ final class HistoryStore implements Closeable {
      * Nothing happens when the history that the snapshot belongs to was replaced in the meantime, or it does not fit.
      */
     void writeSnapshot(Payload bytes) throws IOException {
-        if (snapshot == null)
+        if (snapshot == null) {
             return;
+        }
         if (room.takesSnapshotOf(bytes.size())) {
             snapshot.write(bytes);
         } else {
@@ -311,14 +327,16 @@ final class HistoryStore implements Closeable {
     Long endSnapshot(long readFrom) throws IOException {
         SnapshotWriter finished = snapshot;
         if (finished == null) {
-            if (!snapshotDidNotFit)
+            if (!snapshotDidNotFit) {
                 return null;
+            }
             purge(readFrom);
             return Zxid.NONE;
         }
-        if (finished.zxid() > current.log().end().zxid())
+        if (finished.zxid() > current.log().end().zxid()) {
             throw new IllegalStateException("a snapshot at " + Zxid.text(finished.zxid()) + " is beyond the durable "
                     + current.log());
+        }
         snapshot = null;
         finished.finish(snapshotTimeMs);
         current.snapshots().add(finished.zxid(), snapshotTimeMs);
@@ -330,8 +348,9 @@ final class HistoryStore implements Closeable {
     private void purge(long readFrom) throws IOException {
         StorageSettings.Limits limits = settings.limits();
         Long oldest = current.snapshots().purge(room.isShort() ? 1 : limits.snapshotsKept());
-        if (oldest == null)
+        if (oldest == null) {
             return;
+        }
         current.log().purge(Math.min(oldest, readFrom), room.isShort() ? 0 : limits.logKeptBytes());
         if (!remains.earlier().isEmpty()) {
             remains = remains.after(List.of());
@@ -347,26 +366,32 @@ final class HistoryStore implements Closeable {
      */
     void spare(long readFrom) throws IOException {
         Long start = current.snapshots().purgeOlder();
-        if (start != null && remains.isWhole())
+        if (start != null && remains.isWhole()) {
             current.log().purge(Math.min(start, readFrom), 0);
+        }
     }
 
     void abandonSnapshot() throws IOException {
-        if (snapshot != null)
+        if (snapshot != null) {
             snapshot.abandon();
+        }
         snapshot = null;
     }
 
     @Override
     public void close() throws IOException {
-        if (snapshot != null)
+        if (snapshot != null) {
             snapshot.close();
-        if (staged != null)
+        }
+        if (staged != null) {
             closeStaged(staged);
-        if (refill != null)
+        }
+        if (refill != null) {
             refill.close();
-        if (filling != null)
+        }
+        if (filling != null) {
             filling.close();
+        }
         current.close();
         epochFile.close();
     }

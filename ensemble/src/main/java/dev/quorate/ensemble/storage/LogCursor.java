@@ -32,13 +32,15 @@ final class LogCursor implements Closeable {
         this.window = window;
         this.afterZxid = afterZxid;
         index = segments.size() - 1;
-        while (segments.get(index).base().zxid() > afterZxid)
+        while (segments.get(index).base().zxid() > afterZxid) {
             index--;
+        }
         Segment segment = segments.get(index);
         reader = new SegmentReader(disk, segment, window);
         long position = segment.positionBefore(afterZxid);
-        if (position > segment.start().position())
+        if (position > segment.start().position()) {
             reader.seek(position);
+        }
     }
 
     /** The next entry; null at the end of the log. */
@@ -46,11 +48,13 @@ final class LogCursor implements Closeable {
     Entry next() throws IOException {
         while (true) {
             if (reader.nextRecord()) {
-                if (reader.zxid() > afterZxid)
+                if (reader.zxid() > afterZxid) {
                     return reader.entry();
+                }
             } else if (atEndOfSegment()) {
-                if (index == segments.size() - 1)
+                if (index == segments.size() - 1) {
                     return null;
+                }
                 index++;
                 reader.close();
                 reader = new SegmentReader(disk, segments.get(index), window);
@@ -63,14 +67,16 @@ final class LogCursor implements Closeable {
     /** The point after the entry {@code zxid}, at which this cursor was made; null when there is no such entry. */
     @Nullable
     LogPoint pointAt(long zxid) throws IOException {
-        while (reader.point().zxid() < zxid && !atEndOfSegment())
+        while (reader.point().zxid() < zxid && !atEndOfSegment()) {
             nextBatch(zxid);
+        }
         return reader.point().zxid() == zxid ? reader.point() : null;
     }
 
     private void nextBatch(long limitZxid) throws IOException {
-        if (!reader.nextBatch(limitZxid))
+        if (!reader.nextBatch(limitZxid)) {
             throw new DamagedLog(segments.get(index), reader.position());
+        }
     }
 
     private boolean atEndOfSegment() {

@@ -51,8 +51,9 @@ final class LogFormat {
         ByteBuffer buffer = ByteBuffer.allocate(first.own.sectorBytes);
         buffer.putLong(SEGMENT_MAGIC).putInt(0);
         putHeader(buffer, first.own);
-        if (first.before != null)
+        if (first.before != null) {
             putHeader(buffer, first.before);
+        }
         checksum.seal(buffer, 0, SEGMENT_HEADER_BYTES, SEGMENT_CRC_SLOT, 0);
         return buffer.rewind();
     }
@@ -60,8 +61,9 @@ final class LogFormat {
     /** Reads what the buffer begins with; null when it is not good. */
     static @Nullable FirstSector decode(ByteBuffer buffer, Checksum checksum) {
         if (buffer.limit() < SEGMENT_HEADER_BYTES || buffer.getLong(0) != SEGMENT_MAGIC
-                || !checksum.matches(buffer, 0, SEGMENT_HEADER_BYTES, SEGMENT_CRC_SLOT, 0))
+                || !checksum.matches(buffer, 0, SEGMENT_HEADER_BYTES, SEGMENT_CRC_SLOT, 0)) {
             return null;
+        }
         buffer.position(SEGMENT_CRC_SLOT + Integer.BYTES);
         SegmentHeader own = header(buffer);
         SegmentHeader before = header(buffer);
@@ -117,8 +119,9 @@ final class LogFormat {
      * damaged.
      */
     static int recordEnd(ByteBuffer buffer, int at, int end, int seed, Checksum checksum) {
-        if (end - at < RECORD_HEADER_BYTES)
+        if (end - at < RECORD_HEADER_BYTES) {
             return -1;
+        }
         int payloadBytes = buffer.getInt(at + LENGTH);
         boolean fits = payloadBytes >= 0 && payloadBytes <= end - at - RECORD_HEADER_BYTES;
         return fits && checksum.matches(buffer, at, RECORD_HEADER_BYTES, at, seed)

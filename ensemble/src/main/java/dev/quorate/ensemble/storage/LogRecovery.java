@@ -64,15 +64,17 @@ final class LogRecovery {
 
     Result run() throws IOException {
         LogFormat.SegmentHeader header = newest;
-        if (header == null)
+        if (header == null) {
             return new Result(List.of(), false, false, null, provenZxid > Zxid.NONE);
+        }
         boolean again = true;
         while (again) {
             runs = new ArrayList<>();
             lastBatch = null;
             again = false;
-            for (Link link : gather(header))
+            for (Link link : gather(header)) {
                 again = again || !scan(link.segment, link.goesOnAt);
+            }
         }
         boolean lost = runs.stream().flatMap(run -> run.segments().stream())
                 .noneMatch(segment -> segment.header.number() == header.number());
@@ -98,12 +100,14 @@ final class LogRecovery {
             LogFormat.FirstSector first = names.contains(Segment.name(number)) ? firstSector(number, copy) : null;
             LogFormat.SegmentHeader header = first == null ? null : first.own();
             if (header != null && !foreign.contains(number)
-                    && (goesOnAt == null || header.base().zxid() <= goesOnAt.zxid()))
+                    && (goesOnAt == null || header.base().zxid() <= goesOnAt.zxid())) {
                 chain.add(new Link(new Segment(dir, header), goesOnAt));
-            else
+            } else {
                 header = copy;
-            if (header != null)
+            }
+            if (header != null) {
                 goesOnAt = header.base();
+            }
             number = header == null ? highestBelow(names, number) : header.previous();
             copy = first == null || header == null ? null : first.before();
         }
@@ -114,8 +118,9 @@ final class LogRecovery {
         long highest = 0;
         for (String name : names) {
             Long number = Segment.number(name);
-            if (number != null && number < limit)
+            if (number != null && number < limit) {
                 highest = Math.max(highest, number);
+            }
         }
         return highest;
     }
@@ -130,13 +135,16 @@ final class LogRecovery {
             ByteBuffer buffer = ByteBuffer.allocate((int) Math.min(file.size(), 512));
             new BadSectors().read(file, buffer, 0);
             LogFormat.FirstSector first = LogFormat.decode(buffer.flip(), checksum);
-            if (newest != null && newest.number() == number)
+            if (newest != null && newest.number() == number) {
                 newestHeaderIsBad = first == null;
-            if (copy == null)
+            }
+            if (copy == null) {
                 return first != null && first.own().number() == number ? first : null;
+            }
             // The header was durable before anything named it: a file without one was cut.
-            if (file.size() < copy.sectorBytes())
+            if (file.size() < copy.sectorBytes()) {
                 return null;
+            }
             return first == null ? new LogFormat.FirstSector(copy, null) : first.own().equals(copy) ? first : null;
         }
     }
@@ -154,19 +162,22 @@ final class LogRecovery {
         try (SegmentReader reader = new SegmentReader(disk, segment, window)) {
             Part part = new Part(segment);
             while (reader.point().zxid() < limit) {
-                if (part.readBatch(reader, limit))
+                if (part.readBatch(reader, limit)) {
                     continue;
+                }
                 LogPoint good = reader.good();
-                if (!reader.resume(limit, goesOnAt == null ? reached : goesOnAt))
+                if (!reader.resume(limit, goesOnAt == null ? reached : goesOnAt)) {
                     break;
+                }
                 found.add(part.end(good));
                 part = new Part(segment.from(reader.start(), reader.point()));
             }
             boolean proven = goesOnAt != null || provenZxid > reader.point().zxid();
             found.add(part.end(proven ? reader.good() : reader.point()));
             if (goesOnAt == null) {
-                if (proven || !reader.nothingFollows())
+                if (proven || !reader.nothingFollows()) {
                     window.checkReadable(reader.position()); // it may have been acknowledged, and nothing says so
+                }
                 lastBatch = part.lastBatch;
                 newestIsUnused = reader.fileBytes() <= segment.header.sectorBytes();
                 endsBlank = proven && reader.isBlank();
@@ -195,8 +206,9 @@ final class LogRecovery {
 
         Part(Segment segment) {
             this.segment = segment;
-            if (segment.base().zxid() != Zxid.NONE)
+            if (segment.base().zxid() != Zxid.NONE) {
                 epochEnds.add(segment.base().zxid());
+            }
         }
 
         boolean readBatch(SegmentReader reader, long limitZxid) throws IOException {
@@ -204,16 +216,18 @@ final class LogRecovery {
             LogPoint before = reader.point();
             long zxid = before.zxid();
             boolean good = reader.nextBatch(limitZxid);
-            if (good || reader.good().zxid() > zxid)
+            if (good || reader.good().zxid() > zxid) {
                 segment.batchStarts(zxid, position);
+            }
             // What a batch begins with was written when all before it was durable.
             lastBatch = good ? null : lastBatch;
             while (reader.nextRecord()) {
                 lastBatch = before;
-                if (good)
+                if (good) {
                     LogRun.addEpochEnd(epochEnds, reader.zxid());
-                else
+                } else {
                     partial.add(reader.zxid());
+                }
                 contradicted |= differs(reached, reader.recordPoint());
             }
             segment.endPosition = reader.position();
@@ -221,9 +235,11 @@ final class LogRecovery {
         }
 
         LogRun end(LogPoint end) {
-            for (long zxid : partial)
-                if (zxid <= end.zxid())
+            for (long zxid : partial) {
+                if (zxid <= end.zxid()) {
                     LogRun.addEpochEnd(epochEnds, zxid);
+                }
+            }
             return new LogRun(List.of(segment), end, epochEnds);
         }
     }
@@ -233,10 +249,11 @@ final class LogRecovery {
         List<LogRun> joined = new ArrayList<>();
         for (LogRun run : runs) {
             LogRun before = joined.isEmpty() ? null : joined.getLast();
-            if (before != null && before.end().equals(run.base()))
+            if (before != null && before.end().equals(run.base())) {
                 joined.set(joined.size() - 1, before.joinedWith(run));
-            else
+            } else {
                 joined.add(run);
+            }
         }
         return joined;
     }

@@ -36,8 +36,9 @@ record LogRun(List<Segment> segments, LogPoint end, List<Long> epochEnds) {
 
     /** A history goes on to {@code zxid}: keeps the last zxid of each epoch. */
     static void addEpochEnd(List<Long> epochEnds, long zxid) {
-        if (!epochEnds.isEmpty() && Zxid.epoch(epochEnds.getLast()) == Zxid.epoch(zxid))
+        if (!epochEnds.isEmpty() && Zxid.epoch(epochEnds.getLast()) == Zxid.epoch(zxid)) {
             epochEnds.removeLast();
+        }
         epochEnds.add(zxid);
     }
 }

@@ -21,10 +21,12 @@ public final class LogThread implements Exec {
 
     private void run() {
         try {
-            while (!closing)
+            while (!closing) {
                 tasks.take().run();
-            for (Runnable task = tasks.poll(); task != null; task = tasks.poll())
+            }
+            for (Runnable task = tasks.poll(); task != null; task = tasks.poll()) {
                 task.run();
+            }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
@@ -42,7 +44,8 @@ public final class LogThread implements Exec {
                 interrupted = true;
             }
         }
-        if (interrupted)
+        if (interrupted) {
             Thread.currentThread().interrupt();
+        }
     }
 }

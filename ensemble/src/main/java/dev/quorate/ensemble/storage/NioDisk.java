@@ -52,14 +52,17 @@ public final class NioDisk implements Disk {
     @Override
     public void createDirs(String dir) throws IOException {
         Path path = Path.of(dir).toAbsolutePath();
-        if (Files.isDirectory(path))
+        if (Files.isDirectory(path)) {
             return;
+        }
         Path parent = path.getParent();
-        if (parent != null)
+        if (parent != null) {
             createDirs(parent.toString());
+        }
         Files.createDirectory(path);
-        if (parent != null)
+        if (parent != null) {
             syncDir(parent.toString());
+        }
     }
 
     @Override
@@ -119,8 +122,9 @@ public final class NioDisk implements Disk {
     public @Nullable Closeable lock(String path) throws IOException {
         FileChannel channel = FileChannel.open(Path.of(path), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
         try {
-            if (channel.tryLock() != null)
+            if (channel.tryLock() != null) {
                 return channel;
+            }
         } catch (OverlappingFileLockException e) {
             // This process holds it.
         }
@@ -139,8 +143,9 @@ public final class NioDisk implements Disk {
         @Override
         public void write(ByteBuffer source, long position) throws IOException {
             long at = position;
-            while (source.hasRemaining())
+            while (source.hasRemaining()) {
                 at += channel.write(source, at);
+            }
         }
 
         @Override
@@ -148,8 +153,9 @@ public final class NioDisk implements Disk {
             int total = 0;
             while (target.hasRemaining()) {
                 int read = channel.read(target, position + total);
-                if (read < 0)
+                if (read < 0) {
                     break;
+                }
                 total += read;
             }
             return total;

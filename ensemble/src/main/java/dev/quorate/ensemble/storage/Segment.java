@@ -70,8 +70,9 @@ final class Segment {
         long highest = 0;
         for (String name : names) {
             Long number = number(name);
-            if (number != null)
+            if (number != null) {
                 highest = Math.max(highest, number);
+            }
         }
         return highest;
     }
@@ -94,8 +95,9 @@ final class Segment {
 
     /** A batch that follows {@code zxid} starts at {@code position}; told in ascending order. */
     void batchStarts(long zxid, long position) {
-        if (indexed > 0 && position - indexPositions[indexed - 1] < INDEX_BYTES)
+        if (indexed > 0 && position - indexPositions[indexed - 1] < INDEX_BYTES) {
             return;
+        }
         if (indexed == indexZxids.length) {
             indexZxids = Arrays.copyOf(indexZxids, 2 * indexed);
             indexPositions = Arrays.copyOf(indexPositions, 2 * indexed);

@@ -49,8 +49,9 @@ final class SegmentReader implements Closeable {
     void seek(long at) throws IOException {
         begin(Segment.Start.atBatch(at));
         int offset = window.require(file, at, LogFormat.BATCH_HEADER_BYTES);
-        if (offset < 0 || !isHeader(offset))
+        if (offset < 0 || !isHeader(offset)) {
             throw new DamagedLog(segment, at);
+        }
         point = LogFormat.mark(window.buffer(), offset);
     }
 
@@ -91,8 +92,9 @@ final class SegmentReader implements Closeable {
         recordsEnd = nextRecordAt = badRecord = 0;
         int batchBytes = batchBytes();
         int at = batchBytes < 0 ? -1 : window.require(file, position, batchBytes);
-        if (at < 0 || !readRecords(at, at + batchBytes, limitZxid))
+        if (at < 0 || !readRecords(at, at + batchBytes, limitZxid)) {
             return false;
+        }
         point = good;
         begin(Segment.Start.atBatch(position + LogFormat.roundUp(batchBytes, segment.header.sectorBytes())));
         return true;
@@ -100,11 +102,13 @@ final class SegmentReader implements Closeable {
 
     /** How long the batch is that follows here, with its header; negative when none does. */
     private int batchBytes() throws IOException {
-        if (firstRecord > 0)
+        if (firstRecord > 0) {
             return knownBytes;
+        }
         int at = window.require(file, position, LogFormat.BATCH_HEADER_BYTES);
-        if (at < 0 || !isHeader(at) || !LogFormat.mark(window.buffer(), at).equals(point))
+        if (at < 0 || !isHeader(at) || !LogFormat.mark(window.buffer(), at).equals(point)) {
             return -1;
+        }
         int bodyBytes = LogFormat.bodyBytes(window.buffer(), at);
         return bodyBytes < 0 ? -1 : LogFormat.BATCH_HEADER_BYTES + bodyBytes;
     }
@@ -139,8 +143,9 @@ final class SegmentReader implements Closeable {
     /** Moves to the next record of the batch; false after the last one. */
     boolean nextRecord() {
         recordAt = nextRecordAt;
-        if (recordAt >= recordsEnd)
+        if (recordAt >= recordsEnd) {
             return false;
+        }
         nextRecordAt = recordAt + LogFormat.RECORD_HEADER_BYTES + LogFormat.payloadBytes(window.buffer(), recordAt);
         return true;
     }
@@ -178,10 +183,12 @@ final class SegmentReader implements Closeable {
             mark = markAt(at, limitZxid);
             at += mark == null ? segment.header.sectorBytes() : 0;
         }
-        if (salvage(Math.min(at, file.size()), mark == null ? reached : mark))
+        if (salvage(Math.min(at, file.size()), mark == null ? reached : mark)) {
             return true;
-        if (mark == null)
+        }
+        if (mark == null) {
             return false;
+        }
         begin(Segment.Start.atBatch(at));
         point = mark;
         return true;
@@ -190,8 +197,9 @@ final class SegmentReader implements Closeable {
     /** The mark of a batch that starts at {@code at} and shows that the log went on; null when there is none. */
     private @Nullable LogPoint markAt(long at, long limitZxid) throws IOException {
         int offset = window.require(file, at, LogFormat.BATCH_HEADER_BYTES);
-        if (offset < 0 || !LogFormat.isBatchHeader(window.buffer(), offset, segment.seed(at), checksum))
+        if (offset < 0 || !LogFormat.isBatchHeader(window.buffer(), offset, segment.seed(at), checksum)) {
             return null;
+        }
         LogPoint mark = LogFormat.mark(window.buffer(), offset);
         boolean further = at > position || !mark.equals(point);
         return further && mark.zxid() >= point.zxid() && mark.zxid() <= limitZxid ? mark : null;
@@ -223,10 +231,12 @@ final class SegmentReader implements Closeable {
 
     /** What a record follows; null if it is not good, or is the first of an epoch and follows something unknown. */
     private @Nullable LogPoint base(int record, int recordEnd) {
-        if (!LogFormat.isGood(window.buffer(), record, recordEnd, checksum))
+        if (!LogFormat.isGood(window.buffer(), record, recordEnd, checksum)) {
             return null;
-        if (follows(record))
+        }
+        if (follows(record)) {
             return good;
+        }
         long zxid = LogFormat.recordZxid(window.buffer(), record);
         // The time of the record before is not known; this one's is not before it.
         return Zxid.counter(zxid) == 1
@@ -240,9 +250,11 @@ final class SegmentReader implements Closeable {
         for (long at = position; at < file.size(); at += segment.header.sectorBytes()) {
             int length = (int) Math.min(segment.header.sectorBytes(), file.size() - at);
             int offset = window.require(file, at, length);
-            for (int i = 0; i < length; i++)
-                if (offset < 0 || window.buffer().get(offset + i) != 0)
+            for (int i = 0; i < length; i++) {
+                if (offset < 0 || window.buffer().get(offset + i) != 0) {
                     return false;
+                }
+            }
         }
         return true;
     }

@@ -45,8 +45,9 @@ final class SnapshotReader implements Closeable {
     private void rewind() throws IOException {
         fill(0, SnapshotFormat.HEADER_BYTES);
         if (chunk.getLong(0) != SnapshotFormat.MAGIC || chunk.getLong(8) != zxid
-                || !checksum.matches(chunk, 0, SnapshotFormat.HEADER_BYTES, SnapshotFormat.HEADER_CRC_SLOT, 0))
+                || !checksum.matches(chunk, 0, SnapshotFormat.HEADER_BYTES, SnapshotFormat.HEADER_CRC_SLOT, 0)) {
             throw new Damaged(path, 0);
+        }
         crc = chunk.getInt(SnapshotFormat.HEADER_CRC_SLOT);
         position = SnapshotFormat.HEADER_BYTES;
         offset = 0;
@@ -56,22 +57,25 @@ final class SnapshotReader implements Closeable {
 
     /** Up to {@code maxBytes} of the content from {@code from} on; cheap when it goes on where the last read ended. */
     Payload read(long from, int maxBytes) throws IOException {
-        if (from < offset - (chunk.position() - SnapshotFormat.CHUNK_HEADER_BYTES))
+        if (from < offset - (chunk.position() - SnapshotFormat.CHUNK_HEADER_BYTES)) {
             rewind();
+        }
         while (!atEnd && offset + chunk.remaining() <= from) {
             offset += chunk.remaining();
             readChunk();
         }
-        if (atEnd)
+        if (atEnd) {
             return new Payload(new byte[0]);
+        }
         int skip = (int) (from - offset);
         chunk.position(chunk.position() + skip);
         offset += skip;
         byte[] bytes = new byte[Math.min(maxBytes, chunk.remaining())];
         chunk.get(bytes);
         offset += bytes.length;
-        if (!chunk.hasRemaining())
+        if (!chunk.hasRemaining()) {
             readChunk();
+        }
         return new Payload(bytes);
     }
 
@@ -100,25 +104,29 @@ final class SnapshotReader implements Closeable {
         boolean trailer = content == SnapshotFormat.TRAILER_LENGTH;
         int length = trailer ? SnapshotFormat.TRAILER_BYTES : SnapshotFormat.CHUNK_HEADER_BYTES + content;
         boolean sane = trailer || (content > 0 && content <= SnapshotFormat.MAX_CHUNK_BYTES);
-        if (!sane || length > available)
+        if (!sane || length > available) {
             throw new Damaged(path, position);
+        }
         fill(position, length);
-        if (!checksum.matches(chunk, 0, length, SnapshotFormat.CHUNK_CRC_SLOT, crc))
+        if (!checksum.matches(chunk, 0, length, SnapshotFormat.CHUNK_CRC_SLOT, crc)) {
             throw new Damaged(path, position);
+        }
         crc = chunk.getInt(SnapshotFormat.CHUNK_CRC_SLOT);
         position += length;
         chunk.position(SnapshotFormat.CHUNK_HEADER_BYTES);
         if (trailer) {
             atEnd = true;
             timeMs = chunk.getLong(8);
-            if (chunk.getLong(16) != offset)
+            if (chunk.getLong(16) != offset) {
                 throw new Damaged(path, position);
+            }
         }
     }
 
     private void fill(long at, int length) throws IOException {
-        if (badSectors.read(file, chunk.clear().limit(length), at) < length)
+        if (badSectors.read(file, chunk.clear().limit(length), at) < length) {
             throw new Damaged(path, at);
+        }
         chunk.flip();
     }
 

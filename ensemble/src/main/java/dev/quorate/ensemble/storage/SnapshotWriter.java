@@ -45,8 +45,9 @@ final class SnapshotWriter implements Closeable {
             int length = Math.min(bytes.size() - from, chunk.remaining());
             chunk.put(bytes.bytes(), from, length);
             from += length;
-            if (chunk.position() == MOST_BYTES)
+            if (chunk.position() == MOST_BYTES) {
                 putChunk();
+            }
         }
         contentBytes += bytes.size();
         if (position - forced >= FORCE_BYTES) {
@@ -58,9 +59,10 @@ final class SnapshotWriter implements Closeable {
     /** Chunks are as large as they may be, but a small snapshot needs no large buffer. */
     private void makeRoom(int bytes) {
         int wanted = Math.min(MOST_BYTES, chunk.position() + bytes);
-        if (wanted > chunk.capacity())
+        if (wanted > chunk.capacity()) {
             chunk = ByteBuffer.allocateDirect(Math.min(MOST_BYTES, Math.max(wanted, 2 * chunk.capacity())))
                     .put(chunk.flip());
+        }
     }
 
     /** Completes the snapshot: it is durable and has its name when this returns. */
@@ -78,8 +80,9 @@ final class SnapshotWriter implements Closeable {
 
     private void putChunk() throws IOException {
         int content = chunk.position() - SnapshotFormat.CHUNK_HEADER_BYTES;
-        if (content == 0)
+        if (content == 0) {
             return;
+        }
         chunk.putInt(0, content);
         crc = checksum.seal(chunk, 0, chunk.position(), SnapshotFormat.CHUNK_CRC_SLOT, crc);
         put();

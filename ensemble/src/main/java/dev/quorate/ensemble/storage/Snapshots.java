@@ -33,8 +33,9 @@ final class Snapshots implements Closeable {
         this.dir = dir;
         for (String name : disk.list(dir)) {
             Long zxid = SnapshotFormat.zxid(name);
-            if (zxid != null)
+            if (zxid != null) {
                 zxids.add(zxid);
+            }
         }
     }
 
@@ -69,7 +70,7 @@ final class Snapshots implements Closeable {
     Long newestIntact(long atLeast, long atMost) throws IOException {
         List<Long> unreadable = new ArrayList<>();
         IOException failure = null;
-        for (Long zxid : List.copyOf(zxids).reversed())
+        for (Long zxid : List.copyOf(zxids).reversed()) {
             try {
                 if (zxid >= atLeast && zxid <= atMost && isIntact(zxid)) {
                     unreadable.forEach(this::disregard);
@@ -79,14 +80,17 @@ final class Snapshots implements Closeable {
                 failure = e;
                 unreadable.add(zxid);
             }
-        if (failure != null)
+        }
+        if (failure != null) {
             throw failure;
+        }
         return null;
     }
 
     private boolean isIntact(long zxid) throws IOException {
-        if (intact.containsKey(zxid))
+        if (intact.containsKey(zxid)) {
             return true;
+        }
         try (SnapshotReader reader = open(zxid)) {
             reader.check();
             intact.put(zxid, reader.timeMs());
@@ -128,8 +132,9 @@ final class Snapshots implements Closeable {
 
     void endReading(long token) throws IOException {
         Reading reading = readings.remove(token);
-        if (reading != null)
+        if (reading != null) {
             reading.reader.close();
+        }
     }
 
     /**
@@ -151,22 +156,25 @@ final class Snapshots implements Closeable {
     @Nullable
     Long purgeOlder() throws IOException {
         Long newest = newestIntact(Zxid.NONE, Long.MAX_VALUE);
-        if (newest != null)
+        if (newest != null) {
             delete(zxid -> zxid < newest);
+        }
         return newest;
     }
 
     private void delete(LongPredicate unneeded) throws IOException {
         boolean deleted = false;
         for (long zxid : List.copyOf(zxids)) {
-            if (!unneeded.test(zxid) || readings.values().stream().anyMatch(each -> each.zxid == zxid))
+            if (!unneeded.test(zxid) || readings.values().stream().anyMatch(each -> each.zxid == zxid)) {
                 continue;
+            }
             disk.delete(path(zxid));
             zxids.remove((Object) zxid);
             deleted = true;
         }
-        if (deleted)
+        if (deleted) {
             disk.syncDir(dir);
+        }
     }
 
     /** Deletes those beyond {@code zxid}. */
@@ -183,8 +191,9 @@ final class Snapshots implements Closeable {
 
     @Override
     public void close() throws IOException {
-        for (Reading each : readings.values())
+        for (Reading each : readings.values()) {
             each.reader.close();
+        }
         readings.clear();
     }
 }

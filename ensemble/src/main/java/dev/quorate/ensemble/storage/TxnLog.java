@@ -148,11 +148,13 @@ final class TxnLog implements Closeable {
     void writeAgain(LogPoint point, long after, Window window) throws IOException {
         List<Entry> entries = new ArrayList<>();
         try (LogCursor cursor = new LogCursor(disk, List.copyOf(segments), end.zxid(), point.zxid(), window)) {
-            for (Entry next = cursor.next(); next != null; next = cursor.next())
+            for (Entry next = cursor.next(); next != null; next = cursor.next()) {
                 entries.add(next);
+            }
         }
-        while (!segments.isEmpty() && segments.getLast().base().zxid() >= point.zxid())
+        while (!segments.isEmpty() && segments.getLast().base().zxid() >= point.zxid()) {
             segments.removeLast();
+        }
         end = point;
         beginSegment(after);
         beginBatch();
@@ -163,8 +165,9 @@ final class TxnLog implements Closeable {
     /** The point after the entry {@code zxid}; null when the log does not hold it. */
     @Nullable
     LogPoint find(long zxid, Window window) throws IOException {
-        if (zxid == end.zxid())
+        if (zxid == end.zxid()) {
             return end;
+        }
         try (LogCursor cursor = new LogCursor(disk, segments, end.zxid(), zxid, window)) {
             return cursor.pointAt(zxid);
         }
@@ -178,8 +181,9 @@ final class TxnLog implements Closeable {
     void cut(LogPoint point, NewestSegment committed) throws IOException {
         long number = newestNumber() + 1;
         List<Segment> dead = new ArrayList<>();
-        while (!segments.isEmpty() && segments.getLast().base().zxid() >= point.zxid())
+        while (!segments.isEmpty() && segments.getLast().base().zxid() >= point.zxid()) {
             dead.add(segments.removeLast());
+        }
         Segment segment = create(number, point);
         end = point;
         committed.is(segment.header, point);
@@ -209,8 +213,9 @@ final class TxnLog implements Closeable {
      */
     boolean deletePurged() throws IOException {
         List<Segment> some = new ArrayList<>();
-        while (some.size() < MOST_DELETIONS && !doomed.isEmpty())
+        while (some.size() < MOST_DELETIONS && !doomed.isEmpty()) {
             some.add(doomed.remove());
+        }
         delete(some);
         return !doomed.isEmpty();
     }
@@ -218,8 +223,9 @@ final class TxnLog implements Closeable {
     /** Deletes files in this order, each durably before the next; of a damaged one another part may still be in use. */
     private void delete(List<Segment> dead) throws IOException {
         for (Segment each : dead) {
-            if (segments.stream().anyMatch(kept -> kept.path.equals(each.path)))
+            if (segments.stream().anyMatch(kept -> kept.path.equals(each.path))) {
                 continue;
+            }
             disk.delete(each.path);
             disk.syncDir(dir);
         }
@@ -237,26 +243,32 @@ final class TxnLog implements Closeable {
     void deleteOthers(List<LogRun> kept) throws IOException {
         boolean deleted = false;
         Set<String> own = new HashSet<>();
-        for (Segment each : segments)
+        for (Segment each : segments) {
             own.add(each.path);
-        for (LogRun run : kept)
-            for (Segment each : run.segments())
+        }
+        for (LogRun run : kept) {
+            for (Segment each : run.segments()) {
                 own.add(each.path);
+            }
+        }
         for (String name : disk.list(dir)) {
             String path = dir + "/" + name;
             boolean other = Segment.number(name) != null && !own.contains(path);
-            if (other)
+            if (other) {
                 disk.delete(path);
+            }
             deleted |= other;
         }
-        if (deleted)
+        if (deleted) {
             disk.syncDir(dir);
+        }
     }
 
     /** Deletes what a refill left that did not come to its end: no epoch file ever named these segments. */
     void deleteAbove(long number) throws IOException {
-        for (long each = highestNumber(); each > number; each--)
+        for (long each = highestNumber(); each > number; each--) {
             disk.delete(path(each));
+        }
         disk.syncDir(dir);
     }
 
@@ -267,8 +279,9 @@ final class TxnLog implements Closeable {
      */
     TxnLog branch(LogPoint point) throws IOException {
         List<Segment> kept = new ArrayList<>(segments);
-        while (!kept.isEmpty() && kept.getLast().base().zxid() >= point.zxid())
+        while (!kept.isEmpty() && kept.getLast().base().zxid() >= point.zxid()) {
             kept.removeLast();
+        }
         TxnLog branch = new TxnLog(disk, dir, settings, kept, point);
         branch.beginSegment(highestNumber());
         return branch;
@@ -303,8 +316,9 @@ final class TxnLog implements Closeable {
 
     /** The file grows in large steps, ahead of what is written: so most batches change no metadata. */
     private void allocate(DiskFile open, long needed) throws IOException {
-        if (needed <= allocatedBytes)
+        if (needed <= allocatedBytes) {
             return;
+        }
         long step = settings.limits().allocateBytes();
         allocatedBytes = (needed + step - 1) / step * step;
         open.preallocate(allocatedBytes);
@@ -312,8 +326,9 @@ final class TxnLog implements Closeable {
 
     @Override
     public void close() throws IOException {
-        if (file != null)
+        if (file != null) {
             file.close();
+        }
         file = null;
     }
 

@@ -20,22 +20,26 @@ final class Window {
     void clear() {
         length = 0;
         badSectors.clear();
-        if (buffer.capacity() > 64 * USUAL_BYTES)
+        if (buffer.capacity() > 64 * USUAL_BYTES) {
             buffer = ByteBuffer.allocateDirect(USUAL_BYTES);
+        }
     }
 
     /**
      * Where in the buffer the file's bytes from {@code position} stand; negative when the file ends before their end.
      */
     int require(DiskFile file, long position, int bytes) throws IOException {
-        if (position >= from && position + bytes <= from + length)
+        if (position >= from && position + bytes <= from + length) {
             return (int) (position - from);
+        }
         long left = file.size() - position;
-        if (bytes > left)
+        if (bytes > left) {
             return -1;
+        }
         int wanted = (int) Math.max(bytes, Math.min(left, USUAL_BYTES));
-        if (wanted > buffer.capacity())
+        if (wanted > buffer.capacity()) {
             buffer = ByteBuffer.allocateDirect(Math.max(wanted, 2 * buffer.capacity()));
+        }
         from = position;
         length = badSectors.read(file, buffer.clear(), position);
         buffer.clear();

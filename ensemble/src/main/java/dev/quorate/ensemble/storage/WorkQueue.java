@@ -37,8 +37,9 @@ final class WorkQueue {
 
             private static long bytes(List<Entry> entries) {
                 long bytes = 0;
-                for (int i = 0; i < entries.size(); i++)
+                for (int i = 0; i < entries.size(); i++) {
                     bytes += entries.get(i).payload().size();
+                }
                 return bytes;
             }
         }
@@ -66,8 +67,9 @@ final class WorkQueue {
     void add(Work work) {
         queuedBytes.addAndGet(work.bytes());
         queue.add(work);
-        if (scheduled.compareAndSet(false, true))
+        if (scheduled.compareAndSet(false, true)) {
             exec.execute(this::step);
+        }
     }
 
     /** Whether no append waits or is at work, whatever else there is to do. Any thread may call this. */
@@ -82,8 +84,9 @@ final class WorkQueue {
 
     /** Takes the head of the queue if it is an append of this generation. */
     Work.@Nullable Append pollAppend(long generation) {
-        if (!(queue.peek() instanceof Work.Append append) || append.generation != generation)
+        if (!(queue.peek() instanceof Work.Append append) || append.generation != generation) {
             return null;
+        }
         queue.remove();
         queuedBytes.addAndGet(-append.bytes);
         return append;
@@ -92,14 +95,17 @@ final class WorkQueue {
     private void step() {
         Work work = queue.poll();
         appending = work instanceof Work.Append; // before it stops to count as queued
-        if (work != null)
+        if (work != null) {
             queuedBytes.addAndGet(-work.bytes());
-        if (work != null && !failed)
+        }
+        if (work != null && !failed) {
             carryOut(work);
+        }
         appending = false;
         scheduled.set(false);
-        if (!queue.isEmpty() && scheduled.compareAndSet(false, true))
+        if (!queue.isEmpty() && scheduled.compareAndSet(false, true)) {
             exec.execute(this::step);
+        }
     }
 
     private void carryOut(Work work) {

@@ -1,5 +1,9 @@
 package dev.quorate.ensemble.tree;
 
+import dev.quorate.ensemble.tree.model.Acl;
+import dev.quorate.ensemble.tree.model.Hash;
+import dev.quorate.ensemble.tree.model.Identity;
+import dev.quorate.ensemble.tree.model.Response;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -101,7 +105,7 @@ final class Acls {
         }
         Entry entry = entries.get(number);
         if (!identities.equals(entry.lastAsked)) {
-            entry.lastGranted = Access.granted(entry.acl, identities);
+            entry.lastGranted = AccessControl.granted(entry.acl, identities);
             entry.lastAsked = identities;
         }
         return (entry.lastGranted & perm) != 0;

@@ -1,5 +1,18 @@
 package dev.quorate.ensemble.tree;
 
+import dev.quorate.ensemble.tree.model.Bytes;
+import dev.quorate.ensemble.tree.model.Caller;
+import dev.quorate.ensemble.tree.model.ErrorCode;
+import dev.quorate.ensemble.tree.model.Membership;
+import dev.quorate.ensemble.tree.model.OriginSeq;
+import dev.quorate.ensemble.tree.model.Outcome;
+import dev.quorate.ensemble.tree.model.ReadLimits;
+import dev.quorate.ensemble.tree.model.Request;
+import dev.quorate.ensemble.tree.model.Response;
+import dev.quorate.ensemble.tree.model.Session;
+import dev.quorate.ensemble.tree.model.SnapshotSink;
+import dev.quorate.ensemble.tree.model.Txn;
+import dev.quorate.ensemble.tree.model.WatchSink;
 import dev.quorate.ensemble.zab.Configuration;
 import java.util.ArrayList;
 import java.util.List;
@@ -7,25 +20,25 @@ import org.jspecify.annotations.Nullable;
 
 /** The replicated tree with its sessions, and this member's watches on it. Not thread-safe: the loop owns it. */
 public final class DataTree {
-    private final State state;
+    private final TreeState state;
     private final Levels levels;
     private final Watches watches;
-    private final Rules rules;
-    private final Reads reads;
+    private final TxnApplier rules;
+    private final ReadProcessor reads;
     private @Nullable RuntimeException fault;
 
     /** An empty tree, before the founding entry. */
     public DataTree(WatchSink watchSink, Levels levels) {
-        this(new State(), watchSink, levels);
-        Rules.plant(state);
+        this(new TreeState(), watchSink, levels);
+        TxnApplier.plant(state);
     }
 
-    DataTree(State state, WatchSink watchSink, Levels levels) {
+    DataTree(TreeState state, WatchSink watchSink, Levels levels) {
         this.state = state;
         this.levels = levels;
         watches = new Watches(watchSink);
-        rules = new Rules(state, watches);
-        reads = new Reads(state, watches);
+        rules = new TxnApplier(state, watches);
+        reads = new ReadProcessor(state, watches);
     }
 
     /**

@@ -1,5 +1,8 @@
 package dev.quorate.ensemble.tree;
 
+import dev.quorate.ensemble.tree.model.Command;
+import dev.quorate.ensemble.tree.model.Txn;
+import dev.quorate.ensemble.tree.model.UnknownLevel;
 /**
  * The levels of rules and formats that a build knows. What an entry does follows the level in force where it stands in
  * the log, never the build; so members of neighbouring builds stay equal, and what is older can always be replayed.

@@ -1,5 +1,8 @@
 package dev.quorate.ensemble.tree;
 
+import dev.quorate.ensemble.tree.model.Hash;
+import dev.quorate.ensemble.tree.model.SnapshotRecord;
+import dev.quorate.ensemble.tree.model.WatchSink;
 import java.util.Arrays;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -11,7 +14,7 @@ public final class Loader {
 
     private final WatchSink watchSink;
     private final Levels levels;
-    private final State state = new State();
+    private final TreeState state = new TreeState();
     private SnapshotRecord.@Nullable Header header;
     private boolean ended;
     private final Entering entering = new Entering();

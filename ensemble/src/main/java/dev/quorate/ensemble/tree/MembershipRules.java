@@ -1,5 +1,17 @@
 package dev.quorate.ensemble.tree;
 
+import dev.quorate.ensemble.tree.model.Acl;
+import dev.quorate.ensemble.tree.model.BadServerLine;
+import dev.quorate.ensemble.tree.model.Bytes;
+import dev.quorate.ensemble.tree.model.Command;
+import dev.quorate.ensemble.tree.model.ConfigText;
+import dev.quorate.ensemble.tree.model.ErrorCode;
+import dev.quorate.ensemble.tree.model.Membership;
+import dev.quorate.ensemble.tree.model.Outcome;
+import dev.quorate.ensemble.tree.model.PendingChange;
+import dev.quorate.ensemble.tree.model.ServerLine;
+import dev.quorate.ensemble.tree.model.ServerLines;
+import dev.quorate.ensemble.tree.model.Txn;
 import dev.quorate.ensemble.zab.ConfigMember;
 import dev.quorate.ensemble.zab.Configuration;
 import java.nio.charset.StandardCharsets;
@@ -16,10 +28,10 @@ import org.jspecify.annotations.Nullable;
 final class MembershipRules {
     private static final int MOST_IDS_SKIPPED = 1_000_000;
 
-    private final State state;
+    private final TreeState state;
     private final Watches watches;
 
-    MembershipRules(State state, Watches watches) {
+    MembershipRules(TreeState state, Watches watches) {
         this.state = state;
         this.watches = watches;
     }

@@ -1,5 +1,8 @@
 package dev.quorate.ensemble.tree;
 
+import dev.quorate.ensemble.tree.model.Hash;
+import dev.quorate.ensemble.tree.model.Origin;
+import dev.quorate.ensemble.tree.model.OriginSeq;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;

@@ -1,5 +1,8 @@
 package dev.quorate.ensemble.tree;
 
+import dev.quorate.ensemble.tree.model.Bytes;
+import dev.quorate.ensemble.tree.model.Hash;
+import dev.quorate.ensemble.tree.model.Session;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.util.ArrayList;

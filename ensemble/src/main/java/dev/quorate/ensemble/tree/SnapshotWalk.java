@@ -1,5 +1,9 @@
 package dev.quorate.ensemble.tree;
 
+import dev.quorate.ensemble.tree.model.OriginSeq;
+import dev.quorate.ensemble.tree.model.Session;
+import dev.quorate.ensemble.tree.model.SnapshotRecord;
+import dev.quorate.ensemble.tree.model.SnapshotSink;
 import java.util.List;
 
 /**
@@ -7,7 +11,7 @@ import java.util.List;
  * change before its turn is written first, one that is younger is passed over.
  */
 final class SnapshotWalk {
-    private final State state;
+    private final TreeState state;
     private final SnapshotSink sink;
     private final List<Session> sessions;
     private final List<OriginSeq> origins;
@@ -18,7 +22,7 @@ final class SnapshotWalk {
     private int originCursor;
     private int cursor;
 
-    SnapshotWalk(State state, SnapshotSink sink) {
+    SnapshotWalk(TreeState state, SnapshotSink sink) {
         this.state = state;
         this.sink = sink;
         sessions = state.sessions.all();

@@ -1,5 +1,14 @@
 package dev.quorate.ensemble.tree;
 
+import dev.quorate.ensemble.tree.model.Acl;
+import dev.quorate.ensemble.tree.model.AddWatchMode;
+import dev.quorate.ensemble.tree.model.Caller;
+import dev.quorate.ensemble.tree.model.EventType;
+import dev.quorate.ensemble.tree.model.Identity;
+import dev.quorate.ensemble.tree.model.ReadLimits;
+import dev.quorate.ensemble.tree.model.WatchEvent;
+import dev.quorate.ensemble.tree.model.WatchSink;
+import dev.quorate.ensemble.tree.model.WatcherType;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -164,6 +173,7 @@ final class Watches {
     }
 
     private boolean mayRead(long session, List<Acl> acl) {
-        return acl.equals(Acl.OPEN) || Access.allowed(acl, Acl.READ, identities.getOrDefault(session, List.of()));
+        return acl.equals(Acl.OPEN)
+                || AccessControl.allowed(acl, Acl.READ, identities.getOrDefault(session, List.of()));
     }
 }

@@ -1,9 +1,9 @@
 package dev.quorate.ensemble.wire;
 
-import dev.quorate.ensemble.tree.Bytes;
-import dev.quorate.ensemble.tree.Request;
-import dev.quorate.ensemble.tree.Response;
-import dev.quorate.ensemble.tree.WatchEvent;
+import dev.quorate.ensemble.tree.model.Bytes;
+import dev.quorate.ensemble.tree.model.Request;
+import dev.quorate.ensemble.tree.model.Response;
+import dev.quorate.ensemble.tree.model.WatchEvent;
 import io.netty.buffer.ByteBuf;
 
 /** ZooKeeper's client protocol (jute). Encoders write a whole packet, its length included. */

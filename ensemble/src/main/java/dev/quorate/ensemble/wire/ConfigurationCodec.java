@@ -1,8 +1,8 @@
 package dev.quorate.ensemble.wire;
 
-import dev.quorate.ensemble.tree.Membership;
-import dev.quorate.ensemble.tree.Origin;
-import dev.quorate.ensemble.tree.PendingChange;
+import dev.quorate.ensemble.tree.model.Membership;
+import dev.quorate.ensemble.tree.model.Origin;
+import dev.quorate.ensemble.tree.model.PendingChange;
 import dev.quorate.ensemble.zab.ConfigMember;
 import dev.quorate.ensemble.zab.Configuration;
 import java.util.ArrayList;

@@ -1,6 +1,6 @@
 package dev.quorate.ensemble.wire;
 
-import dev.quorate.ensemble.tree.Bytes;
+import dev.quorate.ensemble.tree.model.Bytes;
 
 /**
  * The first packet of a connection.

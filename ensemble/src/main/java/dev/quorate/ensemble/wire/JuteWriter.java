@@ -1,9 +1,9 @@
 package dev.quorate.ensemble.wire;
 
-import dev.quorate.ensemble.tree.Acl;
-import dev.quorate.ensemble.tree.Bytes;
-import dev.quorate.ensemble.tree.Names;
-import dev.quorate.ensemble.tree.Stat;
+import dev.quorate.ensemble.tree.PathSegments;
+import dev.quorate.ensemble.tree.model.Acl;
+import dev.quorate.ensemble.tree.model.Bytes;
+import dev.quorate.ensemble.tree.model.Stat;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import java.util.List;
@@ -29,7 +29,7 @@ final class JuteWriter {
         }
     }
 
-    static void names(Names names, ByteBuf out) {
+    static void names(PathSegments names, ByteBuf out) {
         out.writeInt(names.count());
         Bytes packed = names.packed();
         out.writeBytes(packed.array(), packed.offset(), packed.length());

@@ -1,7 +1,7 @@
 package dev.quorate.ensemble.wire;
 
 import dev.quorate.ensemble.zab.Entry;
-import dev.quorate.ensemble.zab.FoundingMember;
+import dev.quorate.ensemble.zab.InitialMember;
 import dev.quorate.ensemble.zab.Message;
 import dev.quorate.ensemble.zab.Payload;
 import io.netty.buffer.ByteBuf;
@@ -167,9 +167,9 @@ public final class PeerCodec {
         out.writeInt(payload.size()).writeBytes(payload.bytes());
     }
 
-    private static void writeMembers(Kind kind, List<FoundingMember> members, ByteBuf out) {
+    private static void writeMembers(Kind kind, List<InitialMember> members, ByteBuf out) {
         begin(kind, out).writeInt(members.size());
-        for (FoundingMember member : members) {
+        for (InitialMember member : members) {
             out.writeInt(member.id()).writeLong(member.incarnation());
         }
     }
@@ -243,8 +243,8 @@ public final class PeerCodec {
         };
     }
 
-    private static List<FoundingMember> members(PeerReader in) throws MalformedPacket {
-        return in.list(FOUNDING_MEMBER_BYTES, r -> new FoundingMember(r.i32(), r.i64()));
+    private static List<InitialMember> members(PeerReader in) throws MalformedPacket {
+        return in.list(FOUNDING_MEMBER_BYTES, r -> new InitialMember(r.i32(), r.i64()));
     }
 
     private static Entry entry(PeerReader in) throws MalformedPacket {

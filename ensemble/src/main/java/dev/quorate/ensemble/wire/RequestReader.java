@@ -1,14 +1,14 @@
 package dev.quorate.ensemble.wire;
 
-import dev.quorate.ensemble.tree.Acl;
-import dev.quorate.ensemble.tree.AddWatchMode;
-import dev.quorate.ensemble.tree.Bytes;
-import dev.quorate.ensemble.tree.Command;
-import dev.quorate.ensemble.tree.CreateMode;
-import dev.quorate.ensemble.tree.ErrorCode;
-import dev.quorate.ensemble.tree.Request;
-import dev.quorate.ensemble.tree.Request.ReplyShape;
-import dev.quorate.ensemble.tree.WatcherType;
+import dev.quorate.ensemble.tree.model.Acl;
+import dev.quorate.ensemble.tree.model.AddWatchMode;
+import dev.quorate.ensemble.tree.model.Bytes;
+import dev.quorate.ensemble.tree.model.Command;
+import dev.quorate.ensemble.tree.model.CreateMode;
+import dev.quorate.ensemble.tree.model.ErrorCode;
+import dev.quorate.ensemble.tree.model.Request;
+import dev.quorate.ensemble.tree.model.Request.ReplyShape;
+import dev.quorate.ensemble.tree.model.WatcherType;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

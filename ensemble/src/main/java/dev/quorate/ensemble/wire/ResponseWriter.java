@@ -1,7 +1,7 @@
 package dev.quorate.ensemble.wire;
 
-import dev.quorate.ensemble.tree.Identity;
-import dev.quorate.ensemble.tree.Response;
+import dev.quorate.ensemble.tree.model.Identity;
+import dev.quorate.ensemble.tree.model.Response;
 import io.netty.buffer.ByteBuf;
 
 /** The bodies of replies. */

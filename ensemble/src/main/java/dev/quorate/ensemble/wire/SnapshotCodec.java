@@ -1,16 +1,16 @@
 package dev.quorate.ensemble.wire;
 
-import dev.quorate.ensemble.tree.Acl;
-import dev.quorate.ensemble.tree.Bytes;
 import dev.quorate.ensemble.tree.DataTree;
 import dev.quorate.ensemble.tree.Levels;
 import dev.quorate.ensemble.tree.Loader;
-import dev.quorate.ensemble.tree.Origin;
-import dev.quorate.ensemble.tree.OriginSeq;
-import dev.quorate.ensemble.tree.Session;
-import dev.quorate.ensemble.tree.SnapshotRecord;
-import dev.quorate.ensemble.tree.SnapshotSink;
-import dev.quorate.ensemble.tree.WatchSink;
+import dev.quorate.ensemble.tree.model.Acl;
+import dev.quorate.ensemble.tree.model.Bytes;
+import dev.quorate.ensemble.tree.model.Origin;
+import dev.quorate.ensemble.tree.model.OriginSeq;
+import dev.quorate.ensemble.tree.model.Session;
+import dev.quorate.ensemble.tree.model.SnapshotRecord;
+import dev.quorate.ensemble.tree.model.SnapshotSink;
+import dev.quorate.ensemble.tree.model.WatchSink;
 import java.util.Arrays;
 import java.util.List;
 

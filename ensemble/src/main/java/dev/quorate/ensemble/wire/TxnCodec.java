@@ -1,14 +1,14 @@
 package dev.quorate.ensemble.wire;
 
-import dev.quorate.ensemble.tree.Acl;
-import dev.quorate.ensemble.tree.Bytes;
-import dev.quorate.ensemble.tree.Caller;
-import dev.quorate.ensemble.tree.Command;
-import dev.quorate.ensemble.tree.CreateMode;
-import dev.quorate.ensemble.tree.ErrorCode;
-import dev.quorate.ensemble.tree.Identity;
-import dev.quorate.ensemble.tree.Origin;
-import dev.quorate.ensemble.tree.Txn;
+import dev.quorate.ensemble.tree.model.Acl;
+import dev.quorate.ensemble.tree.model.Bytes;
+import dev.quorate.ensemble.tree.model.Caller;
+import dev.quorate.ensemble.tree.model.Command;
+import dev.quorate.ensemble.tree.model.CreateMode;
+import dev.quorate.ensemble.tree.model.ErrorCode;
+import dev.quorate.ensemble.tree.model.Identity;
+import dev.quorate.ensemble.tree.model.Origin;
+import dev.quorate.ensemble.tree.model.Txn;
 import dev.quorate.ensemble.zab.Configuration;
 import dev.quorate.ensemble.zab.Entry;
 import dev.quorate.ensemble.zab.Payload;

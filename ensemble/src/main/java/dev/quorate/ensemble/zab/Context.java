@@ -13,7 +13,7 @@ final class Context {
     private final List<ConfigMember> founders;
     private final LongSupplier random;
     private final TreeMap<Integer, Link> links = new TreeMap<>();
-    private List<FoundingMember> founding;
+    private List<InitialMember> founding;
     private Configuration beginning;
     private History history;
     private @Nullable History switching;
@@ -40,7 +40,7 @@ final class Context {
         this.history = History.of(settings, recovered, configurations);
         this.acceptedEpoch = recovered.acceptedEpoch();
         this.currentEpoch = recovered.currentEpoch();
-        this.heardEra = Era.of(acceptedEpoch);
+        this.heardEra = RecoveryGeneration.of(acceptedEpoch);
     }
 
     PeerSettings settings() {
@@ -59,7 +59,7 @@ final class Context {
     }
 
     /** What is in force before there is any entry: the founding set votes; the rest is as this member was told. */
-    private static Configuration beginning(List<ConfigMember> founders, List<FoundingMember> founding) {
+    private static Configuration beginning(List<ConfigMember> founders, List<InitialMember> founding) {
         if (founding.isEmpty()) {
             return Configuration.founding(founders);
         }
@@ -69,7 +69,7 @@ final class Context {
                 members.put(told.id(), told);
             }
         }
-        for (FoundingMember founder : founding) {
+        for (InitialMember founder : founding) {
             String address = founders.stream().filter(told -> told.id() == founder.id()).map(ConfigMember::address)
                     .findFirst().orElse("");
             members.put(founder.id(), new ConfigMember(founder.id(), founder.incarnation(), true, address));
@@ -166,10 +166,10 @@ final class Context {
 
     /** A peer speaks of this epoch; tells whether this member learns by it that it is outlived. */
     boolean learnsOfEra(long epoch) {
-        if (Era.of(epoch) <= heardEra) {
+        if (RecoveryGeneration.of(epoch) <= heardEra) {
             return false;
         }
-        heardEra = Era.of(epoch);
+        heardEra = RecoveryGeneration.of(epoch);
         return isOutlived();
     }
 
@@ -186,7 +186,7 @@ final class Context {
      * on, and one entry: whatever happens, it is on the disk or is not.
      */
     void beginEra(Payload payload, long timeMs) {
-        long zxid = Zxid.of(Era.beginAfter(presentEra(), this), 1);
+        long zxid = Zxid.of(RecoveryGeneration.beginAfter(presentEra(), this), 1);
         List<Entry> entries = List.of(new Entry(zxid, Math.max(timeMs, history.lastTimeMs()), payload));
         history.append(entries);
         emit(new Effect.Append(generation, entries));
@@ -256,11 +256,11 @@ final class Context {
         return Math.floorMod(random.getAsLong(), bound);
     }
 
-    List<FoundingMember> founding() {
+    List<InitialMember> founding() {
         return founding;
     }
 
-    void founded(List<FoundingMember> members) {
+    void founded(List<InitialMember> members) {
         founding = members;
         beginning = beginning(founders, founding);
     }

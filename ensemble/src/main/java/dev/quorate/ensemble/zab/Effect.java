@@ -37,7 +37,7 @@ public sealed interface Effect {
     record Fence(long generation) implements Effect {}
 
     /** Make the founding set durable → {@link Event.FoundingSaved}. */
-    record SaveFounding(List<FoundingMember> founding) implements Effect {}
+    record SaveFounding(List<InitialMember> founding) implements Effect {}
 
     /**
      * Everything up to {@code zxid} is committed.

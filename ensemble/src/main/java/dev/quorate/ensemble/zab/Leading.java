@@ -19,7 +19,7 @@ final class Leading implements Role {
     private final Learners learners;
     private final EpochQuorum promises;
     private final QuorumRounds rounds;
-    private final Patience patience;
+    private final LeaderProgressTimeout patience;
     private Phase phase = Phase.DISCOVERING;
     private @Nullable LearnerSync sync;
     private @Nullable Broadcast broadcast;
@@ -35,7 +35,7 @@ final class Leading implements Role {
         this.learners = new Learners(context);
         this.promises = new EpochQuorum(context.configuration());
         this.rounds = new QuorumRounds(context);
-        this.patience = new Patience(context, learners);
+        this.patience = new LeaderProgressTimeout(context, learners);
     }
 
     @Override

@@ -142,12 +142,14 @@ final class Looking implements Role {
     }
 
     @Override
-    public Survival survival(List<Integer> lost) {
-        Survival unfit = Survivor.unfit(context);
+    public ForcedRecoveryResult survival(List<Integer> lost) {
+        ForcedRecoveryResult unfit = ForcedRecovery.unfit(context);
         if (unfit != null) {
             return unfit;
         }
-        return hasRested() ? new Survivor(context, lost, heard(), ballots).decide() : new Survival.Undecided();
+        return hasRested()
+                ? new ForcedRecovery(context, lost, heard(), ballots).decide()
+                : new ForcedRecoveryResult.Undecided();
     }
 
     private boolean hasRested() {
@@ -155,8 +157,8 @@ final class Looking implements Role {
     }
 
     @Override
-    public Survival restoration() {
-        return hasRested() ? Survivor.restoration(context, ballots) : new Survival.Undecided();
+    public ForcedRecoveryResult restoration() {
+        return hasRested() ? ForcedRecovery.restoration(context, ballots) : new ForcedRecoveryResult.Undecided();
     }
 
     /** With the next fence the entry is durable, and then this member is a quorum by itself. */

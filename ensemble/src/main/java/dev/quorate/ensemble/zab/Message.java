@@ -21,10 +21,10 @@ public sealed interface Message {
     sealed interface ToLeader extends Protocol {}
 
     /** Unfounded voter to all: the incarnations it sees. The ensemble is founded when all voters say the same. */
-    record FoundingProposal(List<FoundingMember> members) implements Electing {}
+    record FoundingProposal(List<InitialMember> members) implements Electing {}
 
     /** Founded member to an unfounded one: the set that this ensemble was founded with. */
-    record FoundingSet(List<FoundingMember> members) implements Electing {}
+    record FoundingSet(List<InitialMember> members) implements Electing {}
 
     /**
      * A looking member to all: how recent its history is, and for whom it is.

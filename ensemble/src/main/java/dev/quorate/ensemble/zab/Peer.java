@@ -48,7 +48,7 @@ public final class Peer {
         context.advanceTo(nowMs, true);
         if (context.founding().isEmpty()) {
             context.nextGeneration();
-            role = new Founding(context, lost == null);
+            role = new Bootstrapping(context, lost == null);
             become(role.start());
         } else {
             become(new Next.Look(false));
@@ -115,7 +115,7 @@ public final class Peer {
         if (reason == null) {
             reason = context.removal();
         }
-        return reason != null ? reason : OtherDisk.describe(context, lost, role.inSync());
+        return reason != null ? reason : IncarnationMismatch.describe(context, lost, role.inSync());
     }
 
     /** Whether this is an activated leader that a quorum followed within the silence limit before the last step. */
@@ -136,24 +136,26 @@ public final class Peer {
      *
      * @param lost ids of the members whose data is given up for good
      */
-    public Survival survival(List<Integer> lost) {
+    public ForcedRecoveryResult survival(List<Integer> lost) {
         Configuration present = context.configuration();
         if (!role.inSync()) {
             return role.name() == PeerView.RoleName.STOPPED || role.name() == PeerView.RoleName.FOUNDING
-                    ? new Survival.Refused(Survival.Reason.DAMAGED, "this member has no data to go on with")
+                    ? new ForcedRecoveryResult.Refused(ForcedRecoveryResult.Reason.DAMAGED,
+                            "this member has no data to go on with")
                     : role.survival(lost);
         }
         return !serves() || lost.stream().anyMatch(id -> present.member(id) != null)
-                ? new Survival.Refused(Survival.Reason.QUORUM_LEFT, "a quorum is left, and member " + role.leader()
-                        + " leads it: change the members by /v1/reconfig")
-                : new Survival.Done(present);
+                ? new ForcedRecoveryResult.Refused(ForcedRecoveryResult.Reason.QUORUM_LEFT,
+                        "a quorum is left, and member " + role.leader()
+                                + " leads it: change the members by /v1/reconfig")
+                : new ForcedRecoveryResult.Done(present);
     }
 
     /**
      * Whether data that was set aside may be put back in its place, for a member that has no other. It does not vote
      * with it; but who has data of its own comes first. While that is undecided it may be asked again.
      */
-    Survival restoration() {
+    ForcedRecoveryResult restoration() {
         return role.restoration();
     }
 
@@ -161,14 +163,15 @@ public final class Peer {
      * As {@link #survival}, with data that was set aside. That has to be put back first, also where a refill broke off
      * and left some entries; then any voter that has its own comes first, however old.
      */
-    public Survival survivalWithRestored(List<Integer> lost) {
+    public ForcedRecoveryResult survivalWithRestored(List<Integer> lost) {
         if (context.currentEpoch() == 0) {
             return restoration();
         }
-        Survival survival = survival(lost);
+        ForcedRecoveryResult survival = survival(lost);
         List<Integer> voters = context.links().stream().filter(context::isVoter).map(Link::peer).toList();
-        return survival instanceof Survival.Possible && !voters.isEmpty()
-                ? new Survival.Refused(Survival.Reason.MEMBER_ALIVE, "members " + voters + " have their own data, and"
+        return survival instanceof ForcedRecoveryResult.Possible && !voters.isEmpty()
+                ? new ForcedRecoveryResult.Refused(ForcedRecoveryResult.Reason.MEMBER_ALIVE, "members " + voters
+                        + " have their own data, and"
                         + " this one only what was set aside: ask one of those, or stop them and name them as lost, too")
                 : survival;
     }
@@ -343,7 +346,7 @@ public final class Peer {
     }
 
     private Next electing(Link link, Message.Electing message) {
-        if (message instanceof Message.Lead && Era.of(latestEpoch(message)) < context.presentEra()) {
+        if (message instanceof Message.Lead && RecoveryGeneration.of(latestEpoch(message)) < context.presentEra()) {
             return Next.STAY; // it will hear of the present era, too, and lead no more
         }
         return switch (message) {

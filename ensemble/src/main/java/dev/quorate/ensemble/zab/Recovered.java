@@ -27,7 +27,7 @@ public record Recovered(
         long floorZxid,
         List<Long> epochEnds,
         long lastTimeMs,
-        List<FoundingMember> founding,
+        List<InitialMember> founding,
         List<Hole> holes,
         @Nullable String lost) {
 

@@ -49,13 +49,13 @@ interface Role {
     }
 
     /** May this member go on alone, without those who are lost? */
-    default Survival survival(List<Integer> lost) {
-        return new Survival.Undecided();
+    default ForcedRecoveryResult survival(List<Integer> lost) {
+        return new ForcedRecoveryResult.Undecided();
     }
 
     /** May this member, which has no data, go on with what was set aside? */
-    default Survival restoration() {
-        return new Survival.Undecided();
+    default ForcedRecoveryResult restoration() {
+        return new ForcedRecoveryResult.Undecided();
     }
 
     /** It may, and this entry says so. */

@@ -20,7 +20,7 @@ record Vote(long currentEpoch, long lastZxid, int id) implements Comparable<Vote
     }
 
     private static long era(long epoch, long zxid) {
-        return Era.of(Math.max(epoch, Zxid.epoch(zxid)));
+        return RecoveryGeneration.of(Math.max(epoch, Zxid.epoch(zxid)));
     }
 
     /** Compares the histories alone. */

@@ -2,8 +2,8 @@ package dev.quorate.ensemble.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorate.ensemble.member.Histogram;
 import dev.quorate.ensemble.member.Status;
+import dev.quorate.ensemble.metrics.Histogram;
 import dev.quorate.ensemble.zab.ConfigMember;
 import dev.quorate.ensemble.zab.Configuration;
 import dev.quorate.ensemble.zab.PeerView;

@@ -4,17 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonToken;
-import dev.quorate.ensemble.member.Histogram;
-import dev.quorate.ensemble.member.SetAside;
 import dev.quorate.ensemble.member.Status;
+import dev.quorate.ensemble.member.port.QuarantinedData;
+import dev.quorate.ensemble.metrics.Histogram;
+import dev.quorate.ensemble.zab.ConfigMember;
+import dev.quorate.ensemble.zab.Configuration;
 import dev.quorate.ensemble.zab.PeerView;
 import dev.quorate.ensemble.zab.PeerView.LearnerView;
 import dev.quorate.ensemble.zab.PeerView.RoleName;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import dev.quorate.ensemble.zab.ConfigMember;
-import dev.quorate.ensemble.zab.Configuration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -66,7 +66,7 @@ class AdminPagesTest {
     void dataThatWasSetAsideIsOnTheStatusPage() throws Exception {
         var seen = looking(null);
         var setAside = new Status(seen.identity(), seen.peer(), seen.membership(), seen.tree(), seen.work(),
-                seen.disk(), new SetAside("it is a copy", 2, 0x200000003L, null));
+                seen.disk(), new QuarantinedData("it is a copy", 2, 0x200000003L, null));
         assertThat(get(Runnable::run, setAside, "/v1/status")).contains("\"setAside\":{\"reason\":\"it is a copy\","
                 + "\"epoch\":2,\"lastZxid\":\"0x200000003\",\"damage\":null},");
     }

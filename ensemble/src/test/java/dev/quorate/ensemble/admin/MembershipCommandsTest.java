@@ -2,14 +2,14 @@ package dev.quorate.ensemble.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorate.ensemble.member.Awaiting;
-import dev.quorate.ensemble.member.Histogram;
 import dev.quorate.ensemble.member.Status;
-import dev.quorate.ensemble.tree.Bytes;
-import dev.quorate.ensemble.tree.Command;
-import dev.quorate.ensemble.tree.ErrorCode;
-import dev.quorate.ensemble.tree.Outcome;
-import dev.quorate.ensemble.tree.Stat;
+import dev.quorate.ensemble.member.replica.OutcomeCallback;
+import dev.quorate.ensemble.metrics.Histogram;
+import dev.quorate.ensemble.tree.model.Bytes;
+import dev.quorate.ensemble.tree.model.Command;
+import dev.quorate.ensemble.tree.model.ErrorCode;
+import dev.quorate.ensemble.tree.model.Outcome;
+import dev.quorate.ensemble.tree.model.Stat;
 import dev.quorate.ensemble.zab.ConfigMember;
 import dev.quorate.ensemble.zab.Configuration;
 import dev.quorate.ensemble.zab.PeerView;
@@ -27,7 +27,7 @@ class MembershipCommandsTest {
     private static final String ADD = "{\"add\":[\"server.5=e:1:2;3\"]}";
 
     private final List<Command> ordered = new ArrayList<>();
-    private final List<Awaiting> awaiting = new ArrayList<>();
+    private final List<OutcomeCallback> awaiting = new ArrayList<>();
     private boolean inSync = true;
 
     @Test

@@ -2,14 +2,14 @@ package dev.quorate.ensemble.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorate.ensemble.member.Histogram;
 import dev.quorate.ensemble.member.Status;
+import dev.quorate.ensemble.metrics.Histogram;
 import dev.quorate.ensemble.zab.ConfigMember;
 import dev.quorate.ensemble.zab.Configuration;
+import dev.quorate.ensemble.zab.ForcedRecoveryResult;
+import dev.quorate.ensemble.zab.ForcedRecoveryResult.Reason;
 import dev.quorate.ensemble.zab.PeerView;
 import dev.quorate.ensemble.zab.PeerView.RoleName;
-import dev.quorate.ensemble.zab.Survival;
-import dev.quorate.ensemble.zab.Survival.Reason;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,14 +25,14 @@ class RecoverCommandTest {
             List.of(new ConfigMember(1, 1, true, "a:1:2;3"), new ConfigMember(2, 1, true, "b:1:2;3")), null);
 
     private final List<List<Integer>> asked = new ArrayList<>();
-    private final List<CompletableFuture<Survival>> deciding = new ArrayList<>();
+    private final List<CompletableFuture<ForcedRecoveryResult>> deciding = new ArrayList<>();
 
     @Test
     void theAnswerIsThatOfAReconfiguration() throws Exception {
         var answer = post("{\"lost\":[2,3]}", 60_000);
         assertThat(asked).containsExactly(List.of(2, 3));
         assertThat(answer).isNotDone();
-        deciding.getFirst().complete(new Survival.Done(PRESENT));
+        deciding.getFirst().complete(new ForcedRecoveryResult.Done(PRESENT));
         assertThat(text(answer))
                 .isEqualTo("200 {\"config\":\"server.1=a:1:2;3\\nserver.2=b:1:2;3\\nversion=100000001\","
                         + "\"configVersion\":\"0x100000001\"}\n");
@@ -43,7 +43,7 @@ class RecoverCommandTest {
             "MEMBER_MISSING, MemberMissing", "MEMBER_NEWER, MemberNewer"})
     void aRefusalHasACodeAndASentence(Reason reason, String code) throws Exception {
         var answer = post("{\"lost\":[]}", 60_000);
-        deciding.getFirst().complete(new Survival.Refused(reason, "do this"));
+        deciding.getFirst().complete(new ForcedRecoveryResult.Refused(reason, "do this"));
         assertThat(text(answer)).isEqualTo("409 {\"code\":\"" + code + "\",\"error\":\"do this\"}\n");
     }
 
@@ -70,7 +70,7 @@ class RecoverCommandTest {
     @Test
     void whoStartsAgainWithWhatItHadSetAsideIsToBeAskedAgain() throws Exception {
         var answer = post("{\"lost\":[]}", 60_000);
-        deciding.getFirst().complete(new Survival.Restorable());
+        deciding.getFirst().complete(new ForcedRecoveryResult.Restorable());
         assertThat(text(answer)).startsWith("202 {\"result\":\"").contains("send the same again");
     }
 

@@ -1,8 +1,9 @@
 package dev.quorate.ensemble.member;
 
+import dev.quorate.ensemble.member.port.Clock;
 /** Time that the test moves. */
-final class ManualClock implements Clock {
-    long nowMs = 1_000_000;
+public final class ManualClock implements Clock {
+    public long nowMs = 1_000_000;
 
     @Override
     public long monotonicMs() {

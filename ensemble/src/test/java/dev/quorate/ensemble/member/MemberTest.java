@@ -2,24 +2,28 @@ package dev.quorate.ensemble.member;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.ensemble.member.client.RecordedConnection;
+import dev.quorate.ensemble.member.port.MemberSettings;
+import dev.quorate.ensemble.member.port.RandomSource;
+import dev.quorate.ensemble.member.port.Transport;
 import dev.quorate.ensemble.storage.Exec;
 import dev.quorate.ensemble.storage.FileStorage;
 import dev.quorate.ensemble.storage.NioDisk;
 import dev.quorate.ensemble.storage.StorageSettings;
-import dev.quorate.ensemble.tree.Bytes;
-import dev.quorate.ensemble.tree.Caller;
-import dev.quorate.ensemble.tree.Command;
 import dev.quorate.ensemble.tree.DataTree;
 import dev.quorate.ensemble.tree.Levels;
-import dev.quorate.ensemble.tree.Origin;
-import dev.quorate.ensemble.tree.ReadLimits;
-import dev.quorate.ensemble.tree.Txn;
+import dev.quorate.ensemble.tree.model.Bytes;
+import dev.quorate.ensemble.tree.model.Caller;
+import dev.quorate.ensemble.tree.model.Command;
+import dev.quorate.ensemble.tree.model.Origin;
+import dev.quorate.ensemble.tree.model.ReadLimits;
+import dev.quorate.ensemble.tree.model.Txn;
 import dev.quorate.ensemble.wire.MalformedPacket;
 import dev.quorate.ensemble.wire.SnapshotCodec;
 import dev.quorate.ensemble.wire.TxnCodec;
 import dev.quorate.ensemble.zab.ConfigMember;
 import dev.quorate.ensemble.zab.Entry;
-import dev.quorate.ensemble.zab.FoundingMember;
+import dev.quorate.ensemble.zab.InitialMember;
 import dev.quorate.ensemble.zab.Message;
 import dev.quorate.ensemble.zab.Payload;
 import dev.quorate.ensemble.zab.PeerInfo;
@@ -115,7 +119,7 @@ class MemberTest {
     }
 
     private static Message foundingSet(Integer... voters) {
-        return new Message.FoundingSet(Stream.of(voters).map(id -> new FoundingMember(id, 100 + id)).toList());
+        return new Message.FoundingSet(Stream.of(voters).map(id -> new InitialMember(id, 100 + id)).toList());
     }
 
     private static Message propose(long epoch, long zxid, Payload payload) {
@@ -128,8 +132,9 @@ class MemberTest {
         hears(2, 1, foundingSet, new Message.Lead(1, true, 1, FIRST), new Message.NewEpoch(1),
                 new Message.Diff(1, Zxid.NONE));
         long last = Zxid.of(1, 0);
-        for (Payload payload : history)
+        for (Payload payload : history) {
             hears(2, 1, propose(1, ++last, payload));
+        }
         hears(2, 1, new Message.NewLeader(1, last), new Message.UpToDate(1, last));
         assertThat(member.status().peer().inSync()).isTrue();
     }
@@ -249,10 +254,12 @@ class MemberTest {
         follow(foundingSet(2, 3, ID), founding(2, 3, ID));
         link(3, 1);
         hears(2, 1, new Message.HandOver(1, ID));
-        for (int peer : List.of(2, 3))
+        for (int peer : List.of(2, 3)) {
             hears(peer, 1, new Message.LearnerInfo(1), new Message.AckEpoch(2, true, 1, FIRST));
-        for (int peer : List.of(2, 3))
+        }
+        for (int peer : List.of(2, 3)) {
             hears(peer, 1, new Message.AckNewLeader(2, FIRST));
+        }
         passWithAnswers();
         assertThat(member.status().peer().role()).isEqualTo(PeerView.RoleName.LEADING);
         assertThat(member.status().peer().inSync()).isTrue();
@@ -265,8 +272,9 @@ class MemberTest {
         settle();
         long round = transport.sent.stream().map(Sent::message).filter(Message.Heartbeat.class::isInstance)
                 .mapToLong(message -> ((Message.Heartbeat) message).round()).max().orElseThrow();
-        for (int peer : List.of(2, 3))
+        for (int peer : List.of(2, 3)) {
             hears(peer, 1, new Message.HeartbeatAck(2, round));
+        }
     }
 
     private boolean handedOver() {
@@ -278,11 +286,13 @@ class MemberTest {
         lead();
         log.hangs = true;
         connect();
-        for (int peer : List.of(2, 3))
+        for (int peer : List.of(2, 3)) {
             hears(peer, 1, new Message.Ack(2, Zxid.of(2, 1)));
+        }
         // The first tick finds that the others needed a tenth of a second at most.
-        for (int i = 0; i < 10; i++)
+        for (int i = 0; i < 10; i++) {
             passWithAnswers();
+        }
         assertThat(handedOver()).as("a disk may take its time once").isFalse();
         passWithAnswers();
         assertThat(handedOver()).isTrue();
@@ -339,14 +349,16 @@ class MemberTest {
         @Override
         public void execute(Runnable task) {
             waiting.add(task);
-            if (!hangs)
+            if (!hangs) {
                 goOn();
+            }
         }
 
         void goOn() {
             hangs = false;
-            for (Runnable task = waiting.poll(); task != null; task = waiting.poll())
+            for (Runnable task = waiting.poll(); task != null; task = waiting.poll()) {
                 task.run();
+            }
         }
 
         @Override

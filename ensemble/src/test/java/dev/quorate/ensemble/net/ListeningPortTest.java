@@ -2,6 +2,7 @@ package dev.quorate.ensemble.net;
 
 import static org.awaitility.Awaitility.await;
 
+import dev.quorate.ensemble.net.peer.TestPeer;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelInitializer;

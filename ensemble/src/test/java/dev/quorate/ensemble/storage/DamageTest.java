@@ -237,10 +237,11 @@ class DamageTest {
             // What follows may be another branch of the history than the one that was here.
             Entry next = new Entry(Zxid.of(2, 1), 5, StorageRig.payload("another epoch"));
             rig.append(List.of(next));
-            if (saved)
+            if (saved) {
                 rig.storage.saveEpochs(1, 2, 2);
-            else
+            } else {
                 rig.storage.fence(1);
+            }
             rig.run();
             assertThat(rig.failures).isEmpty();
             disk.restart();
@@ -442,8 +443,9 @@ class DamageTest {
         int rounds = Boolean.getBoolean("quorate.full") ? 40 : 4;
         for (int round = 0; round < rounds; round++) {
             long steps = Long.MAX_VALUE;
-            for (long crashAt = 0; crashAt < steps; crashAt++)
+            for (long crashAt = 0; crashAt < steps; crashAt++) {
                 steps = crashAndRecover(random, crashAt) ? Long.MAX_VALUE : 0;
+            }
         }
     }
 
@@ -458,8 +460,9 @@ class DamageTest {
             StorageRig rig = null;
             try {
                 rig = StorageRig.open(disk);
-                for (int i = starts * 10; i < starts * 10 + 10; i += 2)
+                for (int i = starts * 10; i < starts * 10 + 10; i += 2) {
                     rig.append(entries.subList(i, i + 2));
+                }
                 rig.idle();
                 rig.storage.saveEpochs(1, starts + 1, starts + 1);
                 rig.close();

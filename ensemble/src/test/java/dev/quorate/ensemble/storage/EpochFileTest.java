@@ -3,7 +3,7 @@ package dev.quorate.ensemble.storage;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.quorate.ensemble.zab.FoundingMember;
+import dev.quorate.ensemble.zab.InitialMember;
 import java.io.IOException;
 import java.util.List;
 import java.util.Random;
@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 class EpochFileTest {
     private static final List<String> COPIES = List.of("data/epoch.0", "data/epoch.1");
-    private static final List<FoundingMember> FOUNDING = List.of(new FoundingMember(1, 11), new FoundingMember(2, 22));
+    private static final List<InitialMember> FOUNDING = List.of(new InitialMember(1, 11), new InitialMember(2, 22));
 
     private static FakeDisk written() {
         FakeDisk disk = new FakeDisk();
@@ -78,8 +78,9 @@ class EpochFileTest {
             zeroed.damage(path, new byte[disk.bytes(path).length]);
             lost.lose(path);
         }
-        for (FakeDisk each : List.of(zeroed, lost))
+        for (FakeDisk each : List.of(zeroed, lost)) {
             assertBeginsAnew(each, otherRandom(""), incarnation, "epoch file");
+        }
     }
 
     private static StorageSettings otherRandom(String claimUid) {
@@ -257,8 +258,9 @@ class EpochFileTest {
         assertThatThrownBy(() -> StorageRig.open(unmounted)).isInstanceOf(DataRefused.class)
                 .hasMessageContaining("log/history-1 is not there").hasMessageContaining("mount the disk of log");
         for (String path : disk.files()) {
-            if (path.startsWith("data"))
+            if (path.startsWith("data")) {
                 assertThat(unmounted.bytes(path)).as(path).isEqualTo(disk.bytes(path));
+            }
         }
     }
 

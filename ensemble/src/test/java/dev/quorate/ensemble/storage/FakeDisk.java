@@ -78,10 +78,12 @@ final class FakeDisk implements Disk {
 
     private void step() throws IOException {
         steps++;
-        if (stepsLeft-- > 0)
+        if (stepsLeft-- > 0) {
             return;
-        if (failing)
+        }
+        if (failing) {
             throw new IOException("the disk fails");
+        }
         throw new Crash();
     }
 
@@ -94,13 +96,15 @@ final class FakeDisk implements Disk {
         Set<String> changed = new TreeSet<>(names.keySet());
         changed.addAll(durableNames.keySet());
         for (String name : changed) {
-            if (names.get(name) == durableNames.get(name) || !random.nextBoolean())
+            if (names.get(name) == durableNames.get(name) || !random.nextBoolean()) {
                 continue;
+            }
             Content content = names.get(name);
-            if (content == null)
+            if (content == null) {
                 kept.remove(name);
-            else
+            } else {
                 kept.put(name, content);
+            }
         }
         names = kept;
         durableNames = new TreeMap<>(kept);
@@ -118,8 +122,9 @@ final class FakeDisk implements Disk {
             int end = Math.min(length, at + SECTOR_BYTES);
             byte[] old = Arrays.copyOfRange(Arrays.copyOf(content.durable, end), at, end);
             byte[] written = Arrays.copyOfRange(Arrays.copyOf(content.cached, end), at, end);
-            if (Arrays.equals(old, written) && !content.written.get(at / SECTOR_BYTES))
+            if (Arrays.equals(old, written) && !content.written.get(at / SECTOR_BYTES)) {
                 continue;
+            }
             switch (random.nextInt(4)) {
                 case 0 -> {
                 }
@@ -187,31 +192,36 @@ final class FakeDisk implements Disk {
 
     private Content content(String path) {
         Content content = names.get(path);
-        if (content == null)
+        if (content == null) {
             throw new IllegalArgumentException("no file " + path);
+        }
         return content;
     }
 
     @Override
     public List<String> list(String dir) {
         Set<String> found = new TreeSet<>();
-        for (String name : names.keySet())
-            if (name.startsWith(dir + "/"))
+        for (String name : names.keySet()) {
+            if (name.startsWith(dir + "/")) {
                 found.add(name.substring(dir.length() + 1).split("/", 2)[0]);
+            }
+        }
         return List.copyOf(new TreeSet<>(found));
     }
 
     @Override
     public void createDirs(String dir) {
-        if (dir.contains("/"))
+        if (dir.contains("/")) {
             names.putIfAbsent(dir, new Content());
+        }
     }
 
     @Override
     public DiskFile create(String path) throws IOException {
         step();
-        if (names.containsKey(path))
+        if (names.containsKey(path)) {
             throw new IOException(path + " exists");
+        }
         Content content = new Content();
         names.put(path, content);
         return new OpenFile(content);
@@ -220,8 +230,9 @@ final class FakeDisk implements Disk {
     @Override
     public DiskFile open(String path) throws IOException {
         Content content = names.get(path);
-        if (content == null)
+        if (content == null) {
             throw new IOException("no file " + path);
+        }
         return new OpenFile(content);
     }
 
@@ -248,8 +259,9 @@ final class FakeDisk implements Disk {
         step();
         durableNames.keySet().removeIf(name -> isIn(dir, name) && !names.containsKey(name));
         names.forEach((name, content) -> {
-            if (isIn(dir, name))
+            if (isIn(dir, name)) {
                 durableNames.put(name, content);
+            }
         });
     }
 
@@ -290,15 +302,17 @@ final class FakeDisk implements Disk {
         public int read(ByteBuffer target, long position) throws IOException {
             int length = (int) Math.max(0, Math.min(target.remaining(), content.cached.length - position));
             checkGood(position, position + length);
-            if (length > 0)
+            if (length > 0) {
                 target.put(content.cached, (int) position, length);
+            }
             return length;
         }
 
         private void checkGood(long from, long to) throws IOException {
             int bad = content.bad.nextSetBit((int) from / PAGE_BYTES);
-            if (bad >= 0 && (long) bad * PAGE_BYTES < to)
+            if (bad >= 0 && (long) bad * PAGE_BYTES < to) {
                 throw new IOException("Input/output error");
+            }
         }
 
         @Override
@@ -308,8 +322,9 @@ final class FakeDisk implements Disk {
         }
 
         private void grow(int size) {
-            if (size > content.cached.length)
+            if (size > content.cached.length) {
                 content.cached = Arrays.copyOf(content.cached, size);
+            }
         }
 
         @Override

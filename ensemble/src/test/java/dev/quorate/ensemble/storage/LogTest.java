@@ -35,8 +35,9 @@ class LogTest {
     void appendsThatWaitTogetherBecomeOneDurableBatch() {
         StorageRig rig = StorageRig.open(new FakeDisk());
         long before = rig.disk.steps();
-        for (Entry each : StorageRig.entries(1, 1, 50))
+        for (Entry each : StorageRig.entries(1, 1, 50)) {
             rig.storage.append(3, List.of(each));
+        }
         rig.run();
         assertThat(rig.appendedZxid).isEqualTo(Zxid.of(1, 50));
         assertThat(rig.answers).containsExactly("appended 3");
@@ -91,8 +92,9 @@ class LogTest {
     @Test
     void startsThatWriteNothingAddNoSegments() {
         StorageRig rig = StorageRig.open(new FakeDisk()).append(StorageRig.entries(1, 1, 3));
-        for (int i = 0; i < 5; i++)
+        for (int i = 0; i < 5; i++) {
             rig = reopen(rig);
+        }
         assertThat(segments(rig.disk)).hasSize(2);
         assertThat(rig.append(StorageRig.entries(1, 4, 4)).failures).isEmpty();
         assertThat(reopen(rig).loaded).hasSize(4);
@@ -130,8 +132,9 @@ class LogTest {
     void truncatesAnywhereAndGoesOn() {
         for (int last = 1; last <= 30; last++) {
             StorageRig rig = StorageRig.open(new FakeDisk());
-            for (int i = 1; i <= 30; i += 3)
+            for (int i = 1; i <= 30; i += 3) {
                 rig.append(StorageRig.entries(1, i, i + 2));
+            }
             rig.storage.truncate(1, Zxid.of(1, last));
             rig.run();
             assertThat(rig.failures).as("truncate to " + last).isEmpty();
@@ -239,8 +242,9 @@ class LogTest {
             rig.storage.append(1, StorageRig.entries(1, i, i));
             rig.storage.tick();
             rig.run();
-            if (!Arrays.equals(rig.disk.bytes("data/epoch.1"), before))
+            if (!Arrays.equals(rig.disk.bytes("data/epoch.1"), before)) {
                 marked.add(i);
+            }
         }
         assertThat(marked).containsExactly(100, 200);
     }

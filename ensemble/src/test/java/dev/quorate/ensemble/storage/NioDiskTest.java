@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import dev.quorate.ensemble.member.Storage;
+import dev.quorate.ensemble.member.port.Storage;
 import dev.quorate.ensemble.zab.Entry;
 import dev.quorate.ensemble.zab.Hole;
 import dev.quorate.ensemble.zab.Payload;
@@ -141,8 +141,9 @@ class NioDiskTest {
     private void runLoopOnce(Counter counter) throws InterruptedException {
         Runnable task = loop.poll(30, TimeUnit.SECONDS);
         assertThat(task).as("an answer within 30 s").isNotNull();
-        if (task != null)
+        if (task != null) {
             task.run();
+        }
         assertThat(counter.failure).isNull();
     }
 
@@ -155,12 +156,14 @@ class NioDiskTest {
         long from = System.nanoTime();
         for (int i = 1; i <= entries; i += 20) {
             List<Entry> some = new ArrayList<>();
-            for (int j = i; j < i + 20; j++)
+            for (int j = i; j < i + 20; j++) {
                 some.add(new Entry(Zxid.of(1, j), j, new Payload(value)));
+            }
             storage.append(1, some);
         }
-        while (counter.appended < Zxid.of(1, entries))
+        while (counter.appended < Zxid.of(1, entries)) {
             runLoopOnce(counter);
+        }
         long appendMs = (System.nanoTime() - from) / 1_000_000;
         assertThat(counter.batches).as("group fsync").isLessThan(2_000);
         storage.close();
@@ -169,8 +172,9 @@ class NioDiskTest {
         Counter again = new Counter();
         FileStorage reopened = open(again);
         reopened.load();
-        while (!again.done)
+        while (!again.done) {
             runLoopOnce(again);
+        }
         long loadMs = (System.nanoTime() - from) / 1_000_000;
         assertThat(again.loaded).isEqualTo(entries);
         assertThat(reopened.identity().boot()).isEqualTo(2);

@@ -30,18 +30,21 @@ class SalvageTest {
     void onlyTheDamagedRecordsOfABatchAreMissing() {
         FakeDisk one = writtenAtOnce();
         FakeDisk two = one.copy();
-        for (int each : new int[]{1, 9, 20})
+        for (int each : new int[]{1, 9, 20}) {
             DamageTest.flip(one, DamageTest.WRITTEN.get(each - 1));
-        for (int each : new int[]{2, 8, 10})
+        }
+        for (int each : new int[]{2, 8, 10}) {
             DamageTest.flip(two, DamageTest.WRITTEN.get(each - 1));
+        }
         StorageRig first = StorageRig.open(one);
         StorageRig second = StorageRig.open(two);
         assertThat(first.holes()).containsExactly(hole(1, 1), hole(9, 9), hole(20, 20));
         assertThat(second.holes()).containsExactly(hole(2, 2), hole(8, 8), hole(10, 10));
         // So two that are both damaged have all between them.
         long token = 1;
-        for (Hole hole : first.holes())
+        for (Hole hole : first.holes()) {
             first.fill(second.readRecords(token++, hole.afterZxid(), hole.toZxid()));
+        }
         assertThat(first.holes).isEmpty();
         assertThat(first.load().loaded.subList(0, DamageTest.ENTRIES)).isEqualTo(DamageTest.WRITTEN);
         one.restart();
@@ -83,15 +86,18 @@ class SalvageTest {
     @Test
     void recordsBetweenBadOnesAreReadWhateverIsBadOfThose() {
         FakeDisk disk = writtenAtOnce();
-        for (int each : new int[]{3, 4, 7, 9, 10, 11, 15})
+        for (int each : new int[]{3, 4, 7, 9, 10, 11, 15}) {
             DamageTest.flip(disk, DamageTest.WRITTEN.get(each - 1));
-        for (int each : new int[]{5, 13, 20})
+        }
+        for (int each : new int[]{5, 13, 20}) {
             DamageTest.flip(disk, DamageTest.WRITTEN.get(each - 1), -LogFormat.RECORD_HEADER_BYTES + 7);
+        }
         StorageRig rig = StorageRig.open(disk);
         assertThat(rig.holes()).containsExactly(hole(3, 5), hole(7, 7), hole(9, 11), hole(13, 13), hole(15, 15),
                 hole(20, 20));
-        for (Hole hole : rig.holes())
+        for (Hole hole : rig.holes()) {
             rig.fill(DamageTest.between(hole.afterZxid(), hole.toZxid()));
+        }
         assertThat(rig.holes).isEmpty();
         assertThat(rig.load().loaded.subList(0, DamageTest.ENTRIES)).isEqualTo(DamageTest.WRITTEN);
     }

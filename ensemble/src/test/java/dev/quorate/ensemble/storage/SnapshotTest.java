@@ -36,8 +36,9 @@ class SnapshotTest {
         byte[] content = new byte[3_000_000];
         new Random(1).nextBytes(content);
         rig.storage.beginSnapshot(Zxid.of(1, 3), 1);
-        for (int from = 0; from < content.length; from += 300_000)
+        for (int from = 0; from < content.length; from += 300_000) {
             rig.storage.writeSnapshot(new Payload(java.util.Arrays.copyOfRange(content, from, from + 300_000)));
+        }
         rig.storage.endSnapshot();
         rig.run();
         String expected = new String(content, java.nio.charset.StandardCharsets.UTF_8);
@@ -48,8 +49,9 @@ class SnapshotTest {
     @Test
     void oldSnapshotsAndSegmentsArePurged() {
         StorageRig rig = StorageRig.open(new FakeDisk());
-        for (int i = 1; i <= 200; i += 20)
+        for (int i = 1; i <= 200; i += 20) {
             rig.appendEach(StorageRig.entries(1, i, i + 19)).takeSnapshot(Zxid.of(1, i + 19), "at " + (i + 19));
+        }
         assertThat(files(rig.disk, "snapshot-")).hasSize(2);
         assertThat(files(rig.disk, "log-").size()).isBetween(3, 8);
         StorageRig again = reopen(rig);
@@ -101,8 +103,9 @@ class SnapshotTest {
         rig.readHistory(1, Zxid.NONE, Zxid.of(1, 20), 100);
         rig.takeSnapshot(Zxid.of(1, 20), "twenty");
         rig.storage.readSnapshot(2, 0, 3);
-        for (int i = 21; i <= 200; i += 20)
+        for (int i = 21; i <= 200; i += 20) {
             rig.appendEach(StorageRig.entries(1, i, i + 19)).takeSnapshot(Zxid.of(1, i + 19), "at " + (i + 19));
+        }
         assertThat(rig.readHistory(1, Zxid.of(1, 5), Zxid.of(1, 20), 1 << 20))
                 .isEqualTo(StorageRig.entries(1, 6, 20));
         assertThat(rig.readSnapshot(2, 100)).isEqualTo("twenty");
@@ -148,10 +151,12 @@ class SnapshotTest {
     @Test
     void whatOnlyLostSnapshotsHeldIsAHole() {
         StorageRig rig = StorageRig.open(new FakeDisk());
-        for (int i = 1; i <= 200; i += 20)
+        for (int i = 1; i <= 200; i += 20) {
             rig.appendEach(StorageRig.entries(1, i, i + 19)).takeSnapshot(Zxid.of(1, i + 19), "at " + (i + 19));
-        for (String each : files(rig.disk, "snapshot-"))
+        }
+        for (String each : files(rig.disk, "snapshot-")) {
             rig.disk.lose(each);
+        }
         StorageRig again = reopen(rig);
         assertThat(again.holes()).hasSize(1);
         assertThat(again.holes().getFirst().afterZxid()).isEqualTo(Zxid.NONE);
@@ -192,8 +197,9 @@ class SnapshotTest {
         for (long crashAt = 0; crashed; crashAt++) {
             FakeDisk disk = new FakeDisk();
             StorageRig rig = StorageRig.open(disk);
-            for (int i = 1; i <= 60; i += 20)
+            for (int i = 1; i <= 60; i += 20) {
                 rig.appendEach(StorageRig.entries(1, i, i + 19)).takeSnapshot(Zxid.of(1, i + 19), "at " + (i + 19));
+            }
             disk.crashAfter(crashAt);
             try {
                 rig.append(StorageRig.entries(1, 61, 61)).takeSnapshot(Zxid.of(1, 61), "at 61");

@@ -2,7 +2,7 @@ package dev.quorate.ensemble.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorate.ensemble.member.Storage;
+import dev.quorate.ensemble.member.port.Storage;
 import dev.quorate.ensemble.zab.Entry;
 import dev.quorate.ensemble.zab.Hole;
 import dev.quorate.ensemble.zab.Payload;
@@ -73,8 +73,9 @@ final class StorageRig implements Storage.Listener {
 
     static List<Entry> entries(long epoch, long from, long to) {
         List<Entry> entries = new ArrayList<>();
-        for (long i = from; i <= to; i++)
+        for (long i = from; i <= to; i++) {
             entries.add(entry(epoch, i));
+        }
         return entries;
     }
 
@@ -94,8 +95,9 @@ final class StorageRig implements Storage.Listener {
 
     /** Runs log thread and loop until both have nothing to do. */
     StorageRig run() {
-        while (!tasks.isEmpty())
+        while (!tasks.isEmpty()) {
             tasks.remove().run();
+        }
         return this;
     }
 
@@ -106,8 +108,9 @@ final class StorageRig implements Storage.Listener {
 
     /** Each entry in a batch of its own. */
     StorageRig appendEach(List<Entry> entries) {
-        for (Entry each : entries)
+        for (Entry each : entries) {
             append(List.of(each));
+        }
         return this;
     }
 

@@ -3,6 +3,15 @@ package dev.quorate.ensemble.tree;
 import static dev.quorate.ensemble.tree.TestTree.assertFailed;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.ensemble.tree.model.Acl;
+import dev.quorate.ensemble.tree.model.Caller;
+import dev.quorate.ensemble.tree.model.Command;
+import dev.quorate.ensemble.tree.model.CreateMode;
+import dev.quorate.ensemble.tree.model.ErrorCode;
+import dev.quorate.ensemble.tree.model.Identity;
+import dev.quorate.ensemble.tree.model.Outcome;
+import dev.quorate.ensemble.tree.model.Request;
+import dev.quorate.ensemble.tree.model.Response;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -83,7 +92,7 @@ class AccessRulesTest {
     void anAddressOrANetworkOfItMayBeNamed(String expression, boolean allowed) {
         assertThat(IpScheme.valid(expression)).isTrue();
         assertThat(IpScheme.matches("10.1.2.3", expression)).isEqualTo(allowed);
-        assertThat(Access.allowed(List.of(new Acl(Acl.READ, new Identity("ip", expression))), Acl.READ,
+        assertThat(AccessControl.allowed(List.of(new Acl(Acl.READ, new Identity("ip", expression))), Acl.READ,
                 List.of(new Identity("ip", "10.1.2.3")))).isEqualTo(allowed);
     }
 
@@ -104,15 +113,18 @@ class AccessRulesTest {
 
     @Test
     void aListIsNotLongerThanEveryRequestCanBear() {
-        List<Acl> longest = lines(Access.MAX_LINES, "digest", "u:h");
+        List<Acl> longest = lines(AccessControl.MAX_LINES, "digest", "u:h");
         assertThat(tree.create(owner, "/p", "", CreateMode.PERSISTENT, longest)).isInstanceOf(Outcome.Created.class);
-        assertFailed(tree.create(owner, "/q", "", CreateMode.PERSISTENT, lines(Access.MAX_LINES + 1, "digest", "u:h")),
+        assertFailed(
+                tree.create(owner, "/q", "", CreateMode.PERSISTENT,
+                        lines(AccessControl.MAX_LINES + 1, "digest", "u:h")),
                 ErrorCode.INVALID_ACL);
         Caller many = owner;
         for (int i = 0; i < 10; i++) {
             many = TestTree.with(many, new Identity("digest", i + ":hash"));
         }
-        assertFailed(tree.create(many, "/q", "", CreateMode.PERSISTENT, lines(Access.MAX_LINES / 10, "auth", "")),
+        assertFailed(
+                tree.create(many, "/q", "", CreateMode.PERSISTENT, lines(AccessControl.MAX_LINES / 10, "auth", "")),
                 ErrorCode.INVALID_ACL);
     }
 
@@ -123,18 +135,18 @@ class AccessRulesTest {
     @Test
     void whoIsManyIsFoundInALongList() {
         List<Identity> many = IntStream.range(0, 100).mapToObj(i -> new Identity("digest", i + ":h")).toList();
-        List<Acl> list = new ArrayList<>(lines(Access.MAX_LINES - 1, "digest", "u:h"));
-        assertThat(Access.allowed(list, Acl.READ, many)).isFalse();
+        List<Acl> list = new ArrayList<>(lines(AccessControl.MAX_LINES - 1, "digest", "u:h"));
+        assertThat(AccessControl.allowed(list, Acl.READ, many)).isFalse();
         list.add(new Acl(Acl.READ, new Identity("digest", "99:h")));
-        assertThat(Access.allowed(list, Acl.READ, many)).isTrue();
-        assertThat(Access.allowed(list, Acl.WRITE, many)).isFalse();
+        assertThat(AccessControl.allowed(list, Acl.READ, many)).isTrue();
+        assertThat(AccessControl.allowed(list, Acl.WRITE, many)).isFalse();
     }
 
     /** Each line names a network, so that a look at the whole list takes a while. */
     @Test
     void aLongListIsLookedThroughOnceForACaller() {
         Acls acls = new Acls();
-        List<Acl> lines = IntStream.range(0, Access.MAX_LINES)
+        List<Acl> lines = IntStream.range(0, AccessControl.MAX_LINES)
                 .mapToObj(i -> new Acl(Acl.READ, new Identity("ip", "10.0." + i + ".0/24"))).toList();
         int number = acls.number(lines);
         List<Identity> within = List.of(new Identity("ip", "10.0.249.7"));

@@ -3,6 +3,8 @@ package dev.quorate.ensemble.tree;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.ensemble.tree.model.Acl;
+import dev.quorate.ensemble.tree.model.Identity;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;

@@ -1,5 +1,11 @@
 package dev.quorate.ensemble.tree;
 
+import dev.quorate.ensemble.tree.model.Acl;
+import dev.quorate.ensemble.tree.model.Bytes;
+import dev.quorate.ensemble.tree.model.Caller;
+import dev.quorate.ensemble.tree.model.Command;
+import dev.quorate.ensemble.tree.model.CreateMode;
+import dev.quorate.ensemble.tree.model.Identity;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;

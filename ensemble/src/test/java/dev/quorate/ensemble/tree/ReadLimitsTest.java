@@ -3,6 +3,15 @@ package dev.quorate.ensemble.tree;
 import static dev.quorate.ensemble.tree.TestTree.assertFailed;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.ensemble.tree.model.Acl;
+import dev.quorate.ensemble.tree.model.AddWatchMode;
+import dev.quorate.ensemble.tree.model.Caller;
+import dev.quorate.ensemble.tree.model.ErrorCode;
+import dev.quorate.ensemble.tree.model.Identity;
+import dev.quorate.ensemble.tree.model.ReadLimits;
+import dev.quorate.ensemble.tree.model.Request;
+import dev.quorate.ensemble.tree.model.Response;
+import dev.quorate.ensemble.tree.model.WatcherType;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -117,7 +126,7 @@ class ReadLimitsTest {
         assertThat(names("/p").list()).hasSize(1500);
     }
 
-    private Names names(String path) {
+    private PathSegments names(String path) {
         return ((Response.Children) tree.read(new Request.GetChildren(path, false, false))).names();
     }
 }

@@ -3,6 +3,18 @@ package dev.quorate.ensemble.tree;
 import static dev.quorate.ensemble.tree.TestTree.assertFailed;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.ensemble.tree.model.Acl;
+import dev.quorate.ensemble.tree.model.AddWatchMode;
+import dev.quorate.ensemble.tree.model.Caller;
+import dev.quorate.ensemble.tree.model.Command;
+import dev.quorate.ensemble.tree.model.CreateMode;
+import dev.quorate.ensemble.tree.model.ErrorCode;
+import dev.quorate.ensemble.tree.model.EventType;
+import dev.quorate.ensemble.tree.model.Identity;
+import dev.quorate.ensemble.tree.model.Request;
+import dev.quorate.ensemble.tree.model.Response;
+import dev.quorate.ensemble.tree.model.WatchEvent;
+import dev.quorate.ensemble.tree.model.WatcherType;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.ensemble.zab.Entry;
-import dev.quorate.ensemble.zab.FoundingMember;
+import dev.quorate.ensemble.zab.InitialMember;
 import dev.quorate.ensemble.zab.Message;
 import dev.quorate.ensemble.zab.Payload;
 import io.netty.buffer.ByteBuf;
@@ -16,8 +16,8 @@ import org.junit.jupiter.api.Test;
 
 class PeerCodecTest {
     private static final Payload PAYLOAD = new Payload(new byte[]{1, 2, 3});
-    private static final List<FoundingMember> MEMBERS = List.of(new FoundingMember(1, Long.MIN_VALUE),
-            new FoundingMember(2, 77));
+    private static final List<InitialMember> MEMBERS = List.of(new InitialMember(1, Long.MIN_VALUE),
+            new InitialMember(2, 77));
 
     private static final List<Message> MESSAGES = List.of(
             new Message.FoundingProposal(MEMBERS), new Message.FoundingSet(MEMBERS),

@@ -67,8 +67,9 @@ class EndOfRoleRulesTest {
     @Test
     void aLeaderWhoseQuorumSpeaksWaitsForWhatALongEntryHoldsUp() {
         Rig rig = leader();
-        for (int i = 0; i < 5; i++)
+        for (int i = 0; i < 5; i++) {
             loseQuorum(rig);
+        }
         assertThat(rig.role()).isEqualTo(RoleName.LEADING);
         assertThat(rig.peer.freshQuorum()).isFalse();
         rig.pass(1100);

@@ -21,7 +21,7 @@ final class MemoryDisk {
     /** What damage took: entries of these zxids are missing, and were there once. */
     private final TreeMap<Long, Entry> missing = new TreeMap<>();
     private final List<Entry> lent = new ArrayList<>();
-    private List<FoundingMember> founding = List.of();
+    private List<InitialMember> founding = List.of();
 
     /** All entries of the history; those up to the floor stand for a snapshot. */
     List<Entry> log() {
@@ -40,7 +40,7 @@ final class MemoryDisk {
         return entries.isEmpty() ? Zxid.NONE : entries.getLast().zxid();
     }
 
-    void founding(List<FoundingMember> members) {
+    void founding(List<InitialMember> members) {
         founding = members;
     }
 
@@ -59,9 +59,11 @@ final class MemoryDisk {
 
     /** Makes some entries unreadable. */
     void damage(Collection<Entry> entries) {
-        for (Entry entry : entries)
-            if (log.remove(entry))
+        for (Entry entry : entries) {
+            if (log.remove(entry)) {
                 missing.put(entry.zxid(), entry);
+            }
+        }
     }
 
     boolean isDamaged() {
@@ -94,10 +96,11 @@ final class MemoryDisk {
         for (long zxid : all) {
             boolean hole = missing.containsKey(zxid);
             boolean goesOn = !holes.isEmpty() && holes.getLast().toZxid() == before;
-            if (hole && goesOn)
+            if (hole && goesOn) {
                 holes.set(holes.size() - 1, new Hole(holes.getLast().afterZxid(), zxid));
-            else if (hole)
+            } else if (hole) {
                 holes.add(new Hole(before, zxid));
+            }
             before = zxid;
         }
         return holes;

@@ -188,8 +188,8 @@ class RepairRulesTest {
         assertThat(rig.has(Effect.SaveFounding.class)).isFalse();
         assertThat(rig.role()).isEqualTo(RoleName.FOUNDING);
         assertThat(rig.peer.view().stayOutReason()).contains("the epoch file is lost").contains("[1, 2, 3]");
-        List<FoundingMember> withFormerDisk = List.of(
-                new FoundingMember(1, 666), new FoundingMember(2, 102), new FoundingMember(3, 103));
+        List<InitialMember> withFormerDisk = List.of(
+                new InitialMember(1, 666), new InitialMember(2, 102), new InitialMember(3, 103));
         rig.receive(2, new Message.FoundingSet(withFormerDisk)).step(new Event.FoundingSaved()).follow(2);
         assertThat(rig.role()).isEqualTo(RoleName.OBSERVING);
         rig.receive(2, new Message.Diff(2, Zxid.NONE)).receive(2, new Message.NewLeader(2, Zxid.NONE)).saved();
@@ -206,7 +206,7 @@ class RepairRulesTest {
         Recovered lost = new Recovered(0, 0, 0, 0, List.of(), 0, List.of(), List.of(), "the epoch file is lost");
         List<ConfigMember> members = List.of(new ConfigMember(1, 0, false, "m1"), new ConfigMember(2, 102, true, "m2"));
         Rig rig = new Rig(Rig.SETTINGS, members, lost).linkUp(2, 102, true)
-                .receive(2, new Message.FoundingSet(List.of(new FoundingMember(2, 102))))
+                .receive(2, new Message.FoundingSet(List.of(new InitialMember(2, 102))))
                 .step(new Event.FoundingSaved()).follow(2);
         List<Entry> entries = Rig.entries(1, 3);
         long last = entries.getLast().zxid();

@@ -2,7 +2,7 @@ package dev.quorate.ensemble.zab;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorate.ensemble.zab.Survival.Reason;
+import dev.quorate.ensemble.zab.ForcedRecoveryResult.Reason;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -25,18 +25,19 @@ class RestorationRulesTest {
     @Test
     void whereEverybodyBeganAnewItIsPutBackAfterAWhile() {
         Rig rig = anew().linkUp(2, 902, false).linkUp(3, 903, false);
-        assertThat(rig.peer.restoration()).as("others may be on their way").isEqualTo(new Survival.Undecided());
-        assertThat(rig.pass(2100).peer.restoration()).isEqualTo(new Survival.Restorable());
+        assertThat(rig.peer.restoration()).as("others may be on their way")
+                .isEqualTo(new ForcedRecoveryResult.Undecided());
+        assertThat(rig.pass(2100).peer.restoration()).isEqualTo(new ForcedRecoveryResult.Restorable());
         rig.linkDown(3).linkUp(3);
-        assertThat(rig.peer.restoration()).as("a founded member").isEqualTo(new Survival.Undecided());
+        assertThat(rig.peer.restoration()).as("a founded member").isEqualTo(new ForcedRecoveryResult.Undecided());
     }
 
     @Test
     void whoHasDataComesFirst() {
         Rig rig = told().pass(2100);
-        assertThat(rig.peer.restoration()).as("it may follow a leader").isEqualTo(new Survival.Undecided());
+        assertThat(rig.peer.restoration()).as("it may follow a leader").isEqualTo(new ForcedRecoveryResult.Undecided());
         rig.receive(2, Rig.ballot(1, E1, 0));
-        assertThat(rig.peer.restoration()).isInstanceOfSatisfying(Survival.Refused.class, refused -> {
+        assertThat(rig.peer.restoration()).isInstanceOfSatisfying(ForcedRecoveryResult.Refused.class, refused -> {
             assertThat(refused.reason()).isEqualTo(Reason.MEMBER_NEWER);
             assertThat(refused.error()).contains("member 2 has data");
         });
@@ -45,25 +46,26 @@ class RestorationRulesTest {
     @Test
     void whoKnowsTheEnsembleButHasNothingIsNoObstacle() {
         Rig rig = told().pass(2100).receive(2, Rig.ballot(0, 0, 0));
-        assertThat(rig.peer.restoration()).isEqualTo(new Survival.Restorable());
+        assertThat(rig.peer.restoration()).isEqualTo(new ForcedRecoveryResult.Restorable());
     }
 
     @Test
     void theEntriesOfARefillThatBrokeOffAreNothingToGoOnWith() {
         Rig rig = new Rig(PeerSettings.defaults(1, 900), Rig.founders(3), Rig.recovered(3, 1, 0, E1)).fenced(E1)
                 .pass(2100);
-        assertThat(rig.peer.survivalWithRestored(List.of(2, 3, 4))).isEqualTo(new Survival.Restorable());
+        assertThat(rig.peer.survivalWithRestored(List.of(2, 3, 4))).isEqualTo(new ForcedRecoveryResult.Restorable());
     }
 
     @Test
     void anothersRefillThatBrokeOffIsNoObstacle() {
         Rig rig = told().pass(2100).receive(2, Rig.ballot(0, E1, 0));
-        assertThat(rig.peer.restoration()).isEqualTo(new Survival.Restorable());
+        assertThat(rig.peer.restoration()).isEqualTo(new ForcedRecoveryResult.Restorable());
     }
 
     @Test
     void withALeaderThereIsNothingToPutBack() {
-        assertThat(Rig.founded(3, 1, 1, E1).activate(2).peer.restoration()).isEqualTo(new Survival.Undecided());
+        assertThat(Rig.founded(3, 1, 1, E1).activate(2).peer.restoration())
+                .isEqualTo(new ForcedRecoveryResult.Undecided());
     }
 
     /** Member 1 has its old data on another disk; a voter with older data, which is the same disk as ever, turns up. */
@@ -71,10 +73,11 @@ class RestorationRulesTest {
     void whatWasPutBackYieldsToAnyVotersOwnData() {
         Rig rig = new Rig(PeerSettings.defaults(1, 900), Rig.founders(3), Rig.recovered(3, 1, 1, E1)).fenced(E1)
                 .pass(2100).linkUp(2, 902, true).receive(2, Rig.ballot(0, 0, 0));
-        assertThat(rig.peer.survivalWithRestored(List.of(3, 4))).isInstanceOf(Survival.Possible.class);
+        assertThat(rig.peer.survivalWithRestored(List.of(3, 4))).isInstanceOf(ForcedRecoveryResult.Possible.class);
         rig.linkDown(2).linkUp(2).receive(2, Rig.ballot(1, E1 - 1, 0));
-        assertThat(rig.peer.survival(List.of(3, 4))).isInstanceOf(Survival.Possible.class);
-        assertThat(rig.peer.survivalWithRestored(List.of(3, 4))).isInstanceOfSatisfying(Survival.Refused.class,
+        assertThat(rig.peer.survival(List.of(3, 4))).isInstanceOf(ForcedRecoveryResult.Possible.class);
+        assertThat(rig.peer.survivalWithRestored(List.of(3, 4))).isInstanceOfSatisfying(
+                ForcedRecoveryResult.Refused.class,
                 refused -> assertThat(refused.error()).contains("members [2] have their own data"));
     }
 }

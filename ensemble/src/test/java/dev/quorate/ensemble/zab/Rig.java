@@ -53,10 +53,10 @@ final class Rig {
                 founding(voters), List.of(), null);
     }
 
-    static List<FoundingMember> founding(int voters) {
-        List<FoundingMember> founding = new ArrayList<>();
+    static List<InitialMember> founding(int voters) {
+        List<InitialMember> founding = new ArrayList<>();
         for (int id = 1; id <= voters; id++) {
-            founding.add(new FoundingMember(id, 100 + id));
+            founding.add(new InitialMember(id, 100 + id));
         }
         return founding;
     }

@@ -78,10 +78,10 @@ final class TestNetwork {
 
     /** All disks belong to a founded ensemble. */
     TestNetwork founded() {
-        List<FoundingMember> founding = new ArrayList<>();
+        List<InitialMember> founding = new ArrayList<>();
         for (ConfigMember founder : founders) {
             if (founder.voter()) {
-                founding.add(new FoundingMember(founder.id(), founder.incarnation()));
+                founding.add(new InitialMember(founder.id(), founder.incarnation()));
             }
         }
         members.values().forEach(member -> member.disk.founding(founding));

@@ -9,14 +9,14 @@ import dev.quorate.operator.desired.Identity;
 import dev.quorate.operator.desired.Labels;
 import dev.quorate.operator.desired.Names;
 import dev.quorate.operator.desired.Owner;
-import dev.quorate.operator.plan.ClaimSeen.NodeSeen;
 import dev.quorate.operator.plan.Drift;
-import dev.quorate.operator.plan.PodSeen;
-import dev.quorate.operator.plan.Problem.Reason;
-import dev.quorate.operator.plan.Step;
-import dev.quorate.operator.plan.Step.OwnClaims.Ownership;
-import dev.quorate.operator.plan.Step.StartMembers.Start;
 import dev.quorate.operator.plan.VoterBudget;
+import dev.quorate.operator.plan.state.ObservedPod;
+import dev.quorate.operator.plan.state.ObservedPvc.NodeSeen;
+import dev.quorate.operator.plan.state.Problem.Reason;
+import dev.quorate.operator.plan.step.Step;
+import dev.quorate.operator.plan.step.Step.OwnClaims.Ownership;
+import dev.quorate.operator.plan.step.Step.StartMembers.Start;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -48,7 +48,7 @@ public final class Actuator {
     private final KubernetesClient client;
     private final ApiCalls api;
     private final MemberSteps members;
-    private final Notes notes;
+    private final PvcAnnotations notes;
     private final Nodes nodes;
     private final SecureRandom random = new SecureRandom();
     private final ObjectMapper mapper = new ObjectMapper();
@@ -57,7 +57,7 @@ public final class Actuator {
     public Actuator(KubernetesClient client, AdminClient admin) {
         this.client = client;
         this.api = new ApiCalls(client);
-        this.notes = new Notes(api);
+        this.notes = new PvcAnnotations(api);
         this.nodes = new Nodes(client);
         this.members = new MemberSteps(api, new MemberCommands(client, admin));
     }
@@ -249,8 +249,8 @@ public final class Actuator {
 
     private boolean mayRun(Pod pod) {
         String admission = Desired.admission(pod);
-        return !PodSeen.hasEnded(pod) && pod.getSpec().getNodeName() != null
-                && (admission == null || PodSeen.hasBegun(pod)
+        return !ObservedPod.hasEnded(pod) && pod.getSpec().getNodeName() != null
+                && (admission == null || ObservedPod.hasBegun(pod)
                         || client.configMaps().inNamespace(pod.getMetadata().getNamespace())
                                 .withName(admission).get() != null);
     }

@@ -2,11 +2,11 @@ package dev.quorate.operator.act;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import dev.quorate.operator.plan.Answer;
-import dev.quorate.operator.plan.Answer.Committed;
-import dev.quorate.operator.plan.Answer.Disk;
-import dev.quorate.operator.plan.Answer.Role;
-import dev.quorate.operator.plan.Answer.SetAside;
+import dev.quorate.operator.plan.state.MemberReport;
+import dev.quorate.operator.plan.state.MemberReport.Committed;
+import dev.quorate.operator.plan.state.MemberReport.Disk;
+import dev.quorate.operator.plan.state.MemberReport.Role;
+import dev.quorate.operator.plan.state.MemberReport.SetAside;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -37,7 +37,7 @@ public final class AdminClient implements AutoCloseable {
      * Asks a member how it is. The answer comes with the Pod that was asked and {@code atMs}; a member that does not
      * answer, or not in a way that can be read, completes it exceptionally within 2 seconds.
      */
-    public CompletableFuture<Answer> status(String host, int port, String podUid, long atMs) {
+    public CompletableFuture<MemberReport> status(String host, int port, String podUid, long atMs) {
         HttpRequest request = HttpRequest.newBuilder(uri(host, port, "status")).timeout(TIMEOUT).build();
         return http.sendAsync(request, BodyHandlers.ofString()).thenApply(response -> {
             if (response.statusCode() != 200) {
@@ -66,7 +66,7 @@ public final class AdminClient implements AutoCloseable {
         return URI.create("http://" + literal + ":" + port + "/v1/" + page);
     }
 
-    Answer parse(String json, String podUid, long atMs) {
+    MemberReport parse(String json, String podUid, long atMs) {
         JsonNode status;
         try {
             status = mapper.readTree(json);
@@ -76,7 +76,7 @@ public final class AdminClient implements AutoCloseable {
         String stayOutReason = text(status.path("stayOutReason"));
         // One that waits for its readmission has all data, but can't stand in for a voter that is restarted.
         boolean inSync = status.path("inSync").asBoolean() && stayOutReason == null;
-        return new Answer(atMs, podUid, status.path("apiVersion").asText(), status.path("version").asText(),
+        return new MemberReport(atMs, podUid, status.path("apiVersion").asText(), status.path("version").asText(),
                 status.path("clusterId").asText(""), role(status.path("role").asText()),
                 status.path("leader").asInt(), status.path("epoch").asLong(),
                 zxid(status.path("lastLoggedZxid").asText()), committed(status),

@@ -6,11 +6,11 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.quorate.operator.desired.Credentials;
 import dev.quorate.operator.desired.Desired;
 import dev.quorate.operator.desired.Names;
-import dev.quorate.operator.plan.Answer;
-import dev.quorate.operator.plan.Problem.Reason;
-import dev.quorate.operator.plan.Step.ChangeMembers;
-import dev.quorate.operator.plan.Step.Contact;
-import dev.quorate.operator.plan.Step.RecoverQuorum;
+import dev.quorate.operator.plan.state.MemberReport;
+import dev.quorate.operator.plan.state.Problem.Reason;
+import dev.quorate.operator.plan.step.Step.ChangeMembers;
+import dev.quorate.operator.plan.step.Step.Contact;
+import dev.quorate.operator.plan.step.Step.RecoverQuorum;
 import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import java.io.IOException;
@@ -42,8 +42,8 @@ final class MemberCommands {
      *
      * @throws StaleViewException if it does not lead any more, or does not answer
      */
-    Answer askLeader(Contact leader) {
-        Answer answer = ask(leader);
+    MemberReport askLeader(Contact leader) {
+        MemberReport answer = ask(leader);
         if (!answer.inSync() || answer.leader() != leader.id()) {
             throw new StaleViewException("member " + leader.id() + " does not lead any more");
         }
@@ -62,7 +62,7 @@ final class MemberCommands {
         }
     }
 
-    private Answer ask(Contact member) {
+    private MemberReport ask(Contact member) {
         return await(admin.status(member.ip(), Desired.adminPort(), member.podUid(), 0));
     }
 
@@ -81,7 +81,7 @@ final class MemberCommands {
 
     /** Changes the members, unless the configuration is another one by now. */
     void change(ChangeMembers step, Names names) {
-        Answer now = askLeader(step.leader());
+        MemberReport now = askLeader(step.leader());
         if (now.committed().version() != step.fromVersion() || now.committed().changing()) {
             throw new StaleViewException("the members were changed in between");
         }
@@ -115,7 +115,7 @@ final class MemberCommands {
      * @return false where it has these settings already
      */
     boolean changeSettings(Contact member, Map<String, String> settings, Names names) {
-        Answer now = ask(member);
+        MemberReport now = ask(member);
         if (settings.equals(now.settings())) {
             return false;
         }
@@ -125,7 +125,7 @@ final class MemberCommands {
 
     /** Raises the level, unless that is done already. Members refuse what one of them does not know. */
     void raiseLevel(Contact leader, int level, Names names) {
-        Answer now = askLeader(leader);
+        MemberReport now = askLeader(leader);
         if (now.committed().level() != level - 1 || now.committed().changing()) {
             throw new StaleViewException("the level is " + now.committed().level());
         }

@@ -5,11 +5,11 @@ import dev.quorate.operator.desired.Identity;
 import dev.quorate.operator.desired.Labels;
 import dev.quorate.operator.desired.Names;
 import dev.quorate.operator.desired.Owner;
-import dev.quorate.operator.plan.Answer;
-import dev.quorate.operator.plan.Problem;
-import dev.quorate.operator.plan.Step;
-import dev.quorate.operator.plan.Step.Contact;
 import dev.quorate.operator.plan.VoterBudget;
+import dev.quorate.operator.plan.state.MemberReport;
+import dev.quorate.operator.plan.state.Problem;
+import dev.quorate.operator.plan.step.Step;
+import dev.quorate.operator.plan.step.Step.Contact;
 import io.fabric8.kubernetes.api.model.DeleteOptionsBuilder;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
@@ -18,8 +18,8 @@ import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.api.model.policy.v1.EvictionBuilder;
 import io.fabric8.kubernetes.client.KubernetesClientException;
-import java.net.HttpURLConnection;
 import java.math.BigDecimal;
+import java.net.HttpURLConnection;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -69,7 +69,7 @@ final class MemberSteps {
     /** Whoever votes, or is labelled because it soon will, is counted by the disruption budget. */
     void checkVoters(Step.LowerBudget step, Names names) {
         int counted = VoterBudget.voters(step.budget()).orElseThrow();
-        Answer now = commands.askLeader(step.leader());
+        MemberReport now = commands.askLeader(step.leader());
         if (now.committed().changing() || now.committed().voters().size() > counted
                 || labelledVoters(names).size() > counted) {
             throw new StaleViewException("more members vote by now than the disruption budget would stand for");
@@ -95,7 +95,7 @@ final class MemberSteps {
         if (step.leader() == null || step.dismissed().isEmpty()) {
             return;
         }
-        Answer.Committed now = commands.askLeader(step.leader()).committed();
+        MemberReport.Committed now = commands.askLeader(step.leader()).committed();
         if (now.changing() || now.voters().stream().map(names::pod).anyMatch(step.dismissed()::contains)) {
             throw new StaleViewException("one of " + step.dismissed() + " votes by now, or may soon");
         }
@@ -301,7 +301,7 @@ final class MemberSteps {
     }
 
     private void checkNoMembers(List<Integer> ids, Contact leader) {
-        Answer now = commands.askLeader(leader);
+        MemberReport now = commands.askLeader(leader);
         if (now.committed().changing() || ids.stream().anyMatch(now.committed()::names)) {
             throw new StaleViewException("one of " + ids + " is a member, or may become one");
         }

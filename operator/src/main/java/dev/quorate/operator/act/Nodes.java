@@ -1,6 +1,6 @@
 package dev.quorate.operator.act;
 
-import dev.quorate.operator.plan.ClaimSeen.NodeSeen;
+import dev.quorate.operator.plan.state.ObservedPvc.NodeSeen;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.PersistentVolume;
 import io.fabric8.kubernetes.api.model.storage.CSIDriver;

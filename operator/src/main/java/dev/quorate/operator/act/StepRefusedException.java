@@ -1,6 +1,6 @@
 package dev.quorate.operator.act;
 
-import dev.quorate.operator.plan.Problem;
+import dev.quorate.operator.plan.state.Problem;
 
 /** The step can't be done now: somebody who has a say refused. It is tried again after a while. */
 public final class StepRefusedException extends RuntimeException {

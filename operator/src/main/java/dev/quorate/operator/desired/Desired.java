@@ -56,7 +56,7 @@ public record Desired(Names names, Owner owner, EnsembleSpec spec, Identity iden
 
     /** The claim of a member. */
     public PersistentVolumeClaim claim(int id) {
-        return Claims.claim(names, owner, spec, identity, id);
+        return Pvcs.claim(names, owner, spec, identity, id);
     }
 
     /** The claim of one that joins: it says from the beginning that the ensemble was founded without it. */
@@ -87,17 +87,17 @@ public record Desired(Names names, Owner owner, EnsembleSpec spec, Identity iden
      * @param admission name of a ConfigMap that there never was before
      */
     public static Pod askingFor(Pod pod, String admission) {
-        return Admission.asking(pod, admission);
+        return PodStartGate.asking(pod, admission);
     }
 
     /** The name of the ConfigMap without which a Pod does not start; null where there is no such thing. */
     public static @Nullable String admission(Pod pod) {
-        return Admission.configMap(pod).orElse(null);
+        return PodStartGate.configMap(pod).orElse(null);
     }
 
     /** What lets a Pod start. It goes with the Pod. */
     public static ConfigMap admission(Names names, String name, String pod, String podUid) {
-        return Admission.configMap(names, name, pod, podUid);
+        return PodStartGate.configMap(names, name, pod, podUid);
     }
 
     /** A member as a change of the configuration names it. */

@@ -1,6 +1,8 @@
 package dev.quorate.operator.plan;
 
-import dev.quorate.operator.plan.Step.Contact;
+import dev.quorate.operator.plan.state.Observed;
+import dev.quorate.operator.plan.state.ObservedPod;
+import dev.quorate.operator.plan.step.Step.Contact;
 import java.util.Optional;
 
 /** Whom a step talks to. */
@@ -14,7 +16,7 @@ final class Contacts {
     }
 
     /** The member of a Pod that has an address. */
-    static Optional<Contact> of(PodSeen pod) {
+    static Optional<Contact> of(ObservedPod pod) {
         return Optional.ofNullable(pod.ip()).map(ip -> new Contact(pod.id(), pod.uid(), ip));
     }
 

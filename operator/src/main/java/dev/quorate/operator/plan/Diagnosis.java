@@ -2,8 +2,15 @@ package dev.quorate.operator.plan;
 
 import dev.quorate.operator.desired.Desired;
 import dev.quorate.operator.desired.Identity;
-import dev.quorate.operator.plan.ClaimSeen.NodeSeen;
-import dev.quorate.operator.plan.Problem.Reason;
+import dev.quorate.operator.plan.state.Identities;
+import dev.quorate.operator.plan.state.MemberReport;
+import dev.quorate.operator.plan.state.Membership;
+import dev.quorate.operator.plan.state.Observed;
+import dev.quorate.operator.plan.state.ObservedPod;
+import dev.quorate.operator.plan.state.ObservedPvc;
+import dev.quorate.operator.plan.state.ObservedPvc.NodeSeen;
+import dev.quorate.operator.plan.state.Problem;
+import dev.quorate.operator.plan.state.Problem.Reason;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -29,9 +36,9 @@ public final class Diagnosis {
             if (!lost.isEmpty()) {
                 problems.add(QuorumLoss.problem(seen, membership, lost));
             }
-            FoundingRules.stuck(seen, identity.get()).ifPresent(problems::add);
+            BootstrapRules.stuck(seen, identity.get()).ifPresent(problems::add);
             VolumeRules.shortOfRoom(seen).ifPresent(problems::add);
-            problems.addAll(Unfinished.of(seen, membership));
+            problems.addAll(PendingChanges.of(seen, membership));
             for (int id : membership.all()) {
                 // On a guess, who has no volume may have been removed long ago; a lost quorum is told above.
                 if (!membership.isGuess() || seen.claims().containsKey(id) || !isFounded(seen)) {
@@ -51,7 +58,7 @@ public final class Diagnosis {
     /** A member may tell of its removal before the others were asked again. */
     private static Optional<Problem> justRemoved(Observed seen, Identity identity, Membership membership, int id) {
         return seen.answer(id).filter(answer -> membership.known() && answer.clusterId().equals(identity.clusterId()))
-                .map(Answer::committed).filter(own -> own.version() > membership.version() && !own.names(id))
+                .map(MemberReport::committed).filter(own -> own.version() > membership.version() && !own.names(id))
                 .map(own -> new Problem(Reason.Scaling, seen.names().pod(id) + " has just been removed"));
     }
 
@@ -62,7 +69,7 @@ public final class Diagnosis {
 
     /** Nobody misses one that is no member yet. That its disk is empty is no loss, unless it stays so. */
     private static Optional<Problem> newcomer(Observed seen, Identity identity, int id) {
-        PodSeen pod = seen.pods().get(id);
+        ObservedPod pod = seen.pods().get(id);
         boolean late = pod != null && pod.unreadyMs() > CUT_OFF_MS && seen.answer(id).filter(
                 answer -> answer.leader() != 0).isEmpty();
         return member(seen, identity, id).map(problem -> switch (problem.reason()) {
@@ -76,8 +83,8 @@ public final class Diagnosis {
 
     /** What is wrong with one member, the cause before its effects. */
     private static Optional<Problem> member(Observed seen, Identity identity, int id) {
-        ClaimSeen claim = seen.claims().get(id);
-        PodSeen pod = seen.pods().get(id);
+        ObservedPvc claim = seen.claims().get(id);
+        ObservedPod pod = seen.pods().get(id);
         if (claim == null) {
             return isFounded(seen)
                     ? Optional.of(claimLost(seen, id))
@@ -119,7 +126,7 @@ public final class Diagnosis {
     }
 
     /** Why a process of the claim's member may still run although its Pod is gone. */
-    static Optional<Problem> oldProcess(Observed seen, ClaimSeen claim) {
+    static Optional<Problem> oldProcess(Observed seen, ObservedPvc claim) {
         String node = claim.node();
         if (node == null || claim.nodeSeen() == NodeSeen.READY) {
             return Optional.empty();
@@ -139,13 +146,13 @@ public final class Diagnosis {
                 + " is not started again, since its old process may still run on node " + node + ": " + state));
     }
 
-    private static Optional<Problem> answer(Observed seen, Identity identity, PodSeen pod) {
-        Answer any = seen.answers().get(pod.id());
-        if (any != null && !any.apiVersion().equals(Answer.API_VERSION)) {
+    private static Optional<Problem> answer(Observed seen, Identity identity, ObservedPod pod) {
+        MemberReport any = seen.answers().get(pod.id());
+        if (any != null && !any.apiVersion().equals(MemberReport.API_VERSION)) {
             return Optional.of(new Problem(Reason.UnknownAdminApi, pod.name() + " speaks version " + any.apiVersion()
                     + " of the admin API, which this operator does not know: upgrade the operator"));
         }
-        Answer answer = seen.answer(pod.id()).orElse(null);
+        MemberReport answer = seen.answer(pod.id()).orElse(null);
         if (answer == null) {
             return Optional.of(notReady(seen, pod.id(), pod.terminating() ? "is ending" : "does not answer yet"));
         }
@@ -165,7 +172,7 @@ public final class Diagnosis {
         return isReady(seen, pod.id()) ? Optional.empty() : Optional.of(notReady(seen, pod.id(), state(answer)));
     }
 
-    private static String state(Answer answer) {
+    private static String state(MemberReport answer) {
         return answer.inSync()
                 ? "is in sync, its Pod is not Ready yet"
                 : "is " + answer.role().text() + ", not in sync yet";
@@ -177,14 +184,14 @@ public final class Diagnosis {
 
     /** Whether a member is in sync in a quorum by its own word and by its probe. */
     public static boolean isReady(Observed seen, int id) {
-        PodSeen pod = seen.pods().get(id);
+        ObservedPod pod = seen.pods().get(id);
         return pod != null && pod.ready() && !pod.terminating()
-                && seen.answer(id).filter(Answer::inSync).isPresent();
+                && seen.answer(id).filter(MemberReport::inSync).isPresent();
     }
 
     /** Whether a member is in sync in a quorum by its own word, be its Pod Ready or not. */
     static boolean isInSync(Observed seen, int id) {
-        return seen.answer(id).filter(Answer::inSync).isPresent();
+        return seen.answer(id).filter(MemberReport::inSync).isPresent();
     }
 
     /** Whether all members are Ready, one of them at least in sync in a Pod that is not. */
@@ -197,9 +204,9 @@ public final class Diagnosis {
      * way from the operator to a member can break, too.
      */
     public static boolean serves(Observed seen, int id) {
-        PodSeen pod = seen.pods().get(id);
+        ObservedPod pod = seen.pods().get(id);
         return pod != null && ((pod.ready() && !pod.terminating())
-                || seen.answer(id).filter(Answer::inSync).isPresent());
+                || seen.answer(id).filter(MemberReport::inSync).isPresent());
     }
 
     /**

@@ -1,8 +1,12 @@
 package dev.quorate.operator.plan;
 
 import dev.quorate.operator.desired.Desired;
-import dev.quorate.operator.plan.Problem.Reason;
-import dev.quorate.operator.plan.RollRules.Roll;
+import dev.quorate.operator.plan.RollingUpdateRules.Roll;
+import dev.quorate.operator.plan.state.Membership;
+import dev.quorate.operator.plan.state.Observed;
+import dev.quorate.operator.plan.state.Problem;
+import dev.quorate.operator.plan.state.Problem.Reason;
+import dev.quorate.operator.plan.step.Step;
 import java.util.Optional;
 
 /**

@@ -2,7 +2,13 @@ package dev.quorate.operator.plan;
 
 import dev.quorate.operator.desired.Desired;
 import dev.quorate.operator.desired.Labels;
-import dev.quorate.operator.plan.ClaimSeen.ClaimOwner;
+import dev.quorate.operator.plan.state.Membership;
+import dev.quorate.operator.plan.state.Observed;
+import dev.quorate.operator.plan.state.ObservedPod;
+import dev.quorate.operator.plan.state.ObservedPvc;
+import dev.quorate.operator.plan.state.ObservedPvc.ClaimOwner;
+import dev.quorate.operator.plan.step.Decision;
+import dev.quorate.operator.plan.step.Step;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.util.ArrayList;
 import java.util.List;
@@ -36,8 +42,8 @@ final class MemberRules {
     }
 
     /** A Pod that has no node, or waits for its admission, has no process; but an older one may have. */
-    private static Optional<Step.NoteNodes.Note> note(Observed seen, PodSeen pod) {
-        ClaimSeen claim = seen.claims().get(pod.id());
+    private static Optional<Step.NoteNodes.Note> note(Observed seen, ObservedPod pod) {
+        ObservedPvc claim = seen.claims().get(pod.id());
         String node = pod.stopped() ? null : pod.node();
         if (claim == null || claim.owner() == ClaimOwner.ANOTHER || pod.node() == null) {
             return Optional.empty();
@@ -54,7 +60,7 @@ final class MemberRules {
                 : Optional.of(new Step.NoteNodes.Note(claim.name(), claim.uid(), node, null));
     }
 
-    private static boolean waitsForAdmission(Observed seen, PodSeen pod) {
+    private static boolean waitsForAdmission(Observed seen, ObservedPod pod) {
         return pod.admission() != null && seen.live("ConfigMap", pod.admission()).isEmpty();
     }
 
@@ -82,14 +88,14 @@ final class MemberRules {
     /** Starts every member and every newcomer that has a claim, no Pod, and surely no process. */
     static Optional<Step> startMembers(Observed seen, Desired desired, Membership membership) {
         boolean founded = Diagnosis.isFounded(seen);
-        List<Integer> leaving = Goal.of(seen, membership).leaving(membership);
+        List<Integer> leaving = TargetMembership.of(seen, membership).leaving(membership);
         var starts = new ArrayList<Step.StartMembers.Start>();
-        for (ClaimSeen claim : startable(seen, membership)) {
-            Desired as = Starts.of(seen, desired, membership, claim.id(), starts.isEmpty());
+        for (ObservedPvc claim : startable(seen, membership)) {
+            Desired as = StartupSpecSelector.of(seen, desired, membership, claim.id(), starts.isEmpty());
             if (seen.live(as.config()).isEmpty()) {
                 return Optional.of(new Step.ApplyObjects(List.of(as.config())));
             }
-            Pod former = Starts.former(seen, desired, membership, claim.id())
+            Pod former = StartupSpecSelector.former(seen, desired, membership, claim.id())
                     .filter(other -> seen.live(other.config()).isPresent())
                     .map(other -> other.pod(claim.id(), claim.uid(), founded, leaving)).orElse(null);
             starts.add(new Step.StartMembers.Start(as.pod(claim.id(), claim.uid(), founded, leaving),
@@ -98,7 +104,7 @@ final class MemberRules {
         return starts.isEmpty() ? Optional.empty() : Optional.of(new Step.StartMembers(starts));
     }
 
-    private static List<ClaimSeen> startable(Observed seen, Membership membership) {
+    private static List<ObservedPvc> startable(Observed seen, Membership membership) {
         List<Integer> retired = ScaleRules.retired(seen, membership);
         return membership.running().stream()
                 .filter(id -> !retired.contains(id))
@@ -120,7 +126,7 @@ final class MemberRules {
             return Optional.empty();
         }
         Step.Contact leader = Contacts.leader(seen).orElse(null);
-        for (PodSeen pod : seen.pods().values()) {
+        for (ObservedPod pod : seen.pods().values()) {
             String voter = ScaleRules.isVoterSoon(seen, membership, pod.id()) ? "true" : null;
             boolean told = voter != null || leader != null || !founded;
             if (!Objects.equals(voter, pod.voterLabel()) && !pod.terminating() && told) {

@@ -2,6 +2,10 @@ package dev.quorate.operator.plan;
 
 import dev.quorate.operator.desired.Desired;
 import dev.quorate.operator.desired.SpecCheck;
+import dev.quorate.operator.plan.state.Membership;
+import dev.quorate.operator.plan.state.Observed;
+import dev.quorate.operator.plan.step.Decision;
+import dev.quorate.operator.plan.step.Step;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -13,7 +17,7 @@ public final class Planner {
 
     /** In this order; the first that speaks wins. */
     private static final List<Rule> RULES = List.of(
-            new Rule("bootstrap", FoundingRules::bootstrap), new Rule("mark-founded", FoundingRules::markFounded),
+            new Rule("bootstrap", BootstrapRules::bootstrap), new Rule("mark-founded", BootstrapRules::markFounded),
             new Rule("remove-ended-pod", MemberRules::removeEndedPod),
             new Rule("replace-config", ObjectRules::replaceConfig),
             new Rule("prerequisites", ObjectRules::missingPrerequisites),
@@ -21,12 +25,12 @@ public final class Planner {
             new Rule("start-members", MemberRules::startMembers), new Rule("recover", Recovery::recover),
             new Rule("budget", ObjectRules::budget), new Rule("objects", ObjectRules::drift),
             new Rule("binding", ObjectRules::binding),
-            new Rule(CLAIM_OWNERS, FoundingRules::ownClaims), new Rule("labels", MemberRules::labels),
-            new Rule("note-inputs", Starts::note),
-            new Rule("restart-broken", RollRules::restartBroken), new Rule("retire", ScaleRules::retire),
+            new Rule(CLAIM_OWNERS, BootstrapRules::ownClaims), new Rule("labels", MemberRules::labels),
+            new Rule("note-inputs", StartupSpecSelector::note),
+            new Rule("restart-broken", RollingUpdateRules::restartBroken), new Rule("retire", ScaleRules::retire),
             new Rule("hand-over-first", ScaleRules::handOverBefore),
             new Rule("change-members", ScaleRules::changeMembers), new Rule("add-learners", ScaleRules::addLearners),
-            new Rule("restart-next", RollRules::restartNext), new Rule("raise-level", LevelRules::raise),
+            new Rule("restart-next", RollingUpdateRules::restartNext), new Rule("raise-level", LevelRules::raise),
             new Rule("settings", SettingRules::change), new Rule("prune-config", ObjectRules::pruneConfig),
             new Rule("grow-volumes", VolumeRules::grow));
 
@@ -86,7 +90,7 @@ public final class Planner {
     private static Optional<Decision> heal(Observed seen, Set<String> refused) {
         return SpecCheck.problems(seen.spec()).isEmpty()
                 ? Optional.empty()
-                : Starts.lastSound(seen).filter(sound -> Blockers.decide(sound).isEmpty())
+                : StartupSpecSelector.lastSound(seen).filter(sound -> Blockers.decide(sound).isEmpty())
                         .flatMap(sound -> act(sound, beside(refused, HEALING)));
     }
 

@@ -1,7 +1,13 @@
 package dev.quorate.operator.plan;
 
-import dev.quorate.operator.plan.ClaimSeen.NodeSeen;
-import dev.quorate.operator.plan.Problem.Reason;
+import dev.quorate.operator.plan.state.MemberReport;
+import dev.quorate.operator.plan.state.Membership;
+import dev.quorate.operator.plan.state.Observed;
+import dev.quorate.operator.plan.state.ObservedPod;
+import dev.quorate.operator.plan.state.ObservedPvc;
+import dev.quorate.operator.plan.state.ObservedPvc.NodeSeen;
+import dev.quorate.operator.plan.state.Problem;
+import dev.quorate.operator.plan.state.Problem.Reason;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -46,8 +52,8 @@ final class QuorumLoss {
 
     /** Why a member can't come back by itself; null where it can. */
     private static @Nullable String why(Observed seen, int id) {
-        ClaimSeen claim = seen.claims().get(id);
-        PodSeen pod = seen.pods().get(id);
+        ObservedPvc claim = seen.claims().get(id);
+        ObservedPod pod = seen.pods().get(id);
         if (claim == null) {
             return "its volume claim " + seen.names().claim(id) + " is gone";
         }
@@ -57,11 +63,11 @@ final class QuorumLoss {
         if (pod == null) {
             return where(claim);
         }
-        Answer.SetAside setAside = seen.answer(id).map(Answer::setAside).orElse(null);
+        MemberReport.SetAside setAside = seen.answer(id).map(MemberReport::setAside).orElse(null);
         if (setAside != null) {
             return "its volume is a copy, or was put back from a backup" + (setAside.damaged() ? ", and damaged" : "");
         }
-        String stayOut = seen.answer(id).map(Answer::stayOutReason).orElse(null);
+        String stayOut = seen.answer(id).map(MemberReport::stayOutReason).orElse(null);
         if (stayOut != null) {
             return "it stays out: " + stayOut;
         }
@@ -71,13 +77,13 @@ final class QuorumLoss {
     }
 
     /** A Pod that says nothing may be starting, or be on a node that is lost, where Kubernetes keeps it for ever. */
-    private static @Nullable String silence(Observed seen, ClaimSeen claim, PodSeen pod) {
+    private static @Nullable String silence(Observed seen, ObservedPvc claim, ObservedPod pod) {
         String lostNode = claim.nodeSeen() == NodeSeen.UNREADABLE ? null : where(claim);
         boolean late = pod.unreadyMs() > seen.spec().readyTimeoutSeconds() * 1000L;
         return lostNode == null && late ? "its Pod does not get ready" : lostNode;
     }
 
-    private static @Nullable String where(ClaimSeen claim) {
+    private static @Nullable String where(ObservedPvc claim) {
         return claim.node() == null
                 ? null
                 : switch (claim.nodeSeen()) {

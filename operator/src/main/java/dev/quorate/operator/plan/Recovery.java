@@ -1,6 +1,11 @@
 package dev.quorate.operator.plan;
 
 import dev.quorate.operator.desired.Desired;
+import dev.quorate.operator.plan.state.MemberReport;
+import dev.quorate.operator.plan.state.Membership;
+import dev.quorate.operator.plan.state.Observed;
+import dev.quorate.operator.plan.state.ObservedPod;
+import dev.quorate.operator.plan.step.Step;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
@@ -46,18 +51,18 @@ final class Recovery {
 
     /** Its vote was lost with its former disk, but it has data, maybe the newest: it stays a member. */
     private static boolean isRefilled(Observed seen, int id) {
-        return seen.answer(id).filter(Answer::awaitsReadmission).isPresent();
+        return seen.answer(id).filter(MemberReport::awaitsReadmission).isPresent();
     }
 
-    private static Optional<Answer.SetAside> setAside(Observed seen, int id) {
-        return seen.answer(id).map(Answer::setAside);
+    private static Optional<MemberReport.SetAside> setAside(Observed seen, int id) {
+        return seen.answer(id).map(MemberReport::setAside);
     }
 
     /**
      * The newest volume among copies and those that were put back from a backup, for when nobody has anything else. One
      * that was taken up already comes first: members refuse to take up another one beside it.
      */
-    private static Optional<PodSeen> restored(Observed seen, SortedMap<Integer, String> lost) {
+    private static Optional<ObservedPod> restored(Observed seen, SortedMap<Integer, String> lost) {
         return lost.keySet().stream().filter(id -> setAside(seen, id).filter(data -> !data.damaged()).isPresent())
                 .max(Comparator.<Integer>comparingInt(id -> answer(seen, id).epoch() > 0 ? 1 : 0)
                         .thenComparingLong(id -> setAside(seen, id).orElseThrow().epoch())
@@ -70,7 +75,7 @@ final class Recovery {
     static String wayOut(Observed seen, Membership membership, SortedMap<Integer, String> lost) {
         SortedSet<Integer> silent = silent(seen, membership, lost);
         boolean none = silent.isEmpty() && newest(seen, membership, lost).isEmpty();
-        Optional<PodSeen> restored = none ? restored(seen, lost) : Optional.empty();
+        Optional<ObservedPod> restored = none ? restored(seen, lost) : Optional.empty();
         if (none && restored.isEmpty()) {
             return intact(seen, lost) + "restore their volume claims from a backup, or delete the Ensemble and its "
                     + "claims to begin anew";
@@ -101,8 +106,8 @@ final class Recovery {
 
     /** Volumes that were put back may have served each other for long, or be newer than a member that was behind. */
     private static String laterAside(Observed seen, Membership membership, SortedMap<Integer, String> lost) {
-        PodSeen left = newest(seen, membership, lost).orElse(null);
-        PodSeen restored = restored(seen, lost).orElse(null);
+        ObservedPod left = newest(seen, membership, lost).orElse(null);
+        ObservedPod restored = restored(seen, lost).orElse(null);
         if (left == null || restored == null) {
             return "";
         }
@@ -151,7 +156,7 @@ final class Recovery {
      * By the order in which members let one of them go on, voter or not. Who knows of no ensemble that it is in has
      * nothing to go on with.
      */
-    private static Optional<PodSeen> newest(Observed seen, Membership membership, SortedMap<Integer, String> lost) {
+    private static Optional<ObservedPod> newest(Observed seen, Membership membership, SortedMap<Integer, String> lost) {
         return membership.all().stream()
                 .filter(id -> isRefilled(seen, id) || (!lost.containsKey(id) && seen.answer(id).isPresent()))
                 .filter(id -> answer(seen, id).committed().names(id) && answer(seen, id).epoch() > 0)
@@ -162,7 +167,7 @@ final class Recovery {
                 .map(id -> Objects.requireNonNull(seen.pods().get(id)));
     }
 
-    private static Answer answer(Observed seen, int id) {
+    private static MemberReport answer(Observed seen, int id) {
         return seen.answer(id).orElseThrow();
     }
 

@@ -1,6 +1,10 @@
 package dev.quorate.operator.plan;
 
-import dev.quorate.operator.plan.RollRules.Roll;
+import dev.quorate.operator.plan.RollingUpdateRules.Roll;
+import dev.quorate.operator.plan.state.Membership;
+import dev.quorate.operator.plan.state.Observed;
+import dev.quorate.operator.plan.state.ObservedPod;
+import dev.quorate.operator.plan.state.ObservedPvc;
 import java.util.Comparator;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -64,7 +68,7 @@ final class Replacements {
      * It runs and is on its way, or what keeps it down is the changed spec, with which a new one would fare no better.
      */
     private static boolean comesBack(Observed seen, Membership membership, int id, long limitMs) {
-        PodSeen pod = seen.pods().get(id);
+        ObservedPod pod = seen.pods().get(id);
         boolean runs = seen.answer(id).filter(answer -> answer.stayOutReason() == null).isPresent();
         boolean learns = runs && seen.asides().cutOffMs(id) < limitMs;
         return learns || (pod != null && Roll.isTried(seen, membership, pod) && (runs || Roll.halts(pod)));
@@ -91,7 +95,7 @@ final class Replacements {
 
     /** A claim that is being deleted goes as soon as no Pod uses it. */
     static boolean losesVolume(Observed seen, int id) {
-        ClaimSeen claim = seen.claims().get(id);
+        ObservedPvc claim = seen.claims().get(id);
         return claim != null && claim.terminating();
     }
 
@@ -99,7 +103,7 @@ final class Replacements {
         if (seen.asides().replace().contains(id)) {
             return Optional.of("the annotation quorate.dev/replace asks for it");
         }
-        ClaimSeen claim = seen.claims().get(id);
+        ObservedPvc claim = seen.claims().get(id);
         if (losesVolume(seen, id)) {
             return Optional.of("its volume claim is being deleted");
         }

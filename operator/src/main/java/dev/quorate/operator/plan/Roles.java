@@ -1,7 +1,10 @@
 package dev.quorate.operator.plan;
 
 import dev.quorate.operator.desired.Labels;
-import dev.quorate.operator.plan.Answer.Role;
+import dev.quorate.operator.plan.state.MemberReport;
+import dev.quorate.operator.plan.state.MemberReport.Role;
+import dev.quorate.operator.plan.state.Observed;
+import dev.quorate.operator.plan.state.ObservedPod;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -29,7 +32,7 @@ public final class Roles {
     public static List<Change> changes(Observed seen) {
         int leader = leader(seen);
         var changes = new ArrayList<Change>();
-        for (PodSeen pod : seen.pods().values()) {
+        for (ObservedPod pod : seen.pods().values()) {
             String role = seen.answer(pod.id()).flatMap(answer -> role(answer, pod.id() == leader)).orElse(null);
             if (pod.ours() && !Objects.equals(role, pod.roleLabel())) {
                 changes.add(new Change(pod.name(), pod.uid(), Labels.LEADER.equals(pod.roleLabel()), role));
@@ -44,10 +47,10 @@ public final class Roles {
         return seen.pods().keySet().stream()
                 .filter(id -> seen.answer(id).filter(answer -> answer.role() == Role.LEADER && answer.inSync())
                         .isPresent())
-                .max(Comparator.comparingLong(id -> seen.answer(id).map(Answer::epoch).orElse(0L))).orElse(0);
+                .max(Comparator.comparingLong(id -> seen.answer(id).map(MemberReport::epoch).orElse(0L))).orElse(0);
     }
 
-    private static Optional<String> role(Answer answer, boolean leads) {
+    private static Optional<String> role(MemberReport answer, boolean leads) {
         return switch (answer.role()) {
             case LEADER -> leads ? Optional.of(Labels.LEADER) : Optional.empty();
             case FOLLOWER, OBSERVER -> answer.inSync() ? Optional.of(answer.role().text()) : Optional.empty();

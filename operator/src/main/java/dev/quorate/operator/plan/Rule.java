@@ -1,6 +1,9 @@
 package dev.quorate.operator.plan;
 
 import dev.quorate.operator.desired.Desired;
+import dev.quorate.operator.plan.state.Membership;
+import dev.quorate.operator.plan.state.Observed;
+import dev.quorate.operator.plan.step.Step;
 import java.util.Optional;
 
 /**

@@ -2,9 +2,13 @@ package dev.quorate.operator.plan;
 
 import dev.quorate.crds.StorageSpec.ClaimPolicy;
 import dev.quorate.operator.desired.Desired;
-import dev.quorate.operator.plan.ClaimSeen.NodeSeen;
-import dev.quorate.operator.plan.Step.ChangeMembers;
-import dev.quorate.operator.plan.Step.Contact;
+import dev.quorate.operator.plan.state.Membership;
+import dev.quorate.operator.plan.state.Observed;
+import dev.quorate.operator.plan.state.ObservedPvc;
+import dev.quorate.operator.plan.state.ObservedPvc.NodeSeen;
+import dev.quorate.operator.plan.step.Step;
+import dev.quorate.operator.plan.step.Step.ChangeMembers;
+import dev.quorate.operator.plan.step.Step.Contact;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -24,7 +28,7 @@ final class ScaleRules {
         if (!membership.known() || membership.changing()) {
             return Optional.empty();
         }
-        List<Integer> newcomers = Goal.of(seen, membership).newcomers();
+        List<Integer> newcomers = TargetMembership.of(seen, membership).newcomers();
         return newcomers.isEmpty()
                 ? Optional.empty()
                 : Optional
@@ -40,7 +44,7 @@ final class ScaleRules {
         if (!isDue(seen, membership)) {
             return Optional.empty();
         }
-        Goal goal = Goal.of(seen, membership);
+        TargetMembership goal = TargetMembership.of(seen, membership);
         Optional<Contact> leader = Contacts.leader(seen);
         return leader.map(contact -> new ChangeMembers(membership.version(),
                 goal.changed(membership).stream()
@@ -49,14 +53,15 @@ final class ScaleRules {
                 goal.leaving(membership), contact));
     }
 
-    private static List<Integer> joiners(Goal goal, Membership membership) {
+    private static List<Integer> joiners(TargetMembership goal, Membership membership) {
         return membership.joining().stream().filter(goal::names).toList();
     }
 
     /** A leader that leaves lets another one lead first: it is quicker than to find out that it is gone. */
     static Optional<Step> handOverBefore(Observed seen, Desired desired, Membership membership) {
-        boolean leads = isDue(seen, membership) && membership.voters().size() > 1 && Goal.of(seen, membership)
-                .leaving(membership).stream().anyMatch(id -> Contacts.isLeader(seen, id));
+        boolean leads = isDue(seen, membership) && membership.voters().size() > 1
+                && TargetMembership.of(seen, membership)
+                        .leaving(membership).stream().anyMatch(id -> Contacts.isLeader(seen, id));
         return leads ? Contacts.leader(seen).map(Step.HandOverLeader::new) : Optional.empty();
     }
 
@@ -65,7 +70,7 @@ final class ScaleRules {
         if (!membership.known() || membership.changing()) {
             return false;
         }
-        Goal goal = Goal.of(seen, membership);
+        TargetMembership goal = TargetMembership.of(seen, membership);
         long inSync = goal.voters().stream().filter(id -> isFit(seen, membership, id)).count();
         return !goal.isReached(membership) && goal.newcomers().isEmpty()
                 && goal.rising(membership).stream().allMatch(id -> isFit(seen, membership, id))
@@ -89,7 +94,7 @@ final class ScaleRules {
         }
         var voters = new TreeSet<>(membership.voters());
         if (isDue(seen, membership)) {
-            voters.addAll(Goal.of(seen, membership).voters());
+            voters.addAll(TargetMembership.of(seen, membership).voters());
         }
         seen.pods().values().stream().filter(pod -> pod.labelledVoter() && !pod.terminating())
                 .forEach(pod -> voters.add(pod.id()));
@@ -104,14 +109,14 @@ final class ScaleRules {
     /** Who is to be counted by the disruption budget: whoever votes, and whoever is about to. */
     static boolean isVoterSoon(Observed seen, Membership membership, int id) {
         return membership.voters().contains(id)
-                || (isDue(seen, membership) && Goal.of(seen, membership).voters().contains(id));
+                || (isDue(seen, membership) && TargetMembership.of(seen, membership).voters().contains(id));
     }
 
     /** A member whose claim was given up by a mistake of timing is one all the same: the configuration says so. */
     static Optional<Step> keepClaims(Observed seen, Desired desired, Membership membership) {
         List<String> claims = membership.known()
                 ? seen.claims().values().stream().filter(claim -> claim.removed() && !claim.terminating()
-                        && membership.all().contains(claim.id())).map(ClaimSeen::name).toList()
+                        && membership.all().contains(claim.id())).map(ObservedPvc::name).toList()
                 : List.of();
         return claims.isEmpty() ? Optional.empty() : Optional.of(new Step.KeepClaims(claims));
     }
@@ -123,11 +128,11 @@ final class ScaleRules {
         if (retired.isEmpty() || leader.isEmpty()) {
             return Optional.empty();
         }
-        List<ClaimSeen> unmarked = retired.stream().flatMap(id -> claim(seen, id).stream())
+        List<ObservedPvc> unmarked = retired.stream().flatMap(id -> claim(seen, id).stream())
                 .filter(claim -> !claim.removed() && !claim.terminating()).toList();
         if (!unmarked.isEmpty()) {
-            return Optional.of(new Step.GiveUpClaims(unmarked.stream().map(ClaimSeen::name).toList(),
-                    unmarked.stream().map(ClaimSeen::id).toList(),
+            return Optional.of(new Step.GiveUpClaims(unmarked.stream().map(ObservedPvc::name).toList(),
+                    unmarked.stream().map(ObservedPvc::id).toList(),
                     seen.spec().storage().claimPolicy() == ClaimPolicy.Retain, leader.get()));
         }
         Optional<Step> pod = retired.stream().filter(id -> seen.pods().containsKey(id))
@@ -137,7 +142,7 @@ final class ScaleRules {
                 .map(claim -> new Step.DeleteClaim(claim.name(), claim.uid(), claim.id(), leader.get())));
     }
 
-    private static Optional<ClaimSeen> unusedClaim(Observed seen, List<Integer> retired) {
+    private static Optional<ObservedPvc> unusedClaim(Observed seen, List<Integer> retired) {
         return seen.spec().storage().claimPolicy() == ClaimPolicy.Delete
                 ? retired.stream().filter(id -> !seen.pods().containsKey(id)).flatMap(id -> claim(seen, id).stream())
                         .filter(claim -> claim.toDelete() && !claim.terminating()
@@ -152,7 +157,7 @@ final class ScaleRules {
         if (!membership.known() || membership.changing() || seen.spec().paused()) {
             return List.of();
         }
-        Goal goal = Goal.of(seen, membership);
+        TargetMembership goal = TargetMembership.of(seen, membership);
         var ids = new TreeSet<>(seen.claims().keySet());
         ids.addAll(seen.pods().keySet());
         ids.removeAll(membership.all());
@@ -160,7 +165,7 @@ final class ScaleRules {
         return new ArrayList<>(ids);
     }
 
-    private static Optional<ClaimSeen> claim(Observed seen, int id) {
+    private static Optional<ObservedPvc> claim(Observed seen, int id) {
         return Optional.ofNullable(seen.claims().get(id));
     }
 }

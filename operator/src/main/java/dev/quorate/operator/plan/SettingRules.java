@@ -2,8 +2,13 @@ package dev.quorate.operator.plan;
 
 import dev.quorate.operator.desired.Desired;
 import dev.quorate.operator.desired.ServerSettings;
-import dev.quorate.operator.plan.RollRules.Roll;
-import dev.quorate.operator.plan.Step.Contact;
+import dev.quorate.operator.plan.RollingUpdateRules.Roll;
+import dev.quorate.operator.plan.state.MemberReport;
+import dev.quorate.operator.plan.state.Membership;
+import dev.quorate.operator.plan.state.Observed;
+import dev.quorate.operator.plan.state.ObservedPod;
+import dev.quorate.operator.plan.step.Step;
+import dev.quorate.operator.plan.step.Step.Contact;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -24,7 +29,7 @@ final class SettingRules {
         return members.isEmpty() ? Optional.empty() : Optional.of(new Step.ChangeSettings(members, settings));
     }
 
-    private static boolean differs(Observed seen, PodSeen pod, SortedMap<String, String> settings) {
-        return seen.answer(pod.id()).map(Answer::settings).filter(given -> !given.equals(settings)).isPresent();
+    private static boolean differs(Observed seen, ObservedPod pod, SortedMap<String, String> settings) {
+        return seen.answer(pod.id()).map(MemberReport::settings).filter(given -> !given.equals(settings)).isPresent();
     }
 }

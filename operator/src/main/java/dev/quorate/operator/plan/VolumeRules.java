@@ -1,7 +1,12 @@
 package dev.quorate.operator.plan;
 
 import dev.quorate.operator.desired.Desired;
-import dev.quorate.operator.plan.Problem.Reason;
+import dev.quorate.operator.plan.state.Membership;
+import dev.quorate.operator.plan.state.Observed;
+import dev.quorate.operator.plan.state.ObservedPvc;
+import dev.quorate.operator.plan.state.Problem;
+import dev.quorate.operator.plan.state.Problem.Reason;
+import dev.quorate.operator.plan.step.Step;
 import io.fabric8.kubernetes.api.model.Quantity;
 import java.math.BigDecimal;
 import java.util.Comparator;
@@ -23,19 +28,19 @@ final class VolumeRules {
             return Optional.empty();
         }
         return due(seen, membership).stream()
-                .min(Comparator.<ClaimSeen>comparingInt(claim -> isUrgent(seen, claim.id()) ? 0 : 1)
-                        .thenComparingInt(ClaimSeen::id))
+                .min(Comparator.<ObservedPvc>comparingInt(claim -> isUrgent(seen, claim.id()) ? 0 : 1)
+                        .thenComparingInt(ObservedPvc::id))
                 .map(claim -> new Step.GrowVolume(claim.name(), claim.uid(), seen.spec().storage().size()));
     }
 
     /** Claims of members that ask for less than the spec. */
-    static List<ClaimSeen> small(Observed seen, Membership membership) {
+    static List<ObservedPvc> small(Observed seen, Membership membership) {
         return claims(seen, membership).stream()
                 .filter(claim -> isLess(claim.size(), seen.spec().storage().size())).toList();
     }
 
     /** Those that may grow now. No window holds up what a member needs to serve, or to take writes again. */
-    static List<ClaimSeen> due(Observed seen, Membership membership) {
+    static List<ObservedPvc> due(Observed seen, Membership membership) {
         return small(seen, membership).stream()
                 .filter(claim -> Windows.isOpen(seen) || isUrgent(seen, claim.id())).toList();
     }
@@ -62,20 +67,20 @@ final class VolumeRules {
     }
 
     /** Claims of members that have less than they ask for. */
-    private static List<ClaimSeen> growing(Observed seen, Membership membership) {
+    private static List<ObservedPvc> growing(Observed seen, Membership membership) {
         return claims(seen, membership).stream()
                 .filter(claim -> claim.capacity() != null && isLess(claim.capacity(), claim.size())).toList();
     }
 
-    private static List<ClaimSeen> claims(Observed seen, Membership membership) {
+    private static List<ObservedPvc> claims(Observed seen, Membership membership) {
         return seen.memberClaims().stream()
                 .filter(claim -> membership.running().contains(claim.id()) && !claim.terminating()).toList();
     }
 
     /** What is still to grow. */
     static Optional<Problem> problem(Observed seen, Membership membership) {
-        List<ClaimSeen> growing = growing(seen, membership);
-        List<ClaimSeen> due = due(seen, membership);
+        List<ObservedPvc> growing = growing(seen, membership);
+        List<ObservedPvc> due = due(seen, membership);
         if (growing.isEmpty() && due.isEmpty()) {
             return Optional.empty();
         }
@@ -89,7 +94,7 @@ final class VolumeRules {
     /** Claims that are larger than the spec says. */
     static Optional<Problem> differs(Observed seen) {
         String size = seen.spec().storage().size();
-        List<ClaimSeen> larger = seen.memberClaims().stream().filter(claim -> isLess(size, claim.size())).toList();
+        List<ObservedPvc> larger = seen.memberClaims().stream().filter(claim -> isLess(size, claim.size())).toList();
         return larger.isEmpty()
                 ? Optional.empty()
                 : Optional.of(new Problem(Reason.StorageDiffers, "spec.storage.size is " + size + ", but there are "
@@ -100,8 +105,8 @@ final class VolumeRules {
                         + " --overwrite quorate.dev/replace=" + larger.getFirst().id()));
     }
 
-    private static String names(List<ClaimSeen> claims) {
-        return claims.stream().map(ClaimSeen::name).collect(Collectors.joining(", "));
+    private static String names(List<ObservedPvc> claims) {
+        return claims.stream().map(ObservedPvc::name).collect(Collectors.joining(", "));
     }
 
     private static boolean isLess(@Nullable String one, String other) {

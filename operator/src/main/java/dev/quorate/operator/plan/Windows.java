@@ -4,6 +4,7 @@ import dev.quorate.crds.MaintenanceSpec;
 import dev.quorate.crds.MaintenanceWindow;
 import dev.quorate.crds.MaintenanceWindow.Day;
 import dev.quorate.operator.desired.SpecCheck;
+import dev.quorate.operator.plan.state.Observed;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;

@@ -3,13 +3,13 @@ package dev.quorate.operator.reconcile;
 import dev.quorate.crds.Condition;
 import dev.quorate.crds.EnsembleStatus;
 import dev.quorate.operator.desired.Names;
-import dev.quorate.operator.plan.Answer;
-import dev.quorate.operator.plan.Decision;
-import dev.quorate.operator.plan.Identities;
-import dev.quorate.operator.plan.Membership;
-import dev.quorate.operator.plan.Observed;
-import dev.quorate.operator.plan.PodSeen;
-import dev.quorate.operator.plan.Problem;
+import dev.quorate.operator.plan.state.Identities;
+import dev.quorate.operator.plan.state.MemberReport;
+import dev.quorate.operator.plan.state.Membership;
+import dev.quorate.operator.plan.state.Observed;
+import dev.quorate.operator.plan.state.ObservedPod;
+import dev.quorate.operator.plan.state.Problem;
+import dev.quorate.operator.plan.step.Decision;
 import io.prometheus.client.Collector;
 import io.prometheus.client.CounterMetricFamily;
 import io.prometheus.client.GaugeMetricFamily;
@@ -80,7 +80,8 @@ final class EnsembleMetrics extends Collector implements Collector.Describable {
             boolean another = leader != 0 && lastLeader != 0 && leader != lastLeader;
             boolean sameStep = before != null && before.rule().equals(decision.rule());
             return new View(seen.spec().replicas(), status.replicas(), status.readyMembers(),
-                    (int) seen.freshAnswers().stream().filter(Answer::inSync).count(), voters(seen), updated(seen),
+                    (int) seen.freshAnswers().stream().filter(MemberReport::inSync).count(), voters(seen),
+                    updated(seen),
                     leader, leader == 0 ? lastLeader : leader,
                     (before == null ? 0 : before.leaderChanges()) + (another ? 1 : 0), decision.rule(),
                     before != null && sameStep ? before.sinceMs() : seen.nowMs(), conditions(status),
@@ -91,7 +92,7 @@ final class EnsembleMetrics extends Collector implements Collector.Describable {
     }
 
     private static int leader(Observed seen, EnsembleStatus status) {
-        return seen.pods().values().stream().filter(pod -> pod.name().equals(status.leader())).map(PodSeen::id)
+        return seen.pods().values().stream().filter(pod -> pod.name().equals(status.leader())).map(ObservedPod::id)
                 .findFirst().orElse(0);
     }
 

@@ -6,10 +6,10 @@ import dev.quorate.operator.act.Actuator;
 import dev.quorate.operator.act.AdminClient;
 import dev.quorate.operator.act.RoleLabels;
 import dev.quorate.operator.desired.Names;
-import dev.quorate.operator.plan.Observed;
-import dev.quorate.operator.plan.Problem;
 import dev.quorate.operator.plan.Roles;
-import dev.quorate.operator.plan.Step;
+import dev.quorate.operator.plan.state.Observed;
+import dev.quorate.operator.plan.state.Problem;
+import dev.quorate.operator.plan.step.Step;
 import dev.quorate.operator.reconcile.Steps.Outcome;
 import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
@@ -56,8 +56,8 @@ public final class EnsembleReconciler implements Reconciler<Ensemble>, AutoClose
     private final Events events;
     private final Metrics metrics;
     private final EnsembleMetrics ensembles;
-    private final MemberAnswers answers;
-    private final Spells spells = new Spells();
+    private final MemberReports answers;
+    private final MemberStateTimers spells = new MemberStateTimers();
     private final Secrets secrets;
     private final KubernetesClient client;
     private @Nullable Observation observation;
@@ -77,8 +77,8 @@ public final class EnsembleReconciler implements Reconciler<Ensemble>, AutoClose
         this.metrics = new Metrics(registry);
         this.steps = new Steps(new Actuator(client, admin), metrics);
         this.ensembles = new EnsembleMetrics(EnsembleReconciler::monotonicMs).register(registry);
-        this.answers = new MemberAnswers(admin, EnsembleReconciler::monotonicMs,
-                new MemberAnswers.Pace(busyPoll, settledPoll),
+        this.answers = new MemberReports(admin, EnsembleReconciler::monotonicMs,
+                new MemberReports.Pace(busyPoll, settledPoll),
                 this::forget);
     }
 

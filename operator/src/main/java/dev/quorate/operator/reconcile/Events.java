@@ -5,7 +5,7 @@ import dev.quorate.crds.Condition.Status;
 import dev.quorate.crds.Ensemble;
 import dev.quorate.crds.EnsembleStatus;
 import dev.quorate.operator.desired.InputHash;
-import dev.quorate.operator.plan.Problem.Reason;
+import dev.quorate.operator.plan.state.Problem.Reason;
 import io.fabric8.kubernetes.api.model.Event;
 import io.fabric8.kubernetes.api.model.EventBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;

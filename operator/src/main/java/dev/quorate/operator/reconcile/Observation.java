@@ -8,13 +8,13 @@ import dev.quorate.operator.desired.Identity;
 import dev.quorate.operator.desired.Labels;
 import dev.quorate.operator.desired.Names;
 import dev.quorate.operator.desired.Owner;
-import dev.quorate.operator.plan.ClaimSeen;
 import dev.quorate.operator.plan.Diagnosis;
-import dev.quorate.operator.plan.Identities;
-import dev.quorate.operator.plan.Membership;
-import dev.quorate.operator.plan.Observed;
-import dev.quorate.operator.plan.Observed.Asides;
-import dev.quorate.operator.plan.PodSeen;
+import dev.quorate.operator.plan.state.Identities;
+import dev.quorate.operator.plan.state.Membership;
+import dev.quorate.operator.plan.state.Observed;
+import dev.quorate.operator.plan.state.Observed.Asides;
+import dev.quorate.operator.plan.state.ObservedPod;
+import dev.quorate.operator.plan.state.ObservedPvc;
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
@@ -38,8 +38,8 @@ final class Observation {
     private final Nodes nodes;
     private final Caches caches;
     private final Secrets secrets;
-    private final MemberAnswers answers;
-    private final Spells spells;
+    private final MemberReports answers;
+    private final MemberStateTimers spells;
     private final LongSupplier clockMs;
     private final LongSupplier wallMs;
 
@@ -47,7 +47,8 @@ final class Observation {
      * @param clockMs the clock that answers are dated by
      * @param wallMs the time of day, which maintenance windows are of
      */
-    Observation(KubernetesClient client, Caches caches, Secrets secrets, MemberAnswers answers, Spells spells,
+    Observation(KubernetesClient client, Caches caches, Secrets secrets, MemberReports answers,
+            MemberStateTimers spells,
             LongSupplier clockMs, LongSupplier wallMs) {
         this.secrets = secrets;
         this.spells = spells;
@@ -61,27 +62,27 @@ final class Observation {
     Observed of(Ensemble ensemble) {
         var names = new Names(ensemble.getMetadata().getNamespace(), ensemble.getMetadata().getName());
         var owner = new Owner(names.ensemble(), ensemble.getMetadata().getUid());
-        String foundAgain = Seen.annotation(ensemble, Labels.FOUND_AGAIN);
-        SortedMap<Integer, ClaimSeen> claims = claims(ensemble, names, owner);
+        String foundAgain = ObservedStateMapper.annotation(ensemble, Labels.FOUND_AGAIN);
+        SortedMap<Integer, ObservedPvc> claims = claims(ensemble, names, owner);
         Optional<Identity> identity = Identities.of(ensemble.getSpec(), owner, foundAgain, claims.values());
-        SortedMap<Integer, PodSeen> pods = pods(ensemble, names, owner,
-                claims.values().stream().filter(claim -> !claim.removed()).map(ClaimSeen::id).toList());
+        SortedMap<Integer, ObservedPod> pods = pods(ensemble, names, owner,
+                claims.values().stream().filter(claim -> !claim.removed()).map(ObservedPvc::id).toList());
         var first = new Observed(clockMs.getAsLong(), names, owner, ensemble.getSpec(),
-                Seen.annotation(ensemble, Labels.FOUNDED), foundAgain, claims, pods,
+                ObservedStateMapper.annotation(ensemble, Labels.FOUNDED), foundAgain, claims, pods,
                 answers.of(ResourceID.fromResource(ensemble), pods.values()), configMaps(ensemble, names, pods));
         return identity.map(known -> complete(first, ensemble, known).with(asides(first, ensemble, known)))
                 .orElse(first);
     }
 
     private Asides asides(Observed seen, Ensemble ensemble, Identity identity) {
-        return new Asides(Instant.ofEpochMilli(wallMs.getAsLong()), Seen.replace(ensemble),
+        return new Asides(Instant.ofEpochMilli(wallMs.getAsLong()), ObservedStateMapper.replace(ensemble),
                 spells.steadyMs(ResourceID.fromResource(ensemble), seen, identity),
                 spells.cutOffMs(ResourceID.fromResource(ensemble), seen), zones(seen));
     }
 
     private SortedMap<String, String> zones(Observed seen) {
         var zones = new TreeMap<String, String>();
-        for (PodSeen pod : seen.pods().values()) {
+        for (ObservedPod pod : seen.pods().values()) {
             String node = pod.node();
             if (node != null) {
                 nodes.zone(node).ifPresent(zone -> zones.put(node, zone));
@@ -96,45 +97,46 @@ final class Observation {
         boolean missing = membership.running().stream()
                 .anyMatch(id -> !hasPod(seen, id) || !seen.claims().containsKey(id))
                 || (!membership.known() && Diagnosis.isFounded(seen));
-        SortedMap<Integer, ClaimSeen> claims = missing || isClaimToGo(seen) ? nodes(seen) : seen.claims();
+        SortedMap<Integer, ObservedPvc> claims = missing || isClaimToGo(seen) ? nodes(seen) : seen.claims();
         return with(seen, claims, objects(seen, ensemble, identity));
     }
 
     private static boolean hasPod(Observed seen, int id) {
-        PodSeen pod = seen.pods().get(id);
+        ObservedPod pod = seen.pods().get(id);
         return pod != null && pod.ours();
     }
 
     /** A claim is deleted only where nothing runs on it any more. */
     private static boolean isClaimToGo(Observed seen) {
         return seen.spec().storage().claimPolicy() == ClaimPolicy.Delete
-                && seen.claims().values().stream().anyMatch(ClaimSeen::removed);
+                && seen.claims().values().stream().anyMatch(ObservedPvc::removed);
     }
 
-    private static Observed with(Observed seen, SortedMap<Integer, ClaimSeen> claims, List<HasMetadata> objects) {
+    private static Observed with(Observed seen, SortedMap<Integer, ObservedPvc> claims, List<HasMetadata> objects) {
         return new Observed(seen.nowMs(), seen.names(), seen.owner(), seen.spec(), seen.founded(), seen.foundAgain(),
                 claims, seen.pods(), seen.answers(), objects);
     }
 
-    private SortedMap<Integer, ClaimSeen> claims(Ensemble ensemble, Names names, Owner owner) {
-        var claims = new TreeMap<Integer, ClaimSeen>();
+    private SortedMap<Integer, ObservedPvc> claims(Ensemble ensemble, Names names, Owner owner) {
+        var claims = new TreeMap<Integer, ObservedPvc>();
         for (PersistentVolumeClaim claim : caches.all(PersistentVolumeClaim.class, ensemble)) {
-            Labels.memberId(claim, names::claim).ifPresent(id -> claims.put(id, Seen.claim(id, claim, owner)));
+            Labels.memberId(claim, names::claim)
+                    .ifPresent(id -> claims.put(id, ObservedStateMapper.claim(id, claim, owner)));
         }
         // Those that a founding would make, and that the cache may not know yet.
-        boolean founded = Seen.annotation(ensemble, Labels.FOUNDED) != null;
+        boolean founded = ObservedStateMapper.annotation(ensemble, Labels.FOUNDED) != null;
         for (int id = 1; id <= ensemble.getSpec().voters(); id++) {
             int member = id;
             if (!founded && !claims.containsKey(member)) {
                 caches.find(PersistentVolumeClaim.class, names.namespace(), names.claim(member))
-                        .ifPresent(claim -> claims.put(member, Seen.claim(member, claim, owner)));
+                        .ifPresent(claim -> claims.put(member, ObservedStateMapper.claim(member, claim, owner)));
             }
         }
         return claims;
     }
 
-    private SortedMap<Integer, PodSeen> pods(Ensemble ensemble, Names names, Owner owner, List<Integer> ids) {
-        var pods = new TreeMap<Integer, PodSeen>();
+    private SortedMap<Integer, ObservedPod> pods(Ensemble ensemble, Names names, Owner owner, List<Integer> ids) {
+        var pods = new TreeMap<Integer, ObservedPod>();
         for (Pod pod : caches.all(Pod.class, ensemble)) {
             Labels.memberId(pod, names::pod).ifPresent(id -> pods.put(id, pod(id, pod, ensemble, owner)));
         }
@@ -147,33 +149,33 @@ final class Observation {
         return pods;
     }
 
-    private PodSeen pod(int id, Pod pod, Ensemble ensemble, Owner owner) {
-        return Seen.pod(id, pod, owner,
+    private ObservedPod pod(int id, Pod pod, Ensemble ensemble, Owner owner) {
+        return ObservedStateMapper.pod(id, pod, owner,
                 spells.unreadyMs(ResourceID.fromResource(ensemble), pod, clockMs.getAsLong()));
     }
 
     /** Looks at the nodes of members that are to be started again, or that say nothing. */
-    private SortedMap<Integer, ClaimSeen> nodes(Observed seen) {
+    private SortedMap<Integer, ObservedPvc> nodes(Observed seen) {
         var claims = new TreeMap<>(seen.claims());
         claims.replaceAll((id, claim) -> {
             String node = claim.node();
             return node == null || seen.answer(id).isPresent()
                     ? claim
-                    : Seen.withNode(claim, nodes.of(node, volume(seen.names(), claim)));
+                    : ObservedStateMapper.withNode(claim, nodes.of(node, volume(seen.names(), claim)));
         });
         return claims;
     }
 
-    private @Nullable String volume(Names names, ClaimSeen claim) {
+    private @Nullable String volume(Names names, ObservedPvc claim) {
         return caches.find(PersistentVolumeClaim.class, names.namespace(), claim.name())
                 .map(live -> live.getSpec().getVolumeName()).orElse(null);
     }
 
     /** Also those that let Pods start and are too new for the cache, which they would be made for again and again. */
-    private List<HasMetadata> configMaps(Ensemble ensemble, Names names, SortedMap<Integer, PodSeen> pods) {
+    private List<HasMetadata> configMaps(Ensemble ensemble, Names names, SortedMap<Integer, ObservedPod> pods) {
         var maps = new ArrayList<HasMetadata>(caches.all(ConfigMap.class, ensemble));
         Set<String> known = maps.stream().map(map -> map.getMetadata().getName()).collect(Collectors.toSet());
-        pods.values().stream().filter(pod -> pod.node() != null).map(PodSeen::admission)
+        pods.values().stream().filter(pod -> pod.node() != null).map(ObservedPod::admission)
                 .filter(admission -> admission != null && !known.contains(admission))
                 .forEach(admission -> caches.find(ConfigMap.class, names.namespace(), admission).ifPresent(maps::add));
         return maps;
@@ -190,7 +192,7 @@ final class Observation {
                         .find(like.getClass(), seen.names().namespace(), like.getMetadata().getName()).stream())
                 .forEach(objects::add);
         boolean settled = !seen.pods().isEmpty() && seen.pods().size() >= seen.memberClaims().size()
-                && seen.pods().values().stream().allMatch(PodSeen::ready);
+                && seen.pods().values().stream().allMatch(ObservedPod::ready);
         objects.addAll(secrets.of(ensemble, seen.names(), settled));
         return objects;
     }

@@ -8,17 +8,17 @@ import dev.quorate.crds.MemberStatus;
 import dev.quorate.operator.desired.Desired;
 import dev.quorate.operator.desired.Identity;
 import dev.quorate.operator.desired.Labels;
-import dev.quorate.operator.plan.Answer;
-import dev.quorate.operator.plan.Answer.Role;
-import dev.quorate.operator.plan.Decision;
 import dev.quorate.operator.plan.Diagnosis;
-import dev.quorate.operator.plan.Identities;
-import dev.quorate.operator.plan.Membership;
-import dev.quorate.operator.plan.Observed;
-import dev.quorate.operator.plan.PodSeen;
-import dev.quorate.operator.plan.Problem;
-import dev.quorate.operator.plan.Problem.Gravity;
-import dev.quorate.operator.plan.Step;
+import dev.quorate.operator.plan.state.Identities;
+import dev.quorate.operator.plan.state.MemberReport;
+import dev.quorate.operator.plan.state.MemberReport.Role;
+import dev.quorate.operator.plan.state.Membership;
+import dev.quorate.operator.plan.state.Observed;
+import dev.quorate.operator.plan.state.ObservedPod;
+import dev.quorate.operator.plan.state.Problem;
+import dev.quorate.operator.plan.state.Problem.Gravity;
+import dev.quorate.operator.plan.step.Decision;
+import dev.quorate.operator.plan.step.Step;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -83,7 +83,7 @@ final class StatusWriter {
     }
 
     private MemberStatus member(int id) {
-        Role role = seen.answer(id).map(Answer::role).orElse(Role.UNKNOWN);
+        Role role = seen.answer(id).map(MemberReport::role).orElse(Role.UNKNOWN);
         return new MemberStatus(id, seen.names().pod(id), role.text(), Diagnosis.isReady(seen, id));
     }
 
@@ -93,7 +93,7 @@ final class StatusWriter {
     }
 
     private @Nullable String version() {
-        String versions = seen.freshAnswers().stream().map(Answer::version).distinct().sorted()
+        String versions = seen.freshAnswers().stream().map(MemberReport::version).distinct().sorted()
                 .collect(Collectors.joining(", "));
         return versions.isEmpty() ? null : versions;
     }
@@ -137,7 +137,7 @@ final class StatusWriter {
 
     /** A Pod that its node calls Ready but that does not answer the operator. */
     private boolean mayServeUnseen(int id) {
-        PodSeen pod = seen.pods().get(id);
+        ObservedPod pod = seen.pods().get(id);
         return pod != null && pod.ours() && pod.ready() && seen.answer(id).isEmpty();
     }
 

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.sun.net.httpserver.HttpExchange;
 import dev.quorate.operator.act.FixedApi.Reply;
-import dev.quorate.operator.plan.Problem;
-import dev.quorate.operator.plan.Step;
+import dev.quorate.operator.plan.state.Problem;
+import dev.quorate.operator.plan.step.Step;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.client.KubernetesClientException;

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.sun.net.httpserver.HttpServer;
 import dev.quorate.operator.act.FixedApi.Reply;
 import dev.quorate.operator.desired.Desired;
-import dev.quorate.operator.plan.Step;
+import dev.quorate.operator.plan.step.Step;
 import io.fabric8.kubernetes.api.model.PodBuilder;
 import java.io.IOException;
 import java.net.InetSocketAddress;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.crds.StorageSpec.ClaimPolicy;
 import dev.quorate.operator.desired.Owner;
+import dev.quorate.operator.plan.step.Step;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -9,10 +9,13 @@ import dev.quorate.crds.MaintenanceWindow;
 import dev.quorate.crds.StorageSpec;
 import dev.quorate.crds.StorageSpec.ClaimPolicy;
 import dev.quorate.operator.desired.Owner;
-import dev.quorate.operator.plan.Problem.Reason;
-import dev.quorate.operator.plan.Step.ChangeMembers;
-import dev.quorate.operator.plan.Step.EvictMember;
-import dev.quorate.operator.plan.Step.HandOverLeader;
+import dev.quorate.operator.plan.state.ObservedPvc;
+import dev.quorate.operator.plan.state.Problem;
+import dev.quorate.operator.plan.state.Problem.Reason;
+import dev.quorate.operator.plan.step.Step;
+import dev.quorate.operator.plan.step.Step.ChangeMembers;
+import dev.quorate.operator.plan.step.Step.EvictMember;
+import dev.quorate.operator.plan.step.Step.HandOverLeader;
 import io.fabric8.kubernetes.api.model.LabelSelectorRequirement;
 import java.util.List;
 import java.util.Map;
@@ -86,7 +89,7 @@ class LifeCycleRulesTest {
         assertThat(steps.stream().map(LifeCycleRulesTest::name).toList()).containsSubsequence("ChangeMembers",
                 "label [zk-2, zk-4]", "budget 2", "GiveUpClaims", "EndRemoved", "EndRemoved");
         assertThat(world.voters).containsExactly(1, 3, 5);
-        assertThat(world.look().claims().get(2)).matches(ClaimSeen::removed, "kept and marked");
+        assertThat(world.look().claims().get(2)).matches(ObservedPvc::removed, "kept and marked");
     }
 
     @Test
@@ -113,7 +116,7 @@ class LifeCycleRulesTest {
     }
 
     private void moveTo(int id, String node) {
-        ModelClaim claim = Objects.requireNonNull(world.claims.get(id));
+        ModelPvc claim = Objects.requireNonNull(world.claims.get(id));
         claim.home = node;
         claim.node = node;
         claim.processNode = node;
@@ -309,7 +312,7 @@ class LifeCycleRulesTest {
                 "GiveUpClaims", "EndRemoved");
         assertThat(only(steps, ChangeMembers.class).remove()).containsExactly(2);
         assertThat(world.voters).containsExactly(1, 3, 4);
-        assertThat(world.look().claims().get(2)).matches(ClaimSeen::removed, "kept and marked");
+        assertThat(world.look().claims().get(2)).matches(ObservedPvc::removed, "kept and marked");
     }
 
     @Test

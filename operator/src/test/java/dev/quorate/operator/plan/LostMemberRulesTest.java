@@ -5,7 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.crds.HealSpec;
 import dev.quorate.crds.StorageSpec.ClaimPolicy;
 import dev.quorate.operator.desired.Owner;
-import dev.quorate.operator.plan.Problem.Reason;
+import dev.quorate.operator.plan.state.Identities;
+import dev.quorate.operator.plan.state.MemberReport;
+import dev.quorate.operator.plan.state.Membership;
+import dev.quorate.operator.plan.state.Observed;
+import dev.quorate.operator.plan.state.ObservedPod;
+import dev.quorate.operator.plan.state.Problem;
+import dev.quorate.operator.plan.state.Problem.Reason;
+import dev.quorate.operator.plan.step.Step;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -269,11 +276,12 @@ class LostMemberRulesTest {
         world.settle();
         Observed seen = world.look();
         assertThat(Diagnosis.isCutOff(seen, other)).isTrue();
-        Answer said = seen.answer(other).orElseThrow();
+        MemberReport said = seen.answer(other).orElseThrow();
         var answers = new TreeMap<>(seen.answers());
-        answers.put(other, new Answer(said.atMs(), said.podUid(), said.apiVersion(), said.version(), said.clusterId(),
-                said.role(), 0, 0, 0, said.committed(), said.founded(), false, null, said.supportedLevel(),
-                said.settings()));
+        answers.put(other,
+                new MemberReport(said.atMs(), said.podUid(), said.apiVersion(), said.version(), said.clusterId(),
+                        said.role(), 0, 0, 0, said.committed(), said.founded(), false, null, said.supportedLevel(),
+                        said.settings()));
         var loading = new Observed(seen.nowMs(), seen.names(), seen.owner(), seen.spec(), seen.founded(),
                 seen.foundAgain(), seen.claims(), seen.pods(), answers, seen.objects());
         assertThat(Diagnosis.isCutOff(loading, other)).isFalse();
@@ -319,8 +327,9 @@ class LostMemberRulesTest {
         return steps;
     }
 
-    private static PodSeen foreign(PodSeen pod) {
-        return new PodSeen(pod.id(), pod.name(), pod.uid(), pod.ip(), pod.node(), false, false, false, true, true, null,
+    private static ObservedPod foreign(ObservedPod pod) {
+        return new ObservedPod(pod.id(), pod.name(), pod.uid(), pod.ip(), pod.node(), false, false, false, true, true,
+                null,
                 null, null, null, 0, false, null, null, null);
     }
 

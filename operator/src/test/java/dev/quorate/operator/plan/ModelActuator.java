@@ -7,9 +7,10 @@ import dev.quorate.operator.desired.Labels;
 import dev.quorate.operator.desired.Owner;
 import dev.quorate.operator.desired.PodInputs;
 import dev.quorate.operator.desired.ServerSettings;
-import dev.quorate.operator.plan.ClaimSeen.NodeSeen;
-import dev.quorate.operator.plan.Step.ChangeMembers;
-import dev.quorate.operator.plan.Step.Contact;
+import dev.quorate.operator.plan.state.ObservedPvc.NodeSeen;
+import dev.quorate.operator.plan.step.Step;
+import dev.quorate.operator.plan.step.Step.ChangeMembers;
+import dev.quorate.operator.plan.step.Step.Contact;
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
@@ -243,7 +244,7 @@ final class ModelActuator {
     }
 
     private void mark(String name, boolean removed, boolean toDelete) {
-        ModelClaim claim = world.claimOf(name);
+        ModelPvc claim = world.claimOf(name);
         if (claim != null) {
             claim.toDelete = toDelete;
             claim.removed = removed;
@@ -251,7 +252,7 @@ final class ModelActuator {
     }
 
     private void deleteClaim(Step.DeleteClaim step) {
-        ModelClaim claim = world.claims.get(step.id());
+        ModelPvc claim = world.claims.get(step.id());
         if (isLeader(step.leader()) && claim != null && claim.uid.equals(step.uid()) && claim.removed
                 && !world.isMember(step.id())) {
             World.check(!world.runs(step.id()), "the volume of a running member is deleted");
@@ -262,7 +263,7 @@ final class ModelActuator {
 
     private void add(PersistentVolumeClaim wanted, Identity identity) {
         world.claims.computeIfAbsent(id(wanted), free -> {
-            var claim = new ModelClaim(world.uid(), identity, false);
+            var claim = new ModelPvc(world.uid(), identity, false);
             claim.size = Objects.toString(wanted.getSpec().getResources().getRequests().get("storage"));
             claim.className = wanted.getSpec().getStorageClassName();
             claim.foundedMark = wanted.getMetadata().getAnnotations().get(Labels.FOUNDED);
@@ -271,7 +272,7 @@ final class ModelActuator {
     }
 
     private void grow(Step.GrowVolume step) {
-        ModelClaim claim = world.claimOf(step.claim());
+        ModelPvc claim = world.claimOf(step.claim());
         if (claim != null && claim.uid.equals(step.uid()) && !World.FIXED.equals(claim.className)
                 && claim.size.compareTo(step.size()) < 0) {
             claim.size = step.size();
@@ -295,7 +296,7 @@ final class ModelActuator {
     private void start(Step.StartMembers.Start start) {
         int id = Integer.parseInt(start.pod().getMetadata().getLabels()
                 .get(Labels.MEMBER_ID));
-        ModelClaim claim = world.claims.get(id);
+        ModelPvc claim = world.claims.get(id);
         if (claim != null && claim.uid.equals(start.claimUid()) && Objects.equals(claim.node, start.claimNode())
                 && (claim.node == null || world.nodeSeen(claim.node) == NodeSeen.READY)
                 && !world.pods.containsKey(id)) {
@@ -361,14 +362,14 @@ final class ModelActuator {
     }
 
     private void own(Step.OwnClaims.Ownership change) {
-        ModelClaim claim = world.claimOf(change.claim());
+        ModelPvc claim = world.claimOf(change.claim());
         if (claim != null && Integer.toString(claim.version).equals(change.resourceVersion())) {
             claim.owned = change.owner() != null;
         }
     }
 
     private void note(Step.NoteNodes.Note note) {
-        ModelClaim claim = world.claimOf(note.claim());
+        ModelPvc claim = world.claimOf(note.claim());
         if (claim == null || !claim.uid.equals(note.claimUid())) {
             return;
         }
@@ -381,7 +382,7 @@ final class ModelActuator {
     }
 
     private void note(String name, @Nullable PodInputs inputs, Owner owner) {
-        ModelClaim claim = world.claimOf(name);
+        ModelPvc claim = world.claimOf(name);
         if (claim != null) {
             world.inputs.put(owner.uid() + claim.uid, inputs == null ? "" : inputs.text());
         }

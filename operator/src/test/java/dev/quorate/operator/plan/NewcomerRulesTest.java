@@ -3,7 +3,8 @@ package dev.quorate.operator.plan;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.operator.desired.Owner;
-import dev.quorate.operator.plan.Problem.Reason;
+import dev.quorate.operator.plan.state.Problem;
+import dev.quorate.operator.plan.state.Problem.Reason;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;

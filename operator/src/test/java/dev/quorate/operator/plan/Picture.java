@@ -3,10 +3,16 @@ package dev.quorate.operator.plan;
 import dev.quorate.operator.desired.Desired;
 import dev.quorate.operator.desired.Labels;
 import dev.quorate.operator.desired.PodInputs;
-import dev.quorate.operator.plan.Answer.Committed;
-import dev.quorate.operator.plan.Answer.Role;
-import dev.quorate.operator.plan.ClaimSeen.ClaimOwner;
-import dev.quorate.operator.plan.ClaimSeen.NodeSeen;
+import dev.quorate.operator.plan.state.Identities;
+import dev.quorate.operator.plan.state.MemberReport;
+import dev.quorate.operator.plan.state.MemberReport.Committed;
+import dev.quorate.operator.plan.state.MemberReport.Role;
+import dev.quorate.operator.plan.state.Membership;
+import dev.quorate.operator.plan.state.Observed;
+import dev.quorate.operator.plan.state.ObservedPod;
+import dev.quorate.operator.plan.state.ObservedPvc;
+import dev.quorate.operator.plan.state.ObservedPvc.ClaimOwner;
+import dev.quorate.operator.plan.state.ObservedPvc.NodeSeen;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -31,15 +37,15 @@ final class Picture {
     }
 
     Observed take() {
-        var claims = new TreeMap<Integer, ClaimSeen>();
-        world.claims.forEach((id, claim) -> claims.put(id, new ClaimSeen(id, World.NAMES.claim(id), claim.uid,
+        var claims = new TreeMap<Integer, ObservedPvc>();
+        world.claims.forEach((id, claim) -> claims.put(id, new ObservedPvc(id, World.NAMES.claim(id), claim.uid,
                 Integer.toString(claim.version), claim.identity, claim.foundedMark, claim.removed, claim.toDelete,
                 claim.terminating,
                 claim.owned ? ClaimOwner.THIS_ENSEMBLE : ClaimOwner.NOBODY, claim.node,
                 world.nodeSeen(claim.node), claim.size, claim.capacity, claim.className,
                 PodInputs.parse(world.inputs.get(world.owner.uid() + claim.uid)).orElse(null))));
-        var pods = new TreeMap<Integer, PodSeen>();
-        var answers = new TreeMap<Integer, Answer>();
+        var pods = new TreeMap<Integer, ObservedPod>();
+        var answers = new TreeMap<Integer, MemberReport>();
         world.pods.forEach((id, member) -> {
             pods.put(id, pod(id, member));
             if (world.runs(id)) {
@@ -53,11 +59,11 @@ final class Picture {
                         cutOffMs(seen), world.zones));
     }
 
-    private PodSeen pod(int id, World.Member member) {
-        ModelClaim claim = world.claims.get(id);
+    private ObservedPod pod(int id, World.Member member) {
+        ModelPvc claim = world.claims.get(id);
         boolean hasProcess = claim != null && claim.processNode != null;
         boolean ready = world.isReady(id);
-        return new PodSeen(id, World.NAMES.pod(id), member.uid, member.begun ? "127.0.0.1" : null, member.node,
+        return new ObservedPod(id, World.NAMES.pod(id), member.uid, member.begun ? "127.0.0.1" : null, member.node,
                 world.owner.controls(member.pod.getMetadata()), member.ended,
                 (member.ended || member.terminating) && !hasProcess, member.terminating, ready,
                 member.pod.getMetadata().getAnnotations().get(Labels.INPUT_HASH),
@@ -69,7 +75,7 @@ final class Picture {
                 Desired.claimUid(member.pod), Desired.admission(member.pod), member.begun);
     }
 
-    private @Nullable String trouble(int id, World.Member member, @Nullable ModelClaim claim) {
+    private @Nullable String trouble(int id, World.Member member, @Nullable ModelPvc claim) {
         if (member.ended) {
             return world.rejected.contains(id) ? "its node does not take it (OutOfcpu)" : null;
         }
@@ -108,8 +114,8 @@ final class Picture {
         return cutOffMs;
     }
 
-    private Answer answer(int id, World.Member member) {
-        ModelClaim claim = Objects.requireNonNull(world.claims.get(id));
+    private MemberReport answer(int id, World.Member member) {
+        ModelPvc claim = Objects.requireNonNull(world.claims.get(id));
         boolean inSync = world.inSync(id);
         Role role = !inSync
                 ? Role.LOOKING
@@ -119,10 +125,10 @@ final class Picture {
                         List.copyOf(world.observers), false, List.of())
                 : Committed.NONE;
         String stayOut = claim.diskOf == null && !world.voters.isEmpty() ? "its disk is empty" : null;
-        return new Answer(world.nowMs, member.uid, world.newer.contains(id) ? "v2" : "v1", "0.1.0",
+        return new MemberReport(world.nowMs, member.uid, world.newer.contains(id) ? "v2" : "v1", "0.1.0",
                 claim.identity.clusterId(), role,
                 inSync ? world.leader : 0, 1, claim.logged, committed, claim.diskOf != null, inSync, stayOut,
                 World.supportedLevel(World.image(member)), member.settings, null,
-                new Answer.Disk(world.full.contains(id), world.full.size() > world.voters.size() / 2), false);
+                new MemberReport.Disk(world.full.contains(id), world.full.size() > world.voters.size() / 2), false);
     }
 }

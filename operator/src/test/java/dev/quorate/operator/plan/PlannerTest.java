@@ -9,9 +9,15 @@ import dev.quorate.operator.desired.Desired;
 import dev.quorate.operator.desired.Identity;
 import dev.quorate.operator.desired.Labels;
 import dev.quorate.operator.desired.Owner;
-import dev.quorate.operator.plan.ClaimSeen.ClaimOwner;
-import dev.quorate.operator.plan.ClaimSeen.NodeSeen;
-import dev.quorate.operator.plan.Problem.Reason;
+import dev.quorate.operator.plan.state.Identities;
+import dev.quorate.operator.plan.state.Observed;
+import dev.quorate.operator.plan.state.ObservedPod;
+import dev.quorate.operator.plan.state.ObservedPvc;
+import dev.quorate.operator.plan.state.ObservedPvc.ClaimOwner;
+import dev.quorate.operator.plan.state.ObservedPvc.NodeSeen;
+import dev.quorate.operator.plan.state.Problem;
+import dev.quorate.operator.plan.state.Problem.Reason;
+import dev.quorate.operator.plan.step.Step;
 import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.ServiceBuilder;
 import java.util.List;
@@ -160,24 +166,25 @@ class PlannerTest {
         assertThat(world.serving()).containsExactly(1, 2, 3);
     }
 
-    private static Observed withPod(Observed seen, PodSeen pod) {
+    private static Observed withPod(Observed seen, ObservedPod pod) {
         return new Observed(0, World.NAMES, OWNER, SPEC, "cr", null, seen.claims(),
                 new TreeMap<>(Map.of(pod.id(), pod)), seen.answers(), seen.objects());
     }
 
     /** A Pod that has ended. */
-    private static PodSeen pod(int id, @Nullable String node, boolean stopped) {
-        return new PodSeen(id, World.NAMES.pod(id), "p" + id, null, node, true, true, stopped, false, false, null, null,
+    private static ObservedPod pod(int id, @Nullable String node, boolean stopped) {
+        return new ObservedPod(id, World.NAMES.pod(id), "p" + id, null, node, true, true, stopped, false, false, null,
+                null,
                 "true", null, 0, false, null, null, null);
     }
 
-    private static Map<Integer, ClaimSeen> founded(NodeSeen node) {
+    private static Map<Integer, ObservedPvc> founded(NodeSeen node) {
         return Map.of(1, claim(1, "cr", "cr", "n", node), 2, claim(2, "cr", "cr", "n", node), 3,
                 claim(3, "cr", "cr", "n", node));
     }
 
     /** All objects but Pods are there. */
-    private static Observed complete(Map<Integer, ClaimSeen> claims) {
+    private static Observed complete(Map<Integer, ObservedPvc> claims) {
         var world = new World(3, OWNER);
         Observed bare = seen("cr", null, claims);
         Step step = Planner.plan(bare).step();
@@ -197,15 +204,16 @@ class PlannerTest {
     }
 
     private static Observed seen(@Nullable String founded, @Nullable String foundAgain,
-            Map<Integer, ClaimSeen> claims) {
-        SortedMap<Integer, ClaimSeen> sorted = new TreeMap<>(claims);
+            Map<Integer, ObservedPvc> claims) {
+        SortedMap<Integer, ObservedPvc> sorted = new TreeMap<>(claims);
         return new Observed(0, World.NAMES, OWNER, SPEC, founded, foundAgain, sorted, new TreeMap<>(),
                 new TreeMap<>(), List.of());
     }
 
-    private static ClaimSeen claim(int id, String clusterId, @Nullable String mark, @Nullable String node,
+    private static ObservedPvc claim(int id, String clusterId, @Nullable String mark, @Nullable String node,
             NodeSeen nodeSeen) {
-        return new ClaimSeen(id, World.NAMES.claim(id), "u" + id, "1", new Identity(clusterId, List.of(1, 2, 3)), mark,
+        return new ObservedPvc(id, World.NAMES.claim(id), "u" + id, "1", new Identity(clusterId, List.of(1, 2, 3)),
+                mark,
                 false, false, false, ClaimOwner.NOBODY, node, nodeSeen, "1Gi", "1Gi", null);
     }
 }

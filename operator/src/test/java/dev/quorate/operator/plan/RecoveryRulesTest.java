@@ -3,8 +3,13 @@ package dev.quorate.operator.plan;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.operator.desired.Owner;
-import dev.quorate.operator.plan.Answer.Committed;
-import dev.quorate.operator.plan.Problem.Reason;
+import dev.quorate.operator.plan.state.Identities;
+import dev.quorate.operator.plan.state.MemberReport;
+import dev.quorate.operator.plan.state.MemberReport.Committed;
+import dev.quorate.operator.plan.state.Membership;
+import dev.quorate.operator.plan.state.Observed;
+import dev.quorate.operator.plan.state.Problem.Reason;
+import dev.quorate.operator.plan.step.Step;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -69,7 +74,7 @@ class RecoveryRulesTest {
     }
 
     private static void moveTo(World world, int id, int node) {
-        ModelClaim claim = Objects.requireNonNull(world.claims.get(id));
+        ModelPvc claim = Objects.requireNonNull(world.claims.get(id));
         claim.home = "node" + node;
         claim.node = claim.home;
         claim.processNode = claim.home;
@@ -206,7 +211,7 @@ class RecoveryRulesTest {
         world.spec = Specs.giveUp(world.spec, List.of(1, 2));
         world.settle();
         assertThat(Planner.plan(world.look()).step()).isInstanceOf(Step.RecoverQuorum.class);
-        Observed empty = answering(world.look(), answer -> new Answer(answer.atMs(), answer.podUid(),
+        Observed empty = answering(world.look(), answer -> new MemberReport(answer.atMs(), answer.podUid(),
                 answer.apiVersion(), answer.version(), answer.clusterId(), answer.role(), 0, 0, 0, Committed.NONE,
                 true, false, null, 1, null), 3);
         assertThat(message(empty)).contains("No member is left");
@@ -235,9 +240,10 @@ class RecoveryRulesTest {
         lose(1, 2, 3);
         world.settle();
         var founders = new Committed(1, 1, 3, List.of(1, 2, 3), List.of(), false, List.of());
-        Observed seen = answering(world.look(), answer -> new Answer(answer.atMs(), answer.podUid(),
-                answer.apiVersion(), answer.version(), answer.clusterId(), Answer.Role.LOOKING, 0, 0, 2, founders,
-                true, false, "a copy", 1, null, new Answer.SetAside(1, 9, false), Answer.Disk.WITH_ROOM, false), 4);
+        Observed seen = answering(world.look(), answer -> new MemberReport(answer.atMs(), answer.podUid(),
+                answer.apiVersion(), answer.version(), answer.clusterId(), MemberReport.Role.LOOKING, 0, 0, 2, founders,
+                true, false, "a copy", 1, null, new MemberReport.SetAside(1, 9, false), MemberReport.Disk.WITH_ROOM,
+                false), 4);
         assertThat(message(seen)).contains("the newest one, that of zk-4").doesNotContain("No member is left");
     }
 
@@ -284,8 +290,8 @@ class RecoveryRulesTest {
     }
 
     private Observed thirdObservesSecond() {
-        return answering(world.look(), answer -> new Answer(answer.atMs(), answer.podUid(), answer.apiVersion(),
-                answer.version(), answer.clusterId(), Answer.Role.LOOKING, 0, 1, 1,
+        return answering(world.look(), answer -> new MemberReport(answer.atMs(), answer.podUid(), answer.apiVersion(),
+                answer.version(), answer.clusterId(), MemberReport.Role.LOOKING, 0, 1, 1,
                 new Committed(1, 1, 3, List.of(2), List.of(3), false, List.of()), true, false, null, 1, null), 3);
     }
 
@@ -294,16 +300,19 @@ class RecoveryRulesTest {
         Observed seen = world.look();
         return answering(seen, answer -> {
             boolean second = answer.equals(seen.answer(2).orElseThrow());
-            return new Answer(answer.atMs(), answer.podUid(), answer.apiVersion(), answer.version(),
-                    answer.clusterId(), Answer.Role.LOOKING, 0, 1, second ? zxid : 8, answer.committed(), true, false,
-                    second ? "another disk" : null, 1, null, null, Answer.Disk.WITH_ROOM, second);
+            return new MemberReport(answer.atMs(), answer.podUid(), answer.apiVersion(), answer.version(),
+                    answer.clusterId(), MemberReport.Role.LOOKING, 0, 1, second ? zxid : 8, answer.committed(), true,
+                    false,
+                    second ? "another disk" : null, 1, null, null, MemberReport.Disk.WITH_ROOM, second);
         }, ids);
     }
 
     private static Observed thirdHasItsOwn(Observed seen, long zxid) {
-        Answer third = seen.answer(3).orElseThrow();
-        Answer own = new Answer(third.atMs(), third.podUid(), third.apiVersion(), third.version(), third.clusterId(),
-                Answer.Role.LOOKING, 0, 1, zxid, new Committed(1, 1, 3, List.of(1, 2, 3), List.of(), false, List.of()),
+        MemberReport third = seen.answer(3).orElseThrow();
+        MemberReport own = new MemberReport(third.atMs(), third.podUid(), third.apiVersion(), third.version(),
+                third.clusterId(),
+                MemberReport.Role.LOOKING, 0, 1, zxid,
+                new Committed(1, 1, 3, List.of(1, 2, 3), List.of(), false, List.of()),
                 true, false, null, 1, null);
         return answering(seen, answer -> answer.equals(third) ? own : answer, 1, 2, 3);
     }
@@ -314,10 +323,10 @@ class RecoveryRulesTest {
             int id = world.pods.entrySet().stream().filter(pod -> pod.getValue().uid.equals(answer.podUid()))
                     .findFirst().orElseThrow().getKey();
             long own = id == takenUp ? zxids[id - 1] : 0;
-            return new Answer(answer.atMs(), answer.podUid(), answer.apiVersion(), answer.version(),
-                    answer.clusterId(), Answer.Role.FOUNDING, 0, own == 0 ? 0 : 1, own,
+            return new MemberReport(answer.atMs(), answer.podUid(), answer.apiVersion(), answer.version(),
+                    answer.clusterId(), MemberReport.Role.FOUNDING, 0, own == 0 ? 0 : 1, own,
                     new Committed(0, 0, 3, List.of(1, 2, 3), List.of(), false, List.of()), false, false, "a copy", 1,
-                    null, new Answer.SetAside(1, zxids[id - 1], false), Answer.Disk.WITH_ROOM, false);
+                    null, new MemberReport.SetAside(1, zxids[id - 1], false), MemberReport.Disk.WITH_ROOM, false);
         }, 1, 2, 3);
     }
 
@@ -330,7 +339,7 @@ class RecoveryRulesTest {
         run();
         lose(1, 2);
         world.settle();
-        Observed seen = answering(world.look(), answer -> new Answer(answer.atMs(), answer.podUid(),
+        Observed seen = answering(world.look(), answer -> new MemberReport(answer.atMs(), answer.podUid(),
                 answer.apiVersion(), answer.version(), answer.clusterId(), answer.role(), 0, 1, 1,
                 new Committed(1, 1, 4, List.of(1, 2, 3), List.of(), true, List.of(1, 2, 4)), true, false, null, 1,
                 null), 3);
@@ -343,8 +352,8 @@ class RecoveryRulesTest {
     }
 
     /** The same picture with changed answers, of these members only. */
-    private static Observed answering(Observed seen, UnaryOperator<Answer> change, Integer... ids) {
-        var answers = new TreeMap<Integer, Answer>();
+    private static Observed answering(Observed seen, UnaryOperator<MemberReport> change, Integer... ids) {
+        var answers = new TreeMap<Integer, MemberReport>();
         for (int id : new TreeSet<>(List.of(ids))) {
             answers.put(id, change.apply(seen.answer(id).orElseThrow()));
         }

@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.crds.StorageSpec;
 import dev.quorate.crds.StorageSpec.ClaimPolicy;
 import dev.quorate.operator.desired.Owner;
+import dev.quorate.operator.plan.state.Observed;
+import dev.quorate.operator.plan.state.ObservedPod;
+import dev.quorate.operator.plan.step.Step;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -27,10 +30,12 @@ class RestartRulesTest {
         var pods = new TreeMap<>(seen.pods());
         var answers = new TreeMap<>(seen.answers());
         for (int id : ids) {
-            pods.computeIfPresent(id, (same, pod) -> new PodSeen(pod.id(), pod.name(), pod.uid(), pod.ip(), pod.node(),
-                    true, false, false, pod.terminating(), false, pod.inputHash(), pod.config(), pod.voterLabel(),
-                    pod.roleLabel(), 3_000_000, false, null, null, pod.inputs(), pod.claimUid(),
-                    pod.admission(), pod.begun()));
+            pods.computeIfPresent(id,
+                    (same, pod) -> new ObservedPod(pod.id(), pod.name(), pod.uid(), pod.ip(), pod.node(),
+                            true, false, false, pod.terminating(), false, pod.inputHash(), pod.config(),
+                            pod.voterLabel(),
+                            pod.roleLabel(), 3_000_000, false, null, null, pod.inputs(), pod.claimUid(),
+                            pod.admission(), pod.begun()));
             answers.remove(id);
         }
         return new Observed(seen.nowMs(), seen.names(), seen.owner(), seen.spec(), seen.founded(), seen.foundAgain(),

@@ -6,17 +6,20 @@ import dev.quorate.crds.EnsembleSpec;
 import dev.quorate.crds.StorageSpec;
 import dev.quorate.operator.desired.Names;
 import dev.quorate.operator.desired.Owner;
-import dev.quorate.operator.plan.Answer.Committed;
-import dev.quorate.operator.plan.Answer.Role;
 import dev.quorate.operator.plan.Roles.Change;
+import dev.quorate.operator.plan.state.MemberReport;
+import dev.quorate.operator.plan.state.MemberReport.Committed;
+import dev.quorate.operator.plan.state.MemberReport.Role;
+import dev.quorate.operator.plan.state.Observed;
+import dev.quorate.operator.plan.state.ObservedPod;
 import java.util.List;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class RolesTest {
-    private final TreeMap<Integer, PodSeen> pods = new TreeMap<>();
-    private final TreeMap<Integer, Answer> answers = new TreeMap<>();
+    private final TreeMap<Integer, ObservedPod> pods = new TreeMap<>();
+    private final TreeMap<Integer, MemberReport> answers = new TreeMap<>();
     private long nowMs;
 
     @Test
@@ -72,9 +75,10 @@ class RolesTest {
     }
 
     private void member(int id, @Nullable String label, boolean ours, Role role, long epoch, boolean inSync) {
-        pods.put(id, new PodSeen(id, "zk-" + id, "uid" + id, "127.0.0.1", "n", ours, false, false, false, true, "h",
+        pods.put(id, new ObservedPod(id, "zk-" + id, "uid" + id, "127.0.0.1", "n", ours, false, false, false, true, "h",
                 "config", "true", label, 0, false, null, null, null));
-        answers.put(id, new Answer(0, "uid" + id, "v1", "0.1.0", "cr", role, inSync ? 1 : 0, epoch, 0, Committed.NONE,
-                true, inSync, null, 1, null));
+        answers.put(id,
+                new MemberReport(0, "uid" + id, "v1", "0.1.0", "cr", role, inSync ? 1 : 0, epoch, 0, Committed.NONE,
+                        true, inSync, null, 1, null));
     }
 }

@@ -5,7 +5,8 @@ import dev.quorate.operator.desired.Desired;
 import dev.quorate.operator.desired.Labels;
 import dev.quorate.operator.desired.Names;
 import dev.quorate.operator.desired.Owner;
-import dev.quorate.operator.plan.ClaimSeen.NodeSeen;
+import dev.quorate.operator.plan.state.Observed;
+import dev.quorate.operator.plan.state.ObservedPvc.NodeSeen;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudget;
@@ -76,7 +77,7 @@ final class World {
     int leader;
     @Nullable
     String founded;
-    final SortedMap<Integer, ModelClaim> claims = new TreeMap<>();
+    final SortedMap<Integer, ModelPvc> claims = new TreeMap<>();
     /** With what members were Ready, by the uids of the Ensemble and of the claim. */
     final Map<String, String> inputs = new TreeMap<>();
     final SortedMap<Integer, Member> pods = new TreeMap<>();
@@ -117,7 +118,7 @@ final class World {
         collectGarbage();
         removeUnusedClaims();
         pods.forEach((id, member) -> {
-            ModelClaim claim = claims.get(id);
+            ModelPvc claim = claims.get(id);
             if (claim != null && !member.ended && !member.terminating) {
                 schedule(id, member, claim);
                 begin(member, claim);
@@ -137,7 +138,7 @@ final class World {
         });
     }
 
-    private void schedule(int id, Member member, ModelClaim claim) {
+    private void schedule(int id, Member member, ModelPvc claim) {
         // A volume keeps its Pod on its node, as local volumes do; a new one is where there is room.
         String home = claim.home != null ? claim.home : roomFor(id);
         if (member.node == null && rejected.contains(id)) {
@@ -148,7 +149,7 @@ final class World {
         }
     }
 
-    private void begin(Member member, ModelClaim claim) {
+    private void begin(Member member, ModelPvc claim) {
         if (member.node != null && !member.begun && !downNodes.contains(member.node) && isAdmitted(member)) {
             check(claim.processNode == null, "a second process on " + claim.uid);
             check(claim.uid.equals(Desired.claimUid(member.pod)), "votes with the data of " + claim.uid);
@@ -194,7 +195,7 @@ final class World {
     }
 
     private void found() {
-        ModelClaim any = claims.values().stream().filter(claim -> !claim.removed).findFirst().orElse(null);
+        ModelPvc any = claims.values().stream().filter(claim -> !claim.removed).findFirst().orElse(null);
         if (any == null) {
             return;
         }
@@ -235,7 +236,7 @@ final class World {
 
     /** Newcomers are in sync, too; whoever was removed is not. */
     boolean inSync(int id) {
-        ModelClaim claim = claims.get(id);
+        ModelPvc claim = claims.get(id);
         return runs(id) && claim != null && claim.diskOf != null && quorumRuns() && !cutOff.contains(id)
                 && (isMember(id) || id > highestId);
     }
@@ -351,7 +352,7 @@ final class World {
     /** Deleted by hand: with a node that answers the process ends first, by force it may live on. */
     void podDeleted(int id) {
         Member member = pods.remove(id);
-        ModelClaim claim = claims.get(id);
+        ModelPvc claim = claims.get(id);
         if (member != null && claim != null && member.begun && !downNodes.contains(member.node)) {
             claim.processNode = null;
         }
@@ -359,7 +360,7 @@ final class World {
 
     void podEnds(int id) {
         Member member = pods.get(id);
-        ModelClaim claim = claims.get(id);
+        ModelPvc claim = claims.get(id);
         if (member != null && claim != null && runs(id)) {
             member.ended = true;
             claim.processNode = null;
@@ -376,7 +377,7 @@ final class World {
 
     /** It stays as long as a Pod uses it that has a node. */
     void claimDeleted(int id) {
-        ModelClaim claim = claims.get(id);
+        ModelPvc claim = claims.get(id);
         if (claim != null) {
             claim.terminating = true;
         }
@@ -464,12 +465,12 @@ final class World {
                         : downNodes.contains(node) ? NodeSeen.NOT_READY : NodeSeen.READY;
     }
 
-    ModelClaim claim(String name) {
+    ModelPvc claim(String name) {
         return Objects.requireNonNull(claimOf(name), name);
     }
 
     @Nullable
-    ModelClaim claimOf(String name) {
+    ModelPvc claimOf(String name) {
         return claims.entrySet().stream().filter(entry -> NAMES.claim(entry.getKey()).equals(name))
                 .map(Map.Entry::getValue).findFirst().orElse(null);
     }

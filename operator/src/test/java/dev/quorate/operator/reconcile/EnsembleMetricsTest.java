@@ -2,30 +2,30 @@ package dev.quorate.operator.reconcile;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.Map;
-import io.fabric8.kubernetes.api.model.SecretBuilder;
-import dev.quorate.operator.desired.Credentials;
 import dev.quorate.crds.EnsembleSpec;
 import dev.quorate.crds.EnsembleStatus;
 import dev.quorate.crds.StorageSpec;
-import dev.quorate.operator.desired.Names;
-import dev.quorate.operator.desired.Owner;
-import dev.quorate.operator.plan.Answer;
-import dev.quorate.operator.plan.Answer.Committed;
-import dev.quorate.operator.plan.Answer.Role;
-import dev.quorate.operator.plan.ClaimSeen;
-import dev.quorate.operator.plan.ClaimSeen.ClaimOwner;
-import dev.quorate.operator.plan.ClaimSeen.NodeSeen;
+import dev.quorate.operator.desired.Credentials;
 import dev.quorate.operator.desired.Identity;
 import dev.quorate.operator.desired.InputHash;
-import dev.quorate.operator.plan.Decision;
-import dev.quorate.operator.plan.Observed;
-import dev.quorate.operator.plan.PodSeen;
-import dev.quorate.operator.plan.Problem;
-import dev.quorate.operator.plan.Step;
+import dev.quorate.operator.desired.Names;
+import dev.quorate.operator.desired.Owner;
+import dev.quorate.operator.plan.state.MemberReport;
+import dev.quorate.operator.plan.state.MemberReport.Committed;
+import dev.quorate.operator.plan.state.MemberReport.Role;
+import dev.quorate.operator.plan.state.Observed;
+import dev.quorate.operator.plan.state.ObservedPod;
+import dev.quorate.operator.plan.state.ObservedPvc;
+import dev.quorate.operator.plan.state.ObservedPvc.ClaimOwner;
+import dev.quorate.operator.plan.state.ObservedPvc.NodeSeen;
+import dev.quorate.operator.plan.state.Problem;
+import dev.quorate.operator.plan.step.Decision;
+import dev.quorate.operator.plan.step.Step;
+import io.fabric8.kubernetes.api.model.SecretBuilder;
 import io.prometheus.client.CollectorRegistry;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -105,21 +105,23 @@ class EnsembleMetricsTest {
 
     /** Three members, of which one runs an older spec, and a Pod that an earlier Ensemble left behind. */
     private Observed seen(int leader) {
-        var claims = new TreeMap<Integer, ClaimSeen>();
-        var pods = new TreeMap<Integer, PodSeen>();
-        var answers = new TreeMap<Integer, Answer>();
+        var claims = new TreeMap<Integer, ObservedPvc>();
+        var pods = new TreeMap<Integer, ObservedPod>();
+        var answers = new TreeMap<Integer, MemberReport>();
         for (int id = 1; id <= 3; id++) {
-            claims.put(id, new ClaimSeen(id, NAMES.claim(id), "c" + id, "1", new Identity("cr", List.of(1, 2, 3)), "cr",
-                    false, false, false, ClaimOwner.NOBODY, null, NodeSeen.READY, "10Gi",
-                    "10Gi", null));
-            pods.put(id, new PodSeen(id, NAMES.pod(id), "p" + id, "10.0.0." + id, "n", true, false, false, false, true,
-                    id == 3 ? "old" : InputHash.of(SPEC), "config", "true", null, 0, false, null, null, null));
-            answers.put(id, new Answer(nowMs, "p" + id, "v1", "0.1.0", "cr",
+            claims.put(id,
+                    new ObservedPvc(id, NAMES.claim(id), "c" + id, "1", new Identity("cr", List.of(1, 2, 3)), "cr",
+                            false, false, false, ClaimOwner.NOBODY, null, NodeSeen.READY, "10Gi",
+                            "10Gi", null));
+            pods.put(id,
+                    new ObservedPod(id, NAMES.pod(id), "p" + id, "10.0.0." + id, "n", true, false, false, false, true,
+                            id == 3 ? "old" : InputHash.of(SPEC), "config", "true", null, 0, false, null, null, null));
+            answers.put(id, new MemberReport(nowMs, "p" + id, "v1", "0.1.0", "cr",
                     id == leader ? Role.LEADER : Role.FOLLOWER, leader, 1, 0,
                     new Committed(1, 1, 3, List.of(1, 2, 3), List.of(), false, List.of()), true, true, null, 1,
                     null));
         }
-        pods.put(4, new PodSeen(4, NAMES.pod(4), "p4", null, "lost", false, false, false, true, false,
+        pods.put(4, new ObservedPod(4, NAMES.pod(4), "p4", null, "lost", false, false, false, true, false,
                 InputHash.of(SPEC), "config", "true", null, 0, false, null, null, null));
         return new Observed(nowMs, NAMES, new Owner("zk", "cr"), SPEC, "cr", null, claims, pods, answers,
                 List.of(new SecretBuilder(Credentials.secret(NAMES, new Owner("zk", "cr"), "k", "t"))

@@ -15,12 +15,12 @@ import dev.quorate.operator.desired.Identity;
 import dev.quorate.operator.desired.InputHash;
 import dev.quorate.operator.desired.Names;
 import dev.quorate.operator.desired.Owner;
-import dev.quorate.operator.plan.ClaimSeen;
-import dev.quorate.operator.plan.ClaimSeen.ClaimOwner;
-import dev.quorate.operator.plan.ClaimSeen.NodeSeen;
-import dev.quorate.operator.plan.Observed;
-import dev.quorate.operator.plan.PodSeen;
-import dev.quorate.operator.plan.Problem.Reason;
+import dev.quorate.operator.plan.state.Observed;
+import dev.quorate.operator.plan.state.ObservedPod;
+import dev.quorate.operator.plan.state.ObservedPvc;
+import dev.quorate.operator.plan.state.ObservedPvc.ClaimOwner;
+import dev.quorate.operator.plan.state.ObservedPvc.NodeSeen;
+import dev.quorate.operator.plan.state.Problem.Reason;
 import dev.quorate.operator.reconcile.Steps.Outcome;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.IntOrString;
@@ -113,14 +113,16 @@ class HeldFieldTest {
     }
 
     private static Observed seen(PodDisruptionBudget budget) {
-        var claims = new TreeMap<Integer, ClaimSeen>();
-        var pods = new TreeMap<Integer, PodSeen>();
+        var claims = new TreeMap<Integer, ObservedPvc>();
+        var pods = new TreeMap<Integer, ObservedPod>();
         for (int id : IDENTITY.founders()) {
-            claims.put(id, new ClaimSeen(id, NAMES.claim(id), "c" + id, "1", IDENTITY, null, false, false, false,
+            claims.put(id, new ObservedPvc(id, NAMES.claim(id), "c" + id, "1", IDENTITY, null, false, false, false,
                     ClaimOwner.NOBODY, "n", NodeSeen.READY, "10Gi", "10Gi", null));
-            pods.put(id, new PodSeen(id, NAMES.pod(id), "p" + id, "10.0.0." + id, "n", true, false, false, false, false,
-                    InputHash.of(SPEC), DESIRED.config().getMetadata().getName(), null, null, 0, false, null, null,
-                    null));
+            pods.put(id,
+                    new ObservedPod(id, NAMES.pod(id), "p" + id, "10.0.0." + id, "n", true, false, false, false, false,
+                            InputHash.of(SPEC), DESIRED.config().getMetadata().getName(), null, null, 0, false, null,
+                            null,
+                            null));
         }
         var objects = new ArrayList<HasMetadata>(DESIRED.prerequisites());
         objects.addAll(DESIRED.surroundings(3));

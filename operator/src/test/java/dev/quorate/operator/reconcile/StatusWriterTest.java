@@ -2,36 +2,36 @@ package dev.quorate.operator.reconcile;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.Map;
-import io.fabric8.kubernetes.api.model.SecretBuilder;
-import dev.quorate.crds.MaintenanceSpec;
-import dev.quorate.crds.MaintenanceWindow;
-import dev.quorate.operator.desired.Credentials;
 import dev.quorate.crds.Condition;
 import dev.quorate.crds.Condition.Status;
 import dev.quorate.crds.EnsembleSpec;
 import dev.quorate.crds.EnsembleStatus;
 import dev.quorate.crds.HealSpec;
+import dev.quorate.crds.MaintenanceSpec;
+import dev.quorate.crds.MaintenanceWindow;
 import dev.quorate.crds.RecoverySpec;
 import dev.quorate.crds.StorageSpec;
+import dev.quorate.operator.desired.Credentials;
 import dev.quorate.operator.desired.Identity;
 import dev.quorate.operator.desired.InputHash;
 import dev.quorate.operator.desired.Names;
 import dev.quorate.operator.desired.Owner;
-import dev.quorate.operator.plan.Answer;
-import dev.quorate.operator.plan.Answer.Committed;
-import dev.quorate.operator.plan.Answer.Role;
-import dev.quorate.operator.plan.ClaimSeen;
-import dev.quorate.operator.plan.ClaimSeen.ClaimOwner;
-import dev.quorate.operator.plan.ClaimSeen.NodeSeen;
-import dev.quorate.operator.plan.Decision;
-import dev.quorate.operator.plan.Observed;
 import dev.quorate.operator.plan.Planner;
-import dev.quorate.operator.plan.PodSeen;
-import dev.quorate.operator.plan.Problem;
-import dev.quorate.operator.plan.Step;
+import dev.quorate.operator.plan.state.MemberReport;
+import dev.quorate.operator.plan.state.MemberReport.Committed;
+import dev.quorate.operator.plan.state.MemberReport.Role;
+import dev.quorate.operator.plan.state.Observed;
+import dev.quorate.operator.plan.state.ObservedPod;
+import dev.quorate.operator.plan.state.ObservedPvc;
+import dev.quorate.operator.plan.state.ObservedPvc.ClaimOwner;
+import dev.quorate.operator.plan.state.ObservedPvc.NodeSeen;
+import dev.quorate.operator.plan.state.Problem;
+import dev.quorate.operator.plan.step.Decision;
+import dev.quorate.operator.plan.step.Step;
+import io.fabric8.kubernetes.api.model.SecretBuilder;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -90,7 +90,7 @@ class StatusWriterTest {
     private static Observed thirdIsRemovedBy(long version) {
         Observed seen = seen(SPEC, Set.of(1, 2, 3), 0);
         var answers = new TreeMap<>(seen.answers());
-        answers.put(3, new Answer(0, "p3", "v1", "0.1.0", "cr", Role.LOOKING, 0, 1, 0,
+        answers.put(3, new MemberReport(0, "p3", "v1", "0.1.0", "cr", Role.LOOKING, 0, 1, 0,
                 new Committed(version, 1, 4, List.of(1, 2, 4), List.of(), false, List.of()), true, false, "removed", 1,
                 null));
         return new Observed(seen.nowMs(), seen.names(), seen.owner(), seen.spec(), seen.founded(), null, seen.claims(),
@@ -116,7 +116,8 @@ class StatusWriterTest {
 
     private static Observed with(Observed seen, Set<Integer> ready) {
         var pods = new TreeMap<>(seen.pods());
-        pods.replaceAll((id, pod) -> new PodSeen(id, pod.name(), pod.uid(), pod.ip(), pod.node(), true, false, false,
+        pods.replaceAll((id, pod) -> new ObservedPod(id, pod.name(), pod.uid(), pod.ip(), pod.node(), true, false,
+                false,
                 false, ready.contains(id), pod.inputHash(), pod.config(), pod.voterLabel(), null, 0, false, null, null,
                 null));
         return new Observed(seen.nowMs(), seen.names(), seen.owner(), seen.spec(), seen.founded(), null, seen.claims(),
@@ -205,21 +206,25 @@ class StatusWriterTest {
 
     /** Three members of which some are in sync, with answers of the given age. */
     private static Observed seen(EnsembleSpec spec, Set<Integer> inSync, long ageMs) {
-        var claims = new TreeMap<Integer, ClaimSeen>();
-        var pods = new TreeMap<Integer, PodSeen>();
-        var answers = new TreeMap<Integer, Answer>();
+        var claims = new TreeMap<Integer, ObservedPvc>();
+        var pods = new TreeMap<Integer, ObservedPod>();
+        var answers = new TreeMap<Integer, MemberReport>();
         for (int id = 1; id <= 3; id++) {
             boolean in = inSync.contains(id);
-            claims.put(id, new ClaimSeen(id, NAMES.claim(id), "c" + id, "1", new Identity("cr", List.of(1, 2, 3)), "cr",
-                    false, false, false, ClaimOwner.NOBODY, null, NodeSeen.READY, "10Gi",
-                    "10Gi", null));
-            pods.put(id, new PodSeen(id, NAMES.pod(id), "p" + id, "10.0.0." + id, "n", true, false, false, false, in,
-                    InputHash.of(SPEC), "config", "true", null, 0, false, null, null, null));
+            claims.put(id,
+                    new ObservedPvc(id, NAMES.claim(id), "c" + id, "1", new Identity("cr", List.of(1, 2, 3)), "cr",
+                            false, false, false, ClaimOwner.NOBODY, null, NodeSeen.READY, "10Gi",
+                            "10Gi", null));
+            pods.put(id,
+                    new ObservedPod(id, NAMES.pod(id), "p" + id, "10.0.0." + id, "n", true, false, false, false, in,
+                            InputHash.of(SPEC), "config", "true", null, 0, false, null, null, null));
             if (in) {
-                answers.put(id, new Answer(0, "p" + id, "v1", "0.1.0", "cr", id == 1 ? Role.LEADER : Role.FOLLOWER, 1,
-                        1, 0, new Committed(1, 1, 3, List.of(1, 2, 3), List.of(), false, List.of()), true, true, null,
-                        1,
-                        null));
+                answers.put(id,
+                        new MemberReport(0, "p" + id, "v1", "0.1.0", "cr", id == 1 ? Role.LEADER : Role.FOLLOWER, 1,
+                                1, 0, new Committed(1, 1, 3, List.of(1, 2, 3), List.of(), false, List.of()), true, true,
+                                null,
+                                1,
+                                null));
             }
         }
         return new Observed(ageMs, NAMES, new Owner("zk", "cr"), spec, "cr", null, claims, pods, answers,

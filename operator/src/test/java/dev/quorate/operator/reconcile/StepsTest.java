@@ -11,11 +11,11 @@ import dev.quorate.operator.act.AdminClient;
 import dev.quorate.operator.desired.Identity;
 import dev.quorate.operator.desired.Names;
 import dev.quorate.operator.desired.Owner;
-import dev.quorate.operator.plan.ClaimSeen;
-import dev.quorate.operator.plan.ClaimSeen.ClaimOwner;
-import dev.quorate.operator.plan.ClaimSeen.NodeSeen;
-import dev.quorate.operator.plan.Observed;
-import dev.quorate.operator.plan.Problem;
+import dev.quorate.operator.plan.state.Observed;
+import dev.quorate.operator.plan.state.ObservedPvc;
+import dev.quorate.operator.plan.state.ObservedPvc.ClaimOwner;
+import dev.quorate.operator.plan.state.ObservedPvc.NodeSeen;
+import dev.quorate.operator.plan.state.Problem;
 import dev.quorate.operator.reconcile.Steps.Outcome;
 import io.fabric8.kubernetes.client.ConfigBuilder;
 import io.fabric8.kubernetes.client.KubernetesClientBuilder;
@@ -89,10 +89,11 @@ class StepsTest {
     }
 
     private static Observed seen() {
-        var claims = new TreeMap<Integer, ClaimSeen>();
+        var claims = new TreeMap<Integer, ObservedPvc>();
         for (int id = 1; id <= 3; id++) {
-            claims.put(id, new ClaimSeen(id, NAMES.claim(id), "c" + id, "1", new Identity("cr", List.of(1, 2, 3)), "cr",
-                    false, false, false, ClaimOwner.NOBODY, null, NodeSeen.READY, "10Gi", "10Gi", null));
+            claims.put(id,
+                    new ObservedPvc(id, NAMES.claim(id), "c" + id, "1", new Identity("cr", List.of(1, 2, 3)), "cr",
+                            false, false, false, ClaimOwner.NOBODY, null, NodeSeen.READY, "10Gi", "10Gi", null));
         }
         return new Observed(0, NAMES, new Owner("zk", "cr"), EnsembleSpec.of(3, "i", StorageSpec.defaults()), "cr",
                 null, claims, new TreeMap<>(), new TreeMap<>(), List.of());

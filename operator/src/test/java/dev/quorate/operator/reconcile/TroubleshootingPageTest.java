@@ -2,8 +2,8 @@ package dev.quorate.operator.reconcile;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorate.operator.plan.Problem;
-import dev.quorate.operator.plan.Step;
+import dev.quorate.operator.plan.state.Problem;
+import dev.quorate.operator.plan.step.Step;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,7 +1,7 @@
 package dev.quorate.sim.check;
 
-import dev.quorate.ensemble.member.Life;
 import dev.quorate.ensemble.member.Status;
+import dev.quorate.ensemble.member.port.DiskWatermark;
 import dev.quorate.ensemble.wire.TxnCodec;
 import dev.quorate.ensemble.zab.Configuration;
 import dev.quorate.ensemble.zab.ConfigurationAt;
@@ -24,7 +24,7 @@ public final class Invariants {
     private final Consumer<Entry> onCommit;
     private final Ledger[] ledgers;
     private final Seen[] seen;
-    private final @Nullable Life[] witnessed;
+    private final @Nullable DiskWatermark[] witnessed;
     /** With which history each established epoch began. */
     private final Map<Long, Long> beginnings = new HashMap<>();
     private final Map<Long, String> leaderOfEpoch = new HashMap<>();
@@ -55,7 +55,7 @@ public final class Invariants {
         this.onCommit = onCommit;
         this.ledgers = new Ledger[members + 1];
         this.seen = new Seen[members + 1];
-        this.witnessed = new Life[members + 1];
+        this.witnessed = new DiskWatermark[members + 1];
         Proposals proposals = new Proposals();
         for (int id = 1; id <= members; id++) {
             ledgers[id] = new Ledger(id, proposals);
@@ -79,7 +79,7 @@ public final class Invariants {
      * A process has started and recovered its disk: whoever is in an epoch has the history that the epoch began with.
      */
     public void started(int member, long incarnation, long boot, Recovered found) {
-        Life start = new Life(member, incarnation, boot, ++starts, found.lastZxid());
+        DiskWatermark start = new DiskWatermark(member, incarnation, boot, ++starts, found.lastZxid());
         seen[member] = new Seen();
         seen[member].incarnation = incarnation;
         seen[member].boot = boot;
@@ -92,7 +92,7 @@ public final class Invariants {
         if (boot == 1) {
             witnessed[member] = null; // an empty disk is judged by what it does, under whichever incarnation
         }
-        Life before = witnessed[member];
+        DiskWatermark before = witnessed[member];
         String evidence = before == null ? null : before.forgottenBy(start);
         Broken.unless(evidence == null, () -> "member %d would pass for put back: %s".formatted(member, evidence));
     }
@@ -103,8 +103,8 @@ public final class Invariants {
     }
 
     /** As another member that hears of everything at once, and forgets nothing. */
-    private void witness(Life now) {
-        Life before = witnessed[now.id()];
+    private void witness(DiskWatermark now) {
+        DiskWatermark before = witnessed[now.id()];
         witnessed[now.id()] = before != null && before.isOnDiskOf(now) && before.zxid() > now.zxid()
                 ? now.at(before.zxid())
                 : now;
@@ -116,7 +116,7 @@ public final class Invariants {
         Seen process = seen[member];
         checkLeader(member, process, view);
         if (process.reachable) {
-            witness(new Life(member, process.incarnation, process.boot, process.nonce, view.keptZxid()));
+            witness(new DiskWatermark(member, process.incarnation, process.boot, process.nonce, view.keptZxid()));
         }
         if (view.committedZxid() != process.committedZxid) {
             checkCommitted(member, process, view.committedZxid());

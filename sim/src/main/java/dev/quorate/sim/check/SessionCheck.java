@@ -1,7 +1,7 @@
 package dev.quorate.sim.check;
 
-import dev.quorate.ensemble.tree.Command;
-import dev.quorate.ensemble.tree.Txn;
+import dev.quorate.ensemble.tree.model.Command;
+import dev.quorate.ensemble.tree.model.Txn;
 import dev.quorate.ensemble.wire.MalformedPacket;
 import dev.quorate.ensemble.wire.TxnCodec;
 import dev.quorate.ensemble.zab.Entry;

@@ -1,9 +1,9 @@
 package dev.quorate.sim.client;
 
-import dev.quorate.ensemble.tree.Command;
-import dev.quorate.ensemble.tree.CreateMode;
-import dev.quorate.ensemble.tree.Origin;
-import dev.quorate.ensemble.tree.Txn;
+import dev.quorate.ensemble.tree.model.Command;
+import dev.quorate.ensemble.tree.model.CreateMode;
+import dev.quorate.ensemble.tree.model.Origin;
+import dev.quorate.ensemble.tree.model.Txn;
 import dev.quorate.ensemble.wire.MalformedPacket;
 import dev.quorate.ensemble.wire.TxnCodec;
 import dev.quorate.ensemble.zab.Entry;

@@ -1,9 +1,9 @@
 package dev.quorate.sim.client;
 
-import dev.quorate.ensemble.tree.EventType;
-import dev.quorate.ensemble.tree.Request;
-import dev.quorate.ensemble.tree.Response;
-import dev.quorate.ensemble.tree.WatchEvent;
+import dev.quorate.ensemble.tree.model.EventType;
+import dev.quorate.ensemble.tree.model.Request;
+import dev.quorate.ensemble.tree.model.Response;
+import dev.quorate.ensemble.tree.model.WatchEvent;
 import dev.quorate.sim.history.Call;
 import dev.quorate.sim.history.Errors;
 import dev.quorate.sim.history.Fired;

@@ -1,10 +1,10 @@
 package dev.quorate.sim.client;
 
-import dev.quorate.ensemble.member.ClientConnection;
-import dev.quorate.ensemble.member.Clients.ClientRequest;
-import dev.quorate.ensemble.tree.Request;
-import dev.quorate.ensemble.tree.Response;
-import dev.quorate.ensemble.tree.WatchEvent;
+import dev.quorate.ensemble.member.port.ClientConnection;
+import dev.quorate.ensemble.member.port.Clients.ClientRequest;
+import dev.quorate.ensemble.tree.model.Request;
+import dev.quorate.ensemble.tree.model.Response;
+import dev.quorate.ensemble.tree.model.WatchEvent;
 import dev.quorate.sim.kernel.Dice;
 import dev.quorate.sim.kernel.Scheduler;
 import dev.quorate.sim.member.SimProcess;

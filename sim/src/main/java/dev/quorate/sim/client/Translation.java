@@ -1,14 +1,14 @@
 package dev.quorate.sim.client;
 
-import dev.quorate.ensemble.tree.Acl;
-import dev.quorate.ensemble.tree.AddWatchMode;
-import dev.quorate.ensemble.tree.Bytes;
-import dev.quorate.ensemble.tree.Command;
-import dev.quorate.ensemble.tree.CreateMode;
-import dev.quorate.ensemble.tree.ErrorCode;
-import dev.quorate.ensemble.tree.Request;
-import dev.quorate.ensemble.tree.Response;
-import dev.quorate.ensemble.tree.Stat;
+import dev.quorate.ensemble.tree.model.Acl;
+import dev.quorate.ensemble.tree.model.AddWatchMode;
+import dev.quorate.ensemble.tree.model.Bytes;
+import dev.quorate.ensemble.tree.model.Command;
+import dev.quorate.ensemble.tree.model.CreateMode;
+import dev.quorate.ensemble.tree.model.ErrorCode;
+import dev.quorate.ensemble.tree.model.Request;
+import dev.quorate.ensemble.tree.model.Response;
+import dev.quorate.ensemble.tree.model.Stat;
 import dev.quorate.sim.history.Call;
 import dev.quorate.sim.history.Result;
 import java.util.ArrayList;

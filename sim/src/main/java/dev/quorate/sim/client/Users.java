@@ -1,9 +1,9 @@
 package dev.quorate.sim.client;
 
-import dev.quorate.ensemble.tree.Acl;
-import dev.quorate.ensemble.tree.Bytes;
-import dev.quorate.ensemble.tree.Identity;
-import dev.quorate.ensemble.tree.Request;
+import dev.quorate.ensemble.tree.model.Acl;
+import dev.quorate.ensemble.tree.model.Bytes;
+import dev.quorate.ensemble.tree.model.Identity;
+import dev.quorate.ensemble.tree.model.Request;
 import dev.quorate.sim.history.Grant;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;

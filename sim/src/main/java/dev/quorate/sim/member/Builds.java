@@ -1,9 +1,9 @@
 package dev.quorate.sim.member;
 
-import dev.quorate.ensemble.tree.Bytes;
-import dev.quorate.ensemble.tree.Command;
 import dev.quorate.ensemble.tree.Levels;
-import dev.quorate.ensemble.tree.Txn;
+import dev.quorate.ensemble.tree.model.Bytes;
+import dev.quorate.ensemble.tree.model.Command;
+import dev.quorate.ensemble.tree.model.Txn;
 import dev.quorate.sim.history.Call;
 
 /**

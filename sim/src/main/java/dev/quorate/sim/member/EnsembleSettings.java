@@ -1,6 +1,6 @@
 package dev.quorate.sim.member;
 
-import dev.quorate.ensemble.member.MemberSettings;
+import dev.quorate.ensemble.member.port.MemberSettings;
 import dev.quorate.ensemble.storage.StorageSettings;
 import dev.quorate.ensemble.zab.PeerSettings;
 import java.util.ArrayList;

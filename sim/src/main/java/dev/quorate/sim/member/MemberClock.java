@@ -1,6 +1,6 @@
 package dev.quorate.sim.member;
 
-import dev.quorate.ensemble.member.Clock;
+import dev.quorate.ensemble.member.port.Clock;
 import dev.quorate.sim.kernel.Dice;
 import dev.quorate.sim.kernel.Scheduler;
 

@@ -1,9 +1,9 @@
 package dev.quorate.sim.member;
 
-import dev.quorate.ensemble.member.Storage;
+import dev.quorate.ensemble.member.port.Storage;
 import dev.quorate.ensemble.zab.Entry;
-import dev.quorate.ensemble.zab.FoundingMember;
 import dev.quorate.ensemble.zab.Hole;
+import dev.quorate.ensemble.zab.InitialMember;
 import dev.quorate.ensemble.zab.Payload;
 import dev.quorate.ensemble.zab.Recovered;
 import dev.quorate.sim.check.Ledger;
@@ -84,7 +84,7 @@ final class ProbedStorage implements Storage {
     }
 
     @Override
-    public void saveFounding(String clusterId, List<FoundingMember> founding) {
+    public void saveFounding(String clusterId, List<InitialMember> founding) {
         storage.saveFounding(clusterId, founding);
     }
 

@@ -1,6 +1,6 @@
 package dev.quorate.sim.member;
 
-import dev.quorate.ensemble.member.Transport;
+import dev.quorate.ensemble.member.port.Transport;
 import dev.quorate.ensemble.zab.Message;
 import dev.quorate.ensemble.zab.PeerInfo;
 import dev.quorate.sim.check.Broken;

@@ -1,12 +1,12 @@
 package dev.quorate.sim.member;
 
-import dev.quorate.ensemble.member.ClientConnection;
-import dev.quorate.ensemble.member.Clients.ClientRequest;
-import dev.quorate.ensemble.tree.Bytes;
-import dev.quorate.ensemble.tree.Command;
-import dev.quorate.ensemble.tree.Request;
-import dev.quorate.ensemble.tree.Response;
-import dev.quorate.ensemble.tree.WatchEvent;
+import dev.quorate.ensemble.member.port.ClientConnection;
+import dev.quorate.ensemble.member.port.Clients.ClientRequest;
+import dev.quorate.ensemble.tree.model.Bytes;
+import dev.quorate.ensemble.tree.model.Command;
+import dev.quorate.ensemble.tree.model.Request;
+import dev.quorate.ensemble.tree.model.Response;
+import dev.quorate.ensemble.tree.model.WatchEvent;
 import java.util.List;
 
 /** Somebody who asks one member for one change of the members, with a session of its own, as the superuser. */

@@ -1,13 +1,13 @@
 package dev.quorate.sim.member;
 
-import dev.quorate.ensemble.member.MemberSettings;
 import dev.quorate.ensemble.member.Status;
-import dev.quorate.ensemble.tree.Outcome;
-import dev.quorate.ensemble.tree.UnknownLevel;
+import dev.quorate.ensemble.member.port.MemberSettings;
+import dev.quorate.ensemble.tree.model.Outcome;
+import dev.quorate.ensemble.tree.model.UnknownLevel;
 import dev.quorate.ensemble.zab.ConfigMember;
 import dev.quorate.ensemble.zab.Configuration;
+import dev.quorate.ensemble.zab.ForcedRecoveryResult;
 import dev.quorate.ensemble.zab.PeerView;
-import dev.quorate.ensemble.zab.Survival;
 import dev.quorate.sim.check.Broken;
 import dev.quorate.sim.disk.DiskOptions;
 import dev.quorate.sim.disk.SimDisk;
@@ -94,7 +94,7 @@ public final class SimMember {
     }
 
     /** Asks it to go on alone, if it runs; {@code told} hears what becomes of that. */
-    public void recover(List<Integer> lost, Consumer<Survival> told) {
+    public void recover(List<Integer> lost, Consumer<ForcedRecoveryResult> told) {
         if (process != null) {
             process.recover(lost, told);
         }

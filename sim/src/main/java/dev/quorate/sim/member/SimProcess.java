@@ -1,21 +1,21 @@
 package dev.quorate.sim.member;
 
-import dev.quorate.ensemble.member.Clients;
 import dev.quorate.ensemble.member.Member;
-import dev.quorate.ensemble.member.MemberSettings;
-import dev.quorate.ensemble.member.RandomSource;
 import dev.quorate.ensemble.member.Status;
-import dev.quorate.ensemble.member.Storage;
-import dev.quorate.ensemble.tree.Command;
-import dev.quorate.ensemble.tree.Outcome;
-import dev.quorate.ensemble.tree.ReadLimits;
-import dev.quorate.ensemble.tree.UnknownLevel;
+import dev.quorate.ensemble.member.port.Clients;
+import dev.quorate.ensemble.member.port.MemberSettings;
+import dev.quorate.ensemble.member.port.RandomSource;
+import dev.quorate.ensemble.member.port.Storage;
 import dev.quorate.ensemble.storage.FileStorage;
 import dev.quorate.ensemble.storage.StorageSettings;
+import dev.quorate.ensemble.tree.model.Command;
+import dev.quorate.ensemble.tree.model.Outcome;
+import dev.quorate.ensemble.tree.model.ReadLimits;
+import dev.quorate.ensemble.tree.model.UnknownLevel;
 import dev.quorate.ensemble.wire.TxnCodec;
 import dev.quorate.ensemble.zab.Configuration;
+import dev.quorate.ensemble.zab.ForcedRecoveryResult;
 import dev.quorate.ensemble.zab.PeerSettings;
-import dev.quorate.ensemble.zab.Survival;
 import dev.quorate.sim.disk.SimDisk;
 import dev.quorate.sim.disk.SimExec;
 import dev.quorate.sim.kernel.Dice;
@@ -128,8 +128,8 @@ public final class SimProcess implements Host {
         }));
     }
 
-    void recover(List<Integer> lost, Consumer<Survival> told) {
-        CompletableFuture<Survival> answer = new CompletableFuture<>();
+    void recover(List<Integer> lost, Consumer<ForcedRecoveryResult> told) {
+        CompletableFuture<ForcedRecoveryResult> answer = new CompletableFuture<>();
         post("recover", 0, lost, () -> started().recover(lost, answer));
         var unused = answer.thenAccept(survival -> {
             world.trace().event(world.scheduler().nowNs(), id(), "admin is told", 0, survival);

@@ -1,6 +1,6 @@
 package dev.quorate.sim.network;
 
-import dev.quorate.ensemble.member.Transport;
+import dev.quorate.ensemble.member.port.Transport;
 import dev.quorate.sim.kernel.Dice;
 import dev.quorate.sim.kernel.Scheduler;
 import java.util.ArrayList;

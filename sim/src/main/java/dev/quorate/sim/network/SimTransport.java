@@ -1,6 +1,6 @@
 package dev.quorate.sim.network;
 
-import dev.quorate.ensemble.member.Transport;
+import dev.quorate.ensemble.member.port.Transport;
 import dev.quorate.ensemble.zab.Message;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,11 +2,11 @@ package dev.quorate.sim.check;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.quorate.ensemble.tree.Bytes;
-import dev.quorate.ensemble.tree.Caller;
-import dev.quorate.ensemble.tree.Command;
-import dev.quorate.ensemble.tree.Origin;
-import dev.quorate.ensemble.tree.Txn;
+import dev.quorate.ensemble.tree.model.Bytes;
+import dev.quorate.ensemble.tree.model.Caller;
+import dev.quorate.ensemble.tree.model.Command;
+import dev.quorate.ensemble.tree.model.Origin;
+import dev.quorate.ensemble.tree.model.Txn;
 import dev.quorate.ensemble.wire.TxnCodec;
 import dev.quorate.ensemble.zab.Entry;
 import org.junit.jupiter.api.BeforeEach;

@@ -2,7 +2,7 @@ package dev.quorate.sim.network;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorate.ensemble.member.Transport;
+import dev.quorate.ensemble.member.port.Transport;
 import dev.quorate.ensemble.zab.Message;
 import dev.quorate.ensemble.zab.PeerInfo;
 import dev.quorate.sim.kernel.Dice;

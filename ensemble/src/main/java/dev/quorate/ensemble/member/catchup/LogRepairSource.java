@@ -1,0 +1,38 @@
+package dev.quorate.ensemble.member.catchup;
+
+import dev.quorate.ensemble.member.port.Storage;
+import dev.quorate.ensemble.member.port.Transport;
+import dev.quorate.ensemble.zab.Effect;
+import dev.quorate.ensemble.zab.Entry;
+import dev.quorate.ensemble.zab.Message;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/** Reads entries for members whose log is damaged. An answer is one piece; who wants more asks again. */
+public final class LogRepairSource {
+    private static final int PIECE_BYTES = 256 << 10;
+
+    private final Storage storage;
+    private final Transport transport;
+    private final Map<Long, Effect.SendRecords> asked = new HashMap<>();
+    private long lastToken;
+
+    public LogRepairSource(Storage storage, Transport transport) {
+        this.storage = storage;
+        this.transport = transport;
+    }
+
+    public void send(Effect.SendRecords effect) {
+        asked.put(++lastToken, effect);
+        storage.readRecords(lastToken, effect.afterZxid(), effect.toZxid(), PIECE_BYTES);
+    }
+
+    public void read(long token, List<Entry> entries) {
+        Effect.SendRecords effect = asked.remove(token);
+        if (effect == null) {
+            throw new IllegalStateException("records were read that nobody asked for");
+        }
+        transport.send(effect.peer(), effect.link(), new Message.Records(effect.afterZxid(), entries));
+    }
+}

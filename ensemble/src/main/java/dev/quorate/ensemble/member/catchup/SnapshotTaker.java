@@ -1,0 +1,153 @@
+package dev.quorate.ensemble.member.catchup;
+
+import dev.quorate.ensemble.member.port.Clock;
+import dev.quorate.ensemble.member.port.MemberSettings;
+import dev.quorate.ensemble.member.port.RandomSource;
+import dev.quorate.ensemble.member.port.Storage;
+import dev.quorate.ensemble.member.replica.Replica;
+import dev.quorate.ensemble.tree.DataTree;
+import dev.quorate.ensemble.wire.SnapshotCodec;
+import dev.quorate.ensemble.zab.Entry;
+import dev.quorate.ensemble.zab.Payload;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Takes snapshots while entries go on being applied: the tree is walked a slice at a time, at the end of each batch,
+ * and the bytes are handed to the disk no faster than it takes them.
+ */
+public final class SnapshotTaker {
+    private static final int SLICE_ZNODES = 256;
+    /** How long the loop may be kept by one turn of the walk; the loop turns at least every 10 ms. */
+    private static final long SLICE_NS = 2_000_000;
+    private static final int PIECE_BYTES = 256 << 10;
+    private static final int MOST_AHEAD_BYTES = 128 << 20;
+    private static final int MAX_UNWRITTEN = 4;
+
+    private final Storage storage;
+    private final Replica replica;
+    private final Clock clock;
+    private final SnapshotPace pace;
+    private long startedMs;
+    private long lastTookMs;
+    private long taken;
+    private int unwritten;
+    private boolean ending;
+    private SnapshotCodec.@Nullable Writer writer;
+    private @Nullable DataTree walked;
+
+    public SnapshotTaker(Storage storage, Replica replica, Clock clock, MemberSettings settings, RandomSource random) {
+        this.storage = storage;
+        this.replica = replica;
+        this.clock = clock;
+        this.pace = new SnapshotPace(random.nextLong(), settings.snapCount());
+    }
+
+    public long taken() {
+        return taken;
+    }
+
+    /** How long the last one took, in milliseconds. */
+    public long lastTookMs() {
+        return lastTookMs;
+    }
+
+    public void applied(List<Entry> entries) {
+        pace.applied(entries);
+    }
+
+    /** A learner waits for one: unless one is being taken, the next is due at once. */
+    public void want() {
+        if (walked == null && !ending) {
+            pace.want();
+        }
+    }
+
+    /**
+     * Does a slice of work if one is due.
+     *
+     * @param committed whether all that the tree holds is known to be committed
+     */
+    public void step(boolean committed) {
+        if (walked == null) {
+            if (committed && !ending && pace.isDue(replica.tree().znodeCount())) {
+                begin();
+            }
+        } else {
+            long untilNs = clock.monotonicNs() + SLICE_NS;
+            while (walked != null && unwritten < MAX_UNWRITTEN && clock.monotonicNs() < untilNs) {
+                walk(walked);
+            }
+        }
+    }
+
+    private void begin() {
+        pace.begun();
+        startedMs = clock.monotonicMs();
+        unwritten = 0;
+        DataTree tree = replica.tree();
+        SnapshotCodec.Writer bytes = new SnapshotCodec.Writer();
+        storage.beginSnapshot(tree.lastZxid(), tree.lastTimeMs());
+        tree.startSnapshot(bytes);
+        writer = bytes;
+        walked = tree;
+    }
+
+    private void walk(DataTree tree) {
+        SnapshotCodec.Writer bytes = writer;
+        if (bytes == null) {
+            throw new IllegalStateException("a walk without a writer");
+        }
+        if (bytes.size() > MOST_AHEAD_BYTES) {
+            abandon(); // what changes goes there first, and the disk can't keep up; the next one may
+            return;
+        }
+        boolean complete = false;
+        for (int i = 0; i < SLICE_ZNODES && bytes.size() < PIECE_BYTES && !complete; i++) {
+            complete = tree.walk(1);
+        }
+        if (bytes.size() >= PIECE_BYTES || complete) {
+            unwritten++;
+            storage.writeSnapshot(new Payload(bytes.take()));
+        }
+        if (complete) {
+            walked = null;
+            writer = null;
+            ending = true;
+            storage.endSnapshot();
+        }
+    }
+
+    public void written() {
+        unwritten--;
+    }
+
+    /** How much room is left on the disk. When it becomes short a snapshot, and what is purged with it, may make some. */
+    public void room(long usableBytes, boolean isShort) {
+        if (pace.room(usableBytes, isShort)) {
+            want();
+        }
+    }
+
+    /** @param whole whether there was room for it */
+    public void done(boolean whole) {
+        ending = false;
+        if (!whole) {
+            return;
+        }
+        taken++;
+        lastTookMs = clock.monotonicMs() - startedMs;
+    }
+
+    /** The tree is about to be replaced: what is under way is dropped. */
+    public void abandon() {
+        ending = false;
+        if (walked == null) {
+            return;
+        }
+        walked.abandonSnapshot();
+        walked = null;
+        writer = null;
+        storage.abandonSnapshot();
+    }
+}

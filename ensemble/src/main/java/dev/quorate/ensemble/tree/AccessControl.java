@@ -1,0 +1,136 @@
+package dev.quorate.ensemble.tree;
+
+import dev.quorate.ensemble.tree.model.Acl;
+import dev.quorate.ensemble.tree.model.Identity;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** The rules of access lists: who may do what, and which lists a znode may be given. */
+final class AccessControl {
+    /** The longest list, counted before and after {@code auth} was replaced. */
+    static final int MAX_LINES = 250;
+
+    /** With more pairs than this to compare, identities are looked up in a table. */
+    private static final int FEW_PAIRS = 200;
+
+    private static final String DIGEST = "digest";
+    private static final String IP = "ip";
+    private static final String AUTH = "auth";
+
+    private AccessControl() {}
+
+    /** @param perms any of these will do */
+    static boolean allowed(List<Acl> acl, int perms, List<Identity> identities) {
+        return (granted(acl, identities) & perms) != 0;
+    }
+
+    /** All that somebody may do. */
+    static int granted(List<Acl> acl, List<Identity> identities) {
+        if (acl.isEmpty()) {
+            return Acl.ALL;
+        }
+        for (int i = 0; i < identities.size(); i++) {
+            if (identities.get(i).scheme().equals(Identity.SUPER.scheme())) {
+                return Acl.ALL;
+            }
+        }
+        Collection<Identity> known = acl.size() * identities.size() > FEW_PAIRS
+                ? new HashSet<>(identities)
+                : identities;
+        int granted = 0;
+        for (int i = 0; i < acl.size(); i++) {
+            Acl line = acl.get(i);
+            if ((line.perms() & ~granted) != 0 && fits(line.identity(), identities, known)) {
+                granted |= line.perms();
+            }
+        }
+        return granted;
+    }
+
+    /**
+     * The list that a znode gets when a client asks for one: without repetitions, {@code auth} replaced by what the
+     * client proved to be. Null when it is not a valid list, or too long a one: it would take the time of every request
+     * that meets it.
+     */
+    static @Nullable List<Acl> resolve(List<Acl> asked, List<Identity> identities) {
+        if (asked.size() == 1 && asked.getFirst().equals(Acl.OPEN.getFirst())) {
+            return Acl.OPEN;
+        }
+        if (asked.size() > MAX_LINES) {
+            return null;
+        }
+        List<Acl> resolved = new ArrayList<>(asked.size());
+        for (int i = 0; i < asked.size(); i++) {
+            Acl line = asked.get(i);
+            if (asked.indexOf(line) < i) {
+                continue;
+            }
+            if (line.identity().scheme().equals(AUTH)) {
+                if (!expand(line.perms(), identities, resolved)) {
+                    return null;
+                }
+            } else if (valid(line.identity())) {
+                resolved.add(line);
+            } else {
+                return null;
+            }
+        }
+        return resolved.isEmpty() || resolved.size() > MAX_LINES ? null : resolved;
+    }
+
+    /** The list as somebody may see it who may not change it: the hashes of digests are hidden. */
+    static List<Acl> masked(List<Acl> acl) {
+        List<Acl> masked = new ArrayList<>(acl.size());
+        for (Acl line : acl) {
+            Identity identity = line.identity();
+            int colon = identity.id().indexOf(':');
+            masked.add(identity.scheme().equals(DIGEST) && colon >= 0
+                    ? new Acl(line.perms(), new Identity(DIGEST, identity.id().substring(0, colon) + ":x"))
+                    : line);
+        }
+        return masked;
+    }
+
+    private static boolean expand(int perms, List<Identity> identities, List<Acl> into) {
+        boolean any = false;
+        for (Identity identity : identities) {
+            if (identity.scheme().equals(DIGEST)) {
+                into.add(new Acl(perms, identity));
+                any = true;
+            }
+        }
+        return any;
+    }
+
+    private static boolean valid(Identity identity) {
+        return switch (identity.scheme()) {
+            case "world" -> identity.equals(Identity.ANYONE);
+            case DIGEST -> identity.id().split(":", -1).length == 2;
+            case IP -> IpScheme.valid(identity.id());
+            default -> false;
+        };
+    }
+
+    /** @param known the same identities, to look them up */
+    private static boolean fits(Identity wanted, List<Identity> identities, Collection<Identity> known) {
+        return switch (wanted.scheme()) {
+            case "world" -> wanted.equals(Identity.ANYONE);
+            case DIGEST -> known.contains(wanted);
+            case IP -> comesFrom(wanted.id(), identities);
+            default -> false;
+        };
+    }
+
+    private static boolean comesFrom(String addresses, List<Identity> identities) {
+        for (int i = 0; i < identities.size(); i++) {
+            Identity identity = identities.get(i);
+            if (identity.scheme().equals(IP) && IpScheme.matches(identity.id(), addresses)) {
+                return true;
+            }
+        }
+        return false;
+    }
+}

@@ -1,0 +1,36 @@
+package dev.quorate.ensemble.tree.model;
+
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One line of an access list: what an identity may do.
+ *
+ * @param perms any of the permission bits
+ */
+public record Acl(int perms, Identity identity) {
+    public static final int READ = 1;
+    public static final int WRITE = 2;
+    public static final int CREATE = 4;
+    public static final int DELETE = 8;
+    public static final int ADMIN = 16;
+    public static final int ALL = 31;
+
+    /** Everybody may do everything. */
+    public static final List<Acl> OPEN = List.of(new Acl(ALL, Identity.ANYONE));
+
+    /** Everybody may read. */
+    public static final List<Acl> READ_ONLY = List.of(new Acl(READ, Identity.ANYONE));
+
+    // Written out: a record's own ones are put together at first use, which takes a twentieth of a member's start.
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof Acl acl && perms == acl.perms && identity.equals(acl.identity);
+    }
+
+    @Override
+    public int hashCode() {
+        return 31 * perms + identity.hashCode();
+    }
+}

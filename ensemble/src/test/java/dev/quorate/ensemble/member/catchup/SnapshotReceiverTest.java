@@ -1,0 +1,85 @@
+package dev.quorate.ensemble.member.catchup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorate.ensemble.member.ManualClock;
+import dev.quorate.ensemble.member.health.SlowDisk;
+import dev.quorate.ensemble.member.port.Storage;
+import dev.quorate.ensemble.member.replica.Replica;
+import dev.quorate.ensemble.tree.DataTree;
+import dev.quorate.ensemble.tree.Levels;
+import dev.quorate.ensemble.tree.model.Acl;
+import dev.quorate.ensemble.tree.model.Bytes;
+import dev.quorate.ensemble.tree.model.Caller;
+import dev.quorate.ensemble.tree.model.Command;
+import dev.quorate.ensemble.tree.model.CreateMode;
+import dev.quorate.ensemble.tree.model.Origin;
+import dev.quorate.ensemble.tree.model.Txn;
+import dev.quorate.ensemble.wire.SnapshotCodec;
+import dev.quorate.ensemble.zab.ConfigMember;
+import dev.quorate.ensemble.zab.Effect;
+import dev.quorate.ensemble.zab.Message;
+import dev.quorate.ensemble.zab.Payload;
+import java.lang.reflect.Proxy;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class SnapshotReceiverTest {
+    private static final int GENERATION = 7;
+
+    private final List<String> asked = new ArrayList<>();
+    private final Storage storage = (Storage) Proxy.newProxyInstance(Storage.class.getClassLoader(),
+            new Class<?>[]{Storage.class}, (proxy, method, arguments) -> {
+                asked.add(method.getName());
+                return null;
+            });
+    private final Replica replica = new Replica(event -> {}, Levels.KNOWN);
+    private final SnapshotReceiver receiver = new SnapshotReceiver(storage, replica, new SlowDisk(),
+            new ManualClock());
+
+    /** Of millions of znodes it takes longer than a leader waits for a word. */
+    @Test
+    void aLargeTreeIsMadeInPieces() {
+        int pieces = 3;
+        receiver.begin(GENERATION);
+        receiver.received(snapshot(pieces * Replica.ZNODES_AT_A_TIME));
+        for (int piece = 1; piece < pieces; piece++) {
+            receiver.tick();
+            assertThat(asked).doesNotContain("endStaging");
+        }
+        receiver.tick();
+        assertThat(asked).contains("endStaging");
+        receiver.tick();
+        assertThat(asked).containsOnlyOnce("endStaging");
+        replica.install();
+        assertThat(replica.tree().znodeCount()).isGreaterThan(pieces * Replica.ZNODES_AT_A_TIME);
+    }
+
+    /** The log that the leader was to send is gone there: its tree would be loaded for nothing. */
+    @Test
+    void aSnapshotEndsARefill() {
+        receiver.refill(new Effect.Refill(GENERATION, 5));
+        receiver.saveEpochs(new Effect.SaveEpochs(GENERATION, 2, 2));
+        assertThat(receiver.takeRefilled()).isTrue();
+        receiver.refill(new Effect.Refill(GENERATION, 5));
+        receiver.begin(GENERATION);
+        receiver.saveEpochs(new Effect.SaveEpochs(GENERATION, 3, 3));
+        assertThat(receiver.takeRefilled()).isFalse();
+    }
+
+    private static Message.SnapshotChunk snapshot(int znodes) {
+        var tree = new DataTree(event -> {}, Levels.KNOWN);
+        var origin = new Origin(1, 77, 1);
+        var founders = List.of(new ConfigMember(1, 11, true, "a:2888:3888:participant;0.0.0.0:2181"));
+        tree.apply(1, 0, new Txn(origin, 1, Caller.ENSEMBLE, new Command.Found(1, "c", Bytes.utf8("key"), founders)));
+        for (int i = 2; i <= znodes + 1; i++) {
+            tree.apply(i, 0, new Txn(origin, i, Caller.ENSEMBLE,
+                    new Command.Create("/n" + i, null, Acl.OPEN, CreateMode.PERSISTENT)));
+        }
+        var writer = new SnapshotCodec.Writer();
+        tree.startSnapshot(writer);
+        tree.walk(Integer.MAX_VALUE);
+        return new Message.SnapshotChunk(znodes + 1, 0, new Payload(writer.take()), true);
+    }
+}

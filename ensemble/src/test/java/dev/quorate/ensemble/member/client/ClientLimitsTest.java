@@ -1,0 +1,95 @@
+package dev.quorate.ensemble.member.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertTimeout;
+
+import dev.quorate.ensemble.member.port.Clients;
+import dev.quorate.ensemble.tree.model.Acl;
+import dev.quorate.ensemble.tree.model.Bytes;
+import dev.quorate.ensemble.tree.model.Caller;
+import dev.quorate.ensemble.tree.model.Command;
+import dev.quorate.ensemble.tree.model.CreateMode;
+import dev.quorate.ensemble.tree.model.Identity;
+import dev.quorate.ensemble.tree.model.Request;
+import dev.quorate.ensemble.tree.model.WatchEvent;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** What one client asks for costs others neither service nor memory, and itself no event. */
+class ClientLimitsTest extends ClientRig {
+    private static Request set(String path, int bytes) {
+        return new Request.Write(new Command.SetData(path, new Bytes(new byte[bytes]), -1), Request.ReplyShape.PLAIN);
+    }
+
+    @Test
+    void whatClientsThatHaveLeftWantedWrittenHasALimit() {
+        RecordedConnection polite = connect();
+        for (RecordedConnection rude : List.of(connect(), connect(), connect())) {
+            send(rude, set("/a", 900_000), set("/a", 900_000));
+            clients.disconnected(rude);
+        }
+        assertThat(forwarder.bytes()).isBetween(MAX_BYTES, MAX_BYTES + 1_000_000);
+        RecordedConnection next = new RecordedConnection();
+        clients.connect(next, 0, TIMEOUT_MS, 0, new byte[16]);
+        assertThat(next.closed).as("a session").isTrue();
+        send(polite, new Request.Ping());
+        assertThat(polite.closed).as("who writes nothing").isFalse();
+        send(polite, create("/b"));
+        assertThat(polite.closed).as("who writes").isTrue();
+    }
+
+    /** Each of many reads behind a write is estimated when it comes in, whoever else waits. */
+    @Test
+    void longAnswersCostNothingBeforeTheyAreDue() {
+        RecordedConnection connection = connect();
+        for (int i = 0; i < 2000; i++) {
+            send(connection, new Request.Write(new Command.Create("/e" + i, Bytes.utf8(""), Acl.OPEN,
+                    CreateMode.EPHEMERAL), Request.ReplyShape.PLAIN));
+            commitNext();
+        }
+        Caller caller = new Caller(connection.sessionId, List.of());
+        assertTimeout(Duration.ofSeconds(1), () -> {
+            for (int i = 0; i < 100_000; i++) {
+                assertThat(replica.tree().replyBytes(new Request.GetEphemerals(""), caller)).isGreaterThan(50_000);
+            }
+        });
+    }
+
+    /** It is answered only when the change is done, long after it was ordered: a read in between must not see what follows. */
+    @Test
+    void aWriteBehindAChangeOfTheMembersWaitsForIt() {
+        ClientTable reconfigurable = new ClientTable(settings(true), clock, forwarder, syncs, replica, room);
+        reconfigurable.serving(true);
+        RecordedConnection connection = new RecordedConnection();
+        reconfigurable.connect(connection, 0, TIMEOUT_MS, 0, new byte[16]);
+        commitNext();
+        Command reconfig = new Command.Reconfig("", "2", null, -1);
+        reconfigurable.requests(connection, List.of(new Clients.ClientRequest(1, create("/a")),
+                new Clients.ClientRequest(2, new Request.Write(reconfig, Request.ReplyShape.PLAIN)),
+                new Clients.ClientRequest(3, new Request.Exists("/b", false)),
+                new Clients.ClientRequest(4, create("/b")), new Clients.ClientRequest(5, create("/c"))));
+        commitNext();
+        assertThat(forwarder.size()).as("only the change is under way").isOne();
+        commitNext();
+        assertThat(connection.replies()).hasSize(3);
+        commitNext();
+        commitNext();
+        assertThat(connection.replies()).extracting(RecordedConnection.Reply::xid).containsExactly(1, 2, 3, 4, 5);
+    }
+
+    /** The watch was asked for before the client proved who it is, and set after that. */
+    @Test
+    void anEventIsForWhoTheClientIsNow() {
+        RecordedConnection connection = connect();
+        clients.serving(false);
+        send(connection, new Request.Exists("/s", true), new Request.Auth(0, "digest", Bytes.utf8("joe:secret")));
+        clients.serving(true);
+        Identity joe = new Identity("digest", "joe:oesAybBun9icKJjQSTRN8OBueSc=");
+        RecordedConnection other = connect();
+        send(other, new Request.Write(new Command.Create("/s", Bytes.utf8(""), List.of(new Acl(Acl.READ, joe)),
+                CreateMode.PERSISTENT), Request.ReplyShape.PLAIN));
+        commitNext();
+        assertThat(connection.sent).anyMatch(WatchEvent.class::isInstance);
+    }
+}

@@ -1,0 +1,102 @@
+package dev.quorate.ensemble.member.client;
+
+import dev.quorate.ensemble.member.ManualClock;
+import dev.quorate.ensemble.member.health.DiskPressure;
+import dev.quorate.ensemble.member.port.Clients.ClientRequest;
+import dev.quorate.ensemble.member.port.MemberSettings;
+import dev.quorate.ensemble.member.replica.Forwarder;
+import dev.quorate.ensemble.member.replica.Replica;
+import dev.quorate.ensemble.tree.Levels;
+import dev.quorate.ensemble.tree.model.Acl;
+import dev.quorate.ensemble.tree.model.Bytes;
+import dev.quorate.ensemble.tree.model.Caller;
+import dev.quorate.ensemble.tree.model.Command;
+import dev.quorate.ensemble.tree.model.CreateMode;
+import dev.quorate.ensemble.tree.model.Origin;
+import dev.quorate.ensemble.tree.model.Outcome;
+import dev.quorate.ensemble.tree.model.ReadLimits;
+import dev.quorate.ensemble.tree.model.Request;
+import dev.quorate.ensemble.tree.model.Txn;
+import dev.quorate.ensemble.tree.model.WatchEvent;
+import dev.quorate.ensemble.wire.TxnCodec;
+import dev.quorate.ensemble.zab.ConfigMember;
+import dev.quorate.ensemble.zab.Entry;
+import dev.quorate.ensemble.zab.Payload;
+import dev.quorate.ensemble.zab.Zxid;
+import java.util.ArrayDeque;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+
+/** The clients of one member, whose writes are committed by the test, one at a time. */
+abstract class ClientRig {
+    static final int TIMEOUT_MS = 6000;
+    static final long MAX_BYTES = 4 << 20;
+    static final ReadLimits LIMITS = new ReadLimits(1 << 20, 1000);
+
+    final ManualClock clock = new ManualClock();
+    final Forwarder forwarder = new Forwarder(new Origin(1, 7, 1));
+    final Syncs syncs = new Syncs();
+    final Replica replica = new Replica(this::fired, Levels.KNOWN);
+    final DiskPressure room = new DiskPressure(1, 7);
+    final ClientTable clients = new ClientTable(settings(false), clock, forwarder, syncs, replica, room);
+    final ArrayDeque<Payload> submitted = new ArrayDeque<>();
+    long lastZxid = Zxid.of(1, 0);
+
+    static MemberSettings settings(boolean reconfigEnabled) {
+        return new MemberSettings(1, List.of(), "127.0.0.1:2181", "", 4000,
+                40_000, 100, 1000, 10_000, () -> 100_000, 60_000, 10_000, MAX_BYTES, LIMITS, reconfigEnabled,
+                port -> {}, "", Levels.KNOWN);
+    }
+
+    void fired(WatchEvent event) {
+        clients.fired(event);
+    }
+
+    @BeforeEach
+    void found() {
+        Txn founding = new Txn(new Origin(0, 0, 0), 0, Caller.ENSEMBLE,
+                new Command.Found(1, "test", new Bytes(new byte[32]),
+                        List.of(new ConfigMember(1, 1, true, "127.0.0.1:2888:3888:participant"))));
+        commit(TxnCodec.encode(founding));
+        clients.serving(true);
+    }
+
+    void commit(Payload payload) {
+        Entry entry = new Entry(++lastZxid, clock.nowMs, payload);
+        replica.apply(List.of(entry), (applied, txn, outcome) -> {
+            if (txn.origin().equals(forwarder.origin())) {
+                forwarder.applied(txn.seq(), applied.zxid(), outcome);
+            }
+            if (outcome instanceof Outcome.SessionClosed closed) {
+                clients.sessionLeft(closed.sessionId());
+            }
+        });
+    }
+
+    void commitNext() {
+        forwarder.takeUnsent((firstSeq, payloads) -> submitted.addAll(payloads));
+        commit(submitted.remove());
+    }
+
+    RecordedConnection connect(long sessionId, byte[] password) {
+        RecordedConnection connection = new RecordedConnection();
+        clients.connect(connection, 0, TIMEOUT_MS, sessionId, password);
+        commitNext();
+        return connection;
+    }
+
+    RecordedConnection connect() {
+        return connect(0, new byte[16]);
+    }
+
+    static Request create(String path) {
+        return new Request.Write(new Command.Create(path, Bytes.utf8("x"), Acl.OPEN, CreateMode.PERSISTENT),
+                Request.ReplyShape.PLAIN);
+    }
+
+    void send(RecordedConnection connection, Request... requests) {
+        int[] xid = {connection.sent.size() + 1};
+        clients.requests(connection,
+                List.of(requests).stream().map(each -> new ClientRequest(xid[0]++, each)).toList());
+    }
+}

@@ -1,0 +1,453 @@
+package dev.quorate.ensemble.member.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorate.ensemble.tree.model.Bytes;
+import dev.quorate.ensemble.tree.model.Caller;
+import dev.quorate.ensemble.tree.model.Command;
+import dev.quorate.ensemble.tree.model.ErrorCode;
+import dev.quorate.ensemble.tree.model.Identity;
+import dev.quorate.ensemble.tree.model.Origin;
+import dev.quorate.ensemble.tree.model.Request;
+import dev.quorate.ensemble.tree.model.Response;
+import dev.quorate.ensemble.tree.model.Txn;
+import dev.quorate.ensemble.tree.model.WatchEvent;
+import dev.quorate.ensemble.wire.MalformedPacket;
+import dev.quorate.ensemble.wire.TxnCodec;
+import dev.quorate.ensemble.zab.Payload;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** Each session's order. */
+class ClientTableTest extends ClientRig {
+    @Test
+    void aNewSessionIsNamedByTheZxidOfItsCreation() {
+        RecordedConnection connection = connect();
+        assertThat(connection.sessionId).isEqualTo(lastZxid);
+        assertThat(connection.timeoutMs).isEqualTo(TIMEOUT_MS);
+        assertThat(connection.password).hasSize(16);
+    }
+
+    @Test
+    void theTimeoutIsNegotiatedWithinBounds() {
+        RecordedConnection connection = new RecordedConnection();
+        clients.connect(connection, 0, 1, 0, new byte[16]);
+        commitNext();
+        assertThat(connection.timeoutMs).isEqualTo(4000);
+    }
+
+    @Test
+    void aReadWaitsForTheSessionsEarlierWriteAndIsAnsweredBeforeALaterOne() {
+        RecordedConnection connection = connect();
+        send(connection, create("/a"), new Request.Exists("/b", false), create("/b"));
+        assertThat(connection.sent).isEmpty();
+        commitNext();
+        assertThat(connection.replies()).hasSize(2);
+        assertThat(connection.replies().get(0).response()).isEqualTo(new Response.Created("/a"));
+        assertThat(connection.replies().get(1).response()).isEqualTo(new Response.Failed(ErrorCode.NO_NODE));
+        commitNext();
+        assertThat(connection.replies().get(2).response()).isEqualTo(new Response.Created("/b"));
+        assertThat(connection.replies().get(2).zxid()).isEqualTo(lastZxid);
+    }
+
+    @Test
+    void aReconfigurationIsRefusedInItsTurnAndNeverOrderedUnlessItIsEnabledHere() {
+        RecordedConnection connection = connect();
+        Command reconfig = new Command.Reconfig("", "2", null, -1);
+        send(connection, create("/a"), new Request.Write(reconfig, Request.ReplyShape.PLAIN), create("/b"));
+        assertThat(connection.sent).isEmpty();
+        commitNext();
+        assertThat(connection.replies()).hasSize(2);
+        assertThat(connection.replies().get(1).response()).isEqualTo(new Response.Failed(ErrorCode.RECONFIG_DISABLED));
+        commitNext();
+        assertThat(connection.replies().get(2).response()).isEqualTo(new Response.Created("/b"));
+    }
+
+    @Test
+    void withoutRoomOnlyWhatGrowsTheDataIsRefusedInItsTurn() {
+        RecordedConnection connection = connect();
+        send(connection, create("/a"));
+        room.refuse(true);
+        Command.Op delete = new Command.Delete("/a", -1);
+        send(connection, create("/b"), multi(new Command.SetData("/a", null, -1), delete),
+                new Request.Exists("/a", false),
+                multi(delete));
+        assertThat(connection.sent).isEmpty();
+        commitNext();
+        assertThat(connection.replies()).extracting(RecordedConnection.Reply::response).startsWith(
+                new Response.Created("/a"), new Response.Failed(ErrorCode.SYSTEM_ERROR),
+                new Response.Failed(ErrorCode.SYSTEM_ERROR));
+        assertThat(connection.replies()).hasSize(4);
+        commitNext();
+        assertThat(connection.replies()).hasSize(5);
+        room.refuse(false);
+        send(connection, create("/b"));
+        commitNext();
+        assertThat(connection.replies().getLast().response()).isEqualTo(new Response.Created("/b"));
+    }
+
+    private static Request multi(Command.Op... ops) {
+        List<Request.ReplyShape> shapes = List.of(ops).stream().map(each -> Request.ReplyShape.PLAIN).toList();
+        return new Request.WriteMulti(new Command.Multi(List.of(ops)), shapes);
+    }
+
+    @Test
+    void readsOfAnotherSessionDoNotWait() {
+        RecordedConnection writer = connect();
+        RecordedConnection reader = connect();
+        send(writer, create("/a"));
+        send(reader, new Request.Exists("/a", false));
+        assertThat(reader.replies()).hasSize(1);
+    }
+
+    @Test
+    void readsWaitWhileTheMemberIsInNoQuorumAndComeInOrder() {
+        RecordedConnection connection = connect();
+        clients.serving(false);
+        send(connection, new Request.Exists("/", false), new Request.Exists("/none", false));
+        assertThat(connection.sent).isEmpty();
+        clients.serving(true);
+        assertThat(connection.replies()).extracting(RecordedConnection.Reply::xid).containsExactly(1, 2);
+    }
+
+    @Test
+    void clientsAreLetGoWhenNoQuorumIsFoundWithinTheLimit() {
+        RecordedConnection connection = connect();
+        clients.serving(false);
+        clock.nowMs += 3_900;
+        clients.tick();
+        assertThat(connection.closed).isFalse();
+        clock.nowMs += 10_000;
+        clients.tick();
+        assertThat(connection.closed).isTrue();
+        RecordedConnection late = new RecordedConnection();
+        clients.connect(late, 0, TIMEOUT_MS, 0, new byte[16]);
+        assertThat(late.closed).isTrue();
+    }
+
+    @Test
+    void whoLetItsClientsGoAdmitsNoneBeforeItServesAgain() {
+        RecordedConnection connection = connect();
+        clients.closeAll();
+        clients.serving(false);
+        assertThat(connection.closed).isTrue();
+        RecordedConnection early = new RecordedConnection();
+        clients.connect(early, 0, TIMEOUT_MS, 0, new byte[16]);
+        assertThat(early.closed).isTrue();
+        clients.serving(true);
+        assertThat(connect().closed).isFalse();
+    }
+
+    @Test
+    void anEventComesAfterTheReplyThatSetItsWatchAndBeforeTheReplyThatShowsTheChange() {
+        RecordedConnection connection = connect();
+        send(connection, new Request.Exists("/a", true), create("/a"), new Request.Exists("/a", false));
+        commitNext();
+        assertThat(connection.sent).hasSize(4);
+        assertThat(connection.sent.get(0)).isInstanceOf(RecordedConnection.Reply.class);
+        assertThat(connection.sent.get(1)).isInstanceOf(WatchEvent.class);
+        assertThat(((RecordedConnection.Reply) connection.sent.get(2)).response())
+                .isEqualTo(new Response.Created("/a"));
+    }
+
+    private void answerSync() {
+        syncs.answered(syncs.takeUnsent().getFirst(), lastZxid);
+        Client released = syncs.releaseNext(replica.tree().lastZxid());
+        assertThat(released).isNotNull();
+        if (released != null) {
+            clients.released(released);
+        }
+    }
+
+    private List<Txn> ordered() {
+        List<Txn> ordered = new ArrayList<>();
+        forwarder.takeUnsent((firstSeq, payloads) -> {
+            for (Payload payload : payloads) {
+                submitted.add(payload);
+                ordered.add(decoded(payload));
+            }
+        });
+        return ordered;
+    }
+
+    private static Txn decoded(Payload payload) {
+        try {
+            return TxnCodec.decode(payload);
+        } catch (MalformedPacket e) {
+            throw new AssertionError(e);
+        }
+    }
+
+    @Test
+    void writesBehindSyncsAreOrderedInTheirPlaces() {
+        RecordedConnection connection = connect();
+        send(connection, create("/a"), new Request.Sync("/"), create("/b"), new Request.Sync("/"), create("/c"));
+        assertThat(ordered()).hasSize(1);
+        commit(submitted.remove());
+        assertThat(ordered()).isEmpty();
+        List<Long> tokens = syncs.takeUnsent();
+        for (long token : tokens) {
+            syncs.answered(token, lastZxid);
+        }
+        for (Client next = syncs.releaseNext(lastZxid); next != null; next = syncs.releaseNext(lastZxid)) {
+            clients.released(next);
+        }
+        assertThat(ordered()).hasSize(1);
+        commit(submitted.remove());
+        assertThat(ordered()).hasSize(1);
+        commit(submitted.remove());
+        assertThat(connection.replies()).extracting(RecordedConnection.Reply::xid).containsExactly(1, 2, 3, 4, 5);
+    }
+
+    @Test
+    void aWriteThatHadToWaitIsOfWhoAskedForItThen() {
+        RecordedConnection connection = connect();
+        send(connection, new Request.Sync("/"), create("/a"),
+                new Request.Auth(0, "digest", Bytes.utf8("later:secret")));
+        answerSync();
+        assertThat(ordered().getFirst().caller().identities()).extracting(Identity::scheme).containsExactly("ip");
+    }
+
+    @Test
+    void whoEndsItsSessionAndLeavesIsTakenAtItsWord() {
+        RecordedConnection connection = connect();
+        send(connection, new Request.Sync("/"), new Request.CloseSession());
+        assertThat(ordered()).isEmpty();
+        clients.disconnected(connection);
+        assertThat(ordered()).extracting(Txn::command)
+                .containsExactly(new Command.CloseSession(connection.sessionId, false));
+    }
+
+    @Test
+    void aSyncHoldsUpWhatComesAfterIt() {
+        RecordedConnection connection = connect();
+        send(connection, new Request.Sync("/"), new Request.Exists("/", false));
+        assertThat(connection.sent).isEmpty();
+        answerSync();
+        assertThat(connection.replies()).hasSize(2);
+    }
+
+    @Test
+    void aWriteIsOrderedOnlyAfterTheSyncAheadOfItWasAnswered() {
+        RecordedConnection connection = connect();
+        send(connection, new Request.Sync("/"), new Request.Exists("/a", false), create("/a"));
+        forwarder.takeUnsent((firstSeq, payloads) -> submitted.addAll(payloads));
+        assertThat(submitted).as("the read would see the write that was asked after it").isEmpty();
+        answerSync();
+        commitNext();
+        assertThat(connection.replies()).extracting(RecordedConnection.Reply::xid).containsExactly(1, 2, 3);
+        assertThat(connection.replies().get(1).response()).isEqualTo(new Response.Failed(ErrorCode.NO_NODE));
+    }
+
+    @Test
+    void aWriteIsOrderedOnlyAfterAReadThatWaitsForAQuorum() {
+        RecordedConnection connection = connect();
+        clients.serving(false);
+        send(connection, new Request.Exists("/a", false), create("/a"));
+        forwarder.takeUnsent((firstSeq, payloads) -> submitted.addAll(payloads));
+        assertThat(submitted).isEmpty();
+        clients.serving(true);
+        commitNext();
+        assertThat(connection.replies().get(0).response()).isEqualTo(new Response.Failed(ErrorCode.NO_NODE));
+        assertThat(connection.replies().get(1).response()).isEqualTo(new Response.Created("/a"));
+    }
+
+    @Test
+    void aReadBehindAWriteIsAnsweredWhenThatIsAppliedAlsoOutsideOfAQuorum() {
+        RecordedConnection connection = connect();
+        send(connection, create("/a"), new Request.Exists("/b", false), create("/b"));
+        clients.serving(false);
+        commitNext();
+        commitNext();
+        assertThat(connection.replies()).extracting(RecordedConnection.Reply::xid).containsExactly(1, 2, 3);
+        assertThat(connection.replies().get(1).response()).isEqualTo(new Response.Failed(ErrorCode.NO_NODE));
+    }
+
+    @Test
+    void aSessionIsResumedOnAnotherConnectionAndTheFormerOneEnds() {
+        RecordedConnection first = connect();
+        RecordedConnection second = connect(first.sessionId, first.password);
+        assertThat(second.sessionId).isEqualTo(first.sessionId);
+        assertThat(first.closed).isTrue();
+        assertThat(second.closed).isFalse();
+    }
+
+    @Test
+    void whatTheFormerConnectionStillAsksIsNotOrderedAfterItsSessionCameBack() {
+        RecordedConnection first = connect();
+        clients.connect(new RecordedConnection(), 0, TIMEOUT_MS, first.sessionId, first.password);
+        send(first, create("/late"));
+        commitNext();
+        assertThat(first.closed).isTrue();
+        forwarder.takeUnsent((firstSeq, payloads) -> submitted.addAll(payloads));
+        assertThat(submitted).isEmpty();
+    }
+
+    @Test
+    void whatAConnectionAsksIsOrderedOnceAnotherOneHasFailedToTakeItsSession() {
+        RecordedConnection first = connect();
+        RecordedConnection second = new RecordedConnection();
+        clients.connect(second, 0, TIMEOUT_MS, first.sessionId, first.password);
+        send(first, create("/a"));
+        clients.disconnected(second);
+        commitNext();
+        commitNext();
+        assertThat(first.replies()).hasSize(1);
+        assertThat(first.closed).isFalse();
+    }
+
+    @Test
+    void whoGaveUpBeforeItsSessionWasAskedForKeepsItsConnectionElsewhere() {
+        RecordedConnection kept = connect();
+        RecordedConnection givenUp = new RecordedConnection();
+        clients.connect(givenUp, 0, TIMEOUT_MS, kept.sessionId, kept.password);
+        clients.disconnected(givenUp);
+        commitNext();
+        assertThat(kept.closed).isFalse();
+    }
+
+    @Test
+    void aWrongPasswordIsTreatedLikeAnExpiredSession() {
+        RecordedConnection first = connect();
+        RecordedConnection second = new RecordedConnection();
+        clients.connect(second, 0, TIMEOUT_MS, first.sessionId, new byte[16]);
+        assertThat(second.timeoutMs).isZero();
+        assertThat(second.closed).isTrue();
+        assertThat(first.closed).isFalse();
+        send(first, create("/a"));
+        assertThat(ordered()).as("nothing is ordered for a stranger, and nothing waits for it").hasSize(1);
+    }
+
+    @Test
+    void aClientThatHasSeenMoreThanThisEnsembleHoldsIsSentAway() {
+        RecordedConnection connection = new RecordedConnection();
+        clients.connect(connection, Long.MAX_VALUE, TIMEOUT_MS, 0, new byte[16]);
+        commitNext();
+        assertThat(connection.timeoutMs).isEqualTo(-1);
+        assertThat(connection.closed).isTrue();
+    }
+
+    @Test
+    void closingIsAnsweredAndThenTheConnectionEnds() {
+        RecordedConnection connection = connect();
+        send(connection, new Request.CloseSession());
+        commitNext();
+        assertThat(connection.replies()).hasSize(1);
+        assertThat(connection.closed).isTrue();
+        assertThat(clients.connections()).isZero();
+    }
+
+    @Test
+    void aSessionThatAnotherMemberTookOverIsNotSaidToBeClosed() {
+        RecordedConnection connection = connect();
+        send(connection, new Request.CloseSession());
+        commit(TxnCodec.encode(new Txn(new Origin(2, 2, 1), 1, Caller.ENSEMBLE,
+                new Command.AttachSession(connection.sessionId, new Bytes(connection.password)))));
+        commitNext();
+        assertThat(connection.replies()).singleElement().asString().contains("SESSION_MOVED");
+        assertThat(connection.closed).isTrue();
+        assertThat(replica.tree().sessions()).hasSize(1);
+    }
+
+    @Test
+    void aWrongSchemeFailsAndEndsTheConnectionAGoodDigestIsAdded() {
+        RecordedConnection connection = connect();
+        send(connection, new Request.Auth(0, "digest", Bytes.utf8("me:secret")), new Request.WhoAmI());
+        assertThat(connection.replies().getFirst().xid()).as("its own, which is -4 with most clients").isOne();
+        assertThat(connection.replies().get(1).response().toString()).contains("digest").contains("me");
+        send(connection, new Request.Auth(0, "nonsense", Bytes.utf8("x")));
+        assertThat(connection.replies().get(2).response()).isEqualTo(new Response.Failed(ErrorCode.AUTH_FAILED));
+        assertThat(connection.closed).isTrue();
+    }
+
+    @Test
+    void admissionIsGivenBackForEachAnswer() {
+        RecordedConnection connection = connect();
+        send(connection, new Request.Exists("/", false), new Request.Exists("/", false), create("/a"));
+        clients.flush();
+        assertThat(connection.credit).isEqualTo(2);
+        commitNext();
+        clients.flush();
+        assertThat(connection.credit).isEqualTo(3);
+    }
+
+    @Test
+    void whoTakesWhatItIsSentIsHeard() {
+        RecordedConnection connection = connect();
+        assertThat(clients.heard(clock.nowMs)).containsExactly(connection.sessionId);
+        clients.takes(connection);
+        assertThat(clients.heard(clock.nowMs)).containsExactly(connection.sessionId);
+        clients.takes(new RecordedConnection());
+        assertThat(clients.heard(clock.nowMs)).isEmpty();
+    }
+
+    @Test
+    void heardSessionsAreReportedOnceAndAgainWhenTheReportWasLost() {
+        RecordedConnection connection = connect();
+        assertThat(clients.heard(clock.nowMs)).containsExactly(connection.sessionId);
+        assertThat(clients.heard(clock.nowMs)).isEmpty();
+        clients.reportAgain();
+        assertThat(clients.heard(clock.nowMs)).containsExactly(connection.sessionId);
+    }
+
+    @Test
+    void readsOfAClientThatDoesNotReadWaitUntilItDoes() {
+        RecordedConnection connection = connect();
+        connection.full = true;
+        send(connection, new Request.Exists("/a", false), create("/a"), new Request.Exists("/a", false));
+        assertThat(connection.sent).isEmpty();
+        forwarder.takeUnsent((firstSeq, payloads) -> submitted.addAll(payloads));
+        assertThat(submitted).as("a write behind a read that waits").isEmpty();
+        connection.full = false;
+        clients.drained(connection);
+        assertThat(connection.replies()).hasSize(1);
+        commitNext();
+        assertThat(connection.replies().get(2).response()).isInstanceOf(Response.StatOnly.class);
+    }
+
+    @Test
+    void aReadThatALaterWriteMustNotShowInIsAnsweredInAnyCase() {
+        RecordedConnection connection = connect();
+        send(connection, create("/a"), new Request.Exists("/b", false), create("/b"));
+        connection.full = true;
+        commitNext();
+        assertThat(connection.replies().get(1).response()).isEqualTo(new Response.Failed(ErrorCode.NO_NODE));
+    }
+
+    @Test
+    void aWriteBehindLongReadsWaitsForThem() {
+        RecordedConnection connection = connect();
+        send(connection, create("/a"));
+        commitNext();
+        send(connection, new Request.Write(new Command.SetData("/a", new Bytes(new byte[700_000]), -1),
+                Request.ReplyShape.PLAIN));
+        commitNext();
+        connection.sent.clear();
+        Request large = new Request.GetData("/a", false);
+        send(connection, create("/w1"), large, large, create("/w2"), new Request.Exists("/w2", false));
+        connection.full = true;
+        commitNext();
+        assertThat(connection.replies()).as("only the write").hasSize(1);
+        forwarder.takeUnsent((firstSeq, payloads) -> submitted.addAll(payloads));
+        assertThat(submitted).isEmpty();
+        connection.full = false;
+        clients.drained(connection);
+        assertThat(connection.replies()).hasSize(3);
+        commitNext();
+        assertThat(connection.replies()).hasSize(5);
+        assertThat(connection.replies().getLast().response()).isInstanceOf(Response.StatOnly.class);
+    }
+
+    @Test
+    void aClientWhoseWatchesCanNotAllBeSetAgainIsLetGo() {
+        RecordedConnection connection = connect();
+        List<String> paths = IntStream.range(0, 20).mapToObj(i -> "/" + i).toList();
+        send(connection, new Request.SetWatches(0, List.of(), paths, List.of(), List.of(), List.of()),
+                create("/a"));
+        assertThat(connection.closed).isTrue();
+        assertThat(forwarder.size()).as("what it asked for behind that is not ordered").isZero();
+        assertThat(connect().closed).isFalse();
+    }
+}

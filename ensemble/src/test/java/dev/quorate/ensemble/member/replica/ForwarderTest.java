@@ -1,0 +1,132 @@
+package dev.quorate.ensemble.member.replica;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorate.ensemble.tree.model.Bytes;
+import dev.quorate.ensemble.tree.model.Caller;
+import dev.quorate.ensemble.tree.model.Command;
+import dev.quorate.ensemble.tree.model.ErrorCode;
+import dev.quorate.ensemble.tree.model.Origin;
+import dev.quorate.ensemble.tree.model.OriginSeq;
+import dev.quorate.ensemble.tree.model.Outcome;
+import dev.quorate.ensemble.wire.MalformedPacket;
+import dev.quorate.ensemble.wire.TxnCodec;
+import dev.quorate.ensemble.zab.Payload;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class ForwarderTest {
+    private static final Origin ORIGIN = new Origin(1, 7, 1);
+
+    private final Forwarder forwarder = new Forwarder(ORIGIN);
+    private final List<String> heard = new ArrayList<>();
+
+    private void submit(String name) {
+        forwarder.submit(Caller.ENSEMBLE, new Command.Delete("/" + name, -1), (zxid, outcome) -> heard.add(name));
+    }
+
+    /** The first sequence number and how many, as {@code 1+3}; empty when nothing is to be sent. */
+    private String taken() {
+        StringBuilder taken = new StringBuilder();
+        forwarder.takeUnsent((firstSeq, payloads) -> taken.append(firstSeq).append('+').append(payloads.size()));
+        return taken.toString();
+    }
+
+    @Test
+    void sendsEachWriteOnceOnAPath() {
+        submit("a");
+        submit("b");
+        assertThat(taken()).isEqualTo("1+2");
+        submit("c");
+        assertThat(taken()).isEqualTo("3+1");
+        assertThat(taken()).isEmpty();
+    }
+
+    @Test
+    void sendsAllThatIsNotAppliedOnANewPath() {
+        submit("a");
+        submit("b");
+        submit("c");
+        taken();
+        forwarder.applied(1, 100, new Outcome.Deleted());
+        forwarder.rewind();
+        assertThat(taken()).isEqualTo("2+2");
+    }
+
+    @Test
+    void tellsEachOutcomeOnceAndInOrder() {
+        submit("a");
+        submit("b");
+        forwarder.applied(1, 100, new Outcome.Deleted());
+        forwarder.applied(1, 101, new Outcome.Skipped());
+        forwarder.applied(2, 102, new Outcome.Deleted());
+        assertThat(heard).containsExactly("a", "b");
+    }
+
+    @Test
+    void doesNotSendWhatWasAppliedBeforeItWasTaken() {
+        submit("a");
+        submit("b");
+        forwarder.rewind();
+        forwarder.applied(1, 100, new Outcome.Deleted());
+        assertThat(taken()).isEqualTo("2+1");
+    }
+
+    @Test
+    void aWriteThatIsTooLongToBeHandedOnFailsAloneAndHoldsUpNothing() throws MalformedPacket {
+        Forwarder narrow = new Forwarder(ORIGIN, 200);
+        List<Outcome> outcomes = new ArrayList<>();
+        narrow.submit(Caller.ENSEMBLE, new Command.Delete("/" + "long".repeat(100), -1),
+                (zxid, it) -> outcomes.add(it));
+        narrow.submit(Caller.ENSEMBLE, new Command.Delete("/a", -1), (zxid, outcome) -> outcomes.add(outcome));
+        List<Payload> sent = new ArrayList<>();
+        narrow.takeUnsent((firstSeq, payloads) -> sent.addAll(payloads));
+        assertThat(sent).hasSize(2).allMatch(payload -> payload.size() <= 200);
+        assertThat(TxnCodec.decode(sent.getFirst()).command()).isInstanceOf(Command.Check.class);
+        narrow.applied(1, 100, new Outcome.Failed(ErrorCode.UNIMPLEMENTED));
+        narrow.applied(2, 101, new Outcome.Deleted());
+        assertThat(outcomes).containsExactly(new Outcome.Failed(ErrorCode.MARSHALLING_ERROR), new Outcome.Deleted());
+    }
+
+    /** A leader that has ordered it already takes no other one for it. */
+    @Test
+    void whatIsWithdrawnIsNotSentAgainButSomethingInItsTurn() throws MalformedPacket {
+        Forwarder.Unapplied given = forwarder.submit(Caller.ENSEMBLE, new Command.Delete("/a", -1),
+                (zxid, outcome) -> heard.add("a"));
+        submit("b");
+        taken();
+        forwarder.withdraw(given);
+        forwarder.rewind();
+        List<Payload> sent = new ArrayList<>();
+        forwarder.takeUnsent((firstSeq, payloads) -> sent.addAll(payloads));
+        assertThat(TxnCodec.decode(sent.get(0)).command()).isInstanceOf(Command.Check.class);
+        assertThat(TxnCodec.decode(sent.get(1)).command()).isInstanceOf(Command.Delete.class);
+    }
+
+    @Test
+    void sendsInPiecesWhileThePathHasRoom() {
+        byte[] long1 = new byte[200_000];
+        for (int i = 0; i < 6; i++) {
+            forwarder.submit(Caller.ENSEMBLE, new Command.SetData("/a", new Bytes(long1), -1), (zxid, outcome) -> {});
+        }
+        List<Integer> pieces = new ArrayList<>();
+        Forwarder.Path path = (firstSeq, payloads) -> pieces.add(payloads.size());
+        forwarder.takeUnsent(() -> pieces.size() < 2, path);
+        assertThat(pieces).containsExactly(2, 2);
+        forwarder.takeUnsent(path);
+        assertThat(pieces).containsExactly(2, 2, 2);
+    }
+
+    @Test
+    void forgetsWhatACommittedSnapshotAlreadyHolds() {
+        submit("a");
+        submit("b");
+        forwarder.skipTo(null);
+        forwarder.skipTo(new OriginSeq(new Origin(1, 7, 2), 2));
+        forwarder.skipTo(new OriginSeq(ORIGIN, 1));
+        forwarder.rewind();
+        assertThat(taken()).isEqualTo("2+1");
+        assertThat(heard).isEmpty();
+    }
+}

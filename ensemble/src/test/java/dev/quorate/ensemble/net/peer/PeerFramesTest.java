@@ -1,0 +1,25 @@
+package dev.quorate.ensemble.net.peer;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorate.ensemble.wire.PeerCodec;
+import dev.quorate.ensemble.wire.TxnCodec;
+import dev.quorate.ensemble.zab.Entry;
+import dev.quorate.ensemble.zab.Message;
+import dev.quorate.ensemble.zab.Payload;
+import io.netty.buffer.Unpooled;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class PeerFramesTest {
+    /** An entry that fits into no frame would never be committed, nor anything behind it. */
+    @Test
+    void theLongestEntryFitsIntoAFrame() {
+        var longest = new Message.Propose(1, List.of(new Entry(1, 1, new Payload(new byte[TxnCodec.MAX_BYTES]))));
+        var out = Unpooled.buffer(PeerCodec.sizeHint(longest) + 64);
+        int start = PeerFrames.begin(PeerFrames.Kind.MESSAGE, out);
+        PeerCodec.encode(longest, out);
+        PeerFrames.end(start, out);
+        assertThat(out.getInt(start)).isGreaterThan(TxnCodec.MAX_BYTES);
+    }
+}

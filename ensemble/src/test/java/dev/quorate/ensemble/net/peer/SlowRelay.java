@@ -1,0 +1,73 @@
+package dev.quorate.ensemble.net.peer;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Semaphore;
+
+/** A way to a port on which what goes there can be held up in the middle. */
+final class SlowRelay implements AutoCloseable {
+    private static final int PIECE_BYTES = 4096;
+
+    private final InetSocketAddress target;
+    private final ServerSocket port = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
+    private final List<Socket> sockets = new CopyOnWriteArrayList<>();
+    private final Semaphore pieces = new Semaphore(Integer.MAX_VALUE);
+
+    SlowRelay(InetSocketAddress target) throws IOException {
+        this.target = target;
+        Thread.ofVirtual().start(this::accept);
+    }
+
+    InetSocketAddress address() {
+        return (InetSocketAddress) port.getLocalSocketAddress();
+    }
+
+    /** From now on nothing goes there by itself. */
+    void hold() {
+        pieces.drainPermits();
+    }
+
+    /** So many pieces of 4 KiB go there. */
+    void passOn(int count) {
+        pieces.release(count);
+    }
+
+    private void accept() {
+        try {
+            while (true) {
+                var near = port.accept();
+                var far = new Socket(target.getAddress(), target.getPort());
+                sockets.addAll(List.of(near, far));
+                Thread.ofVirtual().start(() -> pass(near, far, pieces));
+                Thread.ofVirtual().start(() -> pass(far, near, new Semaphore(Integer.MAX_VALUE)));
+            }
+        } catch (IOException closed) {
+            // The test is over, or who called finds out by itself.
+        }
+    }
+
+    private static void pass(Socket from, Socket to, Semaphore allowed) {
+        byte[] piece = new byte[PIECE_BYTES];
+        try (from; to) {
+            for (int read = from.getInputStream().read(piece); read >= 0; read = from.getInputStream().read(piece)) {
+                allowed.acquireUninterruptibly();
+                to.getOutputStream().write(piece, 0, read);
+            }
+        } catch (IOException closed) {
+            // Both ends are closed.
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        port.close();
+        for (var socket : sockets) {
+            socket.close();
+        }
+    }
+}

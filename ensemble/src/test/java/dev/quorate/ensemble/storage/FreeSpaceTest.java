@@ -1,0 +1,138 @@
+package dev.quorate.ensemble.storage;
+
+import static dev.quorate.ensemble.storage.StorageRig.entries;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorate.ensemble.zab.Zxid;
+import org.junit.jupiter.api.Test;
+
+/** Little room is left on a disk. */
+class FreeSpaceTest {
+    private static final long RESERVE_BYTES = 64 << 10;
+    private static final StorageSettings.Limits LIMITS = new StorageSettings.Limits(4096, 2048, 512, 64 << 10, 2,
+            1 << 20, RESERVE_BYTES);
+
+    private final FakeDisk disk = new FakeDisk();
+    private final StorageRig rig = new StorageRig(disk, StorageRig.settings("cluster", "", false, LIMITS));
+
+    private String look(long usableBytes) {
+        disk.usableBytes(usableBytes);
+        rig.storage.checkRoom();
+        rig.run();
+        return rig.answers.getLast();
+    }
+
+    @Test
+    void shortIsBelowTheReserveAndNotShortIsClearlyAbove() {
+        assertThat(look(RESERVE_BYTES)).isEqualTo("room: " + RESERVE_BYTES);
+        assertThat(look(RESERVE_BYTES - 1)).startsWith("short: ");
+        assertThat(look(RESERVE_BYTES * 5 / 4 - 1)).startsWith("short: ");
+        assertThat(look(RESERVE_BYTES * 5 / 4)).startsWith("room: ");
+    }
+
+    @Test
+    void itIsToldUnaskedWhenMuchWasWritten() {
+        disk.usableBytes(RESERVE_BYTES - 1);
+        rig.append(entries(1, 1, 5));
+        assertThat(rig.answers).noneMatch(answer -> answer.startsWith("short"));
+        rig.append(entries(1, 6, 60));
+        assertThat(rig.answers).anyMatch(answer -> answer.startsWith("short"));
+    }
+
+    @Test
+    void aSnapshotThatDoesNotFitIsDroppedAndWhatCanBeSparedGoes() {
+        rig.appendEach(entries(1, 1, 30)).takeSnapshot(Zxid.of(1, 10), "first").takeSnapshot(Zxid.of(1, 25), "second");
+        long kept = snapshots();
+        long segments = segments();
+        look(RESERVE_BYTES / 4);
+        rig.takeSnapshot(Zxid.of(1, 30), "third");
+        assertThat(rig.failures).isEmpty();
+        assertThat(rig.snapshotsTaken).containsExactly(Zxid.of(1, 10), Zxid.of(1, 25), Zxid.NONE);
+        assertThat(kept).isEqualTo(2);
+        assertThat(snapshots()).isOne();
+        assertThat(segments()).isLessThan(segments);
+        StorageRig again = new StorageRig(disk.copy(), StorageRig.settings("cluster", "", false, LIMITS)).load();
+        assertThat(again.snapshot()).isEqualTo("second");
+        assertThat(again.loadedZxid).isEqualTo(Zxid.of(1, 30));
+    }
+
+    @Test
+    void whoCatchesUpAndTakesNoSnapshotsGivesUpWhatCanBeSpared() {
+        rig.appendEach(entries(1, 1, 30)).takeSnapshot(Zxid.of(1, 10), "first").takeSnapshot(Zxid.of(1, 25), "second");
+        long segments = segments();
+        look(RESERVE_BYTES - 1);
+        assertThat(snapshots()).isOne();
+        assertThat(segments()).isLessThan(segments);
+        disk.restart();
+        StorageRig again = new StorageRig(disk, StorageRig.settings("cluster", "", false, LIMITS)).load();
+        assertThat(again.snapshot()).isEqualTo("second");
+        assertThat(again.loadedZxid).isEqualTo(Zxid.of(1, 30));
+    }
+
+    @Test
+    void theLeadersSnapshotNeedsTheRoomOfOlderOnes() {
+        rig.appendEach(entries(1, 1, 30)).takeSnapshot(Zxid.of(1, 10), "first").takeSnapshot(Zxid.of(1, 25), "second");
+        rig.storage.beginStaging(Zxid.of(3, 1));
+        rig.run();
+        assertThat(snapshots()).as("one, and the one that is being written").isEqualTo(2);
+    }
+
+    @Test
+    void aStartTakesSomeRoomToo() {
+        rig.appendEach(entries(1, 1, 30)).takeSnapshot(Zxid.of(1, 10), "first").takeSnapshot(Zxid.of(1, 25), "second");
+        disk.restart();
+        disk.usableBytes(0);
+        StorageRig again = new StorageRig(disk, StorageRig.settings("cluster", "", false, LIMITS));
+        assertThat(snapshots()).isOne();
+        assertThat(again.load().snapshot()).isEqualTo("second");
+    }
+
+    @Test
+    void aDamagedSnapshotIsNotWhatIsKeptInItsPlace() {
+        rig.appendEach(entries(1, 1, 30)).takeSnapshot(Zxid.of(1, 10), "first").takeSnapshot(Zxid.of(1, 25), "second");
+        rig.idle();
+        disk.restart();
+        String newest = disk.files().stream().filter(name -> name.contains("/snapshot")).toList().getLast();
+        byte[] bytes = disk.bytes(newest).clone();
+        bytes[bytes.length / 2] ^= 1;
+        disk.damage(newest, bytes);
+        StorageRig again = new StorageRig(disk, StorageRig.settings("cluster", "", false, LIMITS)).load();
+        assertThat(again.snapshot()).isEqualTo("first");
+        disk.usableBytes(RESERVE_BYTES / 4);
+        again.takeSnapshot(Zxid.of(1, 30), "third");
+        assertThat(again.snapshotsTaken).containsExactly(Zxid.NONE);
+        disk.restart();
+        StorageRig last = new StorageRig(disk, StorageRig.settings("cluster", "", false, LIMITS)).load();
+        assertThat(last.snapshot()).isEqualTo("first");
+        assertThat(last.loadedZxid).isEqualTo(Zxid.of(1, 30));
+    }
+
+    @Test
+    void aFullDiskOfTheLogDoesNotForbidTheSnapshotThatMakesRoomThere() {
+        rig.appendEach(entries(1, 1, 30));
+        disk.fill("log");
+        long segments = segments();
+        rig.takeSnapshot(Zxid.of(1, 30), "all");
+        assertThat(rig.snapshotsTaken).containsExactly(Zxid.of(1, 30));
+        assertThat(segments()).isLessThan(segments);
+    }
+
+    @Test
+    void withRoomAgainSnapshotsAreTakenAsBefore() {
+        rig.appendEach(entries(1, 1, 30));
+        look(RESERVE_BYTES / 4);
+        rig.takeSnapshot(Zxid.of(1, 10), "first");
+        look(RESERVE_BYTES * 2);
+        rig.takeSnapshot(Zxid.of(1, 20), "second").takeSnapshot(Zxid.of(1, 30), "third");
+        assertThat(rig.snapshotsTaken).containsExactly(Zxid.NONE, Zxid.of(1, 20), Zxid.of(1, 30));
+        assertThat(snapshots()).isEqualTo(2);
+    }
+
+    private long snapshots() {
+        return disk.files().stream().filter(name -> name.contains("/snapshot")).count();
+    }
+
+    private long segments() {
+        return disk.files().stream().filter(name -> name.contains("/log-")).count();
+    }
+}

@@ -1,0 +1,76 @@
+package dev.quorate.operator.act;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.quorate.operator.desired.Desired;
+import dev.quorate.operator.desired.Labels;
+import dev.quorate.operator.desired.Names;
+import dev.quorate.operator.desired.Owner;
+import dev.quorate.operator.plan.step.Step;
+import io.fabric8.kubernetes.client.KubernetesClientException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** What is noted on the claims of members, and what members do not start without. */
+final class PvcAnnotations {
+    private static final Logger LOG = LoggerFactory.getLogger(PvcAnnotations.class);
+
+    private final ApiCalls api;
+
+    PvcAnnotations(ApiCalls api) {
+        this.api = api;
+    }
+
+    /** A note that is refused holds no other one up. */
+    boolean nodes(Step.NoteNodes step, Names names) {
+        KubernetesClientException refusal = null;
+        for (Step.NoteNodes.Note note : step.notes()) {
+            try {
+                node(note, names);
+            } catch (KubernetesClientException e) {
+                refusal = e;
+            }
+        }
+        if (refusal != null) {
+            throw refusal;
+        }
+        return true;
+    }
+
+    private void node(Step.NoteNodes.Note note, Names names) {
+        ObjectNode patch = patch(Labels.NODE, note.node(), Labels.NODE_CLAIM, note.claimUid());
+        ApiCalls.metadata(patch).put("uid", note.claimUid()); // a precondition
+        // Its Pod has a node, so a claim that nobody has deleted by now stays for as long as the Pod.
+        boolean stays = api.patchClaim(names, note.claim(), patch)
+                .filter(claim -> claim.getMetadata().getDeletionTimestamp() == null).isPresent();
+        if (note.waiting() != null && stays) {
+            admit(note.waiting(), names);
+        }
+    }
+
+    private void admit(Step.NoteNodes.Waiting pod, Names names) {
+        api.create(Desired.admission(names, pod.admission(), pod.pod(), pod.podUid()));
+        // A node that looked too early looks again after ten seconds, or when it hears of the Pod.
+        ObjectNode patch = api.annotations(Labels.ADMITTED, "true");
+        ApiCalls.metadata(patch).put("uid", pod.podUid());
+        try {
+            api.client().pods().inNamespace(names.namespace()).withName(pod.pod())
+                    .patch(ApiCalls.merge(Actuator.FIELD_MANAGER), patch.toString());
+        } catch (KubernetesClientException e) {
+            LOG.debug("{} was not marked, and may start later", pod.pod(), e);
+        }
+    }
+
+    boolean inputs(Step.NoteInputs step, Names names, Owner owner) {
+        step.notes().forEach(note -> api.patchClaim(names, note.claim(), patch(Labels.INPUTS,
+                note.inputs() == null ? null : note.inputs().text(), Labels.INPUTS_OF, owner.uid())));
+        return true;
+    }
+
+    /** Whom a note is for goes with it. */
+    private ObjectNode patch(String key, @Nullable String value, String forKey, String forWhom) {
+        ObjectNode patch = api.annotations(key, value);
+        ApiCalls.metadata(patch).withObjectProperty("annotations").put(forKey, value == null ? null : forWhom);
+        return patch;
+    }
+}

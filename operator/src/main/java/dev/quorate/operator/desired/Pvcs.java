@@ -1,0 +1,37 @@
+package dev.quorate.operator.desired;
+
+import dev.quorate.crds.EnsembleSpec;
+import dev.quorate.crds.StorageSpec.AccessMode;
+import dev.quorate.crds.StorageSpec.ClaimPolicy;
+import io.fabric8.kubernetes.api.model.OwnerReference;
+import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
+import io.fabric8.kubernetes.api.model.PersistentVolumeClaimBuilder;
+import io.fabric8.kubernetes.api.model.Quantity;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+
+/** The claims of the members. They outlive everything else, so they carry what must last. */
+final class Pvcs {
+    private Pvcs() {}
+
+    static PersistentVolumeClaim claim(Names names, Owner owner, EnsembleSpec spec, Identity identity, int id) {
+        List<OwnerReference> owners = spec.storage().claimPolicy() == ClaimPolicy.Delete
+                ? List.of(owner.reference())
+                : List.of();
+        var annotations = new TreeMap<>(
+                Map.of(Labels.CLUSTER_ID, identity.clusterId(), Labels.FOUNDERS, identity.foundersText()));
+        if (spec.storage().className() != null) {
+            annotations.put(Labels.STORAGE_CLASS, spec.storage().className());
+        }
+        var labels = new TreeMap<>(
+                Map.of(Labels.ENSEMBLE, names.ensemble(), Labels.MEMBER_ID, Integer.toString(id)));
+        AccessMode accessMode = Objects.requireNonNullElse(spec.storage().accessMode(), AccessMode.ReadWriteOnce);
+        return new PersistentVolumeClaimBuilder().withNewMetadata().withName(names.claim(id))
+                .withNamespace(names.namespace()).withLabels(labels).withAnnotations(annotations)
+                .withOwnerReferences(owners).endMetadata().withNewSpec().withAccessModes(accessMode.name())
+                .withStorageClassName(spec.storage().className()).withNewResources()
+                .withRequests(Map.of("storage", new Quantity(spec.storage().size()))).endResources().endSpec().build();
+    }
+}

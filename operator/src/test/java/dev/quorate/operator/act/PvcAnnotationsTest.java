@@ -1,0 +1,58 @@
+package dev.quorate.operator.act;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.quorate.operator.act.FixedApi.Reply;
+import dev.quorate.operator.plan.step.Step;
+import dev.quorate.operator.plan.step.Step.NoteNodes.Note;
+import dev.quorate.operator.plan.step.Step.NoteNodes.Waiting;
+import io.fabric8.kubernetes.client.KubernetesClientException;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** A Pod that has a node is let start. */
+class PvcAnnotationsTest {
+    private final List<String> changes = new ArrayList<>();
+
+    /** @param claim what the API server answers to the note on the claim */
+    private void note(Reply claim) throws IOException {
+        try (var api = new FixedApi(request -> {
+            String path = request.getRequestURI().getPath();
+            String name = path.substring(path.lastIndexOf('/') + 1);
+            if (!request.getRequestMethod().equals("GET")) {
+                changes.add(name + " " + new String(request.getRequestBody().readAllBytes(), StandardCharsets.UTF_8));
+            }
+            return request.getRequestMethod().equals("PATCH") && name.equals("data-zk-1")
+                    ? claim
+                    : Reply.ok("{\"metadata\":{\"name\":\"" + name + "\"}}");
+        })) {
+            api.perform(new Step.NoteNodes(List.of(new Note("data-zk-1", "c", "n",
+                    new Waiting("zk-1", "p", "zk-admission-1")))));
+        }
+    }
+
+    @Test
+    void onceThatIsNotedOnTheClaimThatItWasMadeFor() throws IOException {
+        note(Reply.ok("{\"metadata\":{\"name\":\"data-zk-1\"}}"));
+        assertThat(changes).hasSize(3);
+        assertThat(changes.get(0)).startsWith("data-zk-1 ").contains("\"quorate.dev/node\":\"n\"", "\"uid\":\"c\"");
+        assertThat(changes.get(1)).startsWith("configmaps ").contains("\"zk-admission-1\"", "\"uid\":\"p\"");
+        assertThat(changes.get(2)).startsWith("zk-1 ").contains("\"quorate.dev/admitted\":\"true\"");
+    }
+
+    @Test
+    void notIfAnotherOneWasPutBackMeanwhile() {
+        assertThatThrownBy(() -> note(Reply.refusal(409))).isInstanceOf(KubernetesClientException.class);
+        assertThat(changes).hasSize(1);
+    }
+
+    @Test
+    void notIfItIsGoing() throws IOException {
+        note(Reply.ok("{\"metadata\":{\"name\":\"data-zk-1\",\"deletionTimestamp\":\"2026-01-01T00:00:00Z\"}}"));
+        assertThat(changes).hasSize(1);
+    }
+}
