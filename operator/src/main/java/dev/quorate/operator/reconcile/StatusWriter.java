@@ -172,7 +172,7 @@ final class StatusWriter {
             case Step.Done done ->
                 condition("Progressing", Status.False, StatusReason.Settled.name(), "There is nothing to do");
             case Step.Wait wait -> waiting(wait.until());
-            case Step step -> condition("Progressing", Status.True, step.getClass().getSimpleName(), step.summary());
+            case Step.Action action -> condition("Progressing", Status.True, action.reason().name(), action.summary());
         };
     }
 

@@ -496,7 +496,7 @@ class LifeCycleRulesTest {
             case Step.LowerBudget lower -> "budget " + lower.budget().getSpec().getMinAvailable().getIntVal();
             case Step.LabelPods label -> "label " + label.labelsByPod().entrySet().stream()
                     .filter(pod -> pod.getValue().containsKey("quorate.dev/voter")).map(pod -> pod.getKey()).toList();
-            default -> step.getClass().getSimpleName();
+            default -> step instanceof Step.Action action ? action.reason().name() : step.getClass().getSimpleName();
         };
     }
 }

@@ -3,7 +3,7 @@ package dev.quorate.operator.reconcile;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.operator.plan.state.Problem;
-import dev.quorate.operator.plan.step.Step;
+import dev.quorate.operator.plan.step.StepReason;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,8 +24,7 @@ class TroubleshootingPageTest {
         var described = ROW.matcher(page).results().map(row -> row.group(1)).toList();
         assertThat(described).doesNotHaveDuplicates();
         var reasons = Stream.of(names(Problem.Reason.values()), names(StatusReason.values()),
-                Arrays.stream(Step.class.getPermittedSubclasses()).map(Class::getSimpleName)
-                        .filter(step -> !step.equals("Wait") && !step.equals("Done")))
+                names(StepReason.values()))
                 .flatMap(all -> all).collect(Collectors.toCollection(TreeSet::new));
         assertThat(new TreeSet<>(described)).as("a row `Reason`, what it means, what to do in docs/troubleshooting.md")
                 .isEqualTo(reasons);

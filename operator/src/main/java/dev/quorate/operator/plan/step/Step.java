@@ -23,8 +23,43 @@ public sealed interface Step {
     /** What is done, for people. */
     String summary();
 
+    /** A step that changes something: every step except {@link Wait} and {@link Done}. */
+    sealed interface Action extends Step {
+        /** The reason that the Progressing condition shows for this step. */
+        default StepReason reason() {
+            return switch (this) {
+                case Bootstrap _ -> StepReason.Bootstrap;
+                case MakeCredentials _ -> StepReason.MakeCredentials;
+                case StartMembers _ -> StepReason.StartMembers;
+                case ApplyObjects _ -> StepReason.ApplyObjects;
+                case LowerBudget _ -> StepReason.LowerBudget;
+                case CreateObject _ -> StepReason.CreateObject;
+                case DeleteObject _ -> StepReason.DeleteObject;
+                case MarkFounded _ -> StepReason.MarkFounded;
+                case NoteNodes _ -> StepReason.NoteNodes;
+                case NoteInputs _ -> StepReason.NoteInputs;
+                case OwnClaims _ -> StepReason.OwnClaims;
+                case LabelPods _ -> StepReason.LabelPods;
+                case AddLearners _ -> StepReason.AddLearners;
+                case ChangeMembers _ -> StepReason.ChangeMembers;
+                case RecoverQuorum _ -> StepReason.RecoverQuorum;
+                case ChangeSettings _ -> StepReason.ChangeSettings;
+                case HandOverLeader _ -> StepReason.HandOverLeader;
+                case EvictMember _ -> StepReason.EvictMember;
+                case RestartBroken _ -> StepReason.RestartBroken;
+                case RestartUnready _ -> StepReason.RestartUnready;
+                case EndRemoved _ -> StepReason.EndRemoved;
+                case GiveUpClaims _ -> StepReason.GiveUpClaims;
+                case KeepClaims _ -> StepReason.KeepClaims;
+                case DeleteClaim _ -> StepReason.DeleteClaim;
+                case GrowVolume _ -> StepReason.GrowVolume;
+                case RaiseLevel _ -> StepReason.RaiseLevel;
+            };
+        }
+    }
+
     /** Makes the missing claims of a founding. Done only if no claim of another founding exists. */
-    record Bootstrap(Identity identity, List<PersistentVolumeClaim> missing) implements Step {
+    record Bootstrap(Identity identity, List<PersistentVolumeClaim> missing) implements Action {
         @Override
         public String summary() {
             return "Makes the volumes of the founding members: " + names(missing);
@@ -32,7 +67,7 @@ public sealed interface Step {
     }
 
     /** Makes the Secret of the ensemble, once. */
-    record MakeCredentials() implements Step {
+    record MakeCredentials() implements Action {
         @Override
         public String summary() {
             return "Makes the Secret with the key of the members";
@@ -40,7 +75,7 @@ public sealed interface Step {
     }
 
     /** Starts members on their claims. The old process of each is proven to have ended. */
-    record StartMembers(List<Start> starts) implements Step {
+    record StartMembers(List<Start> starts) implements Action {
         /**
          * @param claimNode what must still stand on the claim, so that a decision on old news is not carried out
          * @param former the Pod as others run, for an API server that refuses the one that the spec asks for; null
@@ -55,7 +90,7 @@ public sealed interface Step {
     }
 
     /** Brings objects into their desired state by server-side apply. It lowers no disruption budget. */
-    record ApplyObjects(List<HasMetadata> objects) implements Step {
+    record ApplyObjects(List<HasMetadata> objects) implements Action {
         @Override
         public String summary() {
             return "Applies " + objects.stream().map(object -> object.getKind() + " " + object.getMetadata().getName())
@@ -64,7 +99,7 @@ public sealed interface Step {
     }
 
     /** Lets the disruption budget stand for fewer voters, unless more of them vote, or are about to. */
-    record LowerBudget(PodDisruptionBudget budget, Contact leader) implements Step {
+    record LowerBudget(PodDisruptionBudget budget, Contact leader) implements Action {
         @Override
         public String summary() {
             return "Lets the disruption budget stand for " + VoterBudget.voters(budget).orElseThrow() + " voters";
@@ -72,7 +107,7 @@ public sealed interface Step {
     }
 
     /** Makes an object that never changes; one that exists already is left as it is. */
-    record CreateObject(HasMetadata object) implements Step {
+    record CreateObject(HasMetadata object) implements Action {
         @Override
         public String summary() {
             return "Makes " + object.getKind() + " " + object.getMetadata().getName();
@@ -80,7 +115,7 @@ public sealed interface Step {
     }
 
     /** Deletes an object, if it still is the one that was seen. */
-    record DeleteObject(String kind, String name, String uid, String why) implements Step {
+    record DeleteObject(String kind, String name, String uid, String why) implements Action {
         @Override
         public String summary() {
             return "Deletes " + kind + " " + name + ": " + why;
@@ -88,7 +123,7 @@ public sealed interface Step {
     }
 
     /** Marks the Ensemble, then claims, as founded. */
-    record MarkFounded(String clusterId, boolean ensemble, List<String> claims) implements Step {
+    record MarkFounded(String clusterId, boolean ensemble, List<String> claims) implements Action {
         @Override
         public String summary() {
             return "Marks the ensemble as founded";
@@ -96,7 +131,7 @@ public sealed interface Step {
     }
 
     /** Notes on claims where the process of their member may run, and lets Pods start that waited for it. */
-    record NoteNodes(List<Note> notes) implements Step {
+    record NoteNodes(List<Note> notes) implements Action {
         /**
          * @param node null takes the note away
          * @param waiting who starts when the note stands on this very claim; null for nobody
@@ -115,7 +150,7 @@ public sealed interface Step {
     }
 
     /** Notes on claims with what their members are Ready. */
-    record NoteInputs(List<ReadyWith> notes) implements Step {
+    record NoteInputs(List<ReadyWith> notes) implements Action {
         /** @param inputs null takes the note away */
         public record ReadyWith(String claim, @Nullable PodInputs inputs) {}
 
@@ -126,7 +161,7 @@ public sealed interface Step {
     }
 
     /** Gives claims an owner, or takes it away, by the claim policy. */
-    record OwnClaims(List<Ownership> claims) implements Step {
+    record OwnClaims(List<Ownership> claims) implements Action {
         /** @param owner null for nobody */
         public record Ownership(String claim, String resourceVersion, @Nullable OwnerReference owner) {}
 
@@ -142,8 +177,7 @@ public sealed interface Step {
      * @param leader who tells whether somebody votes that is to lose its label; null where nobody can vote yet
      */
     record LabelPods(SortedMap<String, Map<String, @Nullable String>> labelsByPod, @Nullable Contact leader)
-            implements
-                Step {
+            implements Action {
         /** The Pods that the disruption budget counts from now on. */
         public List<String> voters() {
             return pods("true");
@@ -175,7 +209,7 @@ public sealed interface Step {
     record Contact(int id, String podUid, String ip) {}
 
     /** Makes the claims of new members, which then start as learners. */
-    record AddLearners(Identity identity, List<PersistentVolumeClaim> claims) implements Step {
+    record AddLearners(Identity identity, List<PersistentVolumeClaim> claims) implements Action {
         @Override
         public String summary() {
             return "Makes the volumes of new members: " + names(claims);
@@ -191,7 +225,7 @@ public sealed interface Step {
      * @param remove ids of members that leave
      */
     record ChangeMembers(long fromVersion, List<String> add, List<String> claims, List<Integer> remove,
-            Contact leader) implements Step {
+            Contact leader) implements Action {
         @Override
         public String summary() {
             return "Changes the members: " + Stream.concat(
@@ -205,7 +239,7 @@ public sealed interface Step {
      *
      * @param lost ids of the members that are given up, with what only they have
      */
-    record RecoverQuorum(Contact member, List<Integer> lost) implements Step {
+    record RecoverQuorum(Contact member, List<Integer> lost) implements Action {
         @Override
         public String summary() {
             return "Lets member " + member.id() + " go on alone with the data that it has" + (lost.isEmpty()
@@ -216,7 +250,7 @@ public sealed interface Step {
     }
 
     /** Changes settings that members take up while they run; who has them already is left alone. */
-    record ChangeSettings(List<Contact> members, SortedMap<String, String> settings) implements Step {
+    record ChangeSettings(List<Contact> members, SortedMap<String, String> settings) implements Action {
         @Override
         public String summary() {
             return "Changes the settings of members "
@@ -226,7 +260,7 @@ public sealed interface Step {
     }
 
     /** Lets the leader hand over to another voter. */
-    record HandOverLeader(Contact leader) implements Step {
+    record HandOverLeader(Contact leader) implements Action {
         @Override
         public String summary() {
             return "Lets member " + leader.id() + " hand over the lead";
@@ -238,7 +272,7 @@ public sealed interface Step {
      *
      * @param next the Pod that takes its place: nobody is taken away for one that the API server refuses
      */
-    record EvictMember(int id, String pod, String uid, Pod next) implements Step {
+    record EvictMember(int id, String pod, String uid, Pod next) implements Action {
         @Override
         public String summary() {
             return "Restarts " + pod + " for the changed spec";
@@ -251,7 +285,7 @@ public sealed interface Step {
      * @param newcomer whether nobody relies on it, be it in sync or not
      * @param next the Pod that takes its place: nobody is taken away for one that the API server refuses
      */
-    record RestartBroken(int id, String pod, String uid, boolean newcomer, Pod next) implements Step {
+    record RestartBroken(int id, String pod, String uid, boolean newcomer, Pod next) implements Action {
         @Override
         public String summary() {
             return "Restarts " + pod + ", which does not serve, with the changed spec";
@@ -264,7 +298,7 @@ public sealed interface Step {
      * @param next the Pod that takes its place: nobody is taken away for one that the API server refuses
      * @param others who is asked for it at the last moment
      */
-    record RestartUnready(int id, String pod, String uid, Pod next, List<Contact> others) implements Step {
+    record RestartUnready(int id, String pod, String uid, Pod next, List<Contact> others) implements Action {
         @Override
         public String summary() {
             return "Restarts " + pod + ", which is in sync but not Ready, with the changed spec";
@@ -272,7 +306,7 @@ public sealed interface Step {
     }
 
     /** Ends one that is no member any more, if it still is none. */
-    record EndRemoved(int id, String pod, String uid, Contact leader) implements Step {
+    record EndRemoved(int id, String pod, String uid, Contact leader) implements Action {
         @Override
         public String summary() {
             return "Ends " + pod + ", which is no member any more";
@@ -284,7 +318,7 @@ public sealed interface Step {
      *
      * @param kept whether they stay even when the claim policy is changed later
      */
-    record GiveUpClaims(List<String> claims, List<Integer> ids, boolean kept, Contact leader) implements Step {
+    record GiveUpClaims(List<String> claims, List<Integer> ids, boolean kept, Contact leader) implements Action {
         @Override
         public String summary() {
             return "Marks " + String.join(", ", claims) + " as removed";
@@ -292,7 +326,7 @@ public sealed interface Step {
     }
 
     /** Takes the mark of removal from claims whose members are members all the same. */
-    record KeepClaims(List<String> claims) implements Step {
+    record KeepClaims(List<String> claims) implements Action {
         @Override
         public String summary() {
             return "Keeps " + String.join(", ", claims);
@@ -300,7 +334,7 @@ public sealed interface Step {
     }
 
     /** Deletes the claim of one that is no member any more. */
-    record DeleteClaim(String claim, String uid, int id, Contact leader) implements Step {
+    record DeleteClaim(String claim, String uid, int id, Contact leader) implements Action {
         @Override
         public String summary() {
             return "Deletes the volume " + claim + " of a removed member, as the claim policy says";
@@ -308,7 +342,7 @@ public sealed interface Step {
     }
 
     /** Lets a claim ask for more. */
-    record GrowVolume(String claim, String uid, String size) implements Step {
+    record GrowVolume(String claim, String uid, String size) implements Action {
         @Override
         public String summary() {
             return "Grows " + claim + " to " + size;
@@ -316,7 +350,7 @@ public sealed interface Step {
     }
 
     /** Raises the level of rules and formats, which never goes down again. */
-    record RaiseLevel(int level, Contact leader) implements Step {
+    record RaiseLevel(int level, Contact leader) implements Action {
         @Override
         public String summary() {
             return "Takes up level " + level + " of rules and formats, which all members know";
