@@ -14,27 +14,30 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import javax.tools.JavaCompiler;
 import javax.tools.StandardJavaFileManager;
 import javax.tools.ToolProvider;
 
 /**
- * The server with a bug: the sources that a patch names are patched and compiled aside, and the simulator runs over the
- * result.
+ * A build of the server with one planted bug. The patched source files are compiled into a temporary directory, and the
+ * simulator runs in a child JVM with those classes first on its class path.
  */
 final class PlantedServer {
     private static final Path SOURCES = Path.of("..", "ensemble", "src", "main", "java");
     private static final Pattern STEP = Pattern.compile("^file (\\S+)$|^<<<<\\n(.*?)\\n====\\n(.*?)\\n>>>>$",
             Pattern.MULTILINE | Pattern.DOTALL);
+    private static final Pattern TOKEN = Pattern.compile("\\w+|\\S");
 
     private final String classPath;
 
     /**
-     * @param patch name of a resource: lines {@code file PATH}, each followed by replacements of text that stands in
-     *     that file exactly once
-     * @param folder an empty folder
+     * @param patch name of a resource that consists of {@code file PATH} lines, each followed by replacements. The
+     *     quoted text of a replacement must occur in that file exactly once, ignoring whitespace
+     * @param folder an empty directory
      */
     PlantedServer(String patch, Path folder) throws IOException {
         List<Path> patched = new ArrayList<>();
@@ -45,12 +48,11 @@ final class PlantedServer {
         }
         Path classes = Files.createDirectories(folder.resolve("classes"));
         compile(patched, classes);
-        // The patched classes come first.
         classPath = classes + File.pathSeparator + System.getProperty("java.class.path");
     }
 
-    /** The new texts of the files that a patch changes, by path. */
-    private static Map<String, String> apply(String patch) throws IOException {
+    /** Returns the patched text of each file by path. Fails if the patch no longer applies. */
+    static Map<String, String> apply(String patch) throws IOException {
         Map<String, String> files = new LinkedHashMap<>();
         Matcher step = STEP.matcher(read(patch));
         String file = "";
@@ -62,13 +64,21 @@ final class PlantedServer {
                 continue;
             }
             String text = files.getOrDefault(file, "");
-            assertThat(text.split(Pattern.quote(step.group(2)), -1))
-                    .as("%s no longer applies: this must stand once in %s:\n%s", patch, file, step.group(2)).hasSize(2);
-            files.put(file, text.replace(step.group(2), step.group(3)));
+            List<MatchResult> matches = ignoringWhitespace(step.group(2)).matcher(text).results().toList();
+            assertThat(matches.size())
+                    .as("Patch %s no longer applies. Occurrences in %s of:\n%s", patch, file, step.group(2)).isOne();
+            MatchResult match = matches.getFirst();
+            // The line break ends a trailing comment of the replacement.
+            files.put(file, text.substring(0, match.start()) + step.group(3) + "\n" + text.substring(match.end()));
             replaced++;
         }
         assertThat(replaced).as("replacements in " + patch).isPositive();
         return files;
+    }
+
+    private static Pattern ignoringWhitespace(String quoted) {
+        return Pattern.compile(TOKEN.matcher(quoted).results().map(token -> Pattern.quote(token.group()))
+                .collect(Collectors.joining("\\s*")));
     }
 
     private static String read(String patch) throws IOException {
@@ -89,12 +99,12 @@ final class PlantedServer {
         }
     }
 
-    /** Runs seeds, up to the first that fails; returns what the program printed. */
+    /** Runs seeds until one fails and returns the simulator's output. */
     String search(long from, long to, int seconds) throws IOException {
         return simulate("--seeds", from + ".." + to, "--seconds", Integer.toString(seconds), "--no-shrink");
     }
 
-    /** Runs the simulator, which is over before the second compiler would pay for itself; returns what it printed. */
+    /** Runs the simulator and returns its output. The runs are too short to benefit from the C2 compiler. */
     String simulate(String... arguments) throws IOException {
         List<String> command = new ArrayList<>(
                 List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
