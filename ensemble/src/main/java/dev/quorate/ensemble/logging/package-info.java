@@ -1,0 +1,2 @@
+/** Logging support: rate limiting and escaping of untrusted text. Depends on no other package of the server. */
+package dev.quorate.ensemble.logging;
