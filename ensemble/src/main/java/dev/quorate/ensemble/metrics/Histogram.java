@@ -1,81 +1,124 @@
 package dev.quorate.ensemble.metrics;
 
+import java.util.Arrays;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicLongArray;
 
 /**
- * How long something took, counted in buckets four to a power of two, so a quantile is right to about a fifth.
- * Recording allocates nothing and takes no lock; any thread may record and read.
+ * A distribution of durations in nanoseconds. Recording takes no lock and allocates nothing, and any thread may record
+ * and read.
+ *
+ * <p>Each power of two has four buckets, so a quantile is at most 25% too high. A bucket that contains one of
+ * {@link #BOUNDS_NS} is split there into two slots, so the counts for those bounds are exact.
  */
 public final class Histogram {
+    /** The upper bounds of {@link #cumulativeCounts}, from 100 microseconds to 60 seconds. No two share a bucket. */
+    public static final List<Long> BOUNDS_NS = List.of(100_000L, 250_000L, 500_000L, 1_000_000L, 2_500_000L, 5_000_000L,
+            10_000_000L, 25_000_000L, 50_000_000L, 100_000_000L, 250_000_000L, 500_000_000L, 1_000_000_000L,
+            2_500_000_000L, 5_000_000_000L, 10_000_000_000L, 30_000_000_000L, 60_000_000_000L);
+
     private static final int STEPS_BITS = 2;
     private static final int STEPS = 1 << STEPS_BITS;
     private static final int BUCKETS = 64 * STEPS;
+    private static final int SLOTS = 2 * BUCKETS;
 
-    private final AtomicLongArray buckets = new AtomicLongArray(BUCKETS);
+    /** For each bucket, the largest value that its lower slot counts. */
+    private static final long[] SPLIT_NS = new long[BUCKETS];
+
+    static {
+        Arrays.fill(SPLIT_NS, Long.MAX_VALUE);
+        for (long boundNs : BOUNDS_NS) {
+            SPLIT_NS[bucket(boundNs)] = boundNs;
+        }
+    }
+
+    private final AtomicLongArray slots = new AtomicLongArray(SLOTS);
     private final AtomicLong sum = new AtomicLong();
     private final AtomicLong max = new AtomicLong();
     private final AtomicLong min = new AtomicLong(Long.MAX_VALUE);
 
-    /** Counts one; a negative value counts as 0. */
-    public void record(long value) {
-        record(value, 1);
+    /** Records one duration. A negative duration counts as 0. */
+    public void record(long ns) {
+        record(ns, 1);
     }
 
-    /** Counts the same value several times. */
-    public void record(long value, int times) {
-        long counted = Math.max(0, value);
-        buckets.getAndAdd(bucket(counted), times);
-        sum.getAndAdd(counted * times);
-        if (counted > max.get()) {
-            max.accumulateAndGet(counted, Math::max);
+    /** Records the same duration several times. */
+    public void record(long ns, int times) {
+        long value = Math.max(0, ns);
+        slots.getAndAdd(slot(value), times);
+        sum.getAndAdd(value * times);
+        if (value > max.get()) {
+            max.accumulateAndGet(value, Math::max);
         }
-        if (counted < min.get()) {
-            min.accumulateAndGet(counted, Math::min);
+        if (value < min.get()) {
+            min.accumulateAndGet(value, Math::min);
         }
     }
 
-    /** How many were counted. */
+    /** Returns the number of recorded durations. */
     public long count() {
         long count = 0;
-        for (int i = 0; i < BUCKETS; i++) {
-            count += buckets.get(i);
+        for (int slot = 0; slot < SLOTS; slot++) {
+            count += slots.get(slot);
         }
         return count;
     }
 
-    /** The sum of all values. */
+    /**
+     * Returns the number of durations at or below each of {@link #BOUNDS_NS}, followed by the total. The counts never
+     * decrease along the array, even while other threads record.
+     */
+    public long[] cumulativeCounts() {
+        var counts = new long[BOUNDS_NS.size() + 1];
+        long count = 0;
+        int slot = 0;
+        for (int i = 0; i < counts.length; i++) {
+            int lastSlot = i < BOUNDS_NS.size() ? slot(BOUNDS_NS.get(i)) : SLOTS - 1;
+            while (slot <= lastSlot) {
+                count += slots.get(slot++);
+            }
+            counts[i] = count;
+        }
+        return counts;
+    }
+
+    /** Returns the sum of all durations. */
     public long sum() {
         return sum.get();
     }
 
-    /** The largest value, 0 while there is none. */
+    /** Returns the longest duration, or 0 if the histogram is empty. */
     public long max() {
         return max.get();
     }
 
-    /** The smallest value, 0 while there is none. */
+    /** Returns the shortest duration, or 0 if the histogram is empty. */
     public long min() {
         long smallest = min.get();
         return smallest == Long.MAX_VALUE ? 0 : smallest;
     }
 
     /**
-     * A value that the given share of all does not exceed: the upper end of its bucket, and never more than {@link
-     * #max}.
+     * Returns the upper bound of the bucket that holds a quantile, capped at {@link #max}.
      *
-     * @param share in 0..1
+     * @param fraction between 0 and 1
      */
-    public long quantile(double share) {
-        long wanted = (long) Math.ceil(share * count());
-        long seen = 0;
-        for (int i = 0; i < BUCKETS; i++) {
-            seen += buckets.get(i);
-            if (seen >= wanted && seen > 0) {
-                return Math.min(max(), highestOf(i));
+    public long quantile(double fraction) {
+        long rank = (long) Math.ceil(fraction * count());
+        long count = 0;
+        for (int slot = 0; slot < SLOTS; slot++) {
+            count += slots.get(slot);
+            if (count >= rank && count > 0) {
+                return Math.min(max(), upperBound(slot / 2));
             }
         }
         return max();
+    }
+
+    private static int slot(long value) {
+        int bucket = bucket(value);
+        return 2 * bucket + (value > SPLIT_NS[bucket] ? 1 : 0);
     }
 
     private static int bucket(long value) {
@@ -87,7 +130,7 @@ public final class Histogram {
         return ((exponent - STEPS_BITS + 1) << STEPS_BITS) + step;
     }
 
-    private static long highestOf(int bucket) {
+    private static long upperBound(int bucket) {
         if (bucket < STEPS) {
             return bucket;
         }
