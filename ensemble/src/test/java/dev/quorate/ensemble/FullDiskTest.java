@@ -34,10 +34,10 @@ class FullDiskTest {
             create(client, "/a");
             create(client, "/b");
             ensemble.disk(first).usableBytes(1000);
-            await().atMost(LIMIT).until(() -> ensemble.observe(first).status().disk().isShort());
+            await().atMost(LIMIT).until(() -> ensemble.observe(first).status().disk().isLow());
             create(client, "/quorum-has-room");
             ensemble.disk(second).usableBytes(1000);
-            await().atMost(LIMIT).until(() -> ensemble.observe(second).status().disk().refusing());
+            await().atMost(LIMIT).until(() -> ensemble.observe(second).status().disk().rejectingWrites());
             assertThatThrownBy(() -> create(client, "/c")).isInstanceOf(KeeperException.SystemErrorException.class);
             assertThatThrownBy(() -> client.setData("/a", new byte[9], -1))
                     .isInstanceOf(KeeperException.SystemErrorException.class);
@@ -50,7 +50,7 @@ class FullDiskTest {
             }
             assertThat(ensemble.leader()).isEqualTo(leader);
             ensemble.disk(first).usableBytes(AMPLE_BYTES);
-            await().atMost(LIMIT).until(() -> !ensemble.observe(second).status().disk().refusing());
+            await().atMost(LIMIT).until(() -> !ensemble.observe(second).status().disk().rejectingWrites());
             create(client, "/c");
             assertThat(clients.losses()).isZero();
             assertThat(ensemble.deaths).isEmpty();

@@ -37,7 +37,7 @@ public record Observation(Status status, Traffic traffic, boolean leaving) {
     /** Whether a leader has refilled this member's disk, while its vote is still that of the former one. */
     boolean awaitsReadmission() {
         var who = status.identity();
-        return status.peer().epoch() > 0 && status.setAside() == null
+        return status.peer().epoch() > 0 && status.quarantinedData() == null
                 && status.peer().configuration().countsOtherDisk(who.id(), who.incarnation());
     }
 

@@ -114,11 +114,11 @@ final class StatusPage {
     private static void data(Observation seen, JsonGenerator json) throws IOException {
         var who = seen.status().identity();
         var tree = seen.status().tree();
-        json.writeBooleanField("founded", who.founded());
+        json.writeBooleanField("founded", who.bootstrapped());
         json.writeBooleanField("inSync", seen.status().peer().inSync());
         json.writeStringField("stayOutReason", seen.status().peer().stayOutReason());
         json.writeBooleanField("awaitsReadmission", seen.awaitsReadmission());
-        setAside(seen.status().setAside(), json);
+        setAside(seen.status().quarantinedData(), json);
         json.writeStringField("clientAddress", who.clientAddress());
         json.writeNumberField("sessions", tree.sessions());
         json.writeNumberField("connections", seen.traffic().connections());
@@ -127,8 +127,8 @@ final class StatusPage {
         json.writeStringField("digest", Long.toHexString(tree.digest()));
         var disk = seen.status().disk();
         json.writeNumberField("diskUsableBytes", disk.usableBytes());
-        json.writeBooleanField("diskShort", disk.isShort());
-        json.writeBooleanField("writesRefused", disk.refusing());
+        json.writeBooleanField("diskShort", disk.isLow());
+        json.writeBooleanField("writesRefused", disk.rejectingWrites());
     }
 
     private static void setAside(@Nullable QuarantinedData data, JsonGenerator json) throws IOException {

@@ -11,7 +11,7 @@ final class Counters {
     long applyNs;
 
     Status.Work work(SnapshotTaker snapshots) {
-        return new Status.Work(proposals, commits, snapshots.taken(), sessionsExpired, applyNs, snapshots.lastTookMs());
+        return new Status.Work(proposals, commits, snapshots.taken(), sessionsExpired, applyNs, snapshots.lastDurationMs());
     }
 
     static Status.Tree of(DataTree tree) {

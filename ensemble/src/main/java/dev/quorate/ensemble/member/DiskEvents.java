@@ -66,18 +66,18 @@ final class DiskEvents implements Storage.Listener {
     }
 
     @Override
-    public void snapshotLoading(Payload bytes) {
+    public void onSnapshotChunkLoaded(Payload bytes) {
         replica.loadSnapshot(bytes);
     }
 
     @Override
-    public void entriesLoaded(List<Entry> entries) {
+    public void onEntriesLoaded(List<Entry> entries) {
         replica.loadEntries(entries);
-        snapshots.applied(entries);
+        snapshots.onApplied(entries);
     }
 
     @Override
-    public void loaded(long lastZxid) {
+    public void onLoaded(long lastZxid) {
         replica.endLoading(lastZxid);
         Supplier<Event> event = afterLoading;
         afterLoading = null;
@@ -89,13 +89,13 @@ final class DiskEvents implements Storage.Listener {
     }
 
     @Override
-    public void appended(long generation, long zxid) {
+    public void onAppended(long generation, long zxid) {
         received.appended(zxid);
         owner.step(new Event.Appended(generation, zxid));
     }
 
     @Override
-    public void epochsSaved(long generation) {
+    public void onEpochsSaved(long generation) {
         Event event = new Event.EpochsSaved(generation);
         if (received.takeRefilled()) {
             loadAgain(() -> event);
@@ -105,7 +105,7 @@ final class DiskEvents implements Storage.Listener {
     }
 
     @Override
-    public void truncated(long generation, long zxid) {
+    public void onTruncated(long generation, long zxid) {
         Event event = new Event.Truncated(generation, zxid);
         if (replica.tree().lastZxid() <= zxid) {
             owner.step(event);
@@ -116,7 +116,7 @@ final class DiskEvents implements Storage.Listener {
     }
 
     @Override
-    public void filled(long generation, List<Hole> holes, @Nullable Recovered whole) {
+    public void onHoleFilled(long generation, List<Hole> holes, @Nullable Recovered whole) {
         if (whole == null) {
             owner.step(new Event.Filled(generation, holes));
         } else {
@@ -125,8 +125,8 @@ final class DiskEvents implements Storage.Listener {
     }
 
     @Override
-    public void recordsRead(long token, List<Entry> entries) {
-        lender.read(token, entries);
+    public void onRecordsRead(long token, List<Entry> entries) {
+        lender.onRecordsRead(token, entries);
     }
 
     /** The disk holds another history than the tree: the tree is built anew before the protocol hears of it. */
@@ -138,45 +138,45 @@ final class DiskEvents implements Storage.Listener {
     }
 
     @Override
-    public void fenced(long generation, long zxid) {
+    public void onFenced(long generation, long zxid) {
         owner.step(new Event.Fenced(generation, zxid));
     }
 
     @Override
-    public void foundingSaved() {
+    public void onInitialMembersSaved() {
         owner.foundingSaved();
         owner.step(new Event.FoundingSaved());
     }
 
     @Override
-    public void historyRead(long token, List<Entry> entries) {
-        feeder.historyRead(token, entries);
+    public void onHistoryRead(long token, List<Entry> entries) {
+        feeder.onHistoryRead(token, entries);
     }
 
     @Override
-    public void snapshotRead(long token, long zxid, long offset, Payload bytes, boolean last) {
-        feeder.snapshotRead(token, zxid, offset, bytes, last);
+    public void onSnapshotRead(long token, long zxid, long offset, Payload bytes, boolean last) {
+        feeder.onSnapshotRead(token, zxid, offset, bytes, last);
     }
 
     @Override
-    public void snapshotBytesWritten() {
-        snapshots.written();
+    public void onSnapshotChunkWritten() {
+        snapshots.onChunkWritten();
     }
 
     @Override
-    public void snapshotEnded(long zxid, long floorZxid) {
-        snapshots.done(zxid != Zxid.NONE);
+    public void onSnapshotFinished(long zxid, long floorZxid) {
+        snapshots.onFinished(zxid != Zxid.NONE);
         owner.step(new Event.FloorRaised(floorZxid));
     }
 
     @Override
-    public void room(long usableBytes, boolean isShort) {
-        snapshots.room(usableBytes, isShort);
+    public void onFreeSpace(long usableBytes, boolean isShort) {
+        snapshots.onFreeSpace(usableBytes, isShort);
         owner.room(usableBytes, isShort);
     }
 
     @Override
-    public void staged(long generation) {
+    public void onSnapshotStaged(long generation) {
         Event event = received.staged(generation);
         if (event != null) {
             owner.step(event);
@@ -184,7 +184,7 @@ final class DiskEvents implements Storage.Listener {
     }
 
     @Override
-    public void failed(String what, Exception cause) {
+    public void onFailure(String what, Exception cause) {
         owner.failed(what, cause);
     }
 }

@@ -20,29 +20,29 @@ public final class Loop {
     private static final long TICK_MS = 10;
 
     private final Queue<Runnable> inputs = new ConcurrentLinkedQueue<>();
-    private final AtomicBoolean awake = new AtomicBoolean();
-    private final Ticked member;
+    private final AtomicBoolean scheduled = new AtomicBoolean();
+    private final Handler member;
     private final ScheduledExecutorService thread;
-    private final Consumer<Throwable> onDeath;
+    private final Consumer<Throwable> onError;
     private volatile @Nullable ScheduledFuture<?> ticks;
     private long nextTickNs = System.nanoTime();
     private volatile boolean stopped;
     /** Written by the loop's thread, and by any other only read to learn that it is not the one. */
-    private volatile @Nullable Thread running;
+    private volatile @Nullable Thread batchThread;
 
     /**
      * @param member called on the loop only; a tick comes every 10 ms
      * @param thread has one thread, which runs everything in order
-     * @param onDeath told of anything that escapes an input; the loop has ended then
+     * @param onError told of anything that escapes an input; the loop has ended then
      */
-    public Loop(Ticked member, ScheduledExecutorService thread, Consumer<Throwable> onDeath) {
+    public Loop(Handler member, ScheduledExecutorService thread, Consumer<Throwable> onError) {
         this.member = member;
         this.thread = thread;
-        this.onDeath = onDeath;
+        this.onError = onError;
     }
 
     /** What the loop drives besides the inputs. */
-    public interface Ticked {
+    public interface Handler {
         void tick();
 
         /** All inputs of a batch were handled: order what was submitted, write what was queued. */
@@ -56,7 +56,7 @@ public final class Loop {
     /** Hands an input to the loop; from any thread, never blocks. What comes after {@link #stop} is dropped. */
     public void post(Runnable input) {
         inputs.add(input);
-        if (!stopped && awake.compareAndSet(false, true)) {
+        if (!stopped && scheduled.compareAndSet(false, true)) {
             thread.execute(this::step);
         }
     }
@@ -68,12 +68,12 @@ public final class Loop {
         if (ticking != null) {
             ticking.cancel(false);
         }
-        if (Thread.currentThread().equals(running)) {
+        if (Thread.currentThread().equals(batchThread)) {
             return;
         }
-        var ended = new CountDownLatch(1);
-        thread.execute(ended::countDown);
-        ended.await();
+        var stoppedLatch = new CountDownLatch(1);
+        thread.execute(stoppedLatch::countDown);
+        stoppedLatch.await();
     }
 
     @SuppressWarnings("FutureReturnValueIgnored") // nothing escapes a batch
@@ -82,27 +82,27 @@ public final class Loop {
             tickWhenDue();
             drain();
         });
-        awake.set(false);
+        scheduled.set(false);
         // Whatever else the thread has to do gets its turn before the next batch: a task that is due at once waits for
         // it.
-        if (!inputs.isEmpty() && !stopped && awake.compareAndSet(false, true)) {
+        if (!inputs.isEmpty() && !stopped && scheduled.compareAndSet(false, true)) {
             thread.schedule(this::step, 0, TimeUnit.MILLISECONDS);
         }
     }
 
-    private void batch(Runnable part) {
+    private void batch(Runnable work) {
         if (stopped) {
             return;
         }
-        running = Thread.currentThread();
+        batchThread = Thread.currentThread();
         try {
-            part.run();
+            work.run();
             member.endBatch();
-        } catch (Throwable death) {
+        } catch (Throwable error) {
             stopped = true;
-            onDeath.accept(death);
+            onError.accept(error);
         } finally {
-            running = null;
+            batchThread = null;
         }
     }
 

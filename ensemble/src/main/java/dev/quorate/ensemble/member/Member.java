@@ -8,11 +8,11 @@ import dev.quorate.ensemble.member.client.Client;
 import dev.quorate.ensemble.member.client.ClientTable;
 import dev.quorate.ensemble.member.client.Syncs;
 import dev.quorate.ensemble.member.health.DiskPressure;
-import dev.quorate.ensemble.member.health.SlowDisk;
+import dev.quorate.ensemble.member.health.SlowDiskDetector;
 import dev.quorate.ensemble.member.leader.Leadership;
-import dev.quorate.ensemble.member.port.Clients;
+import dev.quorate.ensemble.member.port.ClientListener;
 import dev.quorate.ensemble.member.port.Clock;
-import dev.quorate.ensemble.member.port.Fatal;
+import dev.quorate.ensemble.member.port.FatalErrorHandler;
 import dev.quorate.ensemble.member.port.MemberSettings;
 import dev.quorate.ensemble.member.port.RandomSource;
 import dev.quorate.ensemble.member.port.Storage;
@@ -50,7 +50,7 @@ import org.slf4j.LoggerFactory;
  * A running server: feeds the peer with what happens, performs its effects in their order, applies what is committed
  * and answers clients. Everything here runs on one thread; in the simulator there is no thread at all.
  */
-public final class Member implements Loop.Ticked, Transport.Listener {
+public final class Member implements Loop.Handler, Transport.Listener {
     private static final Logger LOG = LoggerFactory.getLogger(Member.class);
 
     private final MemberSettings settings;
@@ -59,8 +59,8 @@ public final class Member implements Loop.Ticked, Transport.Listener {
     private final Transport transport;
     private final Clock clock;
     private final RandomSource random;
-    private final Fatal fatal;
-    private final OwnIdentity identity;
+    private final FatalErrorHandler fatal;
+    private final LocalIdentity identity;
     private final Replica replica;
     private final Forwarder forwarder;
     private final Syncs syncs = new Syncs();
@@ -71,9 +71,9 @@ public final class Member implements Loop.Ticked, Transport.Listener {
     private final SnapshotReceiver received;
     private final PeerAddressBook contacts;
     private final DiskEvents disk;
-    private final SlowDisk slowDisk = new SlowDisk();
+    private final SlowDiskDetector slowDisk = new SlowDiskDetector();
     private final DiskPressure room;
-    private final Recovery recovery;
+    private final ForcedRecoveryRequests recovery;
     private final Counters counters = new Counters();
     private final ArrayDeque<Event> events = new ArrayDeque<>();
 
@@ -85,23 +85,23 @@ public final class Member implements Loop.Ticked, Transport.Listener {
     private long nextReportMs;
 
     public Member(MemberSettings settings, PeerSettings peerSettings, Storage storage, Transport transport, Clock clock,
-            RandomSource random, Fatal fatal) {
+            RandomSource random, FatalErrorHandler fatal) {
         this.settings = settings;
         this.peerSettings = peerSettings;
         this.storage = storage;
-        this.recovery = new Recovery(storage);
+        this.recovery = new ForcedRecoveryRequests(storage);
         this.transport = transport;
         this.clock = clock;
         this.random = random;
         this.fatal = fatal;
-        this.identity = new OwnIdentity(settings, storage, clock);
-        Storage.Identity ownDisk = storage.identity();
+        this.identity = new LocalIdentity(settings, storage, clock);
+        Storage.DiskIdentity ownDisk = storage.identity();
         this.replica = new Replica(this::fired, settings.levels());
         this.forwarder = new Forwarder(new Origin(settings.id(), ownDisk.incarnation(), ownDisk.boot()));
         this.room = new DiskPressure(settings.id(), ownDisk.incarnation());
         this.clients = new ClientTable(settings, clock, forwarder, syncs, replica, room);
         this.snapshots = new SnapshotTaker(storage, replica, clock, settings, random);
-        this.feeder = new CatchUpSender(storage, transport, this::step, snapshots::want);
+        this.feeder = new CatchUpSender(storage, transport, this::step, snapshots::request);
         this.lender = new LogRepairSource(storage, transport);
         this.received = new SnapshotReceiver(storage, replica, slowDisk, clock);
         this.contacts = new PeerAddressBook(settings.id(), transport, settings.seeds());
@@ -116,7 +116,7 @@ public final class Member implements Loop.Ticked, Transport.Listener {
     }
 
     /** Where the network brings what clients do. */
-    public Clients clients() {
+    public ClientListener clients() {
         return clients;
     }
 
@@ -135,8 +135,8 @@ public final class Member implements Loop.Ticked, Transport.Listener {
         step(new Event.Tick());
         storage.tick();
         received.tick();
-        if (room.isDue(nowMs)) {
-            storage.checkRoom();
+        if (room.isCheckDue(nowMs)) {
+            storage.checkFreeSpace();
         }
         if (leadership != null) {
             lead(leadership, peer, nowMs);
@@ -150,13 +150,13 @@ public final class Member implements Loop.Ticked, Transport.Listener {
     private void lead(Leadership leading, Peer leader, long nowMs) {
         leading.tick(leader.freshQuorum(), nowMs);
         PeerView seen = leader.view();
-        feeder.look(seen.learners());
-        room.leads(seen);
+        feeder.releaseSyncedLearners(seen.learners());
+        room.updateAsLeader(seen);
         leading.acknowledge(leader.quorumHeardMs(), (to, link, round) -> transport.send(to, link,
-                new Message.TouchAck(round, room.isRefusing())));
-        if (slowDisk.tells(seen, feeder.isFeeding(), nowMs)) {
+                new Message.TouchAck(round, room.isRejectingWrites())));
+        if (slowDisk.shouldHandOver(seen, feeder.isSending(), nowMs)) {
             handOver("the disk is slow: " + slowDisk);
-        } else if (room.tellsToLeave(seen, nowMs)) {
+        } else if (room.shouldHandOver(seen, nowMs)) {
             handOver("the disk is short of room");
         }
     }
@@ -203,10 +203,10 @@ public final class Member implements Loop.Ticked, Transport.Listener {
             Leadership leading = leadership;
             forwarder.takeUnsent((firstSeq, payloads) -> leading.order(settings.id(), payloads));
             for (long token : syncs.takeUnsent()) {
-                step(new Event.SyncRequested(leading.sync(new Leadership.Route(settings.id(), 0, token))));
+                step(new Event.SyncRequested(leading.registerSync(new Leadership.SyncRoute(settings.id(), 0, token))));
             }
-            boolean hasRoom = present.freshQuorum() && feeder.logHasRoom()
-                    && present.inForce().isQuorum((id, disk) -> id == settings.id() || feeder.hasRoom(id));
+            boolean hasRoom = present.freshQuorum() && feeder.hasLogCapacity()
+                    && present.inForce().isQuorum((id, disk) -> id == settings.id() || feeder.hasLinkCapacity(id));
             List<Payload> submissions = hasRoom ? leading.takeSubmissions() : List.of();
             if (submissions.isEmpty()) {
                 return;
@@ -214,7 +214,7 @@ public final class Member implements Loop.Ticked, Transport.Listener {
             counters.proposals += submissions.size();
             step(new Event.Submitted(submissions, clock.wallMs()));
         } else if (view.follows()) {
-            forwarder.takeUnsent(() -> feeder.hasRoom(view.leader()),
+            forwarder.takeUnsent(() -> feeder.hasLinkCapacity(view.leader()),
                     (firstSeq, payloads) -> sendToLeader(new Message.Forward(firstSeq, payloads)));
             for (long token : syncs.takeUnsent()) {
                 sendToLeader(new Message.SyncRequest(token));
@@ -258,10 +258,10 @@ public final class Member implements Loop.Ticked, Transport.Listener {
             case Effect.SaveEpochs save -> received.saveEpochs(save);
             case Effect.Truncate truncate -> storage.truncate(truncate.generation(), truncate.zxid());
             case Effect.Refill refill -> received.refill(refill);
-            case Effect.Fill fill -> storage.fill(fill.generation(), fill.entries());
+            case Effect.Fill fill -> storage.fillHole(fill.generation(), fill.entries());
             case Effect.SendRecords records -> lender.send(records);
             case Effect.Fence fence -> received.fence(fence.generation());
-            case Effect.SaveFounding save -> identity.found(save.founding());
+            case Effect.SaveFounding save -> identity.saveInitialMembers(save.founding());
             case Effect.Commit commit -> commit(commit.entries());
             case Effect.SendHistory history -> feeder.sendHistory(history);
             case Effect.SendSnapshot snapshot -> feeder.sendSnapshot(snapshot);
@@ -275,7 +275,7 @@ public final class Member implements Loop.Ticked, Transport.Listener {
                 transport.disconnect(disconnect.peer(), disconnect.link(), disconnect.reason());
             case Effect.ConfigurationChanged changed -> {
                 contacts.inForce(PeerAddressBook.directory(changed.inForce()));
-                identity.inForce(changed.inForce());
+                identity.onConfigurationChanged(changed.inForce());
             }
             case Effect.RoleChanged changed -> roleChanged(changed.view());
             case Effect.Activated activated -> activated(activated);
@@ -286,7 +286,7 @@ public final class Member implements Loop.Ticked, Transport.Listener {
     private void commit(List<Entry> entries) {
         long startNs = clock.monotonicNs();
         replica.apply(entries, this::applied);
-        snapshots.applied(entries);
+        snapshots.onApplied(entries);
         counters.commits += entries.size();
         counters.applyNs += clock.monotonicNs() - startNs;
     }
@@ -294,14 +294,14 @@ public final class Member implements Loop.Ticked, Transport.Listener {
     /** After each entry: who waits for it hears of it before the next entry is applied. */
     private void applied(Entry entry, Txn txn, Outcome outcome) {
         if (leadership != null) {
-            leadership.applied(outcome, clock.monotonicMs());
+            leadership.onApplied(outcome, clock.monotonicMs());
         }
         boolean own = txn.origin().equals(forwarder.origin());
         if (own) {
-            forwarder.applied(txn.seq(), entry.zxid(), outcome);
+            forwarder.onApplied(txn.seq(), entry.zxid(), outcome);
         }
         if (outcome instanceof Outcome.ChangeDone done && done.origin().equals(forwarder.origin())) {
-            forwarder.changeDone(done.seq(), entry.zxid(), done.result());
+            forwarder.onChangeDone(done.seq(), entry.zxid(), done.result());
         }
         if (outcome instanceof Outcome.SessionClosed closed) {
             if (txn.origin().id() == 0) {
@@ -326,7 +326,7 @@ public final class Member implements Loop.Ticked, Transport.Listener {
         if (replica.tree().lastZxid() < zxid) {
             throw new IllegalStateException("another snapshot was staged");
         }
-        forwarder.forgetChanges();
+        forwarder.clearPendingChanges();
         release(zxid);
     }
 
@@ -334,7 +334,7 @@ public final class Member implements Loop.Ticked, Transport.Listener {
         boolean otherPath = changed.leader() != view.leader() || changed.leaderLink() != view.leaderLink()
                 || changed.epoch() != view.epoch() || changed.inSync() != view.inSync();
         if (changed.role() != view.role() || changed.leader() != view.leader()) {
-            slowDisk.forget();
+            slowDisk.reset();
         }
         RoleLog.changed(view, changed);
         if (changed.stayOutReason() != null && view.stayOutReason() == null) {
@@ -353,7 +353,7 @@ public final class Member implements Loop.Ticked, Transport.Listener {
             syncs.rewind();
             clients.reportAgain();
         }
-        contacts.inSync(changed.inSync());
+        contacts.setInSync(changed.inSync());
         clients.serving(changed.inSync());
     }
 
@@ -364,7 +364,7 @@ public final class Member implements Loop.Ticked, Transport.Listener {
         if (activated.historyIsEmpty()) {
             byte[] clusterKey = new byte[32];
             random.nextBytes(clusterKey);
-            leadership.found(identity.clusterId(), clusterKey, contacts.founders(view.configuration().members()));
+            leadership.bootstrap(identity.clusterId(), clusterKey, contacts.initialMembers(view.configuration().members()));
         }
     }
 
@@ -372,7 +372,7 @@ public final class Member implements Loop.Ticked, Transport.Listener {
         if (leadership == null) {
             return;
         }
-        Leadership.Route route = leadership.syncReady(ready.token());
+        Leadership.SyncRoute route = leadership.takeSyncRoute(ready.token());
         if (route.link() == 0) {
             syncs.answered(route.token(), ready.committedZxid());
             release(replica.tree().lastZxid());
@@ -384,44 +384,44 @@ public final class Member implements Loop.Ticked, Transport.Listener {
     // What peers say.
 
     @Override
-    public void linkUp(int peerId, long link, PeerInfo info, String peerClusterId) {
-        feeder.linkUp(peerId, link);
-        if (identity.learnsClusterId(peerClusterId)) {
-            transport.update(identity.forPeers());
+    public void onLinkUp(int peerId, long link, PeerInfo info, String peerClusterId) {
+        feeder.onLinkUp(peerId, link);
+        if (identity.adoptClusterId(peerClusterId)) {
+            transport.updateLocalInfo(identity.localInfo());
         }
         step(new Event.LinkUp(peerId, link, info));
     }
 
     @Override
-    public void linkDown(int peerId, long link) {
-        feeder.linkDown(peerId, link);
+    public void onLinkDown(int peerId, long link) {
+        feeder.onLinkDown(peerId, link);
         step(new Event.LinkDown(peerId, link));
     }
 
     @Override
-    public void heard(int peerId, long link) {
+    public void onPartialMessage(int peerId, long link) {
         if (peer != null) {
             peer.heard(peerId, link, clock.monotonicMs());
         }
     }
 
     @Override
-    public void heardOf(int peerId, Transport.Directory directory) {
-        contacts.heardOf(directory);
+    public void onDirectory(int peerId, Transport.Directory directory) {
+        contacts.onDirectory(directory);
     }
 
     @Override
-    public void drained(int peerId, long link) {
-        feeder.drained(peerId, link);
+    public void onDrained(int peerId, long link) {
+        feeder.onDrained(peerId, link);
     }
 
     @Override
-    public void received(int peerId, long link, Message message) {
+    public void onMessage(int peerId, long link, Message message) {
         if (failed) {
             return;
         }
         if (message instanceof Message.Shell) {
-            heard(peerId, link);
+            onPartialMessage(peerId, link);
         }
         switch (message) {
             case Message.Protocol protocol -> step(new Event.Received(peerId, link, protocol));
@@ -431,20 +431,20 @@ public final class Member implements Loop.Ticked, Transport.Listener {
                 }
             }
             case Message.Touch touch -> {
-                room.other(peerId, touch.diskShort());
+                room.onLearnerReport(peerId, touch.diskShort());
                 if (leadership != null) {
-                    leadership.reported(peerId, link, touch, clock.monotonicMs());
+                    leadership.onTouch(peerId, link, touch, clock.monotonicMs());
                 }
             }
             case Message.TouchAck ack -> {
                 if (link == view.leaderLink()) {
                     clients.lease().acknowledged(ack.round());
-                    room.refuse(ack.refusing());
+                    room.setRejectingWrites(ack.refusing());
                 }
             }
             case Message.SyncRequest sync -> {
                 if (leadership != null) {
-                    step(new Event.SyncRequested(leadership.sync(new Leadership.Route(peerId, link, sync.token()))));
+                    step(new Event.SyncRequested(leadership.registerSync(new Leadership.SyncRoute(peerId, link, sync.token()))));
                 }
             }
             case Message.SyncReply reply -> {
@@ -476,7 +476,7 @@ public final class Member implements Loop.Ticked, Transport.Listener {
         public void loaded() {
             peer = new Peer(peerSettings, settings.founders(), storage.identity().recovered(),
                     replica.loadedConfigurations(), random::nextLong);
-            transport.start(Member.this, identity.forPeers());
+            transport.start(Member.this, identity.localInfo());
             for (Effect effect : peer.start(clock.monotonicMs())) {
                 perform(effect);
             }
@@ -498,13 +498,13 @@ public final class Member implements Loop.Ticked, Transport.Listener {
 
         @Override
         public void foundingSaved() {
-            identity.founded();
-            transport.update(identity.forPeers());
+            identity.onInitialMembersSaved();
+            transport.updateLocalInfo(identity.localInfo());
         }
 
         @Override
         public void room(long usableBytes, boolean isShort) {
-            room.own(usableBytes, isShort);
+            room.onLocalFreeSpace(usableBytes, isShort);
         }
 
         @Override
@@ -519,14 +519,14 @@ public final class Member implements Loop.Ticked, Transport.Listener {
             failed = true;
             clients.closeAll();
             clients.flush();
-            fatal.storageFailed(what, cause);
+            fatal.onStorageFailure(what, cause);
         }
     }
 
     /** This member should not lead: an active leader hands over, any other member does not stand for a while. */
     public void handOver(String why) {
         LOG.info("leadership is not for this member: {}", why);
-        step(new Event.HandOver(room.unfit(peer == null ? view : peer.view())));
+        step(new Event.HandOver(room.unfitSuccessors(peer == null ? view : peer.view())));
     }
 
     /** Has a command ordered on behalf of the ensemble itself, by whoever leads. */
@@ -541,14 +541,14 @@ public final class Member implements Loop.Ticked, Transport.Listener {
      * @param answer is told {@link ForcedRecoveryResult.Done} or {@link ForcedRecoveryResult.Refused}; once it is done nothing is begun
      */
     public void recover(List<Integer> lost, CompletableFuture<ForcedRecoveryResult> answer) {
-        recovery.ask(lost, answer);
+        recovery.add(lost, answer);
     }
 
     /** This member as it is now. */
     public Status status() {
         DataTree tree = replica.tree();
         PeerView now = peer == null ? view : peer.view();
-        return new Status(identity.forPeople(), now, Status.membership(now, tree.membership()), Counters.of(tree),
-                counters.work(snapshots), room.status(storage.queuedBytes()), storage.setAside());
+        return new Status(identity.memberInfo(), now, Status.membership(now, tree.membership()), Counters.of(tree),
+                counters.work(snapshots), room.status(storage.queuedBytes()), storage.quarantinedData());
     }
 }

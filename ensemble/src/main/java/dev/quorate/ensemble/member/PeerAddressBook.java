@@ -28,7 +28,7 @@ public final class PeerAddressBook {
     /** Where peers say that this member is; empty as long as none has said it. */
     private String ownHost = "";
     private Directory inForce = Directory.EMPTY;
-    private Directory heard = Directory.EMPTY;
+    private Directory newestFromPeers = Directory.EMPTY;
     private boolean inSync;
     private boolean compared;
 
@@ -44,7 +44,7 @@ public final class PeerAddressBook {
 
     /** @throws IllegalStateException when the text is not one that a configuration may hold */
     static PeerAddress address(int id, String text) {
-        ServerLine line = InitialConfiguration.line(id, text);
+        ServerLine line = InitialConfiguration.parseLine(id, text);
         return new PeerAddress(id, line.host(), line.peerPort());
     }
 
@@ -65,7 +65,7 @@ public final class PeerAddressBook {
     void inForce(Directory members) {
         inForce = members;
         compareWithFile();
-        tell();
+        updateTransport();
     }
 
     /** Whoever edits the config file to change the members is told, at the start, that this is not how it is done. */
@@ -95,10 +95,10 @@ public final class PeerAddressBook {
     }
 
     /** Whether this member is in sync with a quorum. */
-    void inSync(boolean now) {
+    void setInSync(boolean now) {
         if (now != inSync) {
             inSync = now;
-            tell();
+            updateTransport();
         }
     }
 
@@ -106,39 +106,39 @@ public final class PeerAddressBook {
      * The founding members as others can reach them. The config file of a member may have a wildcard in its own line, as
      * many write it for containers: those of the others know it by its name, and they have told it before it leads.
      */
-    List<ConfigMember> founders(List<ConfigMember> members) {
-        return members.stream().map(member -> isUnreachable(member) ? InitialConfiguration.at(ownHost, member) : member)
+    List<ConfigMember> initialMembers(List<ConfigMember> members) {
+        return members.stream().map(member -> isUnreachable(member) ? InitialConfiguration.withHost(ownHost, member) : member)
                 .toList();
     }
 
     private boolean isUnreachable(ConfigMember member) {
         return member.id() == id && !ownHost.isEmpty() && !member.address().isEmpty()
-                && ServerLine.isWildcard(InitialConfiguration.line(id, member.address()).host());
+                && ServerLine.isWildcard(InitialConfiguration.parseLine(id, member.address()).host());
     }
 
     /** A peer named the members of its configuration. */
-    void heardOf(Directory members) {
+    void onDirectory(Directory members) {
         for (PeerAddress member : members.members()) {
             if (member.id() == id && !ServerLine.isWildcard(member.host())) {
                 ownHost = member.host();
             }
         }
-        if (members.version() > Math.max(inForce.version(), heard.version())) {
-            heard = members;
+        if (members.version() > Math.max(inForce.version(), newestFromPeers.version())) {
+            newestFromPeers = members;
             if (!inSync) {
-                tell();
+                updateTransport();
             }
         }
     }
 
-    private void tell() {
-        LinkedHashSet<PeerAddress> called = new LinkedHashSet<>(inForce.members());
+    private void updateTransport() {
+        LinkedHashSet<PeerAddress> dialTargets = new LinkedHashSet<>(inForce.members());
         if (!inSync) {
-            if (heard.version() > inForce.version()) {
-                called.addAll(heard.members());
+            if (newestFromPeers.version() > inForce.version()) {
+                dialTargets.addAll(newestFromPeers.members());
             }
-            called.addAll(seeds);
+            dialTargets.addAll(seeds);
         }
-        transport.contacts(inForce, List.copyOf(called));
+        transport.setPeers(inForce, List.copyOf(dialTargets));
     }
 }

@@ -17,13 +17,13 @@ import org.jspecify.annotations.Nullable;
  * @param tree the data that it serves
  * @param work what it has done since it started
  * @param disk the room that is left for more
- * @param setAside data that it found and does not go on with by itself; null without it
+ * @param quarantinedData data that it found and does not go on with by itself; null without it
  */
-public record Status(Identity identity, PeerView peer, Membership membership, Tree tree, Work work, Disk disk,
-        @Nullable QuarantinedData setAside) {
+public record Status(MemberInfo identity, PeerView peer, MembershipInfo membership, Tree tree, Work work, Disk disk,
+        @Nullable QuarantinedData quarantinedData) {
 
     /** A member that has set nothing aside. */
-    public Status(Identity identity, PeerView peer, Membership membership, Tree tree, Work work, Disk disk) {
+    public Status(MemberInfo identity, PeerView peer, MembershipInfo membership, Tree tree, Work work, Disk disk) {
         this(identity, peer, membership, tree, work, disk, null);
     }
 
@@ -33,11 +33,11 @@ public record Status(Identity identity, PeerView peer, Membership membership, Tr
      * @param clusterId the ensemble; empty while not founded and not given
      * @param incarnation random number of its disk
      * @param boot how often this disk was started, from 1
-     * @param founded whether it durably holds the founding set
+     * @param bootstrapped whether it durably holds the founding set
      * @param clientAddress {@code host:port} at which clients reach it
      * @param uptimeMs since this process started
      */
-    public record Identity(int id, String clusterId, long incarnation, long boot, boolean founded, String clientAddress,
+    public record MemberInfo(int id, String clusterId, long incarnation, long boot, boolean bootstrapped, String clientAddress,
             long uptimeMs) {}
 
     /**
@@ -46,7 +46,7 @@ public record Status(Identity identity, PeerView peer, Membership membership, Tr
      * @param configuration the committed one; before there is any the one that this member was told
      * @param wanted what they are to be when the change that is under way is done; null without one
      */
-    public record Membership(Configuration configuration, @Nullable List<ConfigMember> wanted) {
+    public record MembershipInfo(Configuration configuration, @Nullable List<ConfigMember> wanted) {
         /** Zxid of the change that made it. */
         public long configVersion() {
             return configuration.version();
@@ -69,10 +69,10 @@ public record Status(Identity identity, PeerView peer, Membership membership, Tr
     }
 
     /** The committed configuration where one is replicated, else the one in force. */
-    static Membership membership(PeerView peer, dev.quorate.ensemble.tree.model.Membership replicated) {
+    static MembershipInfo membership(PeerView peer, dev.quorate.ensemble.tree.model.Membership replicated) {
         return replicated == null
-                ? new Membership(peer.configuration(), null)
-                : new Membership(replicated.configuration(), replicated.wanted());
+                ? new MembershipInfo(peer.configuration(), null)
+                : new MembershipInfo(replicated.configuration(), replicated.wanted());
     }
 
     /**
@@ -91,11 +91,11 @@ public record Status(Identity identity, PeerView peer, Membership membership, Tr
      * The room on its disk.
      *
      * @param usableBytes what is left; {@link Long#MAX_VALUE} while it was not looked at
-     * @param isShort whether that is less than the reserve
-     * @param refusing whether the ensemble refuses writes that grow the data, for no quorum has room
+     * @param isLow whether that is less than the reserve
+     * @param rejectingWrites whether the ensemble refuses writes that grow the data, for no quorum has room
      * @param queuedBytes what waits to be written
      */
-    public record Disk(long usableBytes, boolean isShort, boolean refusing, long queuedBytes) {}
+    public record Disk(long usableBytes, boolean isLow, boolean rejectingWrites, long queuedBytes) {}
 
     /**
      * Counters, which only grow until the process ends.

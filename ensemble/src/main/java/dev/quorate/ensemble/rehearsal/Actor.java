@@ -1,7 +1,7 @@
 package dev.quorate.ensemble.rehearsal;
 
 import dev.quorate.ensemble.member.Member;
-import dev.quorate.ensemble.member.port.Clients.ClientRequest;
+import dev.quorate.ensemble.member.port.ClientListener.ClientRequest;
 import dev.quorate.ensemble.member.port.MemberSettings;
 import dev.quorate.ensemble.member.port.MemberSettings.ServerLine;
 import dev.quorate.ensemble.member.port.RandomSource;
@@ -76,12 +76,12 @@ final class Actor {
     }
 
     void admitClient() {
-        member.clients().connect(client, 0, SESSION_TIMEOUT_MS, 0, new byte[16]);
+        member.clients().onConnect(client, 0, SESSION_TIMEOUT_MS, 0, new byte[16]);
     }
 
     void write() {
         var write = new Request.Write(new Command.SetData("/", Bytes.utf8("x"), -1), Request.ReplyShape.WITH_STAT);
-        member.clients().requests(client, List.of(new ClientRequest(client.nextXid(), write)));
+        member.clients().onRequests(client, List.of(new ClientRequest(client.nextXid(), write)));
     }
 
     boolean isServed() {

@@ -60,7 +60,7 @@ final class Links implements Transport {
         lastLink = link;
         up.put(other.id, link);
         LocalInfo theirs = Objects.requireNonNull(other.self);
-        inputs.add(() -> listener().linkUp(other.id, link, theirs.info(), theirs.clusterId()));
+        inputs.add(() -> listener().onLinkUp(other.id, link, theirs.info(), theirs.clusterId()));
     }
 
     @Override
@@ -79,7 +79,7 @@ final class Links implements Transport {
             return;
         }
         try {
-            listener().received(peer, link, PeerCodec.decode(bytes));
+            listener().onMessage(peer, link, PeerCodec.decode(bytes));
         } catch (MalformedPacket malformed) {
             throw new IllegalStateException(malformed);
         }
@@ -90,8 +90,8 @@ final class Links implements Transport {
         for (Links other : all) {
             if (other.id == peer && up.remove(peer, link)) {
                 other.up.remove(id, link);
-                inputs.add(() -> listener().linkDown(peer, link));
-                other.inputs.add(() -> other.listener().linkDown(id, link));
+                inputs.add(() -> listener().onLinkDown(peer, link));
+                other.inputs.add(() -> other.listener().onLinkDown(id, link));
                 connect(other);
             }
         }
@@ -103,13 +103,13 @@ final class Links implements Transport {
     }
 
     @Override
-    public void update(LocalInfo info) {
+    public void updateLocalInfo(LocalInfo info) {
         self = info;
     }
 
     /** All that there are know each other. */
     @Override
-    public void contacts(Directory own, List<PeerAddress> called) {}
+    public void setPeers(Directory own, List<PeerAddress> called) {}
 
     @Override
     public void flush() {}

@@ -25,7 +25,7 @@ final class Visitor implements ClientConnection {
     }
 
     @Override
-    public void connected(int timeoutMs, long sessionId, byte[] password) {
+    public void sendConnectResponse(int timeoutMs, long sessionId, byte[] password) {
         connected = true;
     }
 
@@ -40,7 +40,7 @@ final class Visitor implements ClientConnection {
     }
 
     @Override
-    public void event(WatchEvent event) {}
+    public void sendWatchEvent(WatchEvent event) {}
 
     @Override
     public void flush() {}

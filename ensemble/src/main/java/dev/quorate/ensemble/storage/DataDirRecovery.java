@@ -149,7 +149,7 @@ final class DataDirRecovery {
         DiskState.Owner owner = opened.owner();
         String lost = owner.lost();
         return new RecoveredDataDir(
-                new Storage.Identity(owner.clusterId(), owner.incarnation(), opened.boot(), store.recovered()),
+                new Storage.DiskIdentity(owner.clusterId(), owner.incarnation(), opened.boot(), store.recovered()),
                 store, locks, lost == null ? null : new QuarantinedHistory(disk, folders).describe(lost, store));
     }
 

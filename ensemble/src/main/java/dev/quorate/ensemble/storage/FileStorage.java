@@ -86,12 +86,12 @@ public final class FileStorage implements Storage {
     }
 
     @Override
-    public Identity identity() {
+    public DiskIdentity identity() {
         return opened.identity();
     }
 
     @Override
-    public @Nullable QuarantinedData setAside() {
+    public @Nullable QuarantinedData quarantinedData() {
         return setAside;
     }
 
@@ -107,14 +107,14 @@ public final class FileStorage implements Storage {
     private void loadOn() throws IOException {
         switch (reader.nextPiece()) {
             case HistoryReader.Piece.OfSnapshot piece -> answer(to -> {
-                to.snapshotLoading(piece.bytes());
+                to.onSnapshotChunkLoaded(piece.bytes());
                 task("load", this::loadOn);
             });
             case HistoryReader.Piece.OfLog piece -> answer(to -> {
-                to.entriesLoaded(piece.entries());
+                to.onEntriesLoaded(piece.entries());
                 task("load", this::loadOn);
             });
-            case HistoryReader.Piece.End end -> answer(to -> to.loaded(end.lastZxid()));
+            case HistoryReader.Piece.End end -> answer(to -> to.onLoaded(end.lastZxid()));
             case null -> {
             }
         }
@@ -140,7 +140,7 @@ public final class FileStorage implements Storage {
         }
         log.commitBatch();
         long durable = log.end().zxid();
-        answer(to -> to.appended(first.generation(), durable));
+        answer(to -> to.onAppended(first.generation(), durable));
         if (store().room().written(log.batchBytes())) {
             lookForRoom();
         }
@@ -155,7 +155,7 @@ public final class FileStorage implements Storage {
     }
 
     @Override
-    public void checkRoom() {
+    public void checkFreeSpace() {
         task("ask how much room is left", this::lookForRoom);
     }
 
@@ -164,7 +164,7 @@ public final class FileStorage implements Storage {
         room.look();
         long usableBytes = room.usableBytes();
         boolean isShort = room.isShort();
-        answer(to -> to.room(usableBytes, isShort));
+        answer(to -> to.onFreeSpace(usableBytes, isShort));
         if (isShort) {
             spare();
         }
@@ -197,7 +197,7 @@ public final class FileStorage implements Storage {
     public void saveEpochs(long generation, long acceptedEpoch, long currentEpoch) {
         task("save the epochs", () -> {
             store().saveEpochs(acceptedEpoch, currentEpoch);
-            answer(to -> to.epochsSaved(generation));
+            answer(to -> to.onEpochsSaved(generation));
         });
         if (setAside != null && currentEpoch != identity().recovered().currentEpoch()) {
             setAside = null;
@@ -209,7 +209,7 @@ public final class FileStorage implements Storage {
     public void truncate(long generation, long zxid) {
         task("truncate the log", () -> {
             store().truncate(zxid);
-            answer(to -> to.truncated(generation, zxid));
+            answer(to -> to.onTruncated(generation, zxid));
         });
     }
 
@@ -218,21 +218,21 @@ public final class FileStorage implements Storage {
         task("drop what is staged", () -> {
             store().dropStaged();
             long durable = store().log().end().zxid();
-            answer(to -> to.fenced(generation, durable));
+            answer(to -> to.onFenced(generation, durable));
         });
     }
 
     @Override
-    public void refill(long generation, long afterZxid) {
+    public void beginLogResync(long generation, long afterZxid) {
         task("refill the log", () -> store().beginRefill(afterZxid));
     }
 
     @Override
-    public void fill(long generation, List<Entry> entries) {
+    public void fillHole(long generation, List<Entry> entries) {
         task("refill the log", () -> {
             List<Hole> holes = store().fill(entries);
             Recovered whole = holes.isEmpty() ? store().recovered() : null;
-            answer(to -> to.filled(generation, holes, whole));
+            answer(to -> to.onHoleFilled(generation, holes, whole));
         });
     }
 
@@ -240,15 +240,15 @@ public final class FileStorage implements Storage {
     public void readRecords(long token, long afterZxid, long toZxid, int maxBytes) {
         task("read records", () -> {
             List<Entry> entries = reader.readRecords(store(), afterZxid, toZxid, maxBytes);
-            answer(to -> to.recordsRead(token, entries));
+            answer(to -> to.onRecordsRead(token, entries));
         });
     }
 
     @Override
-    public void saveFounding(String clusterId, List<InitialMember> founding) {
+    public void saveInitialMembers(String clusterId, List<InitialMember> founding) {
         task("save the founding set", () -> {
             store().saveFounding(clusterId, founding);
-            answer(Listener::foundingSaved);
+            answer(Listener::onInitialMembersSaved);
         });
     }
 
@@ -256,7 +256,7 @@ public final class FileStorage implements Storage {
     public void readHistory(long token, long afterZxid, long toZxid, int maxBytes) {
         task("read the log", () -> {
             List<Entry> entries = reader.readHistory(store().current(), token, afterZxid, toZxid, maxBytes);
-            answer(to -> to.historyRead(token, entries));
+            answer(to -> to.onHistoryRead(token, entries));
         });
     }
 
@@ -264,7 +264,7 @@ public final class FileStorage implements Storage {
     public void readSnapshot(long token, long offset, int maxBytes) {
         task("read a snapshot", () -> {
             HistoryReader.SnapshotPiece piece = reader.readSnapshot(store().current(), token, offset, maxBytes);
-            answer(to -> to.snapshotRead(token, piece.zxid(), offset, piece.bytes(), piece.last()));
+            answer(to -> to.onSnapshotRead(token, piece.zxid(), offset, piece.bytes(), piece.last()));
         });
     }
 
@@ -282,7 +282,7 @@ public final class FileStorage implements Storage {
     public void writeSnapshot(Payload bytes) {
         task("write a snapshot", () -> {
             store().writeSnapshot(bytes);
-            answer(Listener::snapshotBytesWritten);
+            answer(Listener::onSnapshotChunkWritten);
         });
     }
 
@@ -292,7 +292,7 @@ public final class FileStorage implements Storage {
             Long zxid = store().endSnapshot(reader.readFrom());
             long floor = store().current().log().floor().zxid();
             if (zxid != null) {
-                answer(to -> to.snapshotEnded(zxid, floor));
+                answer(to -> to.onSnapshotFinished(zxid, floor));
             }
             deletePurged();
         });
@@ -327,7 +327,7 @@ public final class FileStorage implements Storage {
     public void endStaging(long generation, long lastTimeMs) {
         task("stage a snapshot", () -> {
             store().endStaging(lastTimeMs);
-            answer(to -> to.staged(generation));
+            answer(to -> to.onSnapshotStaged(generation));
         });
     }
 
@@ -356,6 +356,6 @@ public final class FileStorage implements Storage {
     }
 
     private void fail(String what, Exception cause) {
-        answer(to -> to.failed(what, cause));
+        answer(to -> to.onFailure(what, cause));
     }
 }

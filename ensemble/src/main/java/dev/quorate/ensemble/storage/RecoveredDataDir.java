@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param locks held until the end
  * @param setAside what else is there and was set aside; null without it
  */
-record RecoveredDataDir(Storage.Identity identity, HistoryStore store, List<Closeable> locks,
+record RecoveredDataDir(Storage.DiskIdentity identity, HistoryStore store, List<Closeable> locks,
         @Nullable QuarantinedData setAside)
         implements
             Closeable {

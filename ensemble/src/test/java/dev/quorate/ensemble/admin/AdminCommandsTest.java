@@ -33,8 +33,8 @@ class AdminCommandsTest {
     }
 
     private static Observation observation(PeerView peer) {
-        var status = new Status(new Status.Identity(1, "c", 1, 1, true, "h:2181", 5), peer,
-                new Status.Membership(peer.configuration(), null), new Status.Tree(1, 1, 1, 1, 1, 1, 1),
+        var status = new Status(new Status.MemberInfo(1, "c", 1, 1, true, "h:2181", 5), peer,
+                new Status.MembershipInfo(peer.configuration(), null), new Status.Tree(1, 1, 1, 1, 1, 1, 1),
                 new Status.Work(1, 1, 1, 1, 1, 1), new Status.Disk(1, false, false, 1));
         return new Observation(status, new Observation.Traffic(0, 0, 0, 0, 0, 0, 0, 0, new Histogram()), false);
     }

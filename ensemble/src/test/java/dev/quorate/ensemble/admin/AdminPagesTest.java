@@ -241,11 +241,11 @@ class AdminPagesTest {
 
     private Status status(RoleName role, boolean inSync, @Nullable String stayOutReason,
             List<LearnerView> learners, List<Integer> voters, List<Integer> observers) {
-        return new Status(new Status.Identity(1, "c", 0xff, 3, true, "h:2181", 5000),
+        return new Status(new Status.MemberInfo(1, "c", 0xff, 3, true, "h:2181", 5000),
                 new PeerView(role, 2, 1, 0, inSync, 0x200000009L, 0x200000008L, 0x200000008L, learners, 13,
                         Configuration.founding(List.of(new ConfigMember(1, votingIncarnation, true, ""))),
                         stayOutReason),
-                new Status.Membership(configuration(voters, observers),
+                new Status.MembershipInfo(configuration(voters, observers),
                         role == RoleName.LEADING ? configuration(List.of(1), List.of()).members() : null),
                 new Status.Tree(0x200000007L, 0xabc, 40, 2, 7, 1000, 6), new Status.Work(101, 102, 1, 0, 5000, 20),
                 disk);

@@ -37,7 +37,7 @@ class MembershipCommandsTest {
         assertThat(ordered).containsExactly(
                 new Command.Reconfig("server.5=e:1:2;3,server.6=f:1:2;3", "2,1", null, 0x100000001L));
         assertThat(answer).isNotDone();
-        awaiting.getFirst().applied(0x100000009L, new Outcome.Reconfigured(Bytes.utf8("server.5=e\nversion=1"),
+        awaiting.getFirst().onApplied(0x100000009L, new Outcome.Reconfigured(Bytes.utf8("server.5=e\nversion=1"),
                 new Stat(1, 0x100000009L, 0, 0, -1, 0, 0, 0, 0, 0, 0)));
         assertThat(text(answer)).isEqualTo("200 {\"config\":\"server.5=e\\nversion=1\","
                 + "\"configVersion\":\"0x100000009\",\"zxid\":\"0x100000009\"}\n");
@@ -60,7 +60,7 @@ class MembershipCommandsTest {
             SYSTEM_ERROR => 500 {"code":"SystemError","error":"it failed""")
     void whatBecameOfItIsToldWithWhatToDo(ErrorCode error, String expected) throws Exception {
         var answer = post("/v1/reconfig", ADD);
-        awaiting.getFirst().applied(1, new Outcome.Failed(error));
+        awaiting.getFirst().onApplied(1, new Outcome.Failed(error));
         assertThat(text(answer)).startsWith(expected);
     }
 
@@ -103,8 +103,8 @@ class MembershipCommandsTest {
         var configuration = new Configuration(0x100000001L, 1, 4, List.of(new ConfigMember(1, 1, true, "a:1:2;3"),
                 new ConfigMember(2, 1, true, "b:1:2;3"), new ConfigMember(4, 1, false, "d:1:2:observer;3")), null);
         var view = new PeerView(RoleName.FOLLOWING, 2, 1, 5, inSync, 1, 1, 1, List.of(), 1, configuration, null);
-        var status = new Status(new Status.Identity(1, "c", 1, 1, true, "h:2181", 5), view,
-                new Status.Membership(configuration, null), new Status.Tree(1, 1, 1, 1, 1, 1, 1),
+        var status = new Status(new Status.MemberInfo(1, "c", 1, 1, true, "h:2181", 5), view,
+                new Status.MembershipInfo(configuration, null), new Status.Tree(1, 1, 1, 1, 1, 1, 1),
                 new Status.Work(1, 1, 1, 1, 1, 1), new Status.Disk(1, false, false, 1));
         var seen = new Observation(status, new Observation.Traffic(0, 0, 0, 0, 0, 0, 0, 0, new Histogram()), false);
         var membership = new MembershipCommands((command, outcome) -> {

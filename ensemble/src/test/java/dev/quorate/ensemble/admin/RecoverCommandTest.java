@@ -87,8 +87,8 @@ class RecoverCommandTest {
 
     private CompletableFuture<String> post(String body, int limitMs, long epoch) {
         var view = new PeerView(RoleName.LOOKING, epoch, 0, 0, false, 1, 1, 1, List.of(), 1, PRESENT, null);
-        var status = new Status(new Status.Identity(1, "c", 1, 1, true, "h:2181", 5), view,
-                new Status.Membership(PRESENT, null), new Status.Tree(1, 1, 1, 1, 1, 1, 1),
+        var status = new Status(new Status.MemberInfo(1, "c", 1, 1, true, "h:2181", 5), view,
+                new Status.MembershipInfo(PRESENT, null), new Status.Tree(1, 1, 1, 1, 1, 1, 1),
                 new Status.Work(1, 1, 1, 1, 1, 1), new Status.Disk(1, false, false, 1));
         var seen = new Observation(status, new Observation.Traffic(0, 0, 0, 0, 0, 0, 0, 0, new Histogram()), false);
         var command = new RecoverCommand((lost, answer) -> {

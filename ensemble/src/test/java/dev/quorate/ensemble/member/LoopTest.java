@@ -22,7 +22,7 @@ class LoopTest {
     private int batches;
     private int handledAtFirstTick = -1;
 
-    private final Loop loop = new Loop(new Loop.Ticked() {
+    private final Loop loop = new Loop(new Loop.Handler() {
         @Override
         public void tick() {
             handledAtFirstTick = handledAtFirstTick < 0 ? handled.size() : handledAtFirstTick;

@@ -91,13 +91,13 @@ class MemberTest {
     }
 
     private void link(int peer, long link) {
-        member.linkUp(peer, link, new PeerInfo(100 + peer, 1, true, 1), "");
+        member.onLinkUp(peer, link, new PeerInfo(100 + peer, 1, true, 1), "");
         settle();
     }
 
     private void hears(int peer, long link, Message... messages) {
         for (Message message : messages) {
-            member.received(peer, link, message);
+            member.onMessage(peer, link, message);
             settle();
         }
     }
@@ -140,7 +140,7 @@ class MemberTest {
     }
 
     private void unlink(int peer, long link) {
-        member.linkDown(peer, link);
+        member.onLinkDown(peer, link);
         settle();
     }
 
@@ -168,7 +168,7 @@ class MemberTest {
 
     private RecordedConnection connect() {
         RecordedConnection client = new RecordedConnection();
-        member.clients().connect(client, 0, 10_000, 0, new byte[16]);
+        member.clients().onConnect(client, 0, 10_000, 0, new byte[16]);
         settle();
         return client;
     }
@@ -232,7 +232,7 @@ class MemberTest {
         assertThat(member.status().peer().role()).isEqualTo(PeerView.RoleName.LOOKING);
         int before = transport.sent.size();
         transport.queuedBytes = 0;
-        member.drained(2, 1);
+        member.onDrained(2, 1);
         settle();
         assertThat(transport.sent.subList(before, transport.sent.size())).extracting(Sent::message)
                 .noneMatch(Message.Propose.class::isInstance);
@@ -240,7 +240,7 @@ class MemberTest {
 
     @Test
     void anEnsembleHasTheIdThatWasGivenToAnyOfItsMembers() throws IOException {
-        member.linkUp(2, 1, new PeerInfo(102, 1, false, 1), "given");
+        member.onLinkUp(2, 1, new PeerInfo(102, 1, false, 1), "given");
         settle();
         assertThat(transport.self.clusterId()).isEqualTo("given");
         hears(2, 1, foundingSet(2, 3));
@@ -317,7 +317,7 @@ class MemberTest {
     void aLeaderOrdersNothingWhileItsQuorumAnswersLate() {
         lead();
         clock.nowMs += 1500;
-        List.of(2, 3).forEach(peer -> member.heard(peer, 1));
+        List.of(2, 3).forEach(peer -> member.onPartialMessage(peer, 1));
         member.tick();
         int before = transport.sent.size();
         connect();
@@ -386,10 +386,10 @@ class MemberTest {
         }
 
         @Override
-        public void contacts(Directory own, List<PeerAddress> called) {}
+        public void setPeers(Directory own, List<PeerAddress> called) {}
 
         @Override
-        public void update(LocalInfo now) {
+        public void updateLocalInfo(LocalInfo now) {
             self = now;
         }
 

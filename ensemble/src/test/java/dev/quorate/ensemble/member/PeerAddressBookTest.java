@@ -25,19 +25,19 @@ class PeerAddressBookTest {
         contacts.inForce(new Directory(5, List.of(MEMBER)));
         assertThat(called).containsExactly(MEMBER, SEED);
         assertThat(told).isEqualTo(new Directory(5, List.of(MEMBER)));
-        contacts.inSync(true);
+        contacts.setInSync(true);
         assertThat(called).containsExactly(MEMBER);
-        contacts.inSync(false);
+        contacts.setInSync(false);
         assertThat(called).containsExactly(MEMBER, SEED);
     }
 
     @Test
     void whoMissedChangesCallsThoseItHearsOfAtBothTheirAddresses() {
         contacts.inForce(new Directory(5, List.of(MEMBER)));
-        contacts.heardOf(new Directory(7, List.of(MOVED, NEW)));
+        contacts.onDirectory(new Directory(7, List.of(MOVED, NEW)));
         assertThat(called).containsExactly(MEMBER, MOVED, NEW, SEED);
         assertThat(told.version()).as("what it only heard of is not passed on").isEqualTo(5);
-        contacts.heardOf(new Directory(6, List.of(NEW)));
+        contacts.onDirectory(new Directory(6, List.of(NEW)));
         assertThat(called).as("older news").containsExactly(MEMBER, MOVED, NEW, SEED);
         contacts.inForce(new Directory(7, List.of(NEW)));
         assertThat(called).containsExactly(NEW, SEED);
@@ -46,8 +46,8 @@ class PeerAddressBookTest {
     @Test
     void aMemberInAQuorumCallsNobodyThatItOnlyHeardOf() {
         contacts.inForce(new Directory(5, List.of(MEMBER)));
-        contacts.inSync(true);
-        contacts.heardOf(new Directory(7, List.of(NEW)));
+        contacts.setInSync(true);
+        contacts.onDirectory(new Directory(7, List.of(NEW)));
         assertThat(called).containsExactly(MEMBER);
     }
 
@@ -56,14 +56,14 @@ class PeerAddressBookTest {
     void whoKnowsNoAddressOfItsOwnIsFoundedWithTheOneThatPeersKnow() {
         List<ConfigMember> written = List.of(new ConfigMember(1, 5, true, "zoo1:1:2:participant;zoo1:3"),
                 new ConfigMember(9, 5, true, "0.0.0.0:1:2:participant;0.0.0.0:3"));
-        contacts.heardOf(new Directory(0, List.of(new PeerAddress(9, "zoo9", 1), new PeerAddress(1, "0.0.0.0", 1))));
-        assertThat(contacts.founders(written)).extracting(ConfigMember::address)
+        contacts.onDirectory(new Directory(0, List.of(new PeerAddress(9, "zoo9", 1), new PeerAddress(1, "0.0.0.0", 1))));
+        assertThat(contacts.initialMembers(written)).extracting(ConfigMember::address)
                 .containsExactly("zoo1:1:2:participant;zoo1:3", "zoo9:1:2:participant;zoo9:3");
     }
 
     private final class Recorded implements Transport {
         @Override
-        public void contacts(Directory own, List<PeerAddress> now) {
+        public void setPeers(Directory own, List<PeerAddress> now) {
             told = own;
             called = now;
         }
@@ -72,7 +72,7 @@ class PeerAddressBookTest {
         public void start(Listener listener, LocalInfo self) {}
 
         @Override
-        public void update(LocalInfo self) {}
+        public void updateLocalInfo(LocalInfo self) {}
 
         @Override
         public void send(int peer, long link, Message message) {}

@@ -233,7 +233,7 @@ class DamageTest {
             StorageRig rig = StorageRig.open(disk);
             Recovered damaged = rig.recovered();
             long from = damaged.intactZxid();
-            rig.storage.refill(1, from);
+            rig.storage.beginLogResync(1, from);
             // What follows may be another branch of the history than the one that was here.
             Entry next = new Entry(Zxid.of(2, 1), 5, StorageRig.payload("another epoch"));
             rig.append(List.of(next));

@@ -16,7 +16,7 @@ class EpochFileTest {
     private static FakeDisk written() {
         FakeDisk disk = new FakeDisk();
         StorageRig rig = StorageRig.open(disk);
-        rig.storage.saveFounding("cluster", FOUNDING);
+        rig.storage.saveInitialMembers("cluster", FOUNDING);
         rig.append(StorageRig.entries(1, 1, 2));
         rig.storage.saveEpochs(1, 6, 5);
         rig.run();

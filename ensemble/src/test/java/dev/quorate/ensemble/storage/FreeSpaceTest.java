@@ -17,7 +17,7 @@ class FreeSpaceTest {
 
     private String look(long usableBytes) {
         disk.usableBytes(usableBytes);
-        rig.storage.checkRoom();
+        rig.storage.checkFreeSpace();
         rig.run();
         return rig.answers.getLast();
     }

@@ -69,62 +69,62 @@ class NioDiskTest {
         Exception failure;
 
         @Override
-        public void snapshotLoading(Payload bytes) {}
+        public void onSnapshotChunkLoaded(Payload bytes) {}
 
         @Override
-        public void entriesLoaded(List<Entry> entries) {
+        public void onEntriesLoaded(List<Entry> entries) {
             loaded += entries.size();
         }
 
         @Override
-        public void loaded(long lastZxid) {
+        public void onLoaded(long lastZxid) {
             done = true;
         }
 
         @Override
-        public void appended(long generation, long zxid) {
+        public void onAppended(long generation, long zxid) {
             appended = zxid;
             batches++;
         }
 
         @Override
-        public void epochsSaved(long generation) {}
+        public void onEpochsSaved(long generation) {}
 
         @Override
-        public void truncated(long generation, long zxid) {}
+        public void onTruncated(long generation, long zxid) {}
 
         @Override
-        public void fenced(long generation, long zxid) {}
+        public void onFenced(long generation, long zxid) {}
 
         @Override
-        public void foundingSaved() {}
+        public void onInitialMembersSaved() {}
 
         @Override
-        public void filled(long generation, List<Hole> holes, @Nullable Recovered whole) {}
+        public void onHoleFilled(long generation, List<Hole> holes, @Nullable Recovered whole) {}
 
         @Override
-        public void recordsRead(long token, List<Entry> entries) {}
+        public void onRecordsRead(long token, List<Entry> entries) {}
 
         @Override
-        public void historyRead(long token, List<Entry> entries) {}
+        public void onHistoryRead(long token, List<Entry> entries) {}
 
         @Override
-        public void snapshotRead(long token, long zxid, long offset, Payload bytes, boolean last) {}
+        public void onSnapshotRead(long token, long zxid, long offset, Payload bytes, boolean last) {}
 
         @Override
-        public void snapshotBytesWritten() {}
+        public void onSnapshotChunkWritten() {}
 
         @Override
-        public void snapshotEnded(long zxid, long floorZxid) {}
+        public void onSnapshotFinished(long zxid, long floorZxid) {}
 
         @Override
-        public void room(long usableBytes, boolean isShort) {}
+        public void onFreeSpace(long usableBytes, boolean isShort) {}
 
         @Override
-        public void staged(long generation) {}
+        public void onSnapshotStaged(long generation) {}
 
         @Override
-        public void failed(String what, Exception cause) {
+        public void onFailure(String what, Exception cause) {
             failure = cause;
         }
     }

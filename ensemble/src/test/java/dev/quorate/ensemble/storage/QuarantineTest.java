@@ -39,10 +39,10 @@ class QuarantineTest {
         assertThat(back.lost()).contains("claim-1");
         assertThat(setAside(back).lastZxid()).as("so that people see whom to ask again").isEqualTo(LAST);
         back.append(StorageRig.entries(4, 1, 1)).storage.saveEpochs(1, 4, 4);
-        assertThat(back.run().storage.setAside()).isNull();
+        assertThat(back.run().storage.quarantinedData()).isNull();
         disk.restart();
         StorageRig later = open(disk, "claim-2");
-        assertThat(later.storage.setAside()).isNull();
+        assertThat(later.storage.quarantinedData()).isNull();
         assertThat(later.recovered().lastZxid()).isEqualTo(Zxid.of(4, 1));
     }
 
@@ -112,12 +112,12 @@ class QuarantineTest {
         FakeDisk disk = written();
         StorageRig anew = open(disk, "claim-2").append(StorageRig.entries(5, 1, 2));
         anew.storage.saveEpochs(1, 5, 5);
-        assertThat(anew.run().storage.setAside()).isNull();
+        assertThat(anew.run().storage.quarantinedData()).isNull();
         disk.restart();
         putBack(disk);
         StorageRig next = open(disk, "claim-2");
         assertThat(next.recovered().lastZxid()).isEqualTo(Zxid.of(5, 2));
-        assertThat(next.storage.setAside()).isNull();
+        assertThat(next.storage.quarantinedData()).isNull();
     }
 
     /** A backup of a member that was waiting with such data. */
@@ -165,7 +165,7 @@ class QuarantineTest {
     private static FakeDisk written() {
         FakeDisk disk = new FakeDisk();
         StorageRig rig = open(disk, "claim-1");
-        rig.storage.saveFounding("cluster", FOUNDING);
+        rig.storage.saveInitialMembers("cluster", FOUNDING);
         rig.appendEach(StorageRig.entries(2, 1, 3)).appendEach(StorageRig.entries(3, 1, 4));
         rig.storage.saveEpochs(1, 3, 3);
         rig.idle();
@@ -193,7 +193,7 @@ class QuarantineTest {
 
     private static QuarantinedData setAside(StorageRig rig) {
         @Nullable
-        QuarantinedData told = rig.storage.setAside();
+        QuarantinedData told = rig.storage.quarantinedData();
         assertThat(told).isNotNull();
         return told;
     }

@@ -154,7 +154,7 @@ final class StorageRig implements Storage.Listener {
     }
 
     StorageRig fill(List<Entry> entries) {
-        storage.fill(1, entries);
+        storage.fillHole(1, entries);
         return run();
     }
 
@@ -198,66 +198,66 @@ final class StorageRig implements Storage.Listener {
     }
 
     @Override
-    public void snapshotLoading(Payload bytes) {
+    public void onSnapshotChunkLoaded(Payload bytes) {
         snapshot.writeBytes(bytes.bytes());
     }
 
     @Override
-    public void entriesLoaded(List<Entry> entries) {
+    public void onEntriesLoaded(List<Entry> entries) {
         loaded.addAll(entries);
     }
 
     @Override
-    public void loaded(long lastZxid) {
+    public void onLoaded(long lastZxid) {
         loadedZxid = lastZxid;
     }
 
     @Override
-    public void appended(long generation, long zxid) {
+    public void onAppended(long generation, long zxid) {
         whenAppended.run();
         answers.add("appended " + generation);
         appendedZxid = zxid;
     }
 
     @Override
-    public void epochsSaved(long generation) {
+    public void onEpochsSaved(long generation) {
         answers.add("epochsSaved " + generation);
     }
 
     @Override
-    public void truncated(long generation, long zxid) {
+    public void onTruncated(long generation, long zxid) {
         answers.add("truncated " + generation);
     }
 
     @Override
-    public void fenced(long generation, long zxid) {
+    public void onFenced(long generation, long zxid) {
         answers.add("fenced " + generation);
         fencedZxid = zxid;
     }
 
     @Override
-    public void foundingSaved() {
+    public void onInitialMembersSaved() {
         answers.add("foundingSaved");
     }
 
     @Override
-    public void filled(long generation, List<Hole> left, @Nullable Recovered repaired) {
+    public void onHoleFilled(long generation, List<Hole> left, @Nullable Recovered repaired) {
         holes = left;
         whole = repaired;
     }
 
     @Override
-    public void recordsRead(long token, List<Entry> entries) {
+    public void onRecordsRead(long token, List<Entry> entries) {
         histories.put(token, entries);
     }
 
     @Override
-    public void historyRead(long token, List<Entry> entries) {
+    public void onHistoryRead(long token, List<Entry> entries) {
         histories.put(token, entries);
     }
 
     @Override
-    public void snapshotRead(long token, long zxid, long offset, Payload bytes, boolean last) {
+    public void onSnapshotRead(long token, long zxid, long offset, Payload bytes, boolean last) {
         ByteArrayOutputStream out = snapshotsRead.get(token);
         if (out != null) {
             assertThat(offset).isEqualTo(out.size());
@@ -268,27 +268,27 @@ final class StorageRig implements Storage.Listener {
     }
 
     @Override
-    public void snapshotBytesWritten() {
+    public void onSnapshotChunkWritten() {
         answers.add("snapshotBytesWritten");
     }
 
     @Override
-    public void snapshotEnded(long zxid, long floorZxid) {
+    public void onSnapshotFinished(long zxid, long floorZxid) {
         snapshotsTaken.add(zxid);
     }
 
     @Override
-    public void room(long usableBytes, boolean isShort) {
+    public void onFreeSpace(long usableBytes, boolean isShort) {
         answers.add((isShort ? "short: " : "room: ") + usableBytes);
     }
 
     @Override
-    public void staged(long generation) {
+    public void onSnapshotStaged(long generation) {
         answers.add("staged " + generation);
     }
 
     @Override
-    public void failed(String what, Exception cause) {
+    public void onFailure(String what, Exception cause) {
         failures.add(what + ": " + cause.getMessage());
     }
 }

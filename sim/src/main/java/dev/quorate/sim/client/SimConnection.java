@@ -1,7 +1,7 @@
 package dev.quorate.sim.client;
 
 import dev.quorate.ensemble.member.port.ClientConnection;
-import dev.quorate.ensemble.member.port.Clients.ClientRequest;
+import dev.quorate.ensemble.member.port.ClientListener.ClientRequest;
 import dev.quorate.ensemble.tree.model.Request;
 import dev.quorate.ensemble.tree.model.Response;
 import dev.quorate.ensemble.tree.model.WatchEvent;
@@ -65,7 +65,7 @@ final class SimConnection implements ClientConnection {
 
     void open(long lastZxid, int timeoutMs, long sessionId, byte[] password) {
         toMember("connect", sessionId,
-                () -> process.clients().connect(this, lastZxid, timeoutMs, sessionId, password));
+                () -> process.clients().onConnect(this, lastZxid, timeoutMs, sessionId, password));
     }
 
     void send(int xid, Request request) {
@@ -76,14 +76,14 @@ final class SimConnection implements ClientConnection {
         if (request instanceof Request.CloseSession) {
             ends.add(xid);
         }
-        toMember("request", xid, () -> process.clients().requests(this, List.of(new ClientRequest(xid, request))));
+        toMember("request", xid, () -> process.clients().onRequests(this, List.of(new ClientRequest(xid, request))));
     }
 
     /** The client's side ends it. What is under way to the member may still arrive. */
     void hangUp() {
         if (!closed) {
             closed = true;
-            toMember("hang up", 0, () -> process.clients().disconnected(this));
+            toMember("hang up", 0, () -> process.clients().onDisconnected(this));
         }
     }
 
@@ -100,7 +100,7 @@ final class SimConnection implements ClientConnection {
     }
 
     @Override
-    public void connected(int timeoutMs, long sessionId, byte[] password) {
+    public void sendConnectResponse(int timeoutMs, long sessionId, byte[] password) {
         session = sessionId;
         beganZxid = process.status().tree().appliedZxid();
         queued.add(() -> client.connected(this, timeoutMs, sessionId, password));
@@ -123,7 +123,7 @@ final class SimConnection implements ClientConnection {
     }
 
     @Override
-    public void event(WatchEvent event) {
+    public void sendWatchEvent(WatchEvent event) {
         world.sessions().said(process.id(), session, beganZxid, event.zxid());
         queued.add(() -> client.event(this, event));
     }
@@ -152,7 +152,7 @@ final class SimConnection implements ClientConnection {
             closing = true;
             queued.add(this::breakNow);
             flush();
-            process.post("client gone", 0, null, () -> process.clients().disconnected(this));
+            process.post("client gone", 0, null, () -> process.clients().onDisconnected(this));
         }
     }
 

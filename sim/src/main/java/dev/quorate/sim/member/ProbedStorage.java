@@ -28,7 +28,7 @@ final class ProbedStorage implements Storage {
     }
 
     @Override
-    public Identity identity() {
+    public DiskIdentity identity() {
         return storage.identity();
     }
 
@@ -68,14 +68,14 @@ final class ProbedStorage implements Storage {
     }
 
     @Override
-    public void refill(long generation, long afterZxid) {
+    public void beginLogResync(long generation, long afterZxid) {
         ledger.beginStaging(afterZxid);
-        storage.refill(generation, afterZxid);
+        storage.beginLogResync(generation, afterZxid);
     }
 
     @Override
-    public void fill(long generation, List<Entry> entries) {
-        storage.fill(generation, entries);
+    public void fillHole(long generation, List<Entry> entries) {
+        storage.fillHole(generation, entries);
     }
 
     @Override
@@ -84,8 +84,8 @@ final class ProbedStorage implements Storage {
     }
 
     @Override
-    public void saveFounding(String clusterId, List<InitialMember> founding) {
-        storage.saveFounding(clusterId, founding);
+    public void saveInitialMembers(String clusterId, List<InitialMember> founding) {
+        storage.saveInitialMembers(clusterId, founding);
     }
 
     @Override
@@ -145,8 +145,8 @@ final class ProbedStorage implements Storage {
     }
 
     @Override
-    public void checkRoom() {
-        storage.checkRoom();
+    public void checkFreeSpace() {
+        storage.checkFreeSpace();
     }
 
     @Override
@@ -172,95 +172,95 @@ final class ProbedStorage implements Storage {
         }
 
         @Override
-        public void snapshotLoading(Payload bytes) {
-            member.snapshotLoading(bytes);
+        public void onSnapshotChunkLoaded(Payload bytes) {
+            member.onSnapshotChunkLoaded(bytes);
         }
 
         @Override
-        public void entriesLoaded(List<Entry> entries) {
+        public void onEntriesLoaded(List<Entry> entries) {
             ledger.loaded(entries);
-            member.entriesLoaded(entries);
+            member.onEntriesLoaded(entries);
         }
 
         @Override
-        public void loaded(long lastZxid) {
+        public void onLoaded(long lastZxid) {
             ledger.ends(lastZxid);
-            member.loaded(lastZxid);
+            member.onLoaded(lastZxid);
         }
 
         @Override
-        public void appended(long generation, long zxid) {
+        public void onAppended(long generation, long zxid) {
             ledger.appended(zxid);
-            member.appended(generation, zxid);
+            member.onAppended(generation, zxid);
         }
 
         @Override
-        public void epochsSaved(long generation) {
+        public void onEpochsSaved(long generation) {
             long[] saved = epochs.remove();
             ledger.epochsSaved(saved[0], saved[1]);
-            member.epochsSaved(generation);
+            member.onEpochsSaved(generation);
         }
 
         @Override
-        public void truncated(long generation, long zxid) {
-            member.truncated(generation, zxid);
+        public void onTruncated(long generation, long zxid) {
+            member.onTruncated(generation, zxid);
         }
 
         @Override
-        public void fenced(long generation, long zxid) {
+        public void onFenced(long generation, long zxid) {
             ledger.fenced(zxid);
-            member.fenced(generation, zxid);
+            member.onFenced(generation, zxid);
         }
 
         @Override
-        public void foundingSaved() {
+        public void onInitialMembersSaved() {
             ledger.foundingSaved();
-            member.foundingSaved();
+            member.onInitialMembersSaved();
         }
 
         @Override
-        public void filled(long generation, List<Hole> holes, @Nullable Recovered whole) {
-            member.filled(generation, holes, whole);
+        public void onHoleFilled(long generation, List<Hole> holes, @Nullable Recovered whole) {
+            member.onHoleFilled(generation, holes, whole);
         }
 
         @Override
-        public void recordsRead(long token, List<Entry> entries) {
-            member.recordsRead(token, entries);
+        public void onRecordsRead(long token, List<Entry> entries) {
+            member.onRecordsRead(token, entries);
         }
 
         @Override
-        public void historyRead(long token, List<Entry> entries) {
-            member.historyRead(token, entries);
+        public void onHistoryRead(long token, List<Entry> entries) {
+            member.onHistoryRead(token, entries);
         }
 
         @Override
-        public void snapshotRead(long token, long zxid, long offset, Payload bytes, boolean last) {
-            member.snapshotRead(token, zxid, offset, bytes, last);
+        public void onSnapshotRead(long token, long zxid, long offset, Payload bytes, boolean last) {
+            member.onSnapshotRead(token, zxid, offset, bytes, last);
         }
 
         @Override
-        public void snapshotBytesWritten() {
-            member.snapshotBytesWritten();
+        public void onSnapshotChunkWritten() {
+            member.onSnapshotChunkWritten();
         }
 
         @Override
-        public void snapshotEnded(long zxid, long floorZxid) {
-            member.snapshotEnded(zxid, floorZxid);
+        public void onSnapshotFinished(long zxid, long floorZxid) {
+            member.onSnapshotFinished(zxid, floorZxid);
         }
 
         @Override
-        public void room(long usableBytes, boolean isShort) {
-            member.room(usableBytes, isShort);
+        public void onFreeSpace(long usableBytes, boolean isShort) {
+            member.onFreeSpace(usableBytes, isShort);
         }
 
         @Override
-        public void staged(long generation) {
-            member.staged(generation);
+        public void onSnapshotStaged(long generation) {
+            member.onSnapshotStaged(generation);
         }
 
         @Override
-        public void failed(String what, Exception cause) {
-            member.failed(what, cause);
+        public void onFailure(String what, Exception cause) {
+            member.onFailure(what, cause);
         }
     }
 }

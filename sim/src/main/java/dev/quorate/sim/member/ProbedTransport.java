@@ -34,13 +34,13 @@ final class ProbedTransport implements Transport {
     }
 
     @Override
-    public void contacts(Directory own, List<PeerAddress> called) {
-        transport.contacts(own, called);
+    public void setPeers(Directory own, List<PeerAddress> called) {
+        transport.setPeers(own, called);
     }
 
     @Override
-    public void update(LocalInfo self) {
-        transport.update(self);
+    public void updateLocalInfo(LocalInfo self) {
+        transport.updateLocalInfo(self);
     }
 
     @Override
@@ -75,36 +75,36 @@ final class ProbedTransport implements Transport {
         }
 
         @Override
-        public void linkUp(int peer, long link, PeerInfo info, String clusterId) {
-            listener.linkUp(peer, link, info, clusterId);
+        public void onLinkUp(int peer, long link, PeerInfo info, String clusterId) {
+            listener.onLinkUp(peer, link, info, clusterId);
         }
 
         @Override
-        public void linkDown(int peer, long link) {
-            listener.linkDown(peer, link);
+        public void onLinkDown(int peer, long link) {
+            listener.onLinkDown(peer, link);
         }
 
         @Override
-        public void received(int peer, long link, Message message) {
+        public void onMessage(int peer, long link, Message message) {
             if (message instanceof Message.Touch touch) {
                 world.sessions().touched(member, touch.sessions(), world.scheduler().nowNs());
             }
-            listener.received(peer, link, message);
+            listener.onMessage(peer, link, message);
         }
 
         @Override
-        public void heard(int peer, long link) {
-            listener.heard(peer, link);
+        public void onPartialMessage(int peer, long link) {
+            listener.onPartialMessage(peer, link);
         }
 
         @Override
-        public void heardOf(int peer, Directory directory) {
-            listener.heardOf(peer, directory);
+        public void onDirectory(int peer, Directory directory) {
+            listener.onDirectory(peer, directory);
         }
 
         @Override
-        public void drained(int peer, long link) {
-            listener.drained(peer, link);
+        public void onDrained(int peer, long link) {
+            listener.onDrained(peer, link);
         }
     }
 }

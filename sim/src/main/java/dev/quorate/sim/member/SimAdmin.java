@@ -1,7 +1,7 @@
 package dev.quorate.sim.member;
 
 import dev.quorate.ensemble.member.port.ClientConnection;
-import dev.quorate.ensemble.member.port.Clients.ClientRequest;
+import dev.quorate.ensemble.member.port.ClientListener.ClientRequest;
 import dev.quorate.ensemble.tree.model.Bytes;
 import dev.quorate.ensemble.tree.model.Command;
 import dev.quorate.ensemble.tree.model.Request;
@@ -30,7 +30,7 @@ public final class SimAdmin implements ClientConnection {
     /** Asks; the answer stands in the trace, if it comes. */
     public static SimAdmin ask(World world, SimProcess process, Command command) {
         SimAdmin admin = new SimAdmin(world, process, command);
-        process.post("admin", 0, command, () -> process.clients().connect(admin, 0, TIMEOUT_MS, 0, new byte[16]));
+        process.post("admin", 0, command, () -> process.clients().onConnect(admin, 0, TIMEOUT_MS, 0, new byte[16]));
         return admin;
     }
 
@@ -53,14 +53,14 @@ public final class SimAdmin implements ClientConnection {
     }
 
     @Override
-    public void connected(int timeoutMs, long sessionId, byte[] password) {
+    public void sendConnectResponse(int timeoutMs, long sessionId, byte[] password) {
         if (sessionId != 0) {
             askedNs = world.scheduler().nowNs();
             List<ClientRequest> requests = List.of(
                     new ClientRequest(AUTH_XID, new Request.Auth(0, "digest", PROOF)),
                     new ClientRequest(1, new Request.Write(command, Request.ReplyShape.PLAIN)),
                     new ClientRequest(2, new Request.CloseSession()));
-            process.post("admin asks", sessionId, command, () -> process.clients().requests(this, requests));
+            process.post("admin asks", sessionId, command, () -> process.clients().onRequests(this, requests));
         }
     }
 
@@ -73,7 +73,7 @@ public final class SimAdmin implements ClientConnection {
     }
 
     @Override
-    public void event(WatchEvent event) {}
+    public void sendWatchEvent(WatchEvent event) {}
 
     @Override
     public void flush() {}

@@ -2,7 +2,7 @@ package dev.quorate.sim.member;
 
 import dev.quorate.ensemble.member.Member;
 import dev.quorate.ensemble.member.Status;
-import dev.quorate.ensemble.member.port.Clients;
+import dev.quorate.ensemble.member.port.ClientListener;
 import dev.quorate.ensemble.member.port.MemberSettings;
 import dev.quorate.ensemble.member.port.RandomSource;
 import dev.quorate.ensemble.member.port.Storage;
@@ -60,7 +60,7 @@ public final class SimProcess implements Host {
     /** @throws IOException when the disk does not let it begin */
     void start() throws IOException {
         FileStorage files = openStorage();
-        Storage.Identity identity = files.identity();
+        Storage.DiskIdentity identity = files.identity();
         world.trace().event(world.scheduler().nowNs(), id(), "start", identity.boot(), identity.recovered());
         world.invariants().started(id(), identity.incarnation(), identity.boot(), identity.recovered());
         ProbedStorage storage = new ProbedStorage(world, id(), files);
@@ -161,7 +161,7 @@ public final class SimProcess implements Host {
     }
 
     /** Where clients come in. */
-    public Clients clients() {
+    public ClientListener clients() {
         return started().clients();
     }
 

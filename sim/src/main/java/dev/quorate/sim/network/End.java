@@ -97,7 +97,7 @@ final class End {
         transport.add(this);
         Transport.LocalInfo info = far().transport.self();
         transport.host().post("link up", link, "to " + peer() + " as " + link,
-                () -> transport.listener().linkUp(peer(), link, info.info(), info.clusterId()));
+                () -> transport.listener().onLinkUp(peer(), link, info.info(), info.clusterId()));
         tellDirectory();
     }
 
@@ -166,7 +166,7 @@ final class End {
         bytesUnderWay -= parcel.bytes;
         if (aboveLowWater && queuedBytes() <= LOW_WATER_BYTES && !closed) {
             aboveLowWater = false;
-            transport.host().post("drained", link, "to " + peer(), () -> transport.listener().drained(peer(), link));
+            transport.host().post("drained", link, "to " + peer(), () -> transport.listener().onDrained(peer(), link));
         }
         if (parcel.messages.isEmpty() && parcel.directory == null) {
             far().ended();
@@ -184,11 +184,11 @@ final class End {
         Transport.Directory directory = parcel.directory;
         if (directory != null) {
             transport.host().post("heard of", directory.version(), directory,
-                    () -> transport.listener().heardOf(peer(), directory));
+                    () -> transport.listener().onDirectory(peer(), directory));
         }
         for (Message message : parcel.messages) {
             transport.host().post("received", parcel.checksum, new Mail(peer(), message),
-                    () -> transport.listener().received(peer(), link, message));
+                    () -> transport.listener().onMessage(peer(), link, message));
         }
     }
 
@@ -267,6 +267,6 @@ final class End {
 
     private void postDown() {
         transport.host().post("link down", link, "to " + peer() + " as " + link,
-                () -> transport.listener().linkDown(peer(), link));
+                () -> transport.listener().onLinkDown(peer(), link));
     }
 }

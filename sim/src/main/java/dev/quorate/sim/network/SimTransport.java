@@ -33,12 +33,12 @@ final class SimTransport implements Transport {
     }
 
     @Override
-    public void update(LocalInfo newSelf) {
+    public void updateLocalInfo(LocalInfo newSelf) {
         self = newSelf;
     }
 
     @Override
-    public void contacts(Directory own, List<PeerAddress> peers) {
+    public void setPeers(Directory own, List<PeerAddress> peers) {
         directory = own;
         ends.forEach(End::tellDirectory);
         called = peers.stream().map(PeerAddress::id).collect(Collectors.toUnmodifiableSet());

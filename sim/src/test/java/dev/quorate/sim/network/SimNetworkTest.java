@@ -38,7 +38,7 @@ class SimNetworkTest {
             this.id = id;
             this.transport = network.attach(this);
             transport.start(this, new Transport.LocalInfo(id, "c", new PeerInfo(id, 1, true, 1)));
-            transport.contacts(new Transport.Directory(id, List.of()), called);
+            transport.setPeers(new Transport.Directory(id, List.of()), called);
         }
 
         void send(long... rounds) {
@@ -69,7 +69,7 @@ class SimNetworkTest {
         }
 
         @Override
-        public void linkUp(int peer, long newLink, PeerInfo info, String clusterId) {
+        public void onLinkUp(int peer, long newLink, PeerInfo info, String clusterId) {
             assertThat(newLink).isGreaterThan(link);
             assertThat(info.incarnation()).isEqualTo(3 - id);
             link = newLink;
@@ -77,26 +77,26 @@ class SimNetworkTest {
         }
 
         @Override
-        public void linkDown(int peer, long oldLink) {
+        public void onLinkDown(int peer, long oldLink) {
             downs++;
         }
 
         @Override
-        public void received(int peer, long from, Message message) {
+        public void onMessage(int peer, long from, Message message) {
             late |= from != link;
             received.add(((Message.Heartbeat) message).round());
         }
 
         @Override
-        public void heard(int peer, long from) {}
+        public void onPartialMessage(int peer, long from) {}
 
         @Override
-        public void heardOf(int peer, Transport.Directory directory) {
+        public void onDirectory(int peer, Transport.Directory directory) {
             heardOf = directory.version();
         }
 
         @Override
-        public void drained(int peer, long from) {}
+        public void onDrained(int peer, long from) {}
     }
 
     @Test
@@ -105,12 +105,12 @@ class SimNetworkTest {
         Node two = new Node(2, List.of());
         scheduler.runUntil(SECOND_NS);
         assertThat(one.ups + two.ups).isZero();
-        two.transport.contacts(new Transport.Directory(7, List.of()), List.of(new Transport.PeerAddress(1, "a1", 1)));
+        two.transport.setPeers(new Transport.Directory(7, List.of()), List.of(new Transport.PeerAddress(1, "a1", 1)));
         scheduler.runUntil(2 * SECOND_NS);
         assertThat(one.ups).isOne();
         assertThat(two.heardOf).isOne();
         assertThat(one.heardOf).isEqualTo(7);
-        two.transport.contacts(new Transport.Directory(8, List.of()), List.of());
+        two.transport.setPeers(new Transport.Directory(8, List.of()), List.of());
         scheduler.runUntil(3 * SECOND_NS);
         assertThat(one.heardOf).isEqualTo(8);
         network.reset(1, 2);

@@ -20,34 +20,34 @@ import java.util.function.Consumer;
  * while the link's queue is short, so heartbeats on the same link never wait behind more than a few pieces.
  */
 public final class CatchUpSender {
-    private static final int SNAPSHOT_PIECE_BYTES = 256 << 10;
-    private static final int HISTORY_PIECE_BYTES = 4 << 20;
+    private static final int SNAPSHOT_CHUNK_BYTES = 256 << 10;
+    private static final int HISTORY_CHUNK_BYTES = 4 << 20;
     private static final long HIGH_WATER_BYTES = 1 << 20;
     /** Of a link over which new entries go: heartbeats wait behind them. */
-    private static final long SHORT_QUEUE_BYTES = 1 << 20;
+    private static final long MAX_LINK_QUEUE_BYTES = 1 << 20;
     /** Far less than memory keeps for learners: what was queued before a read is what the learner lacks after it. */
-    private static final long QUEUED_WHILE_FEEDING_BYTES = 8 << 20;
+    private static final long MAX_LOG_QUEUE_BYTES_DURING_CATCH_UP = 8 << 20;
 
     private final Storage storage;
     private final Transport transport;
     private final Consumer<Event> step;
-    private final Runnable snapshotWanted;
-    private final Map<Long, Feed> feeds = new HashMap<>();
+    private final Runnable requestSnapshot;
+    private final Map<Long, Transfer> transfers = new HashMap<>();
     /** By peer, who read a snapshot to its end: the log after it stays until the learner has what it needs of it. */
     private final Map<Integer, Long> sentSnapshots = new HashMap<>();
     private final Map<Integer, Long> links = new HashMap<>();
     private long lastToken;
 
-    /** @param snapshotWanted told when a learner needs a snapshot and none on disk is intact */
-    public CatchUpSender(Storage storage, Transport transport, Consumer<Event> step, Runnable snapshotWanted) {
+    /** @param requestSnapshot told when a learner needs a snapshot and none on disk is intact */
+    public CatchUpSender(Storage storage, Transport transport, Consumer<Event> step, Runnable requestSnapshot) {
         this.storage = storage;
         this.transport = transport;
         this.step = step;
-        this.snapshotWanted = snapshotWanted;
+        this.requestSnapshot = requestSnapshot;
     }
 
     /** One stream to one link; {@code position} is the last zxid sent, or the offset in the snapshot. */
-    private static final class Feed {
+    private static final class Transfer {
         final int peer;
         final long link;
         final long epoch;
@@ -56,7 +56,7 @@ public final class CatchUpSender {
         long position;
         boolean waiting;
 
-        Feed(int peer, long link, long epoch, long position, long toZxid, boolean snapshot) {
+        Transfer(int peer, long link, long epoch, long position, long toZxid, boolean snapshot) {
             this.peer = peer;
             this.link = link;
             this.epoch = epoch;
@@ -67,25 +67,25 @@ public final class CatchUpSender {
     }
 
     public void sendHistory(Effect.SendHistory effect) {
-        begin(new Feed(effect.peer(), effect.link(), effect.epoch(), effect.afterZxid(), effect.toZxid(), false));
+        begin(new Transfer(effect.peer(), effect.link(), effect.epoch(), effect.afterZxid(), effect.toZxid(), false));
         release(effect.peer());
     }
 
     public void sendSnapshot(Effect.SendSnapshot effect) {
-        begin(new Feed(effect.peer(), effect.link(), 0, 0, 0, true));
+        begin(new Transfer(effect.peer(), effect.link(), 0, 0, 0, true));
     }
 
-    private void begin(Feed feed) {
+    private void begin(Transfer transfer) {
         long token = ++lastToken;
-        feeds.put(token, feed);
-        readOn(token, feed);
+        transfers.put(token, transfer);
+        readNext(token, transfer);
     }
 
-    private void readOn(long token, Feed feed) {
-        if (feed.snapshot) {
-            storage.readSnapshot(token, feed.position, SNAPSHOT_PIECE_BYTES);
+    private void readNext(long token, Transfer transfer) {
+        if (transfer.snapshot) {
+            storage.readSnapshot(token, transfer.position, SNAPSHOT_CHUNK_BYTES);
         } else {
-            storage.readHistory(token, feed.position, feed.toZxid, historyBytes());
+            storage.readHistory(token, transfer.position, transfer.toZxid, historyBytes());
         }
     }
 
@@ -93,49 +93,49 @@ public final class CatchUpSender {
      * Twice what is written before it is this read's turn: so a learner comes closer however much clients write.
      */
     private int historyBytes() {
-        return (int) Math.clamp(2 * storage.queuedBytes(), HISTORY_PIECE_BYTES, Storage.MAX_QUEUED_BYTES);
+        return (int) Math.clamp(2 * storage.queuedBytes(), HISTORY_CHUNK_BYTES, Storage.MAX_QUEUED_BYTES);
     }
 
-    public void historyRead(long token, List<Entry> entries) {
-        Feed feed = feeds.get(token);
-        if (feed == null) {
+    public void onHistoryRead(long token, List<Entry> entries) {
+        Transfer transfer = transfers.get(token);
+        if (transfer == null) {
             return;
         }
         if (entries.isEmpty()) {
-            end(token);
-            step.accept(new Event.HistoryGone(feed.peer, feed.link, feed.position));
+            finish(token);
+            step.accept(new Event.HistoryGone(transfer.peer, transfer.link, transfer.position));
             return;
         }
-        transport.send(feed.peer, feed.link, new Message.Propose(feed.epoch, entries));
-        feed.position = entries.getLast().zxid();
-        if (feed.position < feed.toZxid) {
-            readOnOrWait(token, feed);
+        transport.send(transfer.peer, transfer.link, new Message.Propose(transfer.epoch, entries));
+        transfer.position = entries.getLast().zxid();
+        if (transfer.position < transfer.toZxid) {
+            readNextOrWait(token, transfer);
         } else {
-            end(token);
-            step.accept(new Event.HistorySent(feed.peer, feed.link, feed.position));
+            finish(token);
+            step.accept(new Event.HistorySent(transfer.peer, transfer.link, transfer.position));
         }
     }
 
-    public void snapshotRead(long token, long zxid, long offset, Payload bytes, boolean last) {
-        Feed feed = feeds.get(token);
-        if (feed == null) {
+    public void onSnapshotRead(long token, long zxid, long offset, Payload bytes, boolean last) {
+        Transfer transfer = transfers.get(token);
+        if (transfer == null) {
             return;
         }
         if (zxid == Zxid.NONE) {
-            end(token);
-            snapshotWanted.run();
-            transport.disconnect(feed.peer, feed.link, "there is no intact snapshot to send yet; one is taken");
+            finish(token);
+            requestSnapshot.run();
+            transport.disconnect(transfer.peer, transfer.link, "there is no intact snapshot to send yet; one is taken");
             return;
         }
-        transport.send(feed.peer, feed.link, new Message.SnapshotChunk(zxid, offset, bytes, last));
-        feed.position = offset + bytes.size();
+        transport.send(transfer.peer, transfer.link, new Message.SnapshotChunk(zxid, offset, bytes, last));
+        transfer.position = offset + bytes.size();
         if (!last) {
-            readOnOrWait(token, feed);
+            readNextOrWait(token, transfer);
         } else {
-            feeds.remove(token);
-            release(feed.peer);
-            sentSnapshots.put(feed.peer, token);
-            step.accept(new Event.SnapshotSent(feed.peer, feed.link, zxid));
+            transfers.remove(token);
+            release(transfer.peer);
+            sentSnapshots.put(transfer.peer, token);
+            step.accept(new Event.SnapshotSent(transfer.peer, transfer.link, zxid));
         }
     }
 
@@ -147,7 +147,7 @@ public final class CatchUpSender {
     }
 
     /** Those in sync need nothing of the log any more. */
-    public void look(List<PeerView.LearnerView> learners) {
+    public void releaseSyncedLearners(List<PeerView.LearnerView> learners) {
         for (int i = 0; i < learners.size() && !sentSnapshots.isEmpty(); i++) {
             if (learners.get(i).inSync()) {
                 release(learners.get(i).id());
@@ -155,68 +155,68 @@ public final class CatchUpSender {
         }
     }
 
-    private void readOnOrWait(long token, Feed feed) {
-        feed.waiting = transport.queuedBytes(feed.peer, feed.link) > HIGH_WATER_BYTES;
-        if (!feed.waiting) {
-            readOn(token, feed);
+    private void readNextOrWait(long token, Transfer transfer) {
+        transfer.waiting = transport.queuedBytes(transfer.peer, transfer.link) > HIGH_WATER_BYTES;
+        if (!transfer.waiting) {
+            readNext(token, transfer);
         }
     }
 
     /** A link's queue is short again. */
-    public void drained(int peer, long link) {
-        for (Map.Entry<Long, Feed> each : new ArrayList<>(feeds.entrySet())) {
-            Feed feed = each.getValue();
-            if (feed.peer != peer || feed.link != link || !feed.waiting) {
+    public void onDrained(int peer, long link) {
+        for (Map.Entry<Long, Transfer> each : new ArrayList<>(transfers.entrySet())) {
+            Transfer transfer = each.getValue();
+            if (transfer.peer != peer || transfer.link != link || !transfer.waiting) {
                 continue;
             }
-            feed.waiting = false;
-            readOn(each.getKey(), feed);
+            transfer.waiting = false;
+            readNext(each.getKey(), transfer);
         }
     }
 
-    public void linkUp(int peer, long link) {
+    public void onLinkUp(int peer, long link) {
         links.put(peer, link);
     }
 
     /** Whether the queue of the link to a peer is short. */
-    public boolean hasRoom(int peer) {
+    public boolean hasLinkCapacity(int peer) {
         Long link = links.get(peer);
-        return link != null && transport.queuedBytes(peer, link) <= SHORT_QUEUE_BYTES;
+        return link != null && transport.queuedBytes(peer, link) <= MAX_LINK_QUEUE_BYTES;
     }
 
-    public void linkDown(int peer, long link) {
+    public void onLinkDown(int peer, long link) {
         if (links.remove(peer, link)) {
             release(peer);
         }
-        for (Map.Entry<Long, Feed> each : new ArrayList<>(feeds.entrySet())) {
+        for (Map.Entry<Long, Transfer> each : new ArrayList<>(transfers.entrySet())) {
             if (each.getValue().peer == peer && each.getValue().link == link) {
-                end(each.getKey());
+                finish(each.getKey());
             }
         }
     }
 
     /** Whether the log may be given more to write. */
-    public boolean logHasRoom() {
-        return storage.queuedBytes() <= (feeds.isEmpty() ? Storage.MAX_QUEUED_BYTES : QUEUED_WHILE_FEEDING_BYTES);
+    public boolean hasLogCapacity() {
+        return storage.queuedBytes() <= (transfers.isEmpty() ? Storage.MAX_QUEUED_BYTES : MAX_LOG_QUEUE_BYTES_DURING_CATCH_UP);
     }
 
     /** Whether the log is being read for somebody. */
-    public boolean isFeeding() {
-        return !feeds.isEmpty();
+    public boolean isSending() {
+        return !transfers.isEmpty();
     }
 
     /** This member leads no more: nothing is fed. */
     public void stop() {
-        for (Long token : new ArrayList<>(feeds.keySet())) {
-            end(token);
+        for (Long token : new ArrayList<>(transfers.keySet())) {
+            finish(token);
         }
         for (Integer peer : new ArrayList<>(sentSnapshots.keySet())) {
             release(peer);
         }
     }
 
-    private void end(long token) {
-        feeds.remove(token);
+    private void finish(long token) {
+        transfers.remove(token);
         storage.endRead(token);
     }
 }

@@ -11,11 +11,11 @@ import java.util.Map;
 
 /** Reads entries for members whose log is damaged. An answer is one piece; who wants more asks again. */
 public final class LogRepairSource {
-    private static final int PIECE_BYTES = 256 << 10;
+    private static final int CHUNK_BYTES = 256 << 10;
 
     private final Storage storage;
     private final Transport transport;
-    private final Map<Long, Effect.SendRecords> asked = new HashMap<>();
+    private final Map<Long, Effect.SendRecords> pendingReads = new HashMap<>();
     private long lastToken;
 
     public LogRepairSource(Storage storage, Transport transport) {
@@ -24,12 +24,12 @@ public final class LogRepairSource {
     }
 
     public void send(Effect.SendRecords effect) {
-        asked.put(++lastToken, effect);
-        storage.readRecords(lastToken, effect.afterZxid(), effect.toZxid(), PIECE_BYTES);
+        pendingReads.put(++lastToken, effect);
+        storage.readRecords(lastToken, effect.afterZxid(), effect.toZxid(), CHUNK_BYTES);
     }
 
-    public void read(long token, List<Entry> entries) {
-        Effect.SendRecords effect = asked.remove(token);
+    public void onRecordsRead(long token, List<Entry> entries) {
+        Effect.SendRecords effect = pendingReads.remove(token);
         if (effect == null) {
             throw new IllegalStateException("records were read that nobody asked for");
         }

@@ -1,6 +1,6 @@
 package dev.quorate.ensemble.member.catchup;
 
-import dev.quorate.ensemble.member.health.SlowDisk;
+import dev.quorate.ensemble.member.health.SlowDiskDetector;
 import dev.quorate.ensemble.member.port.Clock;
 import dev.quorate.ensemble.member.port.Storage;
 import dev.quorate.ensemble.member.replica.Replica;
@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 public final class SnapshotReceiver {
     private final Storage storage;
     private final Replica replica;
-    private final SlowDisk slowDisk;
+    private final SlowDiskDetector slowDisk;
     private final Clock clock;
     private @Nullable Staging staging;
     private Refilling refilling = Refilling.NO;
@@ -30,7 +30,7 @@ public final class SnapshotReceiver {
         SWITCHING
     }
 
-    public SnapshotReceiver(Storage storage, Replica replica, SlowDisk slowDisk, Clock clock) {
+    public SnapshotReceiver(Storage storage, Replica replica, SlowDiskDetector slowDisk, Clock clock) {
         this.storage = storage;
         this.replica = replica;
         this.slowDisk = slowDisk;
@@ -74,7 +74,7 @@ public final class SnapshotReceiver {
     /** The damaged log is replaced from here on. Its tree is loaded anew once that is done. */
     public void refill(Effect.Refill refill) {
         refilling = Refilling.APPENDING;
-        storage.refill(refill.generation(), refill.afterZxid());
+        storage.beginLogResync(refill.generation(), refill.afterZxid());
     }
 
     /** Whether what was appended has just taken the place of the damaged log; said once. */
@@ -86,13 +86,13 @@ public final class SnapshotReceiver {
 
     /** Appends to the log: the staged one if there is one, whose tree takes the entries at once. */
     public void append(Effect.Append append) {
-        slowDisk.asked(append.entries().getLast().zxid(), clock.monotonicMs());
+        slowDisk.onAppendStarted(append.entries().getLast().zxid(), clock.monotonicMs());
         storage.append(append.generation(), append.entries());
         replica.applyStaged(append.entries());
     }
 
     public void appended(long zxid) {
-        slowDisk.durable(zxid, clock.monotonicMs());
+        slowDisk.onDurable(zxid, clock.monotonicMs());
     }
 
     /**

@@ -20,19 +20,19 @@ public final class SnapshotTaker {
     private static final int SLICE_ZNODES = 256;
     /** How long the loop may be kept by one turn of the walk; the loop turns at least every 10 ms. */
     private static final long SLICE_NS = 2_000_000;
-    private static final int PIECE_BYTES = 256 << 10;
-    private static final int MOST_AHEAD_BYTES = 128 << 20;
-    private static final int MAX_UNWRITTEN = 4;
+    private static final int CHUNK_BYTES = 256 << 10;
+    private static final int MAX_BUFFERED_BYTES = 128 << 20;
+    private static final int MAX_UNWRITTEN_CHUNKS = 4;
 
     private final Storage storage;
     private final Replica replica;
     private final Clock clock;
-    private final SnapshotPace pace;
+    private final SnapshotSchedule schedule;
     private long startedMs;
-    private long lastTookMs;
+    private long lastDurationMs;
     private long taken;
-    private int unwritten;
-    private boolean ending;
+    private int unwrittenChunks;
+    private boolean finishing;
     private SnapshotCodec.@Nullable Writer writer;
     private @Nullable DataTree walked;
 
@@ -40,7 +40,7 @@ public final class SnapshotTaker {
         this.storage = storage;
         this.replica = replica;
         this.clock = clock;
-        this.pace = new SnapshotPace(random.nextLong(), settings.snapCount());
+        this.schedule = new SnapshotSchedule(random.nextLong(), settings.snapCount());
     }
 
     public long taken() {
@@ -48,18 +48,18 @@ public final class SnapshotTaker {
     }
 
     /** How long the last one took, in milliseconds. */
-    public long lastTookMs() {
-        return lastTookMs;
+    public long lastDurationMs() {
+        return lastDurationMs;
     }
 
-    public void applied(List<Entry> entries) {
-        pace.applied(entries);
+    public void onApplied(List<Entry> entries) {
+        schedule.onApplied(entries);
     }
 
     /** A learner waits for one: unless one is being taken, the next is due at once. */
-    public void want() {
-        if (walked == null && !ending) {
-            pace.want();
+    public void request() {
+        if (walked == null && !finishing) {
+            schedule.request();
         }
     }
 
@@ -70,21 +70,21 @@ public final class SnapshotTaker {
      */
     public void step(boolean committed) {
         if (walked == null) {
-            if (committed && !ending && pace.isDue(replica.tree().znodeCount())) {
+            if (committed && !finishing && schedule.isDue(replica.tree().znodeCount())) {
                 begin();
             }
         } else {
             long untilNs = clock.monotonicNs() + SLICE_NS;
-            while (walked != null && unwritten < MAX_UNWRITTEN && clock.monotonicNs() < untilNs) {
+            while (walked != null && unwrittenChunks < MAX_UNWRITTEN_CHUNKS && clock.monotonicNs() < untilNs) {
                 walk(walked);
             }
         }
     }
 
     private void begin() {
-        pace.begun();
+        schedule.onSnapshotStarted();
         startedMs = clock.monotonicMs();
-        unwritten = 0;
+        unwrittenChunks = 0;
         DataTree tree = replica.tree();
         SnapshotCodec.Writer bytes = new SnapshotCodec.Writer();
         storage.beginSnapshot(tree.lastZxid(), tree.lastTimeMs());
@@ -98,50 +98,50 @@ public final class SnapshotTaker {
         if (bytes == null) {
             throw new IllegalStateException("a walk without a writer");
         }
-        if (bytes.size() > MOST_AHEAD_BYTES) {
+        if (bytes.size() > MAX_BUFFERED_BYTES) {
             abandon(); // what changes goes there first, and the disk can't keep up; the next one may
             return;
         }
         boolean complete = false;
-        for (int i = 0; i < SLICE_ZNODES && bytes.size() < PIECE_BYTES && !complete; i++) {
+        for (int i = 0; i < SLICE_ZNODES && bytes.size() < CHUNK_BYTES && !complete; i++) {
             complete = tree.walk(1);
         }
-        if (bytes.size() >= PIECE_BYTES || complete) {
-            unwritten++;
+        if (bytes.size() >= CHUNK_BYTES || complete) {
+            unwrittenChunks++;
             storage.writeSnapshot(new Payload(bytes.take()));
         }
         if (complete) {
             walked = null;
             writer = null;
-            ending = true;
+            finishing = true;
             storage.endSnapshot();
         }
     }
 
-    public void written() {
-        unwritten--;
+    public void onChunkWritten() {
+        unwrittenChunks--;
     }
 
     /** How much room is left on the disk. When it becomes short a snapshot, and what is purged with it, may make some. */
-    public void room(long usableBytes, boolean isShort) {
-        if (pace.room(usableBytes, isShort)) {
-            want();
+    public void onFreeSpace(long usableBytes, boolean isLow) {
+        if (schedule.onFreeSpace(usableBytes, isLow)) {
+            request();
         }
     }
 
-    /** @param whole whether there was room for it */
-    public void done(boolean whole) {
-        ending = false;
-        if (!whole) {
+    /** @param written whether there was room for it */
+    public void onFinished(boolean written) {
+        finishing = false;
+        if (!written) {
             return;
         }
         taken++;
-        lastTookMs = clock.monotonicMs() - startedMs;
+        lastDurationMs = clock.monotonicMs() - startedMs;
     }
 
     /** The tree is about to be replaced: what is under way is dropped. */
     public void abandon() {
-        ending = false;
+        finishing = false;
         if (walked == null) {
             return;
         }

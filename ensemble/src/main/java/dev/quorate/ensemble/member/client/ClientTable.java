@@ -2,7 +2,7 @@ package dev.quorate.ensemble.member.client;
 
 import dev.quorate.ensemble.member.health.DiskPressure;
 import dev.quorate.ensemble.member.port.ClientConnection;
-import dev.quorate.ensemble.member.port.Clients;
+import dev.quorate.ensemble.member.port.ClientListener;
 import dev.quorate.ensemble.member.port.Clock;
 import dev.quorate.ensemble.member.port.MemberSettings;
 import dev.quorate.ensemble.member.replica.Forwarder;
@@ -27,7 +27,7 @@ import java.util.function.Supplier;
  * The clients of this member. Keeps each session's order: requests are answered in the order in which they came, a read
  * as soon as the session's earlier writes are applied here and before any later entry is.
  */
-public final class ClientTable implements Clients {
+public final class ClientTable implements ClientListener {
     private static final int PING_XID = -2;
     private static final long LONG_AGO_MS = Long.MIN_VALUE / 2;
 
@@ -92,7 +92,7 @@ public final class ClientTable implements Clients {
     // What clients do.
 
     @Override
-    public void connect(ClientConnection connection, long lastZxidSeen, int timeoutMs, long sessionId,
+    public void onConnect(ClientConnection connection, long lastZxidSeen, int timeoutMs, long sessionId,
             byte[] password) {
         if (!admits()) {
             connection.close();
@@ -173,18 +173,18 @@ public final class ClientTable implements Clients {
         }
         client.attach(sessionId, timeoutMs);
         bySession.put(sessionId, client);
-        client.connection.connected(timeoutMs, sessionId, password.toArray());
+        client.connection.sendConnectResponse(timeoutMs, sessionId, password.toArray());
         replies.changed(client);
         touch(client);
     }
 
     private void refuse(Client client) {
-        client.connection.connected(0, 0, new byte[16]);
+        client.connection.sendConnectResponse(0, 0, new byte[16]);
         close(client);
     }
 
     @Override
-    public void requests(ClientConnection connection, List<ClientRequest> requests) {
+    public void onRequests(ClientConnection connection, List<ClientRequest> requests) {
         Client client = byConnection.get(connection);
         if (client == null) {
             return;
@@ -226,7 +226,7 @@ public final class ClientTable implements Clients {
     }
 
     private void write(Client client, int xid, Request request, Command command) {
-        if (room.refuses(command)) {
+        if (room.rejects(command)) {
             wait(client, xid, NO_ROOM);
         } else if (command instanceof Command.Reconfig && !settings.reconfigEnabled()) {
             wait(client, xid, RECONFIG_DISABLED);
@@ -241,7 +241,7 @@ public final class ClientTable implements Clients {
         return pending;
     }
 
-    /** While other writes of the session are held back, it waits behind them; {@link #requests} looks at the end. */
+    /** While other writes of the session are held back, it waits behind them; {@link #onRequests} looks at the end. */
     private void submit(Client client, Client.Pending pending, Command command) {
         if (!hasMemory()) {
             close(client);
@@ -296,7 +296,7 @@ public final class ClientTable implements Clients {
     }
 
     @Override
-    public void drained(ClientConnection connection) {
+    public void onDrained(ClientConnection connection) {
         Client client = byConnection.get(connection);
         if (client != null) {
             drain(client);
@@ -304,7 +304,7 @@ public final class ClientTable implements Clients {
     }
 
     @Override
-    public void takes(ClientConnection connection) {
+    public void onReadProgress(ClientConnection connection) {
         Client client = byConnection.get(connection);
         if (client != null && client.sessionId() != 0) {
             touch(client);
@@ -312,7 +312,7 @@ public final class ClientTable implements Clients {
     }
 
     @Override
-    public void disconnected(ClientConnection connection) {
+    public void onDisconnected(ClientConnection connection) {
         Client client = byConnection.get(connection);
         if (client == null) {
             return;
@@ -420,7 +420,7 @@ public final class ClientTable implements Clients {
         if (client == null) {
             return;
         }
-        client.connection.event(event);
+        client.connection.sendWatchEvent(event);
         replies.changed(client);
     }
 
@@ -468,7 +468,7 @@ public final class ClientTable implements Clients {
 
     /** For the leader: the sessions that were heard since the last report. */
     public Message.Touch report(long nowMs) {
-        return heard.report(lease, room.isShort(), nowMs);
+        return heard.report(lease, room.isLow(), nowMs);
     }
 
     /** On the leader itself, which takes note at once: the sessions that were heard since it was last asked. */

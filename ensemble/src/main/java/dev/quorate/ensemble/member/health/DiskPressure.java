@@ -19,19 +19,19 @@ import org.slf4j.LoggerFactory;
 public final class DiskPressure {
     private static final Logger LOG = LoggerFactory.getLogger(DiskPressure.class);
     /** How often a leader may go for want of room, while others say that they have some. */
-    private static final long REST_MS = 10_000;
-    private static final long CHECK_MS = 1_000;
+    private static final long HAND_OVER_INTERVAL_MS = 10_000;
+    private static final long CHECK_INTERVAL_MS = 1_000;
     private static final long NEVER = Long.MIN_VALUE / 2;
 
     private final int id;
     private final long incarnation;
     /** The learners that said that they are short. */
-    private final SortedSet<Integer> shortOthers = new TreeSet<>();
+    private final SortedSet<Integer> lowLearners = new TreeSet<>();
     private long usableBytes = Long.MAX_VALUE;
-    private boolean isShort;
-    private boolean refusing;
+    private boolean isLow;
+    private boolean rejectingWrites;
     private long nextCheckMs = NEVER;
-    private long lastLeftMs = NEVER;
+    private long lastHandOverMs = NEVER;
 
     /** @param incarnation of this member's own disk */
     public DiskPressure(int id, long incarnation) {
@@ -40,18 +40,18 @@ public final class DiskPressure {
     }
 
     /** Whether it is time to ask the disk. */
-    public boolean isDue(long nowMs) {
+    public boolean isCheckDue(long nowMs) {
         if (nowMs < nextCheckMs) {
             return false;
         }
-        nextCheckMs = nowMs + CHECK_MS;
+        nextCheckMs = nowMs + CHECK_INTERVAL_MS;
         return true;
     }
 
     /** The own disk has so much room. */
-    public void own(long nowUsableBytes, boolean nowShort) {
-        if (nowShort != isShort) {
-            if (nowShort) {
+    public void onLocalFreeSpace(long nowUsableBytes, boolean nowLow) {
+        if (nowLow != isLow) {
+            if (nowLow) {
                 LOG.warn("only {} bytes are left on the disk, less than the reserve: make room, or give it more",
                         nowUsableBytes);
             } else {
@@ -59,81 +59,81 @@ public final class DiskPressure {
             }
         }
         usableBytes = nowUsableBytes;
-        isShort = nowShort;
+        isLow = nowLow;
     }
 
     /** Whether this member's own disk is short of room. */
-    public boolean isShort() {
-        return isShort;
+    public boolean isLow() {
+        return isLow;
     }
 
     /** A learner told of its disk. */
-    public void other(int peer, boolean nowShort) {
-        if (nowShort) {
-            shortOthers.add(peer);
+    public void onLearnerReport(int peer, boolean nowLow) {
+        if (nowLow) {
+            lowLearners.add(peer);
         } else {
-            shortOthers.remove(peer);
+            lowLearners.remove(peer);
         }
     }
 
     /** Leader only: looks who has room now. */
-    public void leads(PeerView view) {
-        shortOthers.removeIf(peer -> view.learners().stream().noneMatch(learner -> learner.id() == peer));
-        boolean anyShort = isShort || !shortOthers.isEmpty();
-        refuse(anyShort && !view.configuration().isQuorum((voter, disk) -> hasRoom(view, voter, disk)));
+    public void updateAsLeader(PeerView view) {
+        lowLearners.removeIf(peer -> view.learners().stream().noneMatch(learner -> learner.id() == peer));
+        boolean anyLow = isLow || !lowLearners.isEmpty();
+        setRejectingWrites(anyLow && !view.configuration().isQuorum((voter, disk) -> hasFreeSpace(view, voter, disk)));
     }
 
-    private boolean hasRoom(PeerView view, int voter, long disk) {
+    private boolean hasFreeSpace(PeerView view, int voter, long disk) {
         if (voter == id && disk == incarnation) {
-            return !isShort;
+            return !isLow;
         }
         return view.learners().stream()
-                .anyMatch(learner -> learner.id() == voter && learner.incarnation() == disk && hasRoom(learner));
+                .anyMatch(learner -> learner.id() == voter && learner.incarnation() == disk && hasFreeSpace(learner));
     }
 
-    private boolean hasRoom(LearnerView learner) {
-        return learner.inSync() && !shortOthers.contains(learner.id());
+    private boolean hasFreeSpace(LearnerView learner) {
+        return learner.inSync() && !lowLearners.contains(learner.id());
     }
 
     /** Whether the leader is to go now, for somebody has room who may follow it, and its disk can be done without. */
-    public boolean tellsToLeave(PeerView view, long nowMs) {
-        if (!isShort || nowMs - lastLeftMs < REST_MS || !mayLeave(view) || !view.othersAreQuorum()) {
+    public boolean shouldHandOver(PeerView view, long nowMs) {
+        if (!isLow || nowMs - lastHandOverMs < HAND_OVER_INTERVAL_MS || !hasSuccessor(view) || !view.othersAreQuorum()) {
             return false;
         }
-        lastLeftMs = nowMs;
+        lastHandOverMs = nowMs;
         return true;
     }
 
-    private boolean mayLeave(PeerView view) {
-        return view.learners().stream().anyMatch(learner -> learner.voter() && hasRoom(learner));
+    private boolean hasSuccessor(PeerView view) {
+        return view.learners().stream().anyMatch(learner -> learner.voter() && hasFreeSpace(learner));
     }
 
     /** Who should not be given the lead, for somebody has room to whom it may go. */
-    public List<Integer> unfit(PeerView view) {
-        return mayLeave(view) ? List.copyOf(shortOthers) : List.of();
+    public List<Integer> unfitSuccessors(PeerView view) {
+        return hasSuccessor(view) ? List.copyOf(lowLearners) : List.of();
     }
 
     /** The leader decided so, here or elsewhere. */
-    public void refuse(boolean now) {
-        if (now != refusing) {
+    public void setRejectingWrites(boolean now) {
+        if (now != rejectingWrites) {
             LOG.warn(now
                     ? "no quorum has room on its disks: writes that grow the data are refused"
                     : "a quorum has room on its disks again: all writes are taken");
         }
-        refusing = now;
+        rejectingWrites = now;
     }
 
     /** Whether the ensemble takes no writes that grow the data. */
-    public boolean isRefusing() {
-        return refusing;
+    public boolean isRejectingWrites() {
+        return rejectingWrites;
     }
 
     /** Whether this write is one of those that are not taken now. */
-    public boolean refuses(Command command) {
-        return refusing && command.grows();
+    public boolean rejects(Command command) {
+        return rejectingWrites && command.grows();
     }
 
     public Status.Disk status(long queuedBytes) {
-        return new Status.Disk(usableBytes, isShort, refusing, queuedBytes);
+        return new Status.Disk(usableBytes, isLow, rejectingWrites, queuedBytes);
     }
 }

@@ -17,13 +17,13 @@ public final class InitialConfiguration {
     private InitialConfiguration() {}
 
     /** The same member at another host. */
-    public static ConfigMember at(String host, ConfigMember member) {
-        String address = line(member.id(), member.address()).withHost(host).text();
+    public static ConfigMember withHost(String host, ConfigMember member) {
+        String address = parseLine(member.id(), member.address()).withHost(host).text();
         return new ConfigMember(member.id(), member.incarnation(), member.voter(), address);
     }
 
     /** @throws IllegalStateException when the text is not one that a configuration may hold */
-    public static ServerLine line(int id, String text) {
+    public static ServerLine parseLine(int id, String text) {
         try {
             return ServerLine.parse(Integer.toString(id), text);
         } catch (BadServerLine e) {
@@ -32,9 +32,9 @@ public final class InitialConfiguration {
     }
 
     /** The id of an ensemble that was given none: a hash of its founding set, so every founder derives the same. */
-    public static String clusterId(List<InitialMember> founding) {
+    public static String clusterId(List<InitialMember> initialMembers) {
         StringBuilder text = new StringBuilder("quorate");
-        for (InitialMember member : founding) {
+        for (InitialMember member : initialMembers) {
             text.append(' ').append(member.id()).append(':').append(Long.toHexString(member.incarnation()));
         }
         try {

@@ -33,20 +33,20 @@ public final class Leadership {
 
     private static final int CONTAINERS_PER_CHECK = 1000;
     /** When there were more: until then these are gone. */
-    private static final long MORE_CONTAINERS_MS = 1000;
+    private static final long CONTAINER_BACKLOG_CHECK_MS = 1000;
 
     /** What is ordered at a time: heartbeats and acknowledgments wait behind it. */
-    private static final long MOST_ORDERED_BYTES = 1 << 20;
+    private static final long MAX_BATCH_BYTES = 1 << 20;
 
     private final MemberSettings settings;
     private final Replica replica;
-    private final Orderer orderer;
+    private final OriginSequencer orderer;
     private final SessionExpiryTracker sessions = new SessionExpiryTracker();
-    private final PendingAttachments attaching = new PendingAttachments();
-    private final SortedMap<Long, Route> syncs = new TreeMap<>();
+    private final PendingAttachments pendingAttachments = new PendingAttachments();
+    private final SortedMap<Long, SyncRoute> syncs = new TreeMap<>();
     private List<Payload> submissions = new ArrayList<>();
     /** Sessions whose time is over: ended with the next submission, unless they are heard before. */
-    private final Set<Long> silent = new LinkedHashSet<>();
+    private final Set<Long> expiredSessions = new LinkedHashSet<>();
     private long lastSyncToken;
     /** A gap between two ticks that counts as a pause: touches may wait in the loop's queue behind it. */
     private final long pauseMs;
@@ -55,7 +55,7 @@ public final class Leadership {
     private long lastFreshMs;
     private long nextContainerCheckMs;
     private long nextMembershipCheckMs;
-    private final Reconfig reconfig;
+    private final ReconfigDriver reconfig;
 
     /** Reports of touched sessions whose senders wait for an acknowledgment, in the order of their arrival. */
     private final ArrayDeque<Report> reports = new ArrayDeque<>();
@@ -63,18 +63,18 @@ public final class Leadership {
     private record Report(int peer, long link, long round, long arrivedMs) {}
 
     /** Acknowledges a report to who sent it. */
-    public interface Acknowledge {
-        void report(int peer, long link, long round);
+    public interface ReportAcknowledger {
+        void send(int peer, long link, long round);
     }
 
     /** Where a sync came from; link 0 is this member itself. */
-    public record Route(int peer, long link, long token) {}
+    public record SyncRoute(int peer, long link, long token) {}
 
     public Leadership(MemberSettings settings, long incarnation, Replica replica, long nowMs) {
-        this.reconfig = new Reconfig(settings.id(), incarnation, settings.levels().highest(), settings.peerTimeoutMs());
+        this.reconfig = new ReconfigDriver(settings.id(), incarnation, settings.levels().highest(), settings.peerTimeoutMs());
         this.settings = settings;
         this.replica = replica;
-        this.orderer = new Orderer(this::lastApplied);
+        this.orderer = new OriginSequencer(this::lastApplied);
         this.pauseMs = Math.min(settings.peerTimeoutMs(), settings.minSessionTimeoutMs() / 3);
         this.lastTickMs = nowMs;
         this.lastFreshMs = nowMs;
@@ -84,12 +84,12 @@ public final class Leadership {
         }
     }
 
-    private Orderer.Last lastApplied(int originId) {
+    private OriginSequencer.Last lastApplied(int originId) {
         OriginSeq last = replica.tree().origin(originId);
         if (last == null) {
-            return Orderer.Last.NONE;
+            return OriginSequencer.Last.NONE;
         }
-        return new Orderer.Last(last.origin().incarnation(), last.origin().boot(), last.seq());
+        return new OriginSequencer.Last(last.origin().incarnation(), last.origin().boot(), last.seq());
     }
 
     /** Writes that came in at a member, this one or one that forwarded them. */
@@ -101,7 +101,7 @@ public final class Leadership {
                     && orderer.admit(member, origin.incarnation(), origin.boot(), TxnCodec.seq(payload));
             if (next) {
                 submissions.add(payload);
-                attaching.ordered(TxnCodec.attachedSession(payload));
+                pendingAttachments.onOrdered(TxnCodec.attachedSession(payload));
             }
         }
     }
@@ -111,7 +111,7 @@ public final class Leadership {
      *
      * @param members the founding set and the observers
      */
-    public void found(String clusterId, byte[] clusterKey, List<ConfigMember> members) {
+    public void bootstrap(String clusterId, byte[] clusterKey, List<ConfigMember> members) {
         order(new Command.Found(settings.levels().founding(), clusterId, new Bytes(clusterKey), members));
     }
 
@@ -143,17 +143,17 @@ public final class Leadership {
     }
 
     private void order(Command command) {
-        attaching.ordered(0);
+        pendingAttachments.onOrdered(0);
         submissions.add(TxnCodec.encode(new Txn(LEADER, 0, Caller.ENSEMBLE, command)));
     }
 
     /** What is to be ordered now; empty when nothing is. */
     public List<Payload> takeSubmissions() {
-        endSilent();
+        closeExpiredSessions();
         int count = 0;
         for (long bytes = 0; count < submissions.size(); count++) {
             bytes += submissions.get(count).size();
-            if (bytes > MOST_ORDERED_BYTES && count > 0) {
+            if (bytes > MAX_BATCH_BYTES && count > 0) {
                 break;
             }
         }
@@ -164,9 +164,9 @@ public final class Leadership {
 
     // Sessions.
 
-    public void applied(Outcome outcome, long nowMs) {
-        attaching.applied();
-        reconfig.applied(outcome);
+    public void onApplied(Outcome outcome, long nowMs) {
+        pendingAttachments.onApplied();
+        reconfig.onApplied(outcome);
         switch (outcome) {
             case Outcome.SessionCreated created -> sessions.add(created.sessionId(), created.timeoutMs(), nowMs);
             case Outcome.SessionAttached attached -> sessions.touch(attached.sessionId(), nowMs);
@@ -184,7 +184,7 @@ public final class Leadership {
     }
 
     /** A member reports which of its sessions were heard. */
-    public void reported(int peer, long link, Message.Touch report, long nowMs) {
+    public void onTouch(int peer, long link, Message.Touch report, long nowMs) {
         touch(report.sessions(), nowMs);
         reports.add(new Report(peer, link, report.round(), nowMs));
     }
@@ -194,10 +194,10 @@ public final class Leadership {
      * later leader was there yet, and any gives each session its full timeout from its own beginning. A leader that was
      * cut off would else let a member answer pings of sessions that its successor has expired.
      */
-    public void acknowledge(long quorumHeardMs, Acknowledge to) {
+    public void acknowledge(long quorumHeardMs, ReportAcknowledger to) {
         while (!reports.isEmpty() && reports.element().arrivedMs() <= quorumHeardMs) {
             Report report = reports.remove();
-            to.report(report.peer(), report.link(), report.round());
+            to.send(report.peer(), report.link(), report.round());
         }
     }
 
@@ -207,17 +207,17 @@ public final class Leadership {
      * @param freshQuorum whether a quorum answered lately; nothing expires without
      */
     public void tick(boolean freshQuorum, long nowMs) {
-        boolean wasDeaf = nowMs - lastTickMs > pauseMs;
+        boolean wasPaused = nowMs - lastTickMs > pauseMs;
         lastTickMs = nowMs;
-        boolean wasAlone = freshQuorum && nowMs - lastFreshMs > 2L * settings.peerTimeoutMs();
-        if (wasDeaf || wasAlone) {
+        boolean quorumRegained = freshQuorum && nowMs - lastFreshMs > 2L * settings.peerTimeoutMs();
+        if (wasPaused || quorumRegained) {
             sessions.touchAll(nowMs);
         }
         if (!freshQuorum) {
             return;
         }
         lastFreshMs = nowMs;
-        silent.addAll(sessions.expired(nowMs));
+        expiredSessions.addAll(sessions.pollExpired(nowMs));
         if (nowMs >= nextContainerCheckMs) {
             nextContainerCheckMs = nowMs + settings.containerCheckMs();
             List<String> empty = replica.tree().emptyContainers(CONTAINERS_PER_CHECK);
@@ -225,32 +225,32 @@ public final class Leadership {
                 order(new Command.DeleteContainer(path));
             }
             if (empty.size() == CONTAINERS_PER_CHECK) {
-                nextContainerCheckMs = nowMs + MORE_CONTAINERS_MS;
+                nextContainerCheckMs = nowMs + CONTAINER_BACKLOG_CHECK_MS;
             }
         }
     }
 
-    private void endSilent() {
-        for (long sessionId : silent) {
-            if (sessions.isSilent(sessionId) && !attaching.contains(sessionId)) {
+    private void closeExpiredSessions() {
+        for (long sessionId : expiredSessions) {
+            if (sessions.isOverdue(sessionId) && !pendingAttachments.contains(sessionId)) {
                 order(new Command.CloseSession(sessionId, true));
             }
         }
-        silent.clear();
+        expiredSessions.clear();
     }
 
     // Syncs.
 
     /** A sync came in; the token with which the protocol is asked. */
-    public long sync(Route route) {
+    public long registerSync(SyncRoute route) {
         long token = ++lastSyncToken;
         syncs.put(token, route);
         return token;
     }
 
     /** Whom a token stands for; each is asked for once. */
-    public Route syncReady(long token) {
-        Route route = syncs.remove(token);
+    public SyncRoute takeSyncRoute(long token) {
+        SyncRoute route = syncs.remove(token);
         if (route == null) {
             throw new IllegalStateException("sync " + token + " was never asked for");
         }

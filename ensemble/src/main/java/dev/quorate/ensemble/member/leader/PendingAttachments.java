@@ -21,7 +21,7 @@ final class PendingAttachments {
      *
      * @param sessionId the session that it attaches, 0 when it attaches none
      */
-    void ordered(long sessionId) {
+    void onOrdered(long sessionId) {
         ordered++;
         if (sessionId != 0) {
             inFlight.add(new Ordered(ordered, sessionId));
@@ -30,7 +30,7 @@ final class PendingAttachments {
     }
 
     /** The next of the entries that were ordered is applied. */
-    void applied() {
+    void onApplied() {
         applied++;
         for (Ordered next = inFlight.peek(); next != null && next.number() <= applied; next = inFlight.peek()) {
             inFlight.poll();

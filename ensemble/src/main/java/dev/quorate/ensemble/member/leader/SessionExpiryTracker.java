@@ -13,13 +13,13 @@ import java.util.PriorityQueue;
  */
 final class SessionExpiryTracker {
     /** When to look at a session next; its true deadline may have moved on since. */
-    private record Look(long atMs, long sessionId) {}
+    private record Check(long atMs, long sessionId) {}
 
     private static final class Deadline {
         long atMs;
         final int timeoutMs;
         /** Nothing was heard since its time was over. */
-        boolean silent;
+        boolean overdue;
 
         Deadline(long atMs, int timeoutMs) {
             this.atMs = atMs;
@@ -28,14 +28,14 @@ final class SessionExpiryTracker {
     }
 
     private final Map<Long, Deadline> deadlines = new HashMap<>();
-    private final PriorityQueue<Look> looks = new PriorityQueue<>(
-            Comparator.comparingLong(Look::atMs).thenComparingLong(Look::sessionId));
+    private final PriorityQueue<Check> checks = new PriorityQueue<>(
+            Comparator.comparingLong(Check::atMs).thenComparingLong(Check::sessionId));
 
     /** A session exists, with its full timeout ahead of it. */
     void add(long sessionId, int timeoutMs, long nowMs) {
         Deadline deadline = new Deadline(nowMs + timeoutMs, timeoutMs);
         if (deadlines.put(sessionId, deadline) == null) {
-            looks.add(new Look(deadline.atMs, sessionId));
+            checks.add(new Check(deadline.atMs, sessionId));
         }
     }
 
@@ -52,7 +52,7 @@ final class SessionExpiryTracker {
 
     private static void touch(Deadline deadline, long nowMs) {
         deadline.atMs = Math.max(deadline.atMs, nowMs + deadline.timeoutMs);
-        deadline.silent = false;
+        deadline.overdue = false;
     }
 
     /** This leader was deaf for a while: every session has its full timeout ahead of it again. */
@@ -61,27 +61,27 @@ final class SessionExpiryTracker {
     }
 
     /** The sessions whose time is over. Each is returned again only after another full timeout. */
-    List<Long> expired(long nowMs) {
+    List<Long> pollExpired(long nowMs) {
         List<Long> expired = new ArrayList<>();
-        for (Look look = looks.peek(); look != null && look.atMs() <= nowMs; look = looks.peek()) {
-            looks.poll();
-            Deadline deadline = deadlines.get(look.sessionId());
+        for (Check check = checks.peek(); check != null && check.atMs() <= nowMs; check = checks.peek()) {
+            checks.poll();
+            Deadline deadline = deadlines.get(check.sessionId());
             if (deadline == null) {
                 continue;
             }
             if (deadline.atMs <= nowMs) {
-                expired.add(look.sessionId());
+                expired.add(check.sessionId());
                 deadline.atMs = nowMs + deadline.timeoutMs;
-                deadline.silent = true;
+                deadline.overdue = true;
             }
-            looks.add(new Look(deadline.atMs, look.sessionId()));
+            checks.add(new Check(deadline.atMs, check.sessionId()));
         }
         return expired;
     }
 
     /** Whether a session whose time is over has not been heard since. */
-    boolean isSilent(long sessionId) {
+    boolean isOverdue(long sessionId) {
         Deadline deadline = deadlines.get(sessionId);
-        return deadline != null && deadline.silent;
+        return deadline != null && deadline.overdue;
     }
 }

@@ -17,7 +17,7 @@ public interface ClientConnection {
      * @param timeoutMs the negotiated timeout; 0 tells the client that its session is gone
      * @param password 16 bytes
      */
-    void connected(int timeoutMs, long sessionId, byte[] password);
+    void sendConnectResponse(int timeoutMs, long sessionId, byte[] password);
 
     /**
      * Answers a request.
@@ -29,11 +29,11 @@ public interface ClientConnection {
 
     /**
      * Whether so much waits for a client that does not read that no read should be answered now. When there is room
-     * again {@link Clients#drained} is told.
+     * again {@link ClientListener#onDrained} is told.
      */
     boolean isFull();
 
-    void event(WatchEvent event);
+    void sendWatchEvent(WatchEvent event);
 
     /** Ends a batch: what was queued is written. */
     void flush();

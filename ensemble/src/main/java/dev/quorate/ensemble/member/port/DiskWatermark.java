@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record DiskWatermark(int id, long incarnation, long boot, long nonce, long zxid) {
     /** The life that begins with what a member has just found on its disk. */
-    public static DiskWatermark begun(int id, Storage.Identity found, long nonce) {
+    public static DiskWatermark begun(int id, Storage.DiskIdentity found, long nonce) {
         return new DiskWatermark(id, found.incarnation(), found.boot(), nonce, found.recovered().lastZxid());
     }
 

@@ -18,12 +18,12 @@ public interface Transport {
      *
      * @param own where the members of the configuration in force are, this member included if it is one: told to all
      *     peers
-     * @param called whom to call, and where; several addresses of one member are tried in turn
+     * @param dialTargets whom to call, and where; several addresses of one member are tried in turn
      */
-    void contacts(Directory own, List<PeerAddress> called);
+    void setPeers(Directory own, List<PeerAddress> dialTargets);
 
     /** Tells peers of later links who this member is from now on (it was founded in the meantime). */
-    void update(LocalInfo self);
+    void updateLocalInfo(LocalInfo self);
 
     /** Queues a message; a link that is gone drops it. */
     void send(int peer, long link, Message message);
@@ -65,19 +65,19 @@ public interface Transport {
 
     /** Called on the loop. */
     interface Listener {
-        void linkUp(int peer, long link, PeerInfo info, String clusterId);
+        void onLinkUp(int peer, long link, PeerInfo info, String clusterId);
 
-        void linkDown(int peer, long link);
+        void onLinkDown(int peer, long link);
 
-        void received(int peer, long link, Message message);
+        void onMessage(int peer, long link, Message message);
 
         /** A part of a long message came in: whoever sends it is not silent. */
-        void heard(int peer, long link);
+        void onPartialMessage(int peer, long link);
 
         /** A peer says where the members of its configuration are. */
-        void heardOf(int peer, Directory directory);
+        void onDirectory(int peer, Directory directory);
 
         /** The queue of this link fell below its low-water mark after it was above. */
-        void drained(int peer, long link);
+        void onDrained(int peer, long link);
     }
 }

@@ -23,23 +23,23 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Forwarder {
     /** What is handed on at a time: heartbeats wait behind it. */
-    private static final long PIECE_BYTES = 256 << 10;
+    private static final long CHUNK_BYTES = 256 << 10;
 
     private static final Outcome TOO_LONG = new Outcome.Failed(ErrorCode.MARSHALLING_ERROR);
 
     /** Changes nothing, whoever asks for it: a check is nothing outside a multi. */
-    private static final Command NOTHING = new Command.Check("", Command.ANY_VERSION);
+    private static final Command NO_OP = new Command.Check("", Command.ANY_VERSION);
 
     /** A write that was submitted and is not applied yet. */
     public static final class Unapplied {
         private final long seq;
-        private final OutcomeCallback awaiting;
+        private final OutcomeCallback callback;
         private Payload payload;
 
-        private Unapplied(long seq, Payload payload, OutcomeCallback awaiting) {
+        private Unapplied(long seq, Payload payload, OutcomeCallback callback) {
             this.seq = seq;
             this.payload = payload;
-            this.awaiting = awaiting;
+            this.callback = callback;
         }
     }
 
@@ -48,7 +48,7 @@ public final class Forwarder {
     private final ArrayDeque<Unapplied> unapplied = new ArrayDeque<>();
     private ArrayDeque<Unapplied> unsent = new ArrayDeque<>();
     /** Accepted changes of the members, by the sequence number of the request. */
-    private final Map<Long, OutcomeCallback> changing = new HashMap<>();
+    private final Map<Long, OutcomeCallback> pendingChanges = new HashMap<>();
     private long lastSeq;
     private long unappliedBytes;
 
@@ -80,29 +80,29 @@ public final class Forwarder {
      * Hands a write on. One that no message between members could hold would stop all that come behind it, here and on
      * a leader for good: it fails instead, and in its place goes one that changes nothing.
      */
-    public Unapplied submit(Caller caller, Command command, OutcomeCallback awaiting) {
+    public Unapplied submit(Caller caller, Command command, OutcomeCallback callback) {
         long seq = ++lastSeq;
         Payload payload = TxnCodec.encode(new Txn(origin, seq, caller, command));
         Unapplied write = payload.size() <= maxBytes
-                ? new Unapplied(seq, payload, awaiting)
-                : new Unapplied(seq, nothing(seq), (zxid, outcome) -> awaiting.applied(zxid, TOO_LONG));
+                ? new Unapplied(seq, payload, callback)
+                : new Unapplied(seq, noOp(seq), (zxid, outcome) -> callback.onApplied(zxid, TOO_LONG));
         unapplied.add(write);
         unappliedBytes += write.payload.size();
         unsent.add(write);
         return write;
     }
 
-    private Payload nothing(long seq) {
-        return TxnCodec.encode(new Txn(origin, seq, Caller.ENSEMBLE, NOTHING));
+    private Payload noOp(long seq) {
+        return TxnCodec.encode(new Txn(origin, seq, Caller.ENSEMBLE, NO_OP));
     }
 
     /**
      * Nobody wants the write any more: one that changes nothing takes its turn, unless a leader has ordered it already.
      */
     public void withdraw(Unapplied write) {
-        Payload nothing = nothing(write.seq);
-        unappliedBytes += nothing.size() - write.payload.size();
-        write.payload = nothing;
+        Payload noOp = noOp(write.seq);
+        unappliedBytes += noOp.size() - write.payload.size();
+        write.payload = noOp;
     }
 
     /** Takes what was not sent on the present path. */
@@ -111,11 +111,11 @@ public final class Forwarder {
     }
 
     /** The same for as long as the path has room, which is asked before each piece. */
-    public void takeUnsent(BooleanSupplier hasRoom, Path path) {
-        while (!unsent.isEmpty() && hasRoom.getAsBoolean()) {
+    public void takeUnsent(BooleanSupplier hasCapacity, Path path) {
+        while (!unsent.isEmpty() && hasCapacity.getAsBoolean()) {
             long firstSeq = unsent.getFirst().seq;
             List<Payload> payloads = new ArrayList<>();
-            for (long bytes = 0; !unsent.isEmpty() && bytes < PIECE_BYTES;) {
+            for (long bytes = 0; !unsent.isEmpty() && bytes < CHUNK_BYTES;) {
                 Payload payload = unsent.removeFirst().payload;
                 payloads.add(payload);
                 bytes += payload.size();
@@ -130,7 +130,7 @@ public final class Forwarder {
     }
 
     /** A write of this origin was applied here. */
-    public void applied(long seq, long zxid, Outcome outcome) {
+    public void onApplied(long seq, long zxid, Outcome outcome) {
         for (Unapplied write = unapplied.peek(); write != null && write.seq <= seq; write = unapplied.peek()) {
             unapplied.poll();
             unappliedBytes -= write.payload.size();
@@ -138,9 +138,9 @@ public final class Forwarder {
                 continue;
             }
             if (outcome instanceof Outcome.ChangeAccepted) {
-                changing.put(seq, write.awaiting);
+                pendingChanges.put(seq, write.callback);
             } else {
-                write.awaiting.applied(zxid, outcome);
+                write.callback.onApplied(zxid, outcome);
             }
         }
         while (!unsent.isEmpty() && unsent.getFirst().seq <= seq) {
@@ -149,10 +149,10 @@ public final class Forwarder {
     }
 
     /** A change of the members that was accepted from this origin is done or abandoned. */
-    public void changeDone(long seq, long zxid, Outcome result) {
-        OutcomeCallback awaiting = changing.remove(seq);
-        if (awaiting != null) {
-            awaiting.applied(zxid, result);
+    public void onChangeDone(long seq, long zxid, Outcome result) {
+        OutcomeCallback callback = pendingChanges.remove(seq);
+        if (callback != null) {
+            callback.onApplied(zxid, result);
         }
     }
 
@@ -174,8 +174,8 @@ public final class Forwarder {
     }
 
     /** The tree was replaced: what became of accepted changes is not known here. */
-    public void forgetChanges() {
-        changing.clear();
+    public void clearPendingChanges() {
+        pendingChanges.clear();
     }
 
     /** Where writes go: the own log's order for a leader, the leader's link otherwise. */

@@ -4,5 +4,5 @@ import dev.quorate.ensemble.tree.model.Outcome;
 
 /** Waits for the outcome of a write that was submitted here. */
 public interface OutcomeCallback {
-    void applied(long zxid, Outcome outcome);
+    void onApplied(long zxid, Outcome outcome);
 }

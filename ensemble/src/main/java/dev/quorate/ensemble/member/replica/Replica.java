@@ -25,7 +25,7 @@ public final class Replica {
     private static final Logger LOG = LoggerFactory.getLogger(Replica.class);
 
     /** Some milliseconds. */
-    public static final int ZNODES_AT_A_TIME = 20_000;
+    public static final int ZNODES_PER_SLICE = 20_000;
 
     private final WatchSink events;
     private final Levels levels;
@@ -46,8 +46,8 @@ public final class Replica {
     }
 
     /** Told of every entry that was applied, before the next one is. */
-    public interface Observer {
-        void applied(Entry entry, Txn txn, Outcome outcome);
+    public interface ApplyListener {
+        void onApplied(Entry entry, Txn txn, Outcome outcome);
     }
 
     // From disk.
@@ -70,9 +70,9 @@ public final class Replica {
         endSnapshot();
         for (Entry entry : entries) {
             tree.apply(entry.zxid(), entry.timeMs(), decode(entry));
-            Configuration brought = TxnCodec.configuration(entry);
-            if (brought != null) {
-                loadedConfigurations.add(new ConfigurationAt(entry.zxid(), brought));
+            Configuration configuration = TxnCodec.configuration(entry);
+            if (configuration != null) {
+                loadedConfigurations.add(new ConfigurationAt(entry.zxid(), configuration));
             }
         }
     }
@@ -127,7 +127,7 @@ public final class Replica {
         if (staging == null) {
             throw new IllegalStateException("no snapshot is being staged");
         }
-        if (!enter(staging)) {
+        if (!buildSlice(staging)) {
             return null;
         }
         staged = finish(staging);
@@ -170,9 +170,9 @@ public final class Replica {
         }
     }
 
-    private static boolean enter(SnapshotCodec.Reader reader) {
+    private static boolean buildSlice(SnapshotCodec.Reader reader) {
         try {
-            return reader.enter(ZNODES_AT_A_TIME);
+            return reader.enter(ZNODES_PER_SLICE);
         } catch (MalformedPacket e) {
             throw new IllegalStateException("a snapshot with good checksums can't be read", e);
         }
@@ -188,7 +188,7 @@ public final class Replica {
 
     // Entry by entry.
 
-    public void apply(List<Entry> entries, Observer observer) {
+    public void apply(List<Entry> entries, ApplyListener listener) {
         for (int i = 0; i < entries.size(); i++) {
             Entry entry = entries.get(i);
             if (entry.zxid() <= tree.lastZxid()) {
@@ -197,14 +197,14 @@ public final class Replica {
             Txn txn = decode(entry);
             Outcome outcome = tree.apply(entry.zxid(), entry.timeMs(), txn);
             if (outcome instanceof Outcome.Failed failed && failed.error() == ErrorCode.SYSTEM_ERROR) {
-                report(entry);
+                logFault(entry);
             }
-            observer.applied(entry, txn, outcome);
+            listener.onApplied(entry, txn, outcome);
         }
     }
 
     /** Every member decides alike that the command failed; what went wrong is a bug, and its trace is wanted. */
-    private void report(Entry entry) {
+    private void logFault(Entry entry) {
         RuntimeException fault = tree.takeFault();
         if (fault != null) {
             LOG.error("{} could not be applied; nothing of it was", Zxid.text(entry.zxid()), fault);

@@ -1,6 +1,6 @@
 package dev.quorate.ensemble.net.client;
 
-import dev.quorate.ensemble.member.port.Clients.ClientRequest;
+import dev.quorate.ensemble.member.port.ClientListener.ClientRequest;
 import dev.quorate.ensemble.tree.model.Bytes;
 import dev.quorate.ensemble.wire.ClientCodec;
 import dev.quorate.ensemble.wire.ConnectResponse;
@@ -131,7 +131,7 @@ final class ClientHandler extends ChannelInboundHandlerAdapter {
         outgoing.clear();
         giveBack(outstanding);
         if (knownToLoop) {
-            server.loop().execute(() -> server.clients().disconnected(connection));
+            server.loop().execute(() -> server.clients().onDisconnected(connection));
         }
     }
 
@@ -185,7 +185,7 @@ final class ClientHandler extends ChannelInboundHandlerAdapter {
 
     /** The client has read so much that its reads are answered again. */
     void drained() {
-        server.loop().execute(() -> server.clients().drained(connection));
+        server.loop().execute(() -> server.clients().onDrained(connection));
     }
 
     private void connect(ByteBuf packet) throws MalformedPacket {
@@ -193,7 +193,7 @@ final class ClientHandler extends ChannelInboundHandlerAdapter {
         phase = Phase.CONNECTING;
         withReadOnly = request.hasReadOnly();
         knownToLoop = true;
-        server.loop().execute(() -> server.clients().connect(connection, request.lastZxidSeen(), request.timeoutMs(),
+        server.loop().execute(() -> server.clients().onConnect(connection, request.lastZxidSeen(), request.timeoutMs(),
                 request.sessionId(), request.password().toArray()));
     }
 
@@ -216,7 +216,7 @@ final class ClientHandler extends ChannelInboundHandlerAdapter {
         server.traffic().packetsReceived.add(requests.size());
         arrivals.add(requests.size(), System.nanoTime());
         batchBytes = 0;
-        server.loop().execute(() -> server.clients().requests(connection, requests));
+        server.loop().execute(() -> server.clients().onRequests(connection, requests));
     }
 
     private void acceptOrClose(Outgoing.Batch output) {
@@ -366,7 +366,7 @@ final class ClientHandler extends ChannelInboundHandlerAdapter {
             boolean takes = takenBytes() != takenBefore;
             stuckMs = takes ? 0 : stuckMs + lookMs;
             if (takes && phase == Phase.CONNECTED) {
-                server.loop().execute(() -> server.clients().takes(connection));
+                server.loop().execute(() -> server.clients().onReadProgress(connection));
             }
             if (!channel.isActive() || channel.isWritable()) {
                 stuckMs = 0;

@@ -1,6 +1,6 @@
 package dev.quorate.ensemble.net.client;
 
-import dev.quorate.ensemble.member.port.Clients;
+import dev.quorate.ensemble.member.port.ClientListener;
 import dev.quorate.ensemble.net.ListeningPort;
 import dev.quorate.ensemble.net.Network;
 import dev.quorate.ensemble.net.RateLimitedLog;
@@ -32,7 +32,7 @@ public final class ClientServer implements AutoCloseable {
 
     private final ClientLimits limits;
     private final Executor loop;
-    private final Clients clients;
+    private final ClientListener clients;
     private final Words words;
     private final Traffic traffic = new Traffic();
     private final ConnectionAdmission admission;
@@ -52,7 +52,7 @@ public final class ClientServer implements AutoCloseable {
      * @param loop runs on the loop what is handed to it, in order
      * @param clients told, on the loop, what clients do
      */
-    public ClientServer(Network network, ClientLimits limits, Executor loop, Clients clients, Words words) {
+    public ClientServer(Network network, ClientLimits limits, Executor loop, ClientListener clients, Words words) {
         this.limits = limits;
         this.connectionsPerAddress = limits.connections().perAddress();
         this.loop = loop;
@@ -123,7 +123,7 @@ public final class ClientServer implements AutoCloseable {
         return loop;
     }
 
-    Clients clients() {
+    ClientListener clients() {
         return clients;
     }
 

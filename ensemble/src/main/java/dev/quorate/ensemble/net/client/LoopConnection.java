@@ -35,7 +35,7 @@ final class LoopConnection implements ClientConnection {
     }
 
     @Override
-    public void connected(int timeoutMs, long sessionId, byte[] password) {
+    public void sendConnectResponse(int timeoutMs, long sessionId, byte[] password) {
         queued.add(new Outgoing.Connected(timeoutMs, sessionId, password));
     }
 
@@ -100,7 +100,7 @@ final class LoopConnection implements ClientConnection {
     }
 
     @Override
-    public void event(WatchEvent event) {
+    public void sendWatchEvent(WatchEvent event) {
         long bytes = EVENT_BYTES + event.path().length();
         queuedBytes += bytes;
         queued.add(new Outgoing.Event(event, bytes));

@@ -120,7 +120,7 @@ public final class PeerTransport implements Transport, AutoCloseable {
     }
 
     @Override
-    public void contacts(Directory own, List<PeerAddress> peers) {
+    public void setPeers(Directory own, List<PeerAddress> peers) {
         for (var member : own.members()) {
             if (member.id() == selfId()) {
                 port.follow(listened(member));
@@ -148,7 +148,7 @@ public final class PeerTransport implements Transport, AutoCloseable {
     }
 
     @Override
-    public void update(LocalInfo local) {
+    public void updateLocalInfo(LocalInfo local) {
         self = local;
     }
 
@@ -324,7 +324,7 @@ public final class PeerTransport implements Transport, AutoCloseable {
         dialers.linkUp(link.peerId());
         counters.linksUp.increment();
         LOG.info("link {} to member {} is up", link.number, link.peerId());
-        listener().linkUp(link.peerId(), link.number, link.peer.info(), link.peer.clusterId());
+        listener().onLinkUp(link.peerId(), link.number, link.peer.info(), link.peer.clusterId());
     }
 
     /** On the loop: messages of a connection, in their order. */
@@ -332,7 +332,7 @@ public final class PeerTransport implements Transport, AutoCloseable {
         connection.processed(bytes);
         var link = connection.link;
         for (int i = 0; link != null && i < messages.size() && isCurrent(link); i++) {
-            listener().received(link.peerId(), link.number, messages.get(i));
+            listener().onMessage(link.peerId(), link.number, messages.get(i));
         }
         if (diskIsFull.getAsBoolean() && messages.stream().anyMatch(PeerMessages::isHistory)) {
             held.add(connection);
@@ -344,7 +344,7 @@ public final class PeerTransport implements Transport, AutoCloseable {
     void heard(PeerConnection connection) {
         var link = connection.link;
         if (link != null && isCurrent(link)) {
-            listener().heard(link.peerId(), link.number);
+            listener().onPartialMessage(link.peerId(), link.number);
         }
     }
 
@@ -353,7 +353,7 @@ public final class PeerTransport implements Transport, AutoCloseable {
         var link = connection.link;
         if (link != null && isCurrent(link)) {
             dialers.seen(link.peerId(), theirs.seen());
-            listener().heardOf(link.peerId(), theirs.members());
+            listener().onDirectory(link.peerId(), theirs.members());
         }
     }
 
@@ -367,7 +367,7 @@ public final class PeerTransport implements Transport, AutoCloseable {
 
     void drained(PeerLink link) {
         if (isCurrent(link)) {
-            listener().drained(link.peerId(), link.number);
+            listener().onDrained(link.peerId(), link.number);
         }
     }
 
@@ -390,7 +390,7 @@ public final class PeerTransport implements Transport, AutoCloseable {
     private void down(PeerLink link, String why) {
         LOG.info("link {} to member {} is down: {}", link.number, link.peerId(), why);
         links.remove(link.peerId());
-        listener().linkDown(link.peerId(), link.number);
+        listener().onLinkDown(link.peerId(), link.number);
     }
 
     /** Calls a peer; {@link PeerDialer#failed} is told, on the loop, if it comes to nothing. */

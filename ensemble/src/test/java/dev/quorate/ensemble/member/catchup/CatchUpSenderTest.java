@@ -30,9 +30,9 @@ class CatchUpSenderTest {
     }
 
     private void sendSnapshot() {
-        feeder.linkUp(2, 7);
+        feeder.onLinkUp(2, 7);
         feeder.sendSnapshot(new Effect.SendSnapshot(2, 7));
-        feeder.snapshotRead(1, 100, 0, new Payload(new byte[10]), true);
+        feeder.onSnapshotRead(1, 100, 0, new Payload(new byte[10]), true);
         assertThat(asked).containsExactly("readSnapshot(1)", "send(2)");
         asked.clear();
     }
@@ -48,21 +48,21 @@ class CatchUpSenderTest {
     @Test
     void itStaysNoLongerThanTheLearnerNeedsIt() {
         sendSnapshot();
-        feeder.look(List.of(new LearnerView(2, 1, 1, true, false, true, 0)));
+        feeder.releaseSyncedLearners(List.of(new LearnerView(2, 1, 1, true, false, true, 0)));
         assertThat(asked).isEmpty();
-        feeder.look(List.of(new LearnerView(2, 1, 1, true, true, true, 0)));
+        feeder.releaseSyncedLearners(List.of(new LearnerView(2, 1, 1, true, true, true, 0)));
         assertThat(asked).containsExactly("endRead(1)");
     }
 
     @Test
     void itGoesWithTheLinkAndWithTheRole() {
         sendSnapshot();
-        feeder.linkDown(2, 7);
+        feeder.onLinkDown(2, 7);
         assertThat(asked).containsExactly("endRead(1)");
         asked.clear();
-        feeder.linkUp(2, 8);
+        feeder.onLinkUp(2, 8);
         feeder.sendSnapshot(new Effect.SendSnapshot(2, 8));
-        feeder.snapshotRead(2, 100, 0, new Payload(new byte[10]), true);
+        feeder.onSnapshotRead(2, 100, 0, new Payload(new byte[10]), true);
         feeder.stop();
         assertThat(asked).containsExactly("readSnapshot(2)", "send(2)", "endRead(2)");
     }

@@ -11,16 +11,16 @@ import org.junit.jupiter.api.Test;
 class SnapshotPaceTest {
     private static final List<Entry> SMALL = List.of(new Entry(1, 1, new Payload(new byte[100])));
 
-    private final SnapshotPace pace = new SnapshotPace(0, () -> 1000);
+    private final SnapshotSchedule pace = new SnapshotSchedule(0, () -> 1000);
 
     /** How many entries it takes until one is due, each in a batch of its own. */
-    private static int until(SnapshotPace pace, int znodes) {
+    private static int until(SnapshotSchedule pace, int znodes) {
         int applied = 0;
         while (!pace.isDue(znodes)) {
-            pace.applied(SMALL);
+            pace.onApplied(SMALL);
             applied++;
         }
-        pace.begun();
+        pace.onSnapshotStarted();
         return applied;
     }
 
@@ -37,31 +37,31 @@ class SnapshotPaceTest {
 
     @Test
     void theLogTakesLittleOfTheRoomThatIsLeft() {
-        pace.room(1 << 30, false);
+        pace.onFreeSpace(1 << 30, false);
         assertThat(until(pace, 100_000)).as("each takes 8 KiB of 64 MiB").isBetween(8000, 8192);
-        pace.room(8 << 20, false);
+        pace.onFreeSpace(8 << 20, false);
         assertThat(until(pace, 10)).as("however small the tree is").isBetween(62, 64);
-        pace.room(1 << 20, false);
+        pace.onFreeSpace(1 << 20, false);
         assertThat(until(pace, 100_000)).isEqualTo(1000 / 16);
     }
 
     @Test
     void whoWaitsForOneGetsItAtOnce() {
-        pace.want();
+        pace.request();
         assertThat(until(pace, 100_000)).isZero();
         assertThat(until(pace, 10)).isEqualTo(1000);
     }
 
     @Test
     void withLittleRoomLeftTheyComeMoreOften() {
-        assertThat(pace.room(1 << 30, true)).isTrue();
-        assertThat(pace.room(1 << 30, true)).as("not new").isFalse();
+        assertThat(pace.onFreeSpace(1 << 30, true)).isTrue();
+        assertThat(pace.onFreeSpace(1 << 30, true)).as("not new").isFalse();
         assertThat(until(pace, 100_000)).isEqualTo(1000 / 16);
     }
 
     @Test
     void membersTakeThemAtDifferentEntries() {
-        assertThat(until(new SnapshotPace(12_300, () -> 1000), 10)).isEqualTo(700);
-        assertThat(until(new SnapshotPace(-1, () -> 1000), 10)).isEqualTo(1);
+        assertThat(until(new SnapshotSchedule(12_300, () -> 1000), 10)).isEqualTo(700);
+        assertThat(until(new SnapshotSchedule(-1, () -> 1000), 10)).isEqualTo(1);
     }
 }

@@ -3,7 +3,7 @@ package dev.quorate.ensemble.member.catchup;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.ensemble.member.ManualClock;
-import dev.quorate.ensemble.member.health.SlowDisk;
+import dev.quorate.ensemble.member.health.SlowDiskDetector;
 import dev.quorate.ensemble.member.port.Storage;
 import dev.quorate.ensemble.member.replica.Replica;
 import dev.quorate.ensemble.tree.DataTree;
@@ -35,7 +35,7 @@ class SnapshotReceiverTest {
                 return null;
             });
     private final Replica replica = new Replica(event -> {}, Levels.KNOWN);
-    private final SnapshotReceiver receiver = new SnapshotReceiver(storage, replica, new SlowDisk(),
+    private final SnapshotReceiver receiver = new SnapshotReceiver(storage, replica, new SlowDiskDetector(),
             new ManualClock());
 
     /** Of millions of znodes it takes longer than a leader waits for a word. */
@@ -43,7 +43,7 @@ class SnapshotReceiverTest {
     void aLargeTreeIsMadeInPieces() {
         int pieces = 3;
         receiver.begin(GENERATION);
-        receiver.received(snapshot(pieces * Replica.ZNODES_AT_A_TIME));
+        receiver.received(snapshot(pieces * Replica.ZNODES_PER_SLICE));
         for (int piece = 1; piece < pieces; piece++) {
             receiver.tick();
             assertThat(asked).doesNotContain("endStaging");
@@ -53,7 +53,7 @@ class SnapshotReceiverTest {
         receiver.tick();
         assertThat(asked).containsOnlyOnce("endStaging");
         replica.install();
-        assertThat(replica.tree().znodeCount()).isGreaterThan(pieces * Replica.ZNODES_AT_A_TIME);
+        assertThat(replica.tree().znodeCount()).isGreaterThan(pieces * Replica.ZNODES_PER_SLICE);
     }
 
     /** The log that the leader was to send is gone there: its tree would be loaded for nothing. */

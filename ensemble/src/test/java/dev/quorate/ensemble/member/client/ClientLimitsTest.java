@@ -3,7 +3,7 @@ package dev.quorate.ensemble.member.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertTimeout;
 
-import dev.quorate.ensemble.member.port.Clients;
+import dev.quorate.ensemble.member.port.ClientListener;
 import dev.quorate.ensemble.tree.model.Acl;
 import dev.quorate.ensemble.tree.model.Bytes;
 import dev.quorate.ensemble.tree.model.Caller;
@@ -27,11 +27,11 @@ class ClientLimitsTest extends ClientRig {
         RecordedConnection polite = connect();
         for (RecordedConnection rude : List.of(connect(), connect(), connect())) {
             send(rude, set("/a", 900_000), set("/a", 900_000));
-            clients.disconnected(rude);
+            clients.onDisconnected(rude);
         }
         assertThat(forwarder.bytes()).isBetween(MAX_BYTES, MAX_BYTES + 1_000_000);
         RecordedConnection next = new RecordedConnection();
-        clients.connect(next, 0, TIMEOUT_MS, 0, new byte[16]);
+        clients.onConnect(next, 0, TIMEOUT_MS, 0, new byte[16]);
         assertThat(next.closed).as("a session").isTrue();
         send(polite, new Request.Ping());
         assertThat(polite.closed).as("who writes nothing").isFalse();
@@ -62,13 +62,13 @@ class ClientLimitsTest extends ClientRig {
         ClientTable reconfigurable = new ClientTable(settings(true), clock, forwarder, syncs, replica, room);
         reconfigurable.serving(true);
         RecordedConnection connection = new RecordedConnection();
-        reconfigurable.connect(connection, 0, TIMEOUT_MS, 0, new byte[16]);
+        reconfigurable.onConnect(connection, 0, TIMEOUT_MS, 0, new byte[16]);
         commitNext();
         Command reconfig = new Command.Reconfig("", "2", null, -1);
-        reconfigurable.requests(connection, List.of(new Clients.ClientRequest(1, create("/a")),
-                new Clients.ClientRequest(2, new Request.Write(reconfig, Request.ReplyShape.PLAIN)),
-                new Clients.ClientRequest(3, new Request.Exists("/b", false)),
-                new Clients.ClientRequest(4, create("/b")), new Clients.ClientRequest(5, create("/c"))));
+        reconfigurable.onRequests(connection, List.of(new ClientListener.ClientRequest(1, create("/a")),
+                new ClientListener.ClientRequest(2, new Request.Write(reconfig, Request.ReplyShape.PLAIN)),
+                new ClientListener.ClientRequest(3, new Request.Exists("/b", false)),
+                new ClientListener.ClientRequest(4, create("/b")), new ClientListener.ClientRequest(5, create("/c"))));
         commitNext();
         assertThat(forwarder.size()).as("only the change is under way").isOne();
         commitNext();

@@ -2,7 +2,7 @@ package dev.quorate.ensemble.member.client;
 
 import dev.quorate.ensemble.member.ManualClock;
 import dev.quorate.ensemble.member.health.DiskPressure;
-import dev.quorate.ensemble.member.port.Clients.ClientRequest;
+import dev.quorate.ensemble.member.port.ClientListener.ClientRequest;
 import dev.quorate.ensemble.member.port.MemberSettings;
 import dev.quorate.ensemble.member.replica.Forwarder;
 import dev.quorate.ensemble.member.replica.Replica;
@@ -65,7 +65,7 @@ abstract class ClientRig {
         Entry entry = new Entry(++lastZxid, clock.nowMs, payload);
         replica.apply(List.of(entry), (applied, txn, outcome) -> {
             if (txn.origin().equals(forwarder.origin())) {
-                forwarder.applied(txn.seq(), applied.zxid(), outcome);
+                forwarder.onApplied(txn.seq(), applied.zxid(), outcome);
             }
             if (outcome instanceof Outcome.SessionClosed closed) {
                 clients.sessionLeft(closed.sessionId());
@@ -80,7 +80,7 @@ abstract class ClientRig {
 
     RecordedConnection connect(long sessionId, byte[] password) {
         RecordedConnection connection = new RecordedConnection();
-        clients.connect(connection, 0, TIMEOUT_MS, sessionId, password);
+        clients.onConnect(connection, 0, TIMEOUT_MS, sessionId, password);
         commitNext();
         return connection;
     }
@@ -96,7 +96,7 @@ abstract class ClientRig {
 
     void send(RecordedConnection connection, Request... requests) {
         int[] xid = {connection.sent.size() + 1};
-        clients.requests(connection,
+        clients.onRequests(connection,
                 List.of(requests).stream().map(each -> new ClientRequest(xid[0]++, each)).toList());
     }
 }

@@ -33,7 +33,7 @@ class ClientTableTest extends ClientRig {
     @Test
     void theTimeoutIsNegotiatedWithinBounds() {
         RecordedConnection connection = new RecordedConnection();
-        clients.connect(connection, 0, 1, 0, new byte[16]);
+        clients.onConnect(connection, 0, 1, 0, new byte[16]);
         commitNext();
         assertThat(connection.timeoutMs).isEqualTo(4000);
     }
@@ -69,7 +69,7 @@ class ClientTableTest extends ClientRig {
     void withoutRoomOnlyWhatGrowsTheDataIsRefusedInItsTurn() {
         RecordedConnection connection = connect();
         send(connection, create("/a"));
-        room.refuse(true);
+        room.setRejectingWrites(true);
         Command.Op delete = new Command.Delete("/a", -1);
         send(connection, create("/b"), multi(new Command.SetData("/a", null, -1), delete),
                 new Request.Exists("/a", false),
@@ -82,7 +82,7 @@ class ClientTableTest extends ClientRig {
         assertThat(connection.replies()).hasSize(4);
         commitNext();
         assertThat(connection.replies()).hasSize(5);
-        room.refuse(false);
+        room.setRejectingWrites(false);
         send(connection, create("/b"));
         commitNext();
         assertThat(connection.replies().getLast().response()).isEqualTo(new Response.Created("/b"));
@@ -123,7 +123,7 @@ class ClientTableTest extends ClientRig {
         clients.tick();
         assertThat(connection.closed).isTrue();
         RecordedConnection late = new RecordedConnection();
-        clients.connect(late, 0, TIMEOUT_MS, 0, new byte[16]);
+        clients.onConnect(late, 0, TIMEOUT_MS, 0, new byte[16]);
         assertThat(late.closed).isTrue();
     }
 
@@ -134,7 +134,7 @@ class ClientTableTest extends ClientRig {
         clients.serving(false);
         assertThat(connection.closed).isTrue();
         RecordedConnection early = new RecordedConnection();
-        clients.connect(early, 0, TIMEOUT_MS, 0, new byte[16]);
+        clients.onConnect(early, 0, TIMEOUT_MS, 0, new byte[16]);
         assertThat(early.closed).isTrue();
         clients.serving(true);
         assertThat(connect().closed).isFalse();
@@ -215,7 +215,7 @@ class ClientTableTest extends ClientRig {
         RecordedConnection connection = connect();
         send(connection, new Request.Sync("/"), new Request.CloseSession());
         assertThat(ordered()).isEmpty();
-        clients.disconnected(connection);
+        clients.onDisconnected(connection);
         assertThat(ordered()).extracting(Txn::command)
                 .containsExactly(new Command.CloseSession(connection.sessionId, false));
     }
@@ -277,7 +277,7 @@ class ClientTableTest extends ClientRig {
     @Test
     void whatTheFormerConnectionStillAsksIsNotOrderedAfterItsSessionCameBack() {
         RecordedConnection first = connect();
-        clients.connect(new RecordedConnection(), 0, TIMEOUT_MS, first.sessionId, first.password);
+        clients.onConnect(new RecordedConnection(), 0, TIMEOUT_MS, first.sessionId, first.password);
         send(first, create("/late"));
         commitNext();
         assertThat(first.closed).isTrue();
@@ -289,9 +289,9 @@ class ClientTableTest extends ClientRig {
     void whatAConnectionAsksIsOrderedOnceAnotherOneHasFailedToTakeItsSession() {
         RecordedConnection first = connect();
         RecordedConnection second = new RecordedConnection();
-        clients.connect(second, 0, TIMEOUT_MS, first.sessionId, first.password);
+        clients.onConnect(second, 0, TIMEOUT_MS, first.sessionId, first.password);
         send(first, create("/a"));
-        clients.disconnected(second);
+        clients.onDisconnected(second);
         commitNext();
         commitNext();
         assertThat(first.replies()).hasSize(1);
@@ -302,8 +302,8 @@ class ClientTableTest extends ClientRig {
     void whoGaveUpBeforeItsSessionWasAskedForKeepsItsConnectionElsewhere() {
         RecordedConnection kept = connect();
         RecordedConnection givenUp = new RecordedConnection();
-        clients.connect(givenUp, 0, TIMEOUT_MS, kept.sessionId, kept.password);
-        clients.disconnected(givenUp);
+        clients.onConnect(givenUp, 0, TIMEOUT_MS, kept.sessionId, kept.password);
+        clients.onDisconnected(givenUp);
         commitNext();
         assertThat(kept.closed).isFalse();
     }
@@ -312,7 +312,7 @@ class ClientTableTest extends ClientRig {
     void aWrongPasswordIsTreatedLikeAnExpiredSession() {
         RecordedConnection first = connect();
         RecordedConnection second = new RecordedConnection();
-        clients.connect(second, 0, TIMEOUT_MS, first.sessionId, new byte[16]);
+        clients.onConnect(second, 0, TIMEOUT_MS, first.sessionId, new byte[16]);
         assertThat(second.timeoutMs).isZero();
         assertThat(second.closed).isTrue();
         assertThat(first.closed).isFalse();
@@ -323,7 +323,7 @@ class ClientTableTest extends ClientRig {
     @Test
     void aClientThatHasSeenMoreThanThisEnsembleHoldsIsSentAway() {
         RecordedConnection connection = new RecordedConnection();
-        clients.connect(connection, Long.MAX_VALUE, TIMEOUT_MS, 0, new byte[16]);
+        clients.onConnect(connection, Long.MAX_VALUE, TIMEOUT_MS, 0, new byte[16]);
         commitNext();
         assertThat(connection.timeoutMs).isEqualTo(-1);
         assertThat(connection.closed).isTrue();
@@ -377,9 +377,9 @@ class ClientTableTest extends ClientRig {
     void whoTakesWhatItIsSentIsHeard() {
         RecordedConnection connection = connect();
         assertThat(clients.heard(clock.nowMs)).containsExactly(connection.sessionId);
-        clients.takes(connection);
+        clients.onReadProgress(connection);
         assertThat(clients.heard(clock.nowMs)).containsExactly(connection.sessionId);
-        clients.takes(new RecordedConnection());
+        clients.onReadProgress(new RecordedConnection());
         assertThat(clients.heard(clock.nowMs)).isEmpty();
     }
 
@@ -401,7 +401,7 @@ class ClientTableTest extends ClientRig {
         forwarder.takeUnsent((firstSeq, payloads) -> submitted.addAll(payloads));
         assertThat(submitted).as("a write behind a read that waits").isEmpty();
         connection.full = false;
-        clients.drained(connection);
+        clients.onDrained(connection);
         assertThat(connection.replies()).hasSize(1);
         commitNext();
         assertThat(connection.replies().get(2).response()).isInstanceOf(Response.StatOnly.class);
@@ -433,7 +433,7 @@ class ClientTableTest extends ClientRig {
         forwarder.takeUnsent((firstSeq, payloads) -> submitted.addAll(payloads));
         assertThat(submitted).isEmpty();
         connection.full = false;
-        clients.drained(connection);
+        clients.onDrained(connection);
         assertThat(connection.replies()).hasSize(3);
         commitNext();
         assertThat(connection.replies()).hasSize(5);

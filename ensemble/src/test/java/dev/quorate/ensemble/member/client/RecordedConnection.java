@@ -29,7 +29,7 @@ public final class RecordedConnection implements ClientConnection {
     }
 
     @Override
-    public void connected(int negotiatedMs, long id, byte[] secret) {
+    public void sendConnectResponse(int negotiatedMs, long id, byte[] secret) {
         timeoutMs = negotiatedMs;
         sessionId = id;
         password = secret;
@@ -46,7 +46,7 @@ public final class RecordedConnection implements ClientConnection {
     }
 
     @Override
-    public void event(WatchEvent event) {
+    public void sendWatchEvent(WatchEvent event) {
         sent.add(event);
     }
 

@@ -25,53 +25,53 @@ class DiskPressureTest {
     }
 
     private boolean refusesWith(int... inSync) {
-        room.leads(view(inSync));
-        return room.isRefusing();
+        room.updateAsLeader(view(inSync));
+        return room.isRejectingWrites();
     }
 
     @Test
     void writesAreTakenWhileAQuorumHasRoom() {
         assertThat(refusesWith(2, 3)).isFalse();
-        room.other(2, true);
+        room.onLearnerReport(2, true);
         assertThat(refusesWith(2, 3)).isFalse();
-        room.own(5, true);
+        room.onLocalFreeSpace(5, true);
         assertThat(refusesWith(2, 3)).isTrue();
-        room.other(2, false);
+        room.onLearnerReport(2, false);
         assertThat(refusesWith(2, 3)).isFalse();
-        room.other(4, true);
-        room.own(500, false);
+        room.onLearnerReport(4, true);
+        room.onLocalFreeSpace(500, false);
         assertThat(refusesWith(2, 3, 4)).as("an observer does not count").isFalse();
     }
 
     @Test
     void whoIsNotThereHasNoRoomToGive() {
         assertThat(refusesWith(2)).as("nobody is short").isFalse();
-        room.other(2, true);
+        room.onLearnerReport(2, true);
         assertThat(refusesWith(2)).as("the quorum needs the one that is short").isTrue();
         assertThat(refusesWith(2, 3)).isFalse();
     }
 
     @Test
     void whatAMemberSaidIsForgottenWhenItLeaves() {
-        room.own(5, true);
-        room.other(2, true);
+        room.onLocalFreeSpace(5, true);
+        room.onLearnerReport(2, true);
         assertThat(refusesWith(2, 3)).isTrue();
-        room.leads(view(3));
+        room.updateAsLeader(view(3));
         assertThat(refusesWith(2, 3)).isFalse();
     }
 
     @Test
     void aLeaderThatIsShortLeavesToSomebodyWhoHasRoomAndNotAgainAtOnce() {
-        assertThat(room.tellsToLeave(view(2, 3), 0)).isFalse();
-        room.own(5, true);
-        room.other(2, true);
-        assertThat(room.tellsToLeave(view(2), 0)).isFalse();
-        assertThat(room.tellsToLeave(view(2, 4), 0)).as("an observer does not lead").isFalse();
-        assertThat(room.tellsToLeave(view(3), 0)).as("its disk is needed, whoever leads").isFalse();
-        assertThat(room.unfit(view(2))).as("somebody has to lead").isEmpty();
-        assertThat(room.tellsToLeave(view(2, 3), 0)).isTrue();
-        assertThat(room.unfit(view(2, 3))).containsExactly(2);
-        assertThat(room.tellsToLeave(view(2, 3), 9_999)).isFalse();
-        assertThat(room.tellsToLeave(view(2, 3), 10_000)).isTrue();
+        assertThat(room.shouldHandOver(view(2, 3), 0)).isFalse();
+        room.onLocalFreeSpace(5, true);
+        room.onLearnerReport(2, true);
+        assertThat(room.shouldHandOver(view(2), 0)).isFalse();
+        assertThat(room.shouldHandOver(view(2, 4), 0)).as("an observer does not lead").isFalse();
+        assertThat(room.shouldHandOver(view(3), 0)).as("its disk is needed, whoever leads").isFalse();
+        assertThat(room.unfitSuccessors(view(2))).as("somebody has to lead").isEmpty();
+        assertThat(room.shouldHandOver(view(2, 3), 0)).isTrue();
+        assertThat(room.unfitSuccessors(view(2, 3))).containsExactly(2);
+        assertThat(room.shouldHandOver(view(2, 3), 9_999)).isFalse();
+        assertThat(room.shouldHandOver(view(2, 3), 10_000)).isTrue();
     }
 }

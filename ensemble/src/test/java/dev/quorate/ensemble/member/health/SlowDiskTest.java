@@ -16,7 +16,7 @@ class SlowDiskTest {
     private static final Configuration MEMBERS = Configuration.founding(
             IntStream.rangeClosed(1, 3).mapToObj(id -> new ConfigMember(id, 10 + id, true, "")).toList());
 
-    private final SlowDisk disk = new SlowDisk();
+    private final SlowDiskDetector disk = new SlowDiskDetector();
     private long nowMs = 1_000_000;
     private long zxid;
 
@@ -34,12 +34,12 @@ class SlowDiskTest {
     private boolean appends(int count, long tookMs, long otherTookMs) {
         boolean told = false;
         for (int i = 0; i < count; i++) {
-            disk.asked(++zxid, nowMs);
+            disk.onAppendStarted(++zxid, nowMs);
             for (long waited = 0; waited < tookMs; waited += 10) {
                 nowMs += Math.min(10, tookMs - waited);
-                told |= disk.tells(view(waited >= otherTookMs ? zxid : zxid - 1, true), false, nowMs);
+                told |= disk.shouldHandOver(view(waited >= otherTookMs ? zxid : zxid - 1, true), false, nowMs);
             }
-            disk.durable(zxid, nowMs);
+            disk.onDurable(zxid, nowMs);
         }
         return told;
     }
@@ -72,7 +72,7 @@ class SlowDiskTest {
     void aLogThatIsReadForALearnerIsNotSlow() {
         appends(500, 1);
         assertThat(appends(6, 150)).isFalse();
-        assertThat(disk.tells(view(zxid, true), true, nowMs)).isFalse();
+        assertThat(disk.shouldHandOver(view(zxid, true), true, nowMs)).isFalse();
         assertThat(appends(6, 150)).as("a second begins when nobody reads any more").isFalse();
         assertThat(appends(2, 150)).isTrue();
     }
@@ -80,12 +80,12 @@ class SlowDiskTest {
     @Test
     void aDiskThatStandsStillIsSlowWhoeverReadsIt() {
         appends(500, 1);
-        disk.asked(++zxid, nowMs);
+        disk.onAppendStarted(++zxid, nowMs);
         for (long waitedMs = 0; waitedMs < 10_900; waitedMs += 10) {
-            assertThat(disk.tells(view(zxid, true), true, nowMs += 10)).isFalse();
+            assertThat(disk.shouldHandOver(view(zxid, true), true, nowMs += 10)).isFalse();
         }
         nowMs += 200;
-        assertThat(disk.tells(view(zxid, true), true, nowMs)).isTrue();
+        assertThat(disk.shouldHandOver(view(zxid, true), true, nowMs)).isTrue();
     }
 
     @Test
@@ -122,11 +122,11 @@ class SlowDiskTest {
     @Test
     void aSlowDiskThatIsNeededForAQuorumIsNoReasonToLeave() {
         appends(500, 1);
-        disk.asked(++zxid, nowMs);
+        disk.onAppendStarted(++zxid, nowMs);
         for (long waitedMs = 0; waitedMs < 20_000; waitedMs += 10) {
-            assertThat(disk.tells(view(zxid, false), false, nowMs += 10)).isFalse();
+            assertThat(disk.shouldHandOver(view(zxid, false), false, nowMs += 10)).isFalse();
         }
-        assertThat(disk.tells(view(zxid, true), false, nowMs)).as("as soon as the third voter is here").isTrue();
+        assertThat(disk.shouldHandOver(view(zxid, true), false, nowMs)).as("as soon as the third voter is here").isTrue();
     }
 
     @Test
@@ -149,9 +149,9 @@ class SlowDiskTest {
     @Test
     void whatARoleAskedForEndsWithIt() {
         appends(500, 1);
-        disk.asked(++zxid, nowMs);
-        disk.forget();
+        disk.onAppendStarted(++zxid, nowMs);
+        disk.reset();
         nowMs += 5000;
-        assertThat(disk.tells(view(zxid, true), false, nowMs)).isFalse();
+        assertThat(disk.shouldHandOver(view(zxid, true), false, nowMs)).isFalse();
     }
 }

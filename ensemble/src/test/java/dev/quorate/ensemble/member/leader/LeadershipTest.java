@@ -146,7 +146,7 @@ class LeadershipTest {
         assertThat(commands(leadership)).as("its client will be told that the session lives").isEmpty();
 
         commit(attach);
-        leadership.applied(last, 3L * TIMEOUT_MS);
+        leadership.onApplied(last, 3L * TIMEOUT_MS);
         pass(leadership, 3L * TIMEOUT_MS + 500, 4L * TIMEOUT_MS - 500);
         assertThat(commands(leadership)).isEmpty();
         pass(leadership, 4L * TIMEOUT_MS, 4L * TIMEOUT_MS + 2000);
@@ -156,8 +156,8 @@ class LeadershipTest {
     @Test
     void aReportIsAcknowledgedOnlyByAQuorumThatAnsweredAfterIt() {
         Leadership leadership = new Leadership(settings(), 1, replica, 0);
-        leadership.reported(2, 20, new Message.Touch(1, false, new long[0]), 100);
-        leadership.reported(3, 30, new Message.Touch(5, false, new long[0]), 200);
+        leadership.onTouch(2, 20, new Message.Touch(1, false, new long[0]), 100);
+        leadership.onTouch(3, 30, new Message.Touch(5, false, new long[0]), 200);
         List<Long> acknowledged = new ArrayList<>();
         leadership.acknowledge(99, (peer, link, round) -> acknowledged.add(round));
         assertThat(acknowledged).as("it may have been deposed since").isEmpty();

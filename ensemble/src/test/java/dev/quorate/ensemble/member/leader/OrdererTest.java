@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 class OrdererTest {
     private static final long DISK = 7;
 
-    private final Orderer fresh = new Orderer(origin -> Orderer.Last.NONE);
+    private final OriginSequencer fresh = new OriginSequencer(origin -> OriginSequencer.Last.NONE);
 
     @Test
     void letsThroughEachOriginsWritesInTurn() {
@@ -34,7 +34,7 @@ class OrdererTest {
 
     @Test
     void goesOnWhereTheReplicatedTableEnds() {
-        Orderer orderer = new Orderer(origin -> new Orderer.Last(DISK, 4, 10));
+        OriginSequencer orderer = new OriginSequencer(origin -> new OriginSequencer.Last(DISK, 4, 10));
         assertThat(orderer.admit(1, DISK, 4, 10)).isFalse();
         assertThat(orderer.admit(1, DISK, 4, 12)).isFalse();
         assertThat(orderer.admit(1, DISK, 4, 11)).isTrue();
@@ -42,7 +42,7 @@ class OrdererTest {
 
     @Test
     void aLaterBootBeginsAtOneAndEndsTheFormer() {
-        Orderer orderer = new Orderer(origin -> new Orderer.Last(DISK, 4, 10));
+        OriginSequencer orderer = new OriginSequencer(origin -> new OriginSequencer.Last(DISK, 4, 10));
         assertThat(orderer.admit(1, DISK, 5, 2)).isFalse();
         assertThat(orderer.admit(1, DISK, 5, 1)).isTrue();
         assertThat(orderer.admit(1, DISK, 4, 11)).isFalse();
@@ -50,7 +50,7 @@ class OrdererTest {
 
     @Test
     void anotherDiskIsAnotherLife() {
-        Orderer orderer = new Orderer(origin -> new Orderer.Last(DISK, 4, 10));
+        OriginSequencer orderer = new OriginSequencer(origin -> new OriginSequencer.Last(DISK, 4, 10));
         assertThat(orderer.admit(1, DISK + 1, 1, 1)).isTrue();
     }
 }

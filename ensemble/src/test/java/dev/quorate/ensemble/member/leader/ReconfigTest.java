@@ -26,7 +26,7 @@ class ReconfigTest {
     private static final Configuration PRESENT = new Configuration(5, 1, 3, List.of(voter(1), voter(2), voter(3)),
             null);
 
-    private final Reconfig reconfig = new Reconfig(1, 11, 2, PATIENCE_MS);
+    private final ReconfigDriver reconfig = new ReconfigDriver(1, 11, 2, PATIENCE_MS);
 
     private static ConfigMember voter(int id) {
         return new ConfigMember(id, 10 + id, true, "h" + id + ":1:2:participant;h" + id + ":3");
@@ -95,7 +95,7 @@ class ReconfigTest {
         PeerView view = view(learner(2), learner(3));
         assertThat(next(membership, view, 0)).isInstanceOf(Command.Joint.class);
         assertThat(next(membership, view, 1)).isNull();
-        reconfig.applied(new Outcome.ChangeBegun());
+        reconfig.onApplied(new Outcome.ChangeBegun());
         assertThat(next(membership, view, 2)).isInstanceOf(Command.Joint.class);
     }
 
@@ -165,7 +165,7 @@ class ReconfigTest {
         assertThat(next(membership, view(learner(2)), 0)).isNull();
         assertThat(next(membership, view(learner(2)), PATIENCE_MS))
                 .isEqualTo(new Command.Abandon(CHANGE, ErrorCode.NEW_CONFIG_NO_QUORUM));
-        Reconfig old = new Reconfig(1, 11, 1, 0);
+        ReconfigDriver old = new ReconfigDriver(1, 11, 1, 0);
         LearnerView two = new LearnerView(2, 12, 2, true, true, true, 0);
         LearnerView three = new LearnerView(3, 13, 2, true, true, true, 0);
         assertThat(old.next(membership, view(two, three), 0)).as("the leader does not know it")

@@ -10,16 +10,16 @@ class SessionExpiryTrackerTest {
     @Test
     void aSilentSessionExpiresAfterItsFullTimeout() {
         clock.add(1, 4000, 10_000);
-        assertThat(clock.expired(13_999)).isEmpty();
-        assertThat(clock.expired(14_000)).containsExactly(1L);
+        assertThat(clock.pollExpired(13_999)).isEmpty();
+        assertThat(clock.pollExpired(14_000)).containsExactly(1L);
     }
 
     @Test
     void aTouchGivesTheFullTimeoutAgain() {
         clock.add(1, 4000, 10_000);
         clock.touch(1, 13_000);
-        assertThat(clock.expired(16_999)).isEmpty();
-        assertThat(clock.expired(17_000)).containsExactly(1L);
+        assertThat(clock.pollExpired(16_999)).isEmpty();
+        assertThat(clock.pollExpired(17_000)).containsExactly(1L);
     }
 
     @Test
@@ -27,22 +27,22 @@ class SessionExpiryTrackerTest {
         clock.add(1, 4000, 10_000);
         clock.touch(1, 13_000);
         clock.touch(1, 12_000);
-        assertThat(clock.expired(16_999)).isEmpty();
+        assertThat(clock.pollExpired(16_999)).isEmpty();
     }
 
     @Test
     void aClosedSessionDoesNotExpire() {
         clock.add(1, 4000, 10_000);
         clock.remove(1);
-        assertThat(clock.expired(20_000)).isEmpty();
+        assertThat(clock.pollExpired(20_000)).isEmpty();
     }
 
     @Test
     void anExpiredSessionIsNamedOnceATimeout() {
         clock.add(1, 4000, 10_000);
-        assertThat(clock.expired(14_000)).hasSize(1);
-        assertThat(clock.expired(17_999)).isEmpty();
-        assertThat(clock.expired(18_000)).hasSize(1);
+        assertThat(clock.pollExpired(14_000)).hasSize(1);
+        assertThat(clock.pollExpired(17_999)).isEmpty();
+        assertThat(clock.pollExpired(18_000)).hasSize(1);
     }
 
     @Test
@@ -50,8 +50,8 @@ class SessionExpiryTrackerTest {
         clock.add(1, 4000, 10_000);
         clock.add(2, 6000, 10_000);
         clock.touchAll(60_000);
-        assertThat(clock.expired(63_999)).isEmpty();
-        assertThat(clock.expired(64_000)).containsExactly(1L);
-        assertThat(clock.expired(66_000)).containsExactly(2L);
+        assertThat(clock.pollExpired(63_999)).isEmpty();
+        assertThat(clock.pollExpired(64_000)).containsExactly(1L);
+        assertThat(clock.pollExpired(66_000)).containsExactly(2L);
     }
 }

@@ -49,7 +49,7 @@ class ForwarderTest {
         submit("b");
         submit("c");
         taken();
-        forwarder.applied(1, 100, new Outcome.Deleted());
+        forwarder.onApplied(1, 100, new Outcome.Deleted());
         forwarder.rewind();
         assertThat(taken()).isEqualTo("2+2");
     }
@@ -58,9 +58,9 @@ class ForwarderTest {
     void tellsEachOutcomeOnceAndInOrder() {
         submit("a");
         submit("b");
-        forwarder.applied(1, 100, new Outcome.Deleted());
-        forwarder.applied(1, 101, new Outcome.Skipped());
-        forwarder.applied(2, 102, new Outcome.Deleted());
+        forwarder.onApplied(1, 100, new Outcome.Deleted());
+        forwarder.onApplied(1, 101, new Outcome.Skipped());
+        forwarder.onApplied(2, 102, new Outcome.Deleted());
         assertThat(heard).containsExactly("a", "b");
     }
 
@@ -69,7 +69,7 @@ class ForwarderTest {
         submit("a");
         submit("b");
         forwarder.rewind();
-        forwarder.applied(1, 100, new Outcome.Deleted());
+        forwarder.onApplied(1, 100, new Outcome.Deleted());
         assertThat(taken()).isEqualTo("2+1");
     }
 
@@ -84,8 +84,8 @@ class ForwarderTest {
         narrow.takeUnsent((firstSeq, payloads) -> sent.addAll(payloads));
         assertThat(sent).hasSize(2).allMatch(payload -> payload.size() <= 200);
         assertThat(TxnCodec.decode(sent.getFirst()).command()).isInstanceOf(Command.Check.class);
-        narrow.applied(1, 100, new Outcome.Failed(ErrorCode.UNIMPLEMENTED));
-        narrow.applied(2, 101, new Outcome.Deleted());
+        narrow.onApplied(1, 100, new Outcome.Failed(ErrorCode.UNIMPLEMENTED));
+        narrow.onApplied(2, 101, new Outcome.Deleted());
         assertThat(outcomes).containsExactly(new Outcome.Failed(ErrorCode.MARSHALLING_ERROR), new Outcome.Deleted());
     }
 

@@ -337,7 +337,7 @@ class ClientServerTest {
         var event = new WatchEvent(1, EventType.DATA_CHANGED, "/" + "x".repeat(10_000), 5);
         loop.submit(() -> {
             for (int i = 0; i < 5000; i++) {
-                clients.connections.getFirst().event(event);
+                clients.connections.getFirst().sendWatchEvent(event);
             }
             clients.connections.getFirst().flush();
         }).get();

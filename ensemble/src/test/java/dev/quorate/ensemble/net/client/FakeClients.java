@@ -1,7 +1,7 @@
 package dev.quorate.ensemble.net.client;
 
 import dev.quorate.ensemble.member.port.ClientConnection;
-import dev.quorate.ensemble.member.port.Clients;
+import dev.quorate.ensemble.member.port.ClientListener;
 import dev.quorate.ensemble.tree.model.Response;
 import java.util.ArrayList;
 import java.util.List;
@@ -9,7 +9,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /** Gives everybody a session and answers every request, at once or when told. Runs on a test's loop. */
-final class FakeClients implements Clients {
+final class FakeClients implements ClientListener {
     final List<ClientConnection> connections = new CopyOnWriteArrayList<>();
     final List<Integer> xids = new CopyOnWriteArrayList<>();
     final AtomicInteger disconnected = new AtomicInteger();
@@ -23,20 +23,20 @@ final class FakeClients implements Clients {
     private record Held(ClientConnection connection, int xid) {}
 
     @Override
-    public void connect(ClientConnection connection, long lastZxidSeen, int timeoutMs, long sessionId,
+    public void onConnect(ClientConnection connection, long lastZxidSeen, int timeoutMs, long sessionId,
             byte[] password) {
         connections.add(connection);
         if (refuseSessions) {
-            connection.connected(0, 0, new byte[16]);
+            connection.sendConnectResponse(0, 0, new byte[16]);
             connection.close();
         } else {
-            connection.connected(timeoutMs, connections.size(), new byte[16]);
+            connection.sendConnectResponse(timeoutMs, connections.size(), new byte[16]);
         }
         connection.flush();
     }
 
     @Override
-    public void requests(ClientConnection connection, List<ClientRequest> requests) {
+    public void onRequests(ClientConnection connection, List<ClientRequest> requests) {
         requests.forEach(request -> {
             xids.add(request.xid());
             held.add(new Held(connection, request.xid()));
@@ -56,17 +56,17 @@ final class FakeClients implements Clients {
     }
 
     @Override
-    public void drained(ClientConnection connection) {
+    public void onDrained(ClientConnection connection) {
         drained.incrementAndGet();
     }
 
     @Override
-    public void takes(ClientConnection connection) {
+    public void onReadProgress(ClientConnection connection) {
         signsOfLife.incrementAndGet();
     }
 
     @Override
-    public void disconnected(ClientConnection connection) {
+    public void onDisconnected(ClientConnection connection) {
         disconnected.incrementAndGet();
     }
 }

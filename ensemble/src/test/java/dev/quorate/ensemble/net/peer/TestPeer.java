@@ -114,7 +114,7 @@ public final class TestPeer implements Listener, AutoCloseable {
     /** The configuration names these members from now on. */
     void contacts(long version, List<PeerAddress> now) {
         onLoop(() -> {
-            transport.contacts(new Directory(version, now), now);
+            transport.setPeers(new Directory(version, now), now);
             return 0;
         });
     }
@@ -151,35 +151,35 @@ public final class TestPeer implements Listener, AutoCloseable {
     }
 
     @Override
-    public void linkUp(int peer, long link, PeerInfo info, String clusterId) {
+    public void onLinkUp(int peer, long link, PeerInfo info, String clusterId) {
         links.put(peer, link);
         events.add("up " + peer + " " + info.incarnation() + " " + info.boot() + " " + clusterId);
     }
 
     @Override
-    public void linkDown(int peer, long link) {
+    public void onLinkDown(int peer, long link) {
         assertThat(links.remove(peer)).isEqualTo(link);
         events.add("down " + peer);
     }
 
     @Override
-    public void received(int peer, long link, Message message) {
+    public void onMessage(int peer, long link, Message message) {
         assertThat(links.get(peer)).isEqualTo(link);
         messages.add(message);
     }
 
     @Override
-    public void heard(int peer, long link) {
+    public void onPartialMessage(int peer, long link) {
         events.add("heard " + peer);
     }
 
     @Override
-    public void heardOf(int peer, Directory directory) {
+    public void onDirectory(int peer, Directory directory) {
         directories.put(peer, directory);
     }
 
     @Override
-    public void drained(int peer, long link) {
+    public void onDrained(int peer, long link) {
         events.add("drained " + peer);
     }
 

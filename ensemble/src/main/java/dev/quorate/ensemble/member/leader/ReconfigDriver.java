@@ -20,29 +20,29 @@ import org.jspecify.annotations.Nullable;
  * another disk is readmitted once it is in sync: the quorum of the old members does not count its new disk, that of the
  * next ones does.
  */
-final class Reconfig {
+final class ReconfigDriver {
     private final int id;
     private final long incarnation;
     private final int level;
-    private final long patienceMs;
+    private final long syncTimeoutMs;
     private boolean ordered;
-    private long waitsFor;
-    private long waitsSinceMs;
+    private long waitingZxid;
+    private long waitingSinceMs;
 
     /**
      * @param incarnation of the leader's own disk
      * @param level the highest that its build knows
-     * @param patienceMs how long new voters may take to be in sync; they need it when the leader has just been elected
+     * @param syncTimeoutMs how long new voters may take to be in sync; they need it when the leader has just been elected
      */
-    Reconfig(int id, long incarnation, int level, long patienceMs) {
+    ReconfigDriver(int id, long incarnation, int level, long syncTimeoutMs) {
         this.id = id;
         this.incarnation = incarnation;
         this.level = level;
-        this.patienceMs = patienceMs;
+        this.syncTimeoutMs = syncTimeoutMs;
     }
 
     /** What the leader itself ordered has been applied. */
-    void applied(Outcome outcome) {
+    void onApplied(Outcome outcome) {
         switch (outcome) {
             case Outcome.ChangeBegun begun -> ordered = false;
             case Outcome.Configured configured -> ordered = false;
@@ -59,17 +59,17 @@ final class Reconfig {
         if (ordered) {
             return null;
         }
-        Configuration present = membership.configuration();
+        Configuration current = membership.configuration();
         PendingChange change = membership.pending();
         Command command;
-        if (present.isJoint()) {
-            command = end(membership);
+        if (current.isJoint()) {
+            command = leaveJoint(membership);
         } else if (change == null) {
-            command = readmit(present, view);
+            command = readmit(current, view);
         } else {
-            command = change.level() > present.level()
-                    ? raise(change, present, view, nowMs)
-                    : begin(change, present, view, nowMs);
+            command = change.level() > current.level()
+                    ? raiseFeatureLevel(change, current, view, nowMs)
+                    : enterJoint(change, current, view, nowMs);
         }
         ordered = command != null;
         return command;
@@ -78,22 +78,22 @@ final class Reconfig {
     /** Whether somebody is to vote who has promised to a later epoch: its word counts only in one above that. */
     boolean needsNewEpoch(Membership membership, PeerView view) {
         for (LearnerView learner : view.learners()) {
-            if (learner.inSync() && !learner.counts() && isWanted(learner, membership)) {
+            if (learner.inSync() && !learner.counts() && isCurrentOrFutureVoter(learner, membership)) {
                 return true;
             }
         }
         return false;
     }
 
-    private static boolean isWanted(LearnerView learner, Membership membership) {
-        ConfigMember present = membership.configuration().member(learner.id());
+    private static boolean isCurrentOrFutureVoter(LearnerView learner, Membership membership) {
+        ConfigMember current = membership.configuration().member(learner.id());
         PendingChange change = membership.pending();
         boolean joins = change != null && change.members().stream()
                 .anyMatch(member -> member.id() == learner.id() && member.voter());
-        return joins || (present != null && present.voter());
+        return joins || (current != null && current.voter());
     }
 
-    private static Command end(Membership membership) {
+    private static Command leaveJoint(Membership membership) {
         Configuration joint = membership.configuration();
         List<ConfigMember> next = joint.next();
         if (next == null) {
@@ -102,54 +102,54 @@ final class Reconfig {
         return new Command.Final(membership.jointFor(), joint.level(), joint.highestId(), next);
     }
 
-    private @Nullable Command begin(PendingChange change, Configuration present, PeerView view,
+    private @Nullable Command enterJoint(PendingChange change, Configuration current, PeerView view,
             long nowMs) {
         List<ConfigMember> next = new ArrayList<>();
         boolean ready = true;
         for (ConfigMember wanted : change.members()) {
-            ConfigMember before = present.member(wanted.id());
+            ConfigMember before = current.member(wanted.id());
             if (!wanted.voter()) {
                 next.add(wanted);
             } else if (before != null && before.voter()) {
                 next.add(wanted.withIncarnation(before.incarnation()));
             } else {
-                LearnerView learner = inSync(view, wanted.id());
+                LearnerView learner = findInSync(view, wanted.id());
                 ready &= learner != null;
                 next.add(wanted.withIncarnation(learner == null ? 0 : learner.incarnation()));
             }
         }
         ready = ready && Configuration.founding(next).isQuorum((voter, disk) -> isInSync(view, voter, disk));
-        return ready ? new Command.Joint(change.zxid(), present.joint(next)) : abandonInTime(change, nowMs);
+        return ready ? new Command.Joint(change.zxid(), current.joint(next)) : abandonIfTimedOut(change, nowMs);
     }
 
-    private @Nullable Command raise(PendingChange change, Configuration present, PeerView view, long nowMs) {
+    private @Nullable Command raiseFeatureLevel(PendingChange change, Configuration current, PeerView view, long nowMs) {
         boolean supported = level >= change.level();
-        for (ConfigMember member : present.members()) {
+        for (ConfigMember member : current.members()) {
             supported &= member.id() == id || view.learners().stream()
                     .anyMatch(learner -> learner.id() == member.id() && learner.level() >= change.level());
         }
         return supported
-                ? new Command.Final(change.zxid(), change.level(), present.highestId(), present.members())
-                : abandonInTime(change, nowMs);
+                ? new Command.Final(change.zxid(), change.level(), current.highestId(), current.members())
+                : abandonIfTimedOut(change, nowMs);
     }
 
-    private @Nullable Command abandonInTime(PendingChange change, long nowMs) {
-        if (waitsFor != change.zxid()) {
-            waitsFor = change.zxid();
-            waitsSinceMs = nowMs;
+    private @Nullable Command abandonIfTimedOut(PendingChange change, long nowMs) {
+        if (waitingZxid != change.zxid()) {
+            waitingZxid = change.zxid();
+            waitingSinceMs = nowMs;
         }
-        return nowMs - waitsSinceMs < patienceMs
+        return nowMs - waitingSinceMs < syncTimeoutMs
                 ? null
                 : new Command.Abandon(change.zxid(), ErrorCode.NEW_CONFIG_NO_QUORUM);
     }
 
-    private static @Nullable Command readmit(Configuration present, PeerView view) {
-        for (ConfigMember member : present.members()) {
-            LearnerView learner = member.voter() ? inSync(view, member.id()) : null;
+    private static @Nullable Command readmit(Configuration current, PeerView view) {
+        for (ConfigMember member : current.members()) {
+            LearnerView learner = member.voter() ? findInSync(view, member.id()) : null;
             if (learner != null && learner.incarnation() != member.incarnation()) {
-                List<ConfigMember> next = new ArrayList<>(present.members());
+                List<ConfigMember> next = new ArrayList<>(current.members());
                 next.set(next.indexOf(member), member.withIncarnation(learner.incarnation()));
-                return new Command.Joint(0, present.joint(next));
+                return new Command.Joint(0, current.joint(next));
             }
         }
         return null;
@@ -159,11 +159,11 @@ final class Reconfig {
         if (voter == id) {
             return disk == incarnation;
         }
-        LearnerView learner = inSync(view, voter);
+        LearnerView learner = findInSync(view, voter);
         return learner != null && learner.incarnation() == disk;
     }
 
-    private static @Nullable LearnerView inSync(PeerView view, int learnerId) {
+    private static @Nullable LearnerView findInSync(PeerView view, int learnerId) {
         for (LearnerView learner : view.learners()) {
             if (learner.id() == learnerId && learner.inSync() && learner.counts()) {
                 return learner;

@@ -13,7 +13,7 @@ import dev.quorate.ensemble.zab.PeerInfo;
 import java.util.List;
 
 /** Who this member is: what peers learn of it when a link comes up, and people at any time. */
-final class OwnIdentity {
+final class LocalIdentity {
     private final MemberSettings settings;
     private final Storage storage;
     private final Clock clock;
@@ -22,7 +22,7 @@ final class OwnIdentity {
     private boolean founded;
     private String clientAddress;
 
-    OwnIdentity(MemberSettings settings, Storage storage, Clock clock) {
+    LocalIdentity(MemberSettings settings, Storage storage, Clock clock) {
         this.settings = settings;
         this.storage = storage;
         this.clock = clock;
@@ -40,45 +40,45 @@ final class OwnIdentity {
      * A peer belongs to this ensemble; tells whether that is news. What is not given to all is not derived either:
      * there is one id.
      */
-    boolean learnsClusterId(String ofPeer) {
-        boolean learns = clusterId.isEmpty() && !ofPeer.isEmpty();
-        clusterId = learns ? ofPeer : clusterId;
-        return learns;
+    boolean adoptClusterId(String peerClusterId) {
+        boolean adopted = clusterId.isEmpty() && !peerClusterId.isEmpty();
+        clusterId = adopted ? peerClusterId : clusterId;
+        return adopted;
     }
 
     /** Has the founding set saved, with the id that follows from it unless there is one. */
-    void found(List<InitialMember> founding) {
-        clusterId = clusterId.isEmpty() ? InitialConfiguration.clusterId(founding) : clusterId;
-        storage.saveFounding(clusterId, founding);
+    void saveInitialMembers(List<InitialMember> initialMembers) {
+        clusterId = clusterId.isEmpty() ? InitialConfiguration.clusterId(initialMembers) : clusterId;
+        storage.saveInitialMembers(clusterId, initialMembers);
     }
 
     /** The founding set is durable. */
-    void founded() {
+    void onInitialMembersSaved() {
         founded = true;
     }
 
     /** Clients are told of this member what the configuration in force says, and must find it there. */
-    void inForce(Configuration configuration) {
+    void onConfigurationChanged(Configuration configuration) {
         ConfigMember self = configuration.member(settings.id());
         if (self == null || self.address().isEmpty()) {
             return;
         }
-        ServerLine line = InitialConfiguration.line(self.id(), self.address());
+        ServerLine line = InitialConfiguration.parseLine(self.id(), self.address());
         if (line.clientPort() > 0) {
             clientAddress = line.clientAddress();
             settings.clientPort().accept(line.clientPort());
         }
     }
 
-    Transport.LocalInfo forPeers() {
-        Storage.Identity disk = storage.identity();
+    Transport.LocalInfo localInfo() {
+        Storage.DiskIdentity disk = storage.identity();
         PeerInfo info = new PeerInfo(disk.incarnation(), disk.boot(), founded, settings.levels().highest());
         return new Transport.LocalInfo(settings.id(), clusterId, info);
     }
 
-    Status.Identity forPeople() {
-        Storage.Identity disk = storage.identity();
-        return new Status.Identity(settings.id(), clusterId, disk.incarnation(), disk.boot(), founded,
+    Status.MemberInfo memberInfo() {
+        Storage.DiskIdentity disk = storage.identity();
+        return new Status.MemberInfo(settings.id(), clusterId, disk.incarnation(), disk.boot(), founded,
                 clientAddress, clock.monotonicMs() - startedMs);
     }
 }

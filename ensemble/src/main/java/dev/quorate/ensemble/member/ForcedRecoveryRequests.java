@@ -26,49 +26,49 @@ import org.slf4j.LoggerFactory;
  * People who consent that this member goes on alone, because the others are lost for good. What becomes of it is looked
  * up at each tick until it is decided; so asking again after a crash, at any point, is right.
  */
-final class Recovery {
-    private static final Logger LOG = LoggerFactory.getLogger(Recovery.class);
+final class ForcedRecoveryRequests {
+    private static final Logger LOG = LoggerFactory.getLogger(ForcedRecoveryRequests.class);
 
     private final Storage storage;
-    private final List<Asked> asked = new ArrayList<>();
+    private final List<Request> requests = new ArrayList<>();
 
-    private record Asked(List<Integer> lost, CompletableFuture<ForcedRecoveryResult> answer) {}
+    private record Request(List<Integer> lost, CompletableFuture<ForcedRecoveryResult> answer) {}
 
-    Recovery(Storage storage) {
+    ForcedRecoveryRequests(Storage storage) {
         this.storage = storage;
     }
 
     /** @param answer is done when nobody waits any more: then nothing is done either */
-    void ask(List<Integer> lost, CompletableFuture<ForcedRecoveryResult> answer) {
-        asked.add(new Asked(lost, answer));
+    void add(List<Integer> lost, CompletableFuture<ForcedRecoveryResult> answer) {
+        requests.add(new Request(lost, answer));
     }
 
     void tick(Peer peer, long wallMs, Consumer<Event> step) {
-        asked.removeIf(each -> each.answer().isDone());
-        for (Asked each : List.copyOf(asked)) {
-            switch (survival(peer, each.lost())) {
+        requests.removeIf(request -> request.answer().isDone());
+        for (Request request : List.copyOf(requests)) {
+            switch (evaluate(peer, request.lost())) {
                 case ForcedRecoveryResult.Undecided unused -> {
                     // The next tick may tell.
                 }
                 case ForcedRecoveryResult.Possible possible -> {
-                    LOG.warn("this member goes on alone with the data it has: members {} are given up", each.lost());
+                    LOG.warn("this member goes on alone with the data it has: members {} are given up", request.lost());
                     step.accept(new Event.Recover(payload(possible.next()), wallMs));
                 }
-                case ForcedRecoveryResult.Done done -> each.answer().complete(done);
-                case ForcedRecoveryResult.Restorable restorable -> each.answer().complete(restorable);
-                case ForcedRecoveryResult.Refused refused -> each.answer().complete(refused);
+                case ForcedRecoveryResult.Done done -> request.answer().complete(done);
+                case ForcedRecoveryResult.Restorable restorable -> request.answer().complete(restorable);
+                case ForcedRecoveryResult.Refused refused -> request.answer().complete(refused);
             }
         }
     }
 
     /** Who has no data may have some that was set aside; with that it goes on only where nobody else could. */
-    private ForcedRecoveryResult survival(Peer peer, List<Integer> lost) {
-        QuarantinedData setAside = storage.setAside();
-        if (setAside == null || peer.view().inSync()) {
+    private ForcedRecoveryResult evaluate(Peer peer, List<Integer> lost) {
+        QuarantinedData quarantined = storage.quarantinedData();
+        if (quarantined == null || peer.view().inSync()) {
             return peer.survival(lost);
         }
-        if (setAside.damage() != null) {
-            return new ForcedRecoveryResult.Refused(ForcedRecoveryResult.Reason.DAMAGED, setAside.damage());
+        if (quarantined.damage() != null) {
+            return new ForcedRecoveryResult.Refused(ForcedRecoveryResult.Reason.DAMAGED, quarantined.damage());
         }
         return peer.survivalWithRestored(lost);
     }

@@ -9,7 +9,7 @@ import java.util.function.IntFunction;
  * lost connection, a change of leader or a restart of the origin brings twice or out of turn is dropped here, so a
  * write that is submitted again is ordered exactly once.
  */
-final class Orderer {
+final class OriginSequencer {
     /** The last write of an origin that is in the history. */
     record Last(long incarnation, long boot, long seq) {
         /** Of an origin that never wrote. */
@@ -25,7 +25,7 @@ final class Orderer {
     private final IntFunction<Last> applied;
 
     /** @param applied what the replicated table holds for an origin; read once, when the origin first writes */
-    Orderer(IntFunction<Last> applied) {
+    OriginSequencer(IntFunction<Last> applied) {
         this.applied = applied;
     }
 
@@ -35,11 +35,11 @@ final class Orderer {
         if (last == null) {
             last = applied.apply(origin);
         }
-        boolean sameLife = last.incarnation() == incarnation && last.boot() == boot;
-        if (!sameLife && !last.isOlderThan(incarnation, boot)) {
+        boolean sameBoot = last.incarnation() == incarnation && last.boot() == boot;
+        if (!sameBoot && !last.isOlderThan(incarnation, boot)) {
             return false;
         }
-        if (seq != (sameLife ? last.seq() + 1 : 1)) {
+        if (seq != (sameBoot ? last.seq() + 1 : 1)) {
             return false;
         }
         ordered.put(origin, new Last(incarnation, boot, seq));

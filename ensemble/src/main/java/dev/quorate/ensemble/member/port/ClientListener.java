@@ -4,7 +4,7 @@ import dev.quorate.ensemble.tree.model.Request;
 import java.util.List;
 
 /** What clients do, as told to the loop. Implemented by the member; called on the loop. */
-public interface Clients {
+public interface ClientListener {
     /**
      * A client asks for a session, a new one or its old one.
      *
@@ -12,19 +12,19 @@ public interface Clients {
      * @param timeoutMs the timeout that the client asks for
      * @param sessionId 0 for a new session
      */
-    void connect(ClientConnection connection, long lastZxidSeen, int timeoutMs, long sessionId, byte[] password);
+    void onConnect(ClientConnection connection, long lastZxidSeen, int timeoutMs, long sessionId, byte[] password);
 
     /** Requests in the order in which they came. */
-    void requests(ClientConnection connection, List<ClientRequest> requests);
+    void onRequests(ClientConnection connection, List<ClientRequest> requests);
 
     /** The client has read: there is room for replies on a connection that was {@link ClientConnection#isFull full}. */
-    void drained(ClientConnection connection);
+    void onDrained(ClientConnection connection);
 
     /** The client takes what it is sent: a sign of life while nothing is read that it sends. */
-    void takes(ClientConnection connection);
+    void onReadProgress(ClientConnection connection);
 
     /** The connection is gone; the session lives on. */
-    void disconnected(ClientConnection connection);
+    void onDisconnected(ClientConnection connection);
 
     /** A decoded request with the client's own number for it. */
     record ClientRequest(int xid, Request request) {}
