@@ -2,7 +2,7 @@ package dev.quorate.ensemble;
 
 import dev.quorate.ensemble.member.port.DiskWatermark;
 import dev.quorate.ensemble.net.peer.PeerWatermarks;
-import dev.quorate.ensemble.storage.PeerWatermarkFile;
+import dev.quorate.ensemble.storage.meta.PeerWatermarkFile;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;

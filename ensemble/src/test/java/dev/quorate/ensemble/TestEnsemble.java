@@ -4,7 +4,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.quorate.ensemble.admin.Observation;
 import dev.quorate.ensemble.config.Config;
-import dev.quorate.ensemble.storage.NioDisk;
+import dev.quorate.ensemble.storage.io.NioDisk;
 import dev.quorate.ensemble.zab.PeerView;
 import dev.quorate.ensemble.zab.PeerView.RoleName;
 import java.io.IOException;

@@ -1,6 +1,6 @@
 package dev.quorate.sim;
 
-import dev.quorate.ensemble.storage.StorageSettings;
+import dev.quorate.ensemble.storage.io.StorageSettings;
 import dev.quorate.sim.client.ClientOptions;
 import dev.quorate.sim.disk.DiskOptions;
 import dev.quorate.sim.fault.Fault;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.ensemble.member.Status;
-import dev.quorate.ensemble.storage.DiskFile;
-import dev.quorate.ensemble.storage.StorageSettings;
+import dev.quorate.ensemble.storage.io.DiskFile;
+import dev.quorate.ensemble.storage.io.StorageSettings;
 import dev.quorate.ensemble.zab.Entry;
 import dev.quorate.sim.check.Invariants;
 import dev.quorate.sim.check.SessionCheck;

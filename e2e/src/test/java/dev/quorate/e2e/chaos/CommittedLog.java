@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.e2e.process.DataFolders;
 import dev.quorate.ensemble.member.port.Storage;
-import dev.quorate.ensemble.storage.Exec;
+import dev.quorate.ensemble.storage.io.Exec;
 import dev.quorate.ensemble.storage.FileStorage;
-import dev.quorate.ensemble.storage.NioDisk;
-import dev.quorate.ensemble.storage.StorageSettings;
+import dev.quorate.ensemble.storage.io.NioDisk;
+import dev.quorate.ensemble.storage.io.StorageSettings;
 import dev.quorate.ensemble.zab.Entry;
 import dev.quorate.ensemble.zab.Recovered;
 import dev.quorate.ensemble.zab.Zxid;

@@ -2,8 +2,8 @@ package dev.quorate.e2e.process;
 
 import static org.awaitility.Awaitility.await;
 
-import dev.quorate.ensemble.storage.NioDisk;
-import dev.quorate.ensemble.storage.PeerWatermarkFile;
+import dev.quorate.ensemble.storage.io.NioDisk;
+import dev.quorate.ensemble.storage.meta.PeerWatermarkFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

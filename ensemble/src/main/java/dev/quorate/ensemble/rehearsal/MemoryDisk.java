@@ -1,7 +1,7 @@
 package dev.quorate.ensemble.rehearsal;
 
-import dev.quorate.ensemble.storage.Disk;
-import dev.quorate.ensemble.storage.DiskFile;
+import dev.quorate.ensemble.storage.io.Disk;
+import dev.quorate.ensemble.storage.io.DiskFile;
 import java.io.Closeable;
 import java.io.FileNotFoundException;
 import java.io.IOException;

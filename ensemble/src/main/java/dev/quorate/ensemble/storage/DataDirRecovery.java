@@ -1,5 +1,22 @@
 package dev.quorate.ensemble.storage;
 
+import dev.quorate.ensemble.storage.snapshot.Snapshots;
+import dev.quorate.ensemble.storage.snapshot.SnapshotFormat;
+import dev.quorate.ensemble.storage.meta.PeerWatermarkFile;
+import dev.quorate.ensemble.storage.meta.EpochFile;
+import dev.quorate.ensemble.storage.meta.DiskState;
+import dev.quorate.ensemble.storage.log.TxnLog;
+import dev.quorate.ensemble.storage.log.Segment;
+import dev.quorate.ensemble.storage.log.LogRun;
+import dev.quorate.ensemble.storage.log.LogRecovery;
+import dev.quorate.ensemble.storage.log.LogPoint;
+import dev.quorate.ensemble.storage.log.LogFormat;
+import dev.quorate.ensemble.storage.io.Window;
+import dev.quorate.ensemble.storage.io.StorageSettings;
+import dev.quorate.ensemble.storage.io.FreeSpace;
+import dev.quorate.ensemble.storage.io.DiskFile;
+import dev.quorate.ensemble.storage.io.Disk;
+import dev.quorate.ensemble.storage.io.Checksum;
 import dev.quorate.ensemble.member.port.Storage;
 import java.io.Closeable;
 import java.io.IOException;

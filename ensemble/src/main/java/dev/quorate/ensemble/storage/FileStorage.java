@@ -1,5 +1,11 @@
 package dev.quorate.ensemble.storage;
 
+import dev.quorate.ensemble.storage.log.TxnLog;
+import dev.quorate.ensemble.storage.io.Window;
+import dev.quorate.ensemble.storage.io.StorageSettings;
+import dev.quorate.ensemble.storage.io.FreeSpace;
+import dev.quorate.ensemble.storage.io.Exec;
+import dev.quorate.ensemble.storage.io.Disk;
 import dev.quorate.ensemble.member.port.QuarantinedData;
 import dev.quorate.ensemble.member.port.Storage;
 import dev.quorate.ensemble.zab.Entry;

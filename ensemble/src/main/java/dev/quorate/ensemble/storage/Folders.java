@@ -1,5 +1,8 @@
 package dev.quorate.ensemble.storage;
 
+import dev.quorate.ensemble.storage.log.Segment;
+import dev.quorate.ensemble.storage.io.StorageSettings;
+import dev.quorate.ensemble.storage.io.Disk;
 import java.io.IOException;
 import java.util.List;
 import java.util.TreeSet;

@@ -1,5 +1,7 @@
 package dev.quorate.ensemble.storage;
 
+import dev.quorate.ensemble.storage.snapshot.Snapshots;
+import dev.quorate.ensemble.storage.log.TxnLog;
 import java.io.Closeable;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;

@@ -1,5 +1,17 @@
 package dev.quorate.ensemble.storage;
 
+import dev.quorate.ensemble.storage.snapshot.Snapshots;
+import dev.quorate.ensemble.storage.snapshot.SnapshotWriter;
+import dev.quorate.ensemble.storage.meta.EpochFile;
+import dev.quorate.ensemble.storage.meta.DiskState;
+import dev.quorate.ensemble.storage.log.TxnLog;
+import dev.quorate.ensemble.storage.log.LogRun;
+import dev.quorate.ensemble.storage.log.LogPoint;
+import dev.quorate.ensemble.storage.log.LogFormat;
+import dev.quorate.ensemble.storage.io.Window;
+import dev.quorate.ensemble.storage.io.StorageSettings;
+import dev.quorate.ensemble.storage.io.FreeSpace;
+import dev.quorate.ensemble.storage.io.Disk;
 import dev.quorate.ensemble.zab.Entry;
 import dev.quorate.ensemble.zab.Hole;
 import dev.quorate.ensemble.zab.InitialMember;

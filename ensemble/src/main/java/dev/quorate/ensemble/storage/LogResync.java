@@ -1,5 +1,11 @@
 package dev.quorate.ensemble.storage;
 
+import dev.quorate.ensemble.storage.log.TxnLog;
+import dev.quorate.ensemble.storage.log.LogRun;
+import dev.quorate.ensemble.storage.log.LogPoint;
+import dev.quorate.ensemble.storage.log.LogCursor;
+import dev.quorate.ensemble.storage.io.Window;
+import dev.quorate.ensemble.storage.io.Disk;
 import dev.quorate.ensemble.zab.Entry;
 import dev.quorate.ensemble.zab.Hole;
 import dev.quorate.ensemble.zab.Zxid;

@@ -1,5 +1,11 @@
 package dev.quorate.ensemble.storage;
 
+import dev.quorate.ensemble.storage.snapshot.Snapshots;
+import dev.quorate.ensemble.storage.meta.EpochFile;
+import dev.quorate.ensemble.storage.meta.DiskState;
+import dev.quorate.ensemble.storage.log.LogRecovery;
+import dev.quorate.ensemble.storage.io.Window;
+import dev.quorate.ensemble.storage.io.Disk;
 import dev.quorate.ensemble.member.port.QuarantinedData;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;

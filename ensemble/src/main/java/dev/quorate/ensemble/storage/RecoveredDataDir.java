@@ -1,5 +1,9 @@
 package dev.quorate.ensemble.storage;
 
+import dev.quorate.ensemble.storage.meta.EpochFile;
+import dev.quorate.ensemble.storage.io.Window;
+import dev.quorate.ensemble.storage.io.StorageSettings;
+import dev.quorate.ensemble.storage.io.Disk;
 import dev.quorate.ensemble.member.port.QuarantinedData;
 import dev.quorate.ensemble.member.port.Storage;
 import java.io.Closeable;

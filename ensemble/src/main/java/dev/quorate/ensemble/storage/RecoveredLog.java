@@ -1,5 +1,9 @@
 package dev.quorate.ensemble.storage;
 
+import dev.quorate.ensemble.storage.snapshot.Snapshots;
+import dev.quorate.ensemble.storage.log.LogRun;
+import dev.quorate.ensemble.storage.log.LogRecovery;
+import dev.quorate.ensemble.storage.log.LogPoint;
 import dev.quorate.ensemble.zab.Hole;
 import dev.quorate.ensemble.zab.Zxid;
 import java.io.IOException;

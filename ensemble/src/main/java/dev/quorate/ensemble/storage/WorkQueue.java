@@ -1,5 +1,6 @@
 package dev.quorate.ensemble.storage;
 
+import dev.quorate.ensemble.storage.io.Exec;
 import dev.quorate.ensemble.zab.Entry;
 import java.io.IOException;
 import java.util.List;

@@ -1,6 +1,6 @@
 package dev.quorate.ensemble.wire;
 
-import dev.quorate.ensemble.tree.PathSegments;
+import dev.quorate.ensemble.tree.model.PathSegments;
 import dev.quorate.ensemble.tree.model.Acl;
 import dev.quorate.ensemble.tree.model.Bytes;
 import dev.quorate.ensemble.tree.model.Stat;

@@ -1,5 +1,7 @@
 package dev.quorate.ensemble.storage;
 
+import dev.quorate.ensemble.storage.io.DiskFile;
+import dev.quorate.ensemble.storage.io.Disk;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;

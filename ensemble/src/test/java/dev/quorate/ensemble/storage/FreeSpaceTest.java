@@ -1,5 +1,6 @@
 package dev.quorate.ensemble.storage;
 
+import dev.quorate.ensemble.storage.io.StorageSettings;
 import static dev.quorate.ensemble.storage.StorageRig.entries;
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,5 +1,6 @@
 package dev.quorate.ensemble.storage;
 
+import dev.quorate.ensemble.storage.io.StorageSettings;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.ensemble.zab.Entry;

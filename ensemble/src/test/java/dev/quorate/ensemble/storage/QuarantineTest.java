@@ -1,5 +1,7 @@
 package dev.quorate.ensemble.storage;
 
+import dev.quorate.ensemble.storage.meta.PeerWatermarkFile;
+import dev.quorate.ensemble.storage.io.StorageSettings;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 

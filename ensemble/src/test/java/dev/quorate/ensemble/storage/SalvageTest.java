@@ -1,5 +1,9 @@
 package dev.quorate.ensemble.storage;
 
+import dev.quorate.ensemble.storage.log.Segment;
+import dev.quorate.ensemble.storage.log.LogPoint;
+import dev.quorate.ensemble.storage.log.LogFormat;
+import dev.quorate.ensemble.storage.log.BatchEncoder;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.ensemble.zab.Entry;

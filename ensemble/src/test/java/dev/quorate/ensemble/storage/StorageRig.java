@@ -1,5 +1,7 @@
 package dev.quorate.ensemble.storage;
 
+import dev.quorate.ensemble.storage.io.StorageSettings;
+import dev.quorate.ensemble.storage.io.Exec;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.ensemble.member.port.Storage;

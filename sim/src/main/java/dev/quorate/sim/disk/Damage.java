@@ -1,6 +1,6 @@
 package dev.quorate.sim.disk;
 
-import dev.quorate.ensemble.storage.DiskFile;
+import dev.quorate.ensemble.storage.io.DiskFile;
 import dev.quorate.ensemble.zab.Entry;
 import dev.quorate.sim.kernel.Dice;
 import java.io.IOException;

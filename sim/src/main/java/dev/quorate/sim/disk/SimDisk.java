@@ -1,7 +1,7 @@
 package dev.quorate.sim.disk;
 
-import dev.quorate.ensemble.storage.Disk;
-import dev.quorate.ensemble.storage.DiskFile;
+import dev.quorate.ensemble.storage.io.Disk;
+import dev.quorate.ensemble.storage.io.DiskFile;
 import dev.quorate.sim.kernel.Dice;
 import dev.quorate.sim.kernel.Scheduler;
 import java.io.Closeable;

@@ -1,6 +1,6 @@
 package dev.quorate.sim.disk;
 
-import dev.quorate.ensemble.storage.Exec;
+import dev.quorate.ensemble.storage.io.Exec;
 import dev.quorate.sim.kernel.Scheduler;
 import java.util.ArrayDeque;
 import java.util.Deque;

@@ -1,7 +1,7 @@
 package dev.quorate.sim.member;
 
 import dev.quorate.ensemble.member.port.MemberSettings;
-import dev.quorate.ensemble.storage.StorageSettings;
+import dev.quorate.ensemble.storage.io.StorageSettings;
 import dev.quorate.ensemble.zab.PeerSettings;
 import java.util.ArrayList;
 import java.util.List;

@@ -7,7 +7,7 @@ import dev.quorate.ensemble.member.port.MemberSettings;
 import dev.quorate.ensemble.member.port.RandomSource;
 import dev.quorate.ensemble.member.port.Storage;
 import dev.quorate.ensemble.storage.FileStorage;
-import dev.quorate.ensemble.storage.StorageSettings;
+import dev.quorate.ensemble.storage.io.StorageSettings;
 import dev.quorate.ensemble.tree.model.Command;
 import dev.quorate.ensemble.tree.model.Outcome;
 import dev.quorate.ensemble.tree.model.ReadLimits;

@@ -3,7 +3,7 @@ package dev.quorate.sim.disk;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.quorate.ensemble.storage.DiskFile;
+import dev.quorate.ensemble.storage.io.DiskFile;
 import dev.quorate.sim.kernel.Dice;
 import dev.quorate.sim.kernel.Scheduler;
 import java.io.IOException;

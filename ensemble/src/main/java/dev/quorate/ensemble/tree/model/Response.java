@@ -1,6 +1,5 @@
 package dev.quorate.ensemble.tree.model;
 
-import dev.quorate.ensemble.tree.PathSegments;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

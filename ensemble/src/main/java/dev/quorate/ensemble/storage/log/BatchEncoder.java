@@ -1,0 +1,94 @@
+package dev.quorate.ensemble.storage.log;
+
+import dev.quorate.ensemble.storage.io.Checksum;
+import dev.quorate.ensemble.zab.Entry;
+import dev.quorate.ensemble.zab.Zxid;
+import java.nio.ByteBuffer;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** Gathers entries into the bytes of one batch, in a buffer that is used again and again. */
+public final class BatchEncoder {
+    private static final int FIRST_BYTES = 8 << 10;
+    private static final byte[] ZEROS = new byte[4 << 10];
+
+    private final int largestKeptBytes;
+    private final Checksum checksum = new Checksum();
+    private ByteBuffer buffer;
+    private LogPoint start = LogPoint.START;
+    private @Nullable Segment segment;
+    private long zxid;
+    private long timeMs;
+    private int crc;
+
+    public BatchEncoder(int batchBytes) {
+        largestKeptBytes = 4 * batchBytes;
+        buffer = ByteBuffer.allocateDirect(FIRST_BYTES);
+    }
+
+    /** Starts a batch that follows {@code point}, at the end of {@code to}. */
+    public void begin(LogPoint point, Segment to) {
+        if (buffer.capacity() > Math.max(FIRST_BYTES, largestKeptBytes)) {
+            buffer = ByteBuffer.allocateDirect(FIRST_BYTES);
+        }
+        buffer.clear().position(LogFormat.BATCH_HEADER_BYTES);
+        start = point;
+        segment = to;
+        zxid = point.zxid();
+        timeMs = point.timeMs();
+        crc = point.crc();
+    }
+
+    public void add(Entry entry) {
+        if (!Zxid.follows(zxid, entry.zxid())) {
+            throw new IllegalStateException("entry " + Zxid.text(entry.zxid()) + " cannot follow " + Zxid.text(zxid));
+        }
+        makeRoom(LogFormat.RECORD_HEADER_BYTES + entry.payload().size());
+        crc = LogFormat.putRecord(buffer, entry, crc, seed(buffer.position()), checksum);
+        zxid = entry.zxid();
+        timeMs = entry.timeMs();
+    }
+
+    /** Whether the batch holds entries, and this one begins another epoch. */
+    boolean isOfEarlierEpochThan(Entry next) {
+        return zxid != start.zxid() && Zxid.epoch(next.zxid()) != Zxid.epoch(zxid);
+    }
+
+    public int bytes() {
+        return buffer.position();
+    }
+
+    /** The log's point after the entries so far. */
+    LogPoint end() {
+        return new LogPoint(zxid, timeMs, crc);
+    }
+
+    private int seed(int at) {
+        return segment().seed(segment().endPosition + at);
+    }
+
+    private Segment segment() {
+        return Objects.requireNonNull(segment, "no batch was begun");
+    }
+
+    /** The whole batch, filled up to the end of its last sector. */
+    public ByteBuffer finish() {
+        int bytes = buffer.position();
+        int padding = (int) LogFormat.roundUp(bytes, segment().header.sectorBytes()) - bytes;
+        makeRoom(padding);
+        for (int left = padding; left > 0; left -= ZEROS.length) {
+            buffer.put(ZEROS, 0, Math.min(left, ZEROS.length));
+        }
+        LogFormat.putBatchHeader(buffer, start, bytes - LogFormat.BATCH_HEADER_BYTES, seed(0), checksum);
+        return buffer.flip();
+    }
+
+    private void makeRoom(int bytes) {
+        if (buffer.remaining() >= bytes) {
+            return;
+        }
+        int needed = Math.addExact(buffer.position(), bytes);
+        ByteBuffer larger = ByteBuffer.allocateDirect(Math.max(needed, 2 * buffer.capacity()));
+        buffer = larger.put(buffer.flip());
+    }
+}

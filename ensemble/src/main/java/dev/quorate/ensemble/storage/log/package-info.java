@@ -1,0 +1,3 @@
+/** The transaction log: segment format, group commit, reading, and recovery from torn writes and corruption. */
+@org.jspecify.annotations.NullMarked
+package dev.quorate.ensemble.storage.log;

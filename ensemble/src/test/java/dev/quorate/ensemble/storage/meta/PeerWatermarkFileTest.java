@@ -1,0 +1,60 @@
+package dev.quorate.ensemble.storage.meta;
+
+import dev.quorate.ensemble.storage.io.NioDisk;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorate.ensemble.member.port.DiskWatermark;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class PeerWatermarkFileTest {
+    private static final DiskWatermark SECOND = new DiskWatermark(2, -22, 7, -70, 0x5_0000_0001L);
+    private static final DiskWatermark THIRD = new DiskWatermark(3, 33, 1, 10, 0);
+
+    @TempDir
+    private Path folder;
+
+    @Test
+    void holdsWhatWasWrittenLast() throws IOException {
+        assertThat(file().read()).isEmpty();
+        file().write(List.of(SECOND, THIRD));
+        assertThat(file().read()).containsExactly(SECOND, THIRD);
+        file().write(List.of(THIRD));
+        assertThat(file().read()).containsExactly(THIRD);
+    }
+
+    @Test
+    void anIdleMemberWritesNothing() throws IOException {
+        PeerWatermarkFile file = file();
+        file.write(List.of(SECOND));
+        Files.delete(folder.resolve("lives"));
+        file.write(List.of(SECOND));
+        assertThat(folder).isEmptyDirectory();
+    }
+
+    /** A record that said more than was true would cost an honest member its vote. */
+    @Test
+    void damageCostsTheRecordsThatItHitsAndInventsNone() throws IOException {
+        file().write(List.of(SECOND, THIRD));
+        Path path = folder.resolve("lives");
+        byte[] whole = Files.readAllBytes(path);
+        for (int at = 0; at < whole.length; at++) {
+            boolean inFirst = at < whole.length / 2;
+            byte[] flipped = whole.clone();
+            flipped[at] ^= 1;
+            Files.write(path, flipped);
+            assertThat(file().read()).containsExactly(inFirst ? THIRD : SECOND);
+            Files.write(path, Arrays.copyOf(whole, at));
+            assertThat(file().read()).isEqualTo(inFirst ? List.of() : List.of(SECOND));
+        }
+    }
+
+    private PeerWatermarkFile file() {
+        return new PeerWatermarkFile(new NioDisk(unusedNs -> {}), folder.toString());
+    }
+}
