@@ -1,5 +1,6 @@
 package dev.quorate.ensemble.admin;
 
+import dev.quorate.ensemble.member.ExclusionReason;
 import dev.quorate.ensemble.member.Status;
 import dev.quorate.ensemble.metrics.Histogram;
 import dev.quorate.ensemble.zab.PeerView;
@@ -51,7 +52,7 @@ public record Observation(Status status, Traffic traffic, boolean leaving) {
             return "an ensemble is founded, or found by one that lost its data, when its voters run: "
                     + status.peer().configuration().voters();
         }
-        return reason != null ? reason.replaceAll("\\s+", " ") : "not in sync with a quorum: " + role();
+        return reason != null ? ExclusionReason.of(reason).message().replaceAll("\\s+", " ") : "not in sync with a quorum: " + role();
     }
 
     /** The role as the status page names it. */

@@ -2,6 +2,7 @@ package dev.quorate.ensemble.admin;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
+import dev.quorate.ensemble.member.ExclusionReason;
 import dev.quorate.ensemble.member.port.QuarantinedData;
 import dev.quorate.ensemble.zab.ConfigMember;
 import dev.quorate.ensemble.zab.PeerView.LearnerView;
@@ -116,7 +117,8 @@ final class StatusPage {
         var tree = seen.status().tree();
         json.writeBooleanField("founded", who.bootstrapped());
         json.writeBooleanField("inSync", seen.status().peer().inSync());
-        json.writeStringField("stayOutReason", seen.status().peer().stayOutReason());
+        var exclusion = seen.status().peer().stayOutReason();
+        json.writeStringField("stayOutReason", exclusion == null ? null : ExclusionReason.of(exclusion).message());
         json.writeBooleanField("awaitsReadmission", seen.awaitsReadmission());
         setAside(seen.status().quarantinedData(), json);
         json.writeStringField("clientAddress", who.clientAddress());

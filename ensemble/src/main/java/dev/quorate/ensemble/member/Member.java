@@ -514,7 +514,7 @@ public final class Member implements Loop.Handler, Transport.Listener {
             }
             LOG.error("the disk failed: {}", what, cause);
             handOver("its disk failed"); // whoever has everything need not wait for an election
-            Member.this.step(new Event.StayOut("the disk failed: " + what));
+            Member.this.step(new Event.StayOut(what));
             transport.flush();
             failed = true;
             clients.closeAll();

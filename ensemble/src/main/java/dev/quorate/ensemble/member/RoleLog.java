@@ -20,7 +20,7 @@ final class RoleLog {
             LOG.info("in sync in epoch {}", now.epoch());
         }
         if (now.stayOutReason() != null && before.stayOutReason() == null) {
-            LOG.warn("this member stays out of the quorum: {}", now.stayOutReason());
+            LOG.warn("this member stays out of the quorum: {}", ExclusionReason.of(now.stayOutReason()).message());
         }
     }
 }

@@ -115,14 +115,12 @@ final class Context {
 
     /** Why this member has no place in the ensemble any more; null while it has, or may still get one. */
     @Nullable
-    String removal() {
+    Exclusion removal() {
         Configuration committed = history.committedConfiguration();
         if (committed == null || !committed.hasRemoved(id())) {
             return null;
         }
-        return "member " + id() + " is not part of the ensemble any more (configuration "
-                + Zxid.text(committed.version())
-                + "): stop it for good; to add it again give it a new id, above " + committed.highestId();
+        return new Exclusion.Removed(id(), committed.version(), committed.highestId());
     }
 
     History history() {

@@ -106,5 +106,5 @@ public sealed interface Event {
     record Recover(Payload payload, long timeMs) implements Event {}
 
     /** Own disk failed, or an operator wants this member to take no part: leave the quorum for good, saying why. */
-    record StayOut(String reason) implements Event {}
+    record StayOut(String operation) implements Event {}
 }

@@ -131,14 +131,11 @@ final class Looking implements Role {
     }
 
     @Override
-    public @Nullable String stayOutReason() {
+    public @Nullable Exclusion stayOutReason() {
         if (repair != null) {
             return repair.waitsFor();
         }
-        return context.isOutlived() && context.history().lastZxid() != Zxid.NONE
-                ? "the ensemble was recovered without the data of this member, which waits for a leader of the recovered"
-                        + " one. If it was given up, stop it for good"
-                : null;
+        return context.isOutlived() && context.history().lastZxid() != Zxid.NONE ? new Exclusion.Superseded() : null;
     }
 
     @Override

@@ -33,5 +33,5 @@ sealed interface Next {
     record Follow(Link leader) implements Next {}
 
     /** Take part in nothing, for the given reason. */
-    record Stop(String reason) implements Next {}
+    record Stop(Exclusion reason) implements Next {}
 }

@@ -21,7 +21,7 @@ public final class Peer {
 
     /** What a change of is announced. */
     private record Announced(PeerView.RoleName role, int leader, long leaderLink, boolean inSync, long epoch,
-            @Nullable String stayOutReason) {}
+            @Nullable Exclusion stayOutReason) {}
 
     /**
      * A peer that has not started yet.
@@ -37,7 +37,7 @@ public final class Peer {
             List<ConfigurationAt> configurations, LongSupplier random) {
         this.context = new Context(settings, founders, recovered, configurations, random);
         this.lost = recovered.lost();
-        this.role = new Stopped(context, "not started");
+        this.role = new Stopped(context, new Exclusion.NotStarted());
     }
 
     /** Begins; called once, before any {@link #step}. Times are milliseconds that never fall. */
@@ -77,7 +77,7 @@ public final class Peer {
             inForce = configuration;
             context.emit(new Effect.ConfigurationChanged(configuration));
         }
-        String stayOutReason = stayOutReason();
+        Exclusion stayOutReason = stayOutReason();
         Announced now = new Announced(
                 role.name(), role.leader(), role.leaderLink(), serves(), context.currentEpoch(), stayOutReason);
         if (!now.equals(announced)) {
@@ -110,8 +110,8 @@ public final class Peer {
         return role.inSync() && context.removal() == null;
     }
 
-    private @Nullable String stayOutReason() {
-        String reason = role.stayOutReason();
+    private @Nullable Exclusion stayOutReason() {
+        Exclusion reason = role.stayOutReason();
         if (reason == null) {
             reason = context.removal();
         }
@@ -236,7 +236,7 @@ public final class Peer {
                 yield Next.STAY;
             }
             case Event.Recover e -> role.recover(e.payload(), e.timeMs());
-            case Event.StayOut e -> new Next.Stop(e.reason());
+            case Event.StayOut e -> new Next.Stop(new Exclusion.DiskFailed(e.operation()));
         };
     }
 

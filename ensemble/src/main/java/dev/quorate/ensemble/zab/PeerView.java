@@ -32,7 +32,7 @@ public record PeerView(
         List<LearnerView> learners,
         long elections,
         Configuration configuration,
-        @Nullable String stayOutReason) {
+        @Nullable Exclusion stayOutReason) {
 
     /** Up to where its history is committed and durable: each later start on this disk finds at least that much. */
     public long keptZxid() {

@@ -112,7 +112,7 @@ final class Repair {
     }
 
     /** For people: what is missing, and whom it is missing from. */
-    String waitsFor() {
+    Exclusion waitsFor() {
         List<Integer> linked = new ArrayList<>();
         context.links().forEach(link -> linked.add(link.peer()));
         List<Integer> others = new ArrayList<>();
@@ -121,21 +121,6 @@ final class Repair {
                 others.add(voter);
             }
         }
-        String damage = "the log of this member is damaged: entries are missing " + text();
-        if (linked.isEmpty() && others.isEmpty()) {
-            return damage
-                    + ". There is no other member that may hold them: put back an intact copy of the data folder, or"
-                    + " begin with an empty one without the data";
-        }
-        return damage + ". It does not lead before it has them from others: linked are the members " + linked
-                + (others.isEmpty() ? "" : ", waited for are the members " + others);
-    }
-
-    private String text() {
-        StringBuilder text = new StringBuilder();
-        for (Hole hole : holes.subList(0, Math.min(3, holes.size()))) {
-            text.append(text.isEmpty() ? "" : ", ").append(hole);
-        }
-        return holes.size() > 3 ? text + " and in " + (holes.size() - 3) + " more places" : text.toString();
+        return new Exclusion.LogDamaged(holes, linked, others);
     }
 }

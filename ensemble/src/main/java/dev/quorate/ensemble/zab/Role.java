@@ -35,7 +35,7 @@ interface Role {
         return List.of();
     }
 
-    default @Nullable String stayOutReason() {
+    default @Nullable Exclusion stayOutReason() {
         return null;
     }
 

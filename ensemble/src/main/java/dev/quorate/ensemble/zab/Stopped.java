@@ -3,9 +3,9 @@ package dev.quorate.ensemble.zab;
 /** Takes part in nothing, for good. */
 final class Stopped implements Role {
     private final Context context;
-    private final String reason;
+    private final Exclusion reason;
 
-    Stopped(Context context, String reason) {
+    Stopped(Context context, Exclusion reason) {
         this.context = context;
         this.reason = reason;
     }
@@ -28,7 +28,7 @@ final class Stopped implements Role {
     }
 
     @Override
-    public String stayOutReason() {
+    public Exclusion stayOutReason() {
         return reason;
     }
 }

@@ -9,6 +9,7 @@ import dev.quorate.ensemble.member.port.QuarantinedData;
 import dev.quorate.ensemble.metrics.Histogram;
 import dev.quorate.ensemble.zab.ConfigMember;
 import dev.quorate.ensemble.zab.Configuration;
+import dev.quorate.ensemble.zab.Exclusion;
 import dev.quorate.ensemble.zab.PeerView;
 import dev.quorate.ensemble.zab.PeerView.LearnerView;
 import dev.quorate.ensemble.zab.PeerView.RoleName;
@@ -59,7 +60,7 @@ class AdminPagesTest {
     @Test
     void aMemberWithDataWhoseVoteIsAnotherDisksAwaitsItsReadmission() throws Exception {
         votingIncarnation = 0xee;
-        assertThat(get(Runnable::run, looking("another disk"), "/v1/status")).contains("\"awaitsReadmission\":true");
+        assertThat(get(Runnable::run, looking(new Exclusion.AwaitingReadmission(1, null)), "/v1/status")).contains("\"awaitsReadmission\":true");
     }
 
     @Test
@@ -81,8 +82,8 @@ class AdminPagesTest {
         assertThat(get(Runnable::run, leader(), "/readyz")).isEqualTo("200 text/plain; charset=utf-8 ok\n");
         assertThat(get(Runnable::run, looking(null), "/readyz"))
                 .isEqualTo("503 text/plain; charset=utf-8 not in sync with a quorum: looking\n");
-        assertThat(get(Runnable::run, looking("the disk\nfailed"), "/readyz"))
-                .isEqualTo("503 text/plain; charset=utf-8 the disk failed\n");
+        assertThat(get(Runnable::run, looking(new Exclusion.DiskFailed("log\nfsync")), "/readyz"))
+                .isEqualTo("503 text/plain; charset=utf-8 The disk failed: log fsync\n");
         disk = new Status.Disk(5, true, true, 7);
         assertThat(get(Runnable::run, leader(), "/readyz"))
                 .isEqualTo("200 text/plain; charset=utf-8 ok, but the disk is short of room\n");
@@ -235,11 +236,11 @@ class AdminPagesTest {
                 List.of(1, 2, 3), List.of(4));
     }
 
-    private Status looking(@Nullable String stayOutReason) {
+    private Status looking(@Nullable Exclusion stayOutReason) {
         return status(RoleName.LOOKING, false, stayOutReason, List.of(), List.of(1, 2, 3), List.of(4));
     }
 
-    private Status status(RoleName role, boolean inSync, @Nullable String stayOutReason,
+    private Status status(RoleName role, boolean inSync, @Nullable Exclusion stayOutReason,
             List<LearnerView> learners, List<Integer> voters, List<Integer> observers) {
         return new Status(new Status.MemberInfo(1, "c", 0xff, 3, true, "h:2181", 5000),
                 new PeerView(role, 2, 1, 0, inSync, 0x200000009L, 0x200000008L, 0x200000008L, learners, 13,

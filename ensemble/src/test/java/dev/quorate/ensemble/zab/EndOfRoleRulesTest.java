@@ -151,9 +151,9 @@ class EndOfRoleRulesTest {
 
     @Test
     void whoStaysOutTakesPartInNothingAndSaysWhy() {
-        Rig rig = leader().step(new Event.StayOut("the disk is full of errors"));
+        Rig rig = leader().step(new Event.StayOut("fsync"));
         assertThat(rig.role()).isEqualTo(RoleName.STOPPED);
-        assertThat(rig.peer.view().stayOutReason()).isEqualTo("the disk is full of errors");
+        assertThat(rig.peer.view().stayOutReason()).isEqualTo(new Exclusion.DiskFailed("fsync"));
         assertThat(rig.sentTo(2)).containsExactly(new Message.Resigned());
         assertThat(rig.receive(2, Rig.ballot(1, E1, 1)).effects).isEmpty();
         assertThat(rig.submit(1).effects).isEmpty();

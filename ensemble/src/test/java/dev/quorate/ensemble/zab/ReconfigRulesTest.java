@@ -108,7 +108,7 @@ class ReconfigRulesTest {
         rig.tickAfter(10);
         assertThat(rig.role()).isEqualTo(RoleName.LOOKING);
         assertThat(rig.sentTo(2)).anyMatch(Message.HandOver.class::isInstance);
-        assertThat(rig.peer.view().stayOutReason()).contains("not part of the ensemble any more");
+        assertThat(Rig.exclusionMessage(rig.peer.view())).contains("not part of the ensemble any more");
     }
 
     @Test
@@ -214,7 +214,7 @@ class ReconfigRulesTest {
         rig.receive(2, Rig.ballot(1, E1, 0));
         assertThat(rig.sentTo(2)).noneMatch(m -> m instanceof Message.Ballot b && b.viable());
         assertThat(catchUp(rig).peer.view().inSync()).isFalse();
-        assertThat(rig.peer.view().stayOutReason()).contains("not part of the ensemble any more");
+        assertThat(Rig.exclusionMessage(rig.peer.view())).contains("not part of the ensemble any more");
     }
 
     @Test
@@ -222,11 +222,11 @@ class ReconfigRulesTest {
         List<ConfigMember> formerDisk = voters(2, 3);
         formerDisk.add(new ConfigMember(1, 666, true, "m1"));
         Configuration before = OLD.changed(9, 1, formerDisk);
-        assertThat(inSyncUnder(before).stayOutReason()).contains("readmits");
-        assertThat(inSyncUnder(before.joint(voters(1, 2, 3))).stayOutReason()).as("2 and 3 are both still needed")
+        assertThat(Rig.exclusionMessage(inSyncUnder(before))).contains("readmits");
+        assertThat(Rig.exclusionMessage(inSyncUnder(before.joint(voters(1, 2, 3))))).as("2 and 3 are both still needed")
                 .contains("readmits");
         assertThat(inSyncUnder(OLD).stayOutReason()).isNull();
-        assertThat(inSyncUnder(OLD.joint(formerDisk)).stayOutReason()).contains("readmits");
+        assertThat(Rig.exclusionMessage(inSyncUnder(OLD.joint(formerDisk)))).contains("readmits");
     }
 
     @Test

@@ -217,7 +217,7 @@ class RecoveryRulesTest {
         assertThat(rig.role()).isEqualTo(RoleName.LOOKING);
         rig.fenced(E1).receive(2, new Message.Lead(2, true, 2, Zxid.of(2, 1)));
         assertThat(rig.role()).as("its former leader calls again").isEqualTo(RoleName.LOOKING);
-        assertThat(rig.peer.view().stayOutReason()).contains("recovered without the data of this member");
+        assertThat(Rig.exclusionMessage(rig.peer.view())).contains("recovered without the data of this member");
     }
 
     @Test

@@ -169,13 +169,13 @@ class RepairRulesTest {
     @Test
     void itSaysWhatIsMissingAndWhomItWaitsFor() {
         Rig rig = rig().linkUp(2);
-        assertThat(rig.peer.view().stayOutReason()).contains("0x100000003").contains("0x100000006")
-                .contains("0x100000008").contains("linked are the members [2]")
-                .contains("waited for are the members [3]");
+        assertThat(Rig.exclusionMessage(rig.peer.view())).contains("0x100000003").contains("0x100000006")
+                .contains("0x100000008").contains("Connected members: [2]")
+                .contains("Unreachable voters: [3]");
         Recovered alone = new Recovered(1, 1, CLAIMED, Zxid.NONE, List.of(HOLE.afterZxid()), 1000, Rig.founding(1),
                 List.of(HOLE), null);
         Rig single = new Rig(Rig.SETTINGS, Rig.founders(1), alone).fenced(HOLE.afterZxid());
-        assertThat(single.peer.view().stayOutReason()).contains("no other member").contains("put back");
+        assertThat(Rig.exclusionMessage(single.peer.view())).contains("no other member").contains("Restore an intact copy");
         assertThat(single.pass(5000).role()).isEqualTo(RoleName.LOOKING);
     }
 
@@ -187,7 +187,7 @@ class RepairRulesTest {
                 .receive(3, new Message.FoundingProposal(Rig.founding(3)));
         assertThat(rig.has(Effect.SaveFounding.class)).isFalse();
         assertThat(rig.role()).isEqualTo(RoleName.FOUNDING);
-        assertThat(rig.peer.view().stayOutReason()).contains("the epoch file is lost").contains("[1, 2, 3]");
+        assertThat(Rig.exclusionMessage(rig.peer.view())).contains("the epoch file is lost").contains("[1, 2, 3]");
         List<InitialMember> withFormerDisk = List.of(
                 new InitialMember(1, 666), new InitialMember(2, 102), new InitialMember(3, 103));
         rig.receive(2, new Message.FoundingSet(withFormerDisk)).step(new Event.FoundingSaved()).follow(2);
@@ -195,10 +195,10 @@ class RepairRulesTest {
         rig.receive(2, new Message.Diff(2, Zxid.NONE)).receive(2, new Message.NewLeader(2, Zxid.NONE)).saved();
         rig.receive(2, new Message.UpToDate(2, Zxid.NONE));
         assertThat(rig.peer.view().inSync()).isTrue();
-        assertThat(rig.peer.view().stayOutReason()).contains("readmits");
+        assertThat(Rig.exclusionMessage(rig.peer.view())).contains("readmits");
         Rig single = new Rig(Rig.SETTINGS, Rig.founders(1), lost);
         assertThat(single.has(Effect.SaveFounding.class)).isFalse();
-        assertThat(single.peer.view().stayOutReason()).contains("no other voter").contains("put back");
+        assertThat(Rig.exclusionMessage(single.peer.view())).contains("no other voter").contains("Restore an intact copy");
     }
 
     @Test

@@ -1,5 +1,6 @@
 package dev.quorate.ensemble.zab;
 
+import dev.quorate.ensemble.member.ExclusionReason;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -159,6 +160,11 @@ final class Rig {
     /** What the last step sends to a member. */
     List<Message> sentTo(int id) {
         return all(Effect.Send.class).stream().filter(e -> e.peer() == id).map(Effect.Send::message).toList();
+    }
+
+    /** The message that users see for the exclusion in a view. */
+    static String exclusionMessage(PeerView view) {
+        return ExclusionReason.of(Objects.requireNonNull(view.stayOutReason())).message();
     }
 
     PeerView.RoleName role() {
