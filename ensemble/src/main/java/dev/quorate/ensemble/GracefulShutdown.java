@@ -63,7 +63,7 @@ final class GracefulShutdown {
             case LEADING -> peer.learners().stream().noneMatch(learner -> learner.voter() && learner.inSync());
             case FOLLOWING, OBSERVING -> peer.inSync();
             case LOOKING -> false;
-            case FOUNDING, STOPPED -> true;
+            case BOOTSTRAPPING, STOPPED -> true;
         };
     }
 

@@ -251,7 +251,7 @@ public final class Server implements AutoCloseable {
     }
 
     private void tellKept() {
-        transport.tellKept(member.status().peer().keptZxid());
+        transport.tellKept(member.status().peer().durableCommittedZxid());
     }
 
     /** Whom the ensemble went on without can't take its votes away by coming back. */

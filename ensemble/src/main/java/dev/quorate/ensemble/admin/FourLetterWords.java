@@ -130,7 +130,7 @@ public final class FourLetterWords {
             case LEADING -> "leading - broadcast";
             case FOLLOWING -> "following - broadcast";
             case OBSERVING -> "observing - broadcast";
-            case FOUNDING, LOOKING, STOPPED -> "looking";
+            case BOOTSTRAPPING, LOOKING, STOPPED -> "looking";
         };
     }
 

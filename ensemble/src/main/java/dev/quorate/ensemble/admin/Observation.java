@@ -32,14 +32,14 @@ public record Observation(Status status, Traffic traffic, boolean leaving) {
 
     /** Whether this member serves clients as part of a quorum. */
     public boolean serves() {
-        return status.peer().inSync() && status.peer().stayOutReason() == null;
+        return status.peer().inSync() && status.peer().exclusion() == null;
     }
 
     /** Whether a leader has refilled this member's disk, while its vote is still that of the former one. */
     boolean awaitsReadmission() {
         var who = status.identity();
         return status.peer().epoch() > 0 && status.quarantinedData() == null
-                && status.peer().configuration().countsOtherDisk(who.id(), who.incarnation());
+                && status.peer().configuration().hasOtherIncarnation(who.id(), who.incarnation());
     }
 
     /** Why it does not serve, or soon will not, in one line. */
@@ -47,8 +47,8 @@ public record Observation(Status status, Traffic traffic, boolean leaving) {
         if (leaving) {
             return "this member ends";
         }
-        var reason = status.peer().stayOutReason();
-        if (reason == null && status.peer().role() == PeerView.RoleName.FOUNDING) {
+        var reason = status.peer().exclusion();
+        if (reason == null && status.peer().role() == PeerView.RoleName.BOOTSTRAPPING) {
             return "an ensemble is founded, or found by one that lost its data, when its voters run: "
                     + status.peer().configuration().voters();
         }
@@ -58,7 +58,7 @@ public record Observation(Status status, Traffic traffic, boolean leaving) {
     /** The role as the status page names it. */
     public String role() {
         return switch (status.peer().role()) {
-            case FOUNDING -> "founding";
+            case BOOTSTRAPPING -> "founding";
             case LOOKING -> "looking";
             case LEADING -> "leader";
             case FOLLOWING -> "follower";

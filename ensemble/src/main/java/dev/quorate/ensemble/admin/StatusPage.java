@@ -117,7 +117,7 @@ final class StatusPage {
         var tree = seen.status().tree();
         json.writeBooleanField("founded", who.bootstrapped());
         json.writeBooleanField("inSync", seen.status().peer().inSync());
-        var exclusion = seen.status().peer().stayOutReason();
+        var exclusion = seen.status().peer().exclusion();
         json.writeStringField("stayOutReason", exclusion == null ? null : ExclusionReason.of(exclusion).message());
         json.writeBooleanField("awaitsReadmission", seen.awaitsReadmission());
         setAside(seen.status().quarantinedData(), json);

@@ -145,7 +145,7 @@ final class DiskEvents implements Storage.Listener {
     @Override
     public void onInitialMembersSaved() {
         owner.foundingSaved();
-        owner.step(new Event.FoundingSaved());
+        owner.step(new Event.InitialMembersSaved());
     }
 
     @Override

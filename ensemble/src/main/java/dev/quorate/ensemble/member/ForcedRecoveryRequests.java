@@ -65,12 +65,12 @@ final class ForcedRecoveryRequests {
     private ForcedRecoveryResult evaluate(Peer peer, List<Integer> lost) {
         QuarantinedData quarantined = storage.quarantinedData();
         if (quarantined == null || peer.view().inSync()) {
-            return peer.survival(lost);
+            return peer.evaluateForcedRecovery(lost);
         }
         if (quarantined.damage() != null) {
             return new ForcedRecoveryResult.Refused(ForcedRecoveryResult.Reason.DAMAGED, quarantined.damage());
         }
-        return peer.survivalWithRestored(lost);
+        return peer.evaluateRecoveryFromQuarantine(lost);
     }
 
     private static Payload payload(Configuration next) {

@@ -29,7 +29,7 @@ final class LocalIdentity {
         this.startedMs = clock.monotonicMs();
         this.clientAddress = settings.clientAddress();
         this.clusterId = storage.identity().clusterId();
-        this.founded = !storage.identity().recovered().founding().isEmpty();
+        this.founded = !storage.identity().recovered().initialMembers().isEmpty();
     }
 
     String clusterId() {

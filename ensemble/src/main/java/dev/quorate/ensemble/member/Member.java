@@ -107,7 +107,7 @@ public final class Member implements Loop.Handler, Transport.Listener {
         this.contacts = new PeerAddressBook(settings.id(), transport, settings.seeds());
         this.disk = new DiskEvents(new DiskOwner(), storage, replica, snapshots, received, feeder, lender);
         this.view = new PeerView(RoleName.LOOKING, 0, 0, 0, false, 0, 0, 0, List.of(), 0,
-                Configuration.founding(settings.founders()), null);
+                Configuration.initial(settings.founders()), null);
     }
 
     /** Begins by loading what is on disk; peers are met after that. */
@@ -148,7 +148,7 @@ public final class Member implements Loop.Handler, Transport.Listener {
     }
 
     private void lead(Leadership leading, Peer leader, long nowMs) {
-        leading.tick(leader.freshQuorum(), nowMs);
+        leading.tick(leader.hasFreshQuorum(), nowMs);
         PeerView seen = leader.view();
         feeder.releaseSyncedLearners(seen.learners());
         room.updateAsLeader(seen);
@@ -162,7 +162,7 @@ public final class Member implements Loop.Handler, Transport.Listener {
     }
 
     private void reconfigure(long nowMs) {
-        if (leadership == null || peer == null || !peer.freshQuorum() || !leadership.mayReconfigure(nowMs)) {
+        if (leadership == null || peer == null || !peer.hasFreshQuorum() || !leadership.mayReconfigure(nowMs)) {
             return;
         }
         if (leadership.reconfigure(peer.view(), nowMs)) {
@@ -178,10 +178,10 @@ public final class Member implements Loop.Handler, Transport.Listener {
         nextReportMs = nowMs + settings.heartbeatMs();
         if (leadership != null) {
             leadership.touch(clients.heard(nowMs), nowMs);
-            if (peer.freshQuorum()) {
+            if (peer.hasFreshQuorum()) {
                 clients.lease().renew(peer.quorumHeardMs());
             }
-        } else if (view.follows()) {
+        } else if (view.isSyncedLearner()) {
             sendToLeader(clients.report(nowMs));
         }
     }
@@ -205,15 +205,15 @@ public final class Member implements Loop.Handler, Transport.Listener {
             for (long token : syncs.takeUnsent()) {
                 step(new Event.SyncRequested(leading.registerSync(new Leadership.SyncRoute(settings.id(), 0, token))));
             }
-            boolean hasRoom = present.freshQuorum() && feeder.hasLogCapacity()
-                    && present.inForce().isQuorum((id, disk) -> id == settings.id() || feeder.hasLinkCapacity(id));
+            boolean hasRoom = present.hasFreshQuorum() && feeder.hasLogCapacity()
+                    && present.configuration().isQuorum((id, disk) -> id == settings.id() || feeder.hasLinkCapacity(id));
             List<Payload> submissions = hasRoom ? leading.takeSubmissions() : List.of();
             if (submissions.isEmpty()) {
                 return;
             }
             counters.proposals += submissions.size();
             step(new Event.Submitted(submissions, clock.wallMs()));
-        } else if (view.follows()) {
+        } else if (view.isSyncedLearner()) {
             forwarder.takeUnsent(() -> feeder.hasLinkCapacity(view.leader()),
                     (firstSeq, payloads) -> sendToLeader(new Message.Forward(firstSeq, payloads)));
             for (long token : syncs.takeUnsent()) {
@@ -257,11 +257,11 @@ public final class Member implements Loop.Handler, Transport.Listener {
             case Effect.Append append -> received.append(append);
             case Effect.SaveEpochs save -> received.saveEpochs(save);
             case Effect.Truncate truncate -> storage.truncate(truncate.generation(), truncate.zxid());
-            case Effect.Refill refill -> received.refill(refill);
+            case Effect.BeginResync refill -> received.refill(refill);
             case Effect.Fill fill -> storage.fillHole(fill.generation(), fill.entries());
             case Effect.SendRecords records -> lender.send(records);
             case Effect.Fence fence -> received.fence(fence.generation());
-            case Effect.SaveFounding save -> identity.saveInitialMembers(save.founding());
+            case Effect.SaveInitialMembers save -> identity.saveInitialMembers(save.members());
             case Effect.Commit commit -> commit(commit.entries());
             case Effect.SendHistory history -> feeder.sendHistory(history);
             case Effect.SendSnapshot snapshot -> feeder.sendSnapshot(snapshot);
@@ -337,7 +337,7 @@ public final class Member implements Loop.Handler, Transport.Listener {
             slowDisk.reset();
         }
         RoleLog.changed(view, changed);
-        if (changed.stayOutReason() != null && view.stayOutReason() == null) {
+        if (changed.exclusion() != null && view.exclusion() == null) {
             clients.closeAll();
         }
         view = changed;
@@ -401,7 +401,7 @@ public final class Member implements Loop.Handler, Transport.Listener {
     @Override
     public void onPartialMessage(int peerId, long link) {
         if (peer != null) {
-            peer.heard(peerId, link, clock.monotonicMs());
+            peer.recordActivity(peerId, link, clock.monotonicMs());
         }
     }
 
@@ -514,7 +514,7 @@ public final class Member implements Loop.Handler, Transport.Listener {
             }
             LOG.error("the disk failed: {}", what, cause);
             handOver("its disk failed"); // whoever has everything need not wait for an election
-            Member.this.step(new Event.StayOut(what));
+            Member.this.step(new Event.DiskFailed(what));
             transport.flush();
             failed = true;
             clients.closeAll();

@@ -19,8 +19,8 @@ final class RoleLog {
         if (now.inSync() && !before.inSync()) {
             LOG.info("in sync in epoch {}", now.epoch());
         }
-        if (now.stayOutReason() != null && before.stayOutReason() == null) {
-            LOG.warn("this member stays out of the quorum: {}", ExclusionReason.of(now.stayOutReason()).message());
+        if (now.exclusion() != null && before.exclusion() == null) {
+            LOG.warn("this member stays out of the quorum: {}", ExclusionReason.of(now.exclusion()).message());
         }
     }
 }

@@ -80,8 +80,8 @@ public final class PeerCodec {
             case Message.Forward m -> 16 + sum(m.payloads(), p -> Integer.BYTES + p.size());
             case Message.Touch m -> 16 + m.sessions().length * Long.BYTES;
             case Message.SnapshotChunk m -> 32 + m.bytes().size();
-            case Message.FoundingProposal m -> 16 + m.members().size() * FOUNDING_MEMBER_BYTES;
-            case Message.FoundingSet m -> 16 + m.members().size() * FOUNDING_MEMBER_BYTES;
+            case Message.BootstrapProposal m -> 16 + m.members().size() * FOUNDING_MEMBER_BYTES;
+            case Message.InitialMembers m -> 16 + m.members().size() * FOUNDING_MEMBER_BYTES;
             case Message.Ballot m -> 32 + m.heard().size() * Integer.BYTES;
             case Message.Protocol unused -> 48;
             case Message.Shell unused -> 32;
@@ -98,10 +98,10 @@ public final class PeerCodec {
 
     private static void encodeProtocol(Message.Protocol message, ByteBuf out) {
         switch (message) {
-            case Message.FoundingProposal m -> writeMembers(Kind.FOUNDING_PROPOSAL, m.members(), out);
-            case Message.FoundingSet m -> writeMembers(Kind.FOUNDING_SET, m.members(), out);
+            case Message.BootstrapProposal m -> writeMembers(Kind.FOUNDING_PROPOSAL, m.members(), out);
+            case Message.InitialMembers m -> writeMembers(Kind.FOUNDING_SET, m.members(), out);
             case Message.Ballot m -> writeBallot(m, out);
-            case Message.Loyal m -> begin(Kind.LOYAL, out).writeInt(m.leader()).writeLong(m.epoch());
+            case Message.HasLeader m -> begin(Kind.LOYAL, out).writeInt(m.leader()).writeLong(m.epoch());
             case Message.Lead m ->
                 begin(Kind.LEAD, out).writeLong(m.epoch()).writeBoolean(m.active()).writeLong(m.currentEpoch())
                         .writeLong(m.lastZxid());
@@ -208,11 +208,11 @@ public final class PeerCodec {
 
     private static Message decode(Kind kind, PeerReader in) throws MalformedPacket {
         return switch (kind) {
-            case FOUNDING_PROPOSAL -> new Message.FoundingProposal(members(in));
-            case FOUNDING_SET -> new Message.FoundingSet(members(in));
+            case FOUNDING_PROPOSAL -> new Message.BootstrapProposal(members(in));
+            case FOUNDING_SET -> new Message.InitialMembers(members(in));
             case BALLOT ->
                 new Message.Ballot(in.i64(), in.i64(), in.bool(), in.i32(), in.list(Integer.BYTES, PeerReader::i32));
-            case LOYAL -> new Message.Loyal(in.i32(), in.i64());
+            case LOYAL -> new Message.HasLeader(in.i32(), in.i64());
             case LEAD -> new Message.Lead(in.i64(), in.bool(), in.i64(), in.i64());
             case RESIGNED -> new Message.Resigned();
             case LEARNER_INFO -> new Message.LearnerInfo(in.i64());

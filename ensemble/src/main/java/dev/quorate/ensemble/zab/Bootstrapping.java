@@ -28,7 +28,7 @@ final class Bootstrapping implements Role {
 
     @Override
     public PeerView.RoleName name() {
-        return PeerView.RoleName.FOUNDING;
+        return PeerView.RoleName.BOOTSTRAPPING;
     }
 
     @Override
@@ -42,7 +42,7 @@ final class Bootstrapping implements Role {
         List<InitialMember> before = proposed;
         propose();
         if (proposed != null && proposed.equals(before)) {
-            context.send(link, new Message.FoundingProposal(proposed));
+            context.send(link, new Message.BootstrapProposal(proposed));
         }
         return Next.STAY;
     }
@@ -58,7 +58,7 @@ final class Bootstrapping implements Role {
     @Override
     public ForcedRecoveryResult restoration() {
         boolean rested = context.nowMs() - startedMs > 2 * context.settings().peerTimeoutMs();
-        return rested && context.links().stream().noneMatch(link -> link.info().founded())
+        return rested && context.links().stream().noneMatch(link -> link.info().bootstrapped())
                 ? new ForcedRecoveryResult.Restorable()
                 : new ForcedRecoveryResult.Undecided();
     }
@@ -68,7 +68,7 @@ final class Bootstrapping implements Role {
         List<InitialMember> seen = seen();
         if (!seen.isEmpty() && !seen.equals(proposed)) {
             for (Link link : context.links()) {
-                context.send(link, new Message.FoundingProposal(seen));
+                context.send(link, new Message.BootstrapProposal(seen));
             }
         }
         proposed = seen.isEmpty() ? null : seen;
@@ -83,7 +83,7 @@ final class Bootstrapping implements Role {
             Link link = context.link(voter);
             if (voter == context.id()) {
                 seen.add(new InitialMember(voter, context.settings().incarnation()));
-            } else if (link != null && !link.info().founded()) {
+            } else if (link != null && !link.info().bootstrapped()) {
                 seen.add(new InitialMember(voter, link.info().incarnation()));
             }
         }
@@ -105,18 +105,18 @@ final class Bootstrapping implements Role {
 
     private void save(List<InitialMember> members) {
         saving = members;
-        context.emit(new Effect.SaveFounding(members));
+        context.emit(new Effect.SaveInitialMembers(members));
     }
 
     @Override
-    public Next foundingProposal(Link from, Message.FoundingProposal message) {
+    public Next foundingProposal(Link from, Message.BootstrapProposal message) {
         proposals.put(from.peer(), message.members());
         foundIfUnanimous();
         return Next.STAY;
     }
 
     @Override
-    public Next foundingSet(Link from, Message.FoundingSet message) {
+    public Next foundingSet(Link from, Message.InitialMembers message) {
         if (saving == null) {
             save(List.copyOf(message.members()));
         }

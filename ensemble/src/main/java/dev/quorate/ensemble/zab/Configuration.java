@@ -66,7 +66,7 @@ public record Configuration(
     }
 
     /** The configuration that members begin with, before there is any entry. */
-    public static Configuration founding(List<ConfigMember> members) {
+    public static Configuration initial(List<ConfigMember> members) {
         return new Configuration(0, 0, highestId(members), members, null);
     }
 
@@ -99,17 +99,17 @@ public record Configuration(
     }
 
     /** Whether the vote of this id is that of another disk, among the old members or the next ones. */
-    public boolean countsOtherDisk(int id, long incarnation) {
-        return countsOtherDisk(members, id, incarnation) || (next != null && countsOtherDisk(next, id, incarnation));
+    public boolean hasOtherIncarnation(int id, long incarnation) {
+        return hasOtherIncarnation(members, id, incarnation) || (next != null && hasOtherIncarnation(next, id, incarnation));
     }
 
-    private static boolean countsOtherDisk(List<ConfigMember> among, int id, long incarnation) {
+    private static boolean hasOtherIncarnation(List<ConfigMember> among, int id, long incarnation) {
         ConfigMember member = find(among, id);
         return member != null && member.voter() && member.incarnation() != incarnation;
     }
 
     /** Whether this disk's votes will still count when the change that is under way, if any, is done. */
-    public boolean staysVoter(int id, long incarnation) {
+    public boolean remainsVoter(int id, long incarnation) {
         return isVoter(next == null ? members : next, id, incarnation);
     }
 

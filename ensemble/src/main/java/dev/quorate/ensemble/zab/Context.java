@@ -35,7 +35,7 @@ final class Context {
         this.settings = settings;
         this.founders = founders;
         this.random = random;
-        this.founding = recovered.founding();
+        this.founding = recovered.initialMembers();
         this.beginning = beginning(founders, founding);
         this.history = History.of(settings, recovered, configurations);
         this.acceptedEpoch = recovered.acceptedEpoch();
@@ -61,7 +61,7 @@ final class Context {
     /** What is in force before there is any entry: the founding set votes; the rest is as this member was told. */
     private static Configuration beginning(List<ConfigMember> founders, List<InitialMember> founding) {
         if (founding.isEmpty()) {
-            return Configuration.founding(founders);
+            return Configuration.initial(founders);
         }
         TreeMap<Integer, ConfigMember> members = new TreeMap<>();
         for (ConfigMember told : founders) {
@@ -74,7 +74,7 @@ final class Context {
                     .findFirst().orElse("");
             members.put(founder.id(), new ConfigMember(founder.id(), founder.incarnation(), true, address));
         }
-        return Configuration.founding(List.copyOf(members.values()));
+        return Configuration.initial(List.copyOf(members.values()));
     }
 
     int id() {

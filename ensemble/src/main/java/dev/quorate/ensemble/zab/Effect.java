@@ -23,7 +23,7 @@ public sealed interface Effect {
      * The history is damaged and goes on after {@code afterZxid} with what is appended from now on. That replaces the
      * rest of it with the next {@link SaveEpochs}, atomically; a fence before that drops it.
      */
-    record Refill(long generation, long afterZxid) implements Effect {}
+    record BeginResync(long generation, long afterZxid) implements Effect {}
 
     /** These entries were missing in the damaged history → {@link Event.Filled}, {@link Event.Repaired} at last. */
     record Fill(long generation, List<Entry> entries) implements Effect {}
@@ -37,7 +37,7 @@ public sealed interface Effect {
     record Fence(long generation) implements Effect {}
 
     /** Make the founding set durable → {@link Event.FoundingSaved}. */
-    record SaveFounding(List<InitialMember> founding) implements Effect {}
+    record SaveInitialMembers(List<InitialMember> members) implements Effect {}
 
     /**
      * Everything up to {@code zxid} is committed.

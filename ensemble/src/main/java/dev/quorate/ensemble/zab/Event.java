@@ -55,7 +55,7 @@ public sealed interface Event {
     record Fenced(long generation, long zxid) implements Event {}
 
     /** The founding set is durable. */
-    record FoundingSaved() implements Event {}
+    record InitialMembersSaved() implements Event {}
 
     /** {@link Effect.SendHistory} has sent everything up to {@code zxid} on this link. */
     record HistorySent(int peer, long link, long zxid) implements Event {}
@@ -106,5 +106,5 @@ public sealed interface Event {
     record Recover(Payload payload, long timeMs) implements Event {}
 
     /** Own disk failed, or an operator wants this member to take no part: leave the quorum for good, saying why. */
-    record StayOut(String operation) implements Event {}
+    record DiskFailed(String operation) implements Event {}
 }

@@ -150,7 +150,7 @@ final class Following implements Role {
         if (message.heard().contains(context.id())) {
             looking.put(from.peer(), context.nowMs());
         }
-        context.send(from, new Message.Loyal(leader.peer(), epoch));
+        context.send(from, new Message.HasLeader(leader.peer(), epoch));
         return Next.STAY;
     }
 
@@ -265,7 +265,7 @@ final class Following implements Role {
         }
         if (staged == null && context.history().isDamaged()) {
             staged = context.history().refilledAfter(context.settings(), afterZxid);
-            context.emit(new Effect.Refill(context.generation(), afterZxid));
+            context.emit(new Effect.BeginResync(context.generation(), afterZxid));
         }
         phase = Phase.STREAMING;
         return Next.STAY;

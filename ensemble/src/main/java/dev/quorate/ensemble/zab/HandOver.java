@@ -37,7 +37,7 @@ final class HandOver {
     /** Whether a learner is in sync and votes, also after a change that is under way. */
     boolean maySucceed(Learner learner) {
         return !exceptTo.contains(learner.id()) && learner.isSynced() && learner.isFreeFor(epoch)
-                && context.configuration().staysVoter(learner.id(), learner.link().info().incarnation());
+                && context.configuration().remainsVoter(learner.id(), learner.link().info().incarnation());
     }
 
     boolean isToItself() {

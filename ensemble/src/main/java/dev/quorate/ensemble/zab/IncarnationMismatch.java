@@ -18,7 +18,7 @@ final class IncarnationMismatch {
      */
     static @Nullable Exclusion describe(Context context, @Nullable String lost, boolean inSync) {
         boolean another = !context.founding().isEmpty()
-                && context.configuration().countsOtherDisk(context.id(), context.settings().incarnation());
+                && context.configuration().hasOtherIncarnation(context.id(), context.settings().incarnation());
         boolean refilled = context.history().lastZxid() != Zxid.NONE;
         if (!another && (lost == null || refilled || context.isVoter())) {
             return null;

@@ -33,7 +33,7 @@ final class LearnerSync {
     }
 
     private boolean hasOtherDisk(Learner learner) {
-        return context.configuration().countsOtherDisk(learner.id(), learner.link().info().incarnation());
+        return context.configuration().hasOtherIncarnation(learner.id(), learner.link().info().incarnation());
     }
 
     /** Plans for a learner whose history, or staged snapshot, ends at {@code lastZxid}. */

@@ -21,10 +21,10 @@ public sealed interface Message {
     sealed interface ToLeader extends Protocol {}
 
     /** Unfounded voter to all: the incarnations it sees. The ensemble is founded when all voters say the same. */
-    record FoundingProposal(List<InitialMember> members) implements Electing {}
+    record BootstrapProposal(List<InitialMember> members) implements Electing {}
 
     /** Founded member to an unfounded one: the set that this ensemble was founded with. */
-    record FoundingSet(List<InitialMember> members) implements Electing {}
+    record InitialMembers(List<InitialMember> members) implements Electing {}
 
     /**
      * A looking member to all: how recent its history is, and for whom it is.
@@ -37,7 +37,7 @@ public sealed interface Message {
             List<Integer> heard) implements Electing {}
 
     /** Answer of a follower to a candidate: it still hears its leader and does not join in. */
-    record Loyal(int leader, long epoch) implements Electing {}
+    record HasLeader(int leader, long epoch) implements Electing {}
 
     /**
      * Leader to everyone linked who is not its learner yet: join me.

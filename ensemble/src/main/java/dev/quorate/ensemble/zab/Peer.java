@@ -36,7 +36,7 @@ public final class Peer {
     public Peer(PeerSettings settings, List<ConfigMember> founders, Recovered recovered,
             List<ConfigurationAt> configurations, LongSupplier random) {
         this.context = new Context(settings, founders, recovered, configurations, random);
-        this.lost = recovered.lost();
+        this.lost = recovered.dataLoss();
         this.role = new Stopped(context, new Exclusion.NotStarted());
     }
 
@@ -88,7 +88,7 @@ public final class Peer {
     }
 
     /** The configuration by which quorums are counted now. */
-    public Configuration inForce() {
+    public Configuration configuration() {
         return context.configuration();
     }
 
@@ -119,13 +119,13 @@ public final class Peer {
     }
 
     /** Whether this is an activated leader that a quorum followed within the silence limit before the last step. */
-    public boolean freshQuorum() {
+    public boolean hasFreshQuorum() {
         return role.name() == PeerView.RoleName.LEADING && role.inSync();
     }
 
     /**
      * When an activated leader sent the last heartbeat that a quorum has answered, in the time of the steps. Meaningful
-     * only while {@link #freshQuorum}.
+     * only while {@link #hasFreshQuorum}.
      */
     public long quorumHeardMs() {
         return role.quorumHeardMs();
@@ -136,10 +136,10 @@ public final class Peer {
      *
      * @param lost ids of the members whose data is given up for good
      */
-    public ForcedRecoveryResult survival(List<Integer> lost) {
+    public ForcedRecoveryResult evaluateForcedRecovery(List<Integer> lost) {
         Configuration present = context.configuration();
         if (!role.inSync()) {
-            return role.name() == PeerView.RoleName.STOPPED || role.name() == PeerView.RoleName.FOUNDING
+            return role.name() == PeerView.RoleName.STOPPED || role.name() == PeerView.RoleName.BOOTSTRAPPING
                     ? new ForcedRecoveryResult.Refused(ForcedRecoveryResult.Reason.DAMAGED,
                             "this member has no data to go on with")
                     : role.survival(lost);
@@ -155,19 +155,19 @@ public final class Peer {
      * Whether data that was set aside may be put back in its place, for a member that has no other. It does not vote
      * with it; but who has data of its own comes first. While that is undecided it may be asked again.
      */
-    ForcedRecoveryResult restoration() {
+    ForcedRecoveryResult evaluateRestore() {
         return role.restoration();
     }
 
     /**
-     * As {@link #survival}, with data that was set aside. That has to be put back first, also where a refill broke off
+     * As {@link #evaluateForcedRecovery}, with data that was set aside. That has to be put back first, also where a refill broke off
      * and left some entries; then any voter that has its own comes first, however old.
      */
-    public ForcedRecoveryResult survivalWithRestored(List<Integer> lost) {
+    public ForcedRecoveryResult evaluateRecoveryFromQuarantine(List<Integer> lost) {
         if (context.currentEpoch() == 0) {
-            return restoration();
+            return evaluateRestore();
         }
-        ForcedRecoveryResult survival = survival(lost);
+        ForcedRecoveryResult survival = evaluateForcedRecovery(lost);
         List<Integer> voters = context.links().stream().filter(context::isVoter).map(Link::peer).toList();
         return survival instanceof ForcedRecoveryResult.Possible && !voters.isEmpty()
                 ? new ForcedRecoveryResult.Refused(ForcedRecoveryResult.Reason.MEMBER_ALIVE, "members " + voters
@@ -221,7 +221,7 @@ public final class Peer {
             case Event.Fenced e -> isCurrent(e.generation()) ? role.fenced(e.zxid()) : Next.STAY;
             case Event.SnapshotStaged e ->
                 isCurrent(e.generation()) ? role.snapshotStaged(e) : Next.STAY;
-            case Event.FoundingSaved unused -> foundingSaved();
+            case Event.InitialMembersSaved unused -> foundingSaved();
             case Event.HistorySent e -> {
                 Link link = present(e.peer(), e.link());
                 yield link == null ? Next.STAY : role.historySent(link, e.zxid());
@@ -236,7 +236,7 @@ public final class Peer {
                 yield Next.STAY;
             }
             case Event.Recover e -> role.recover(e.payload(), e.timeMs());
-            case Event.StayOut e -> new Next.Stop(new Exclusion.DiskFailed(e.operation()));
+            case Event.DiskFailed e -> new Next.Stop(new Exclusion.DiskFailed(e.operation()));
         };
     }
 
@@ -256,7 +256,7 @@ public final class Peer {
         }
         Link link = new Link(event.peer(), event.link(), event.info(), context.nowMs());
         context.linkUp(link);
-        if (!event.info().founded()) {
+        if (!event.info().bootstrapped()) {
             tellFounding(link);
         }
         return role.linkUp(link);
@@ -273,7 +273,7 @@ public final class Peer {
     private Next foundingSaved() {
         Next next = role.foundingSaved();
         for (Link link : context.links()) {
-            if (!link.info().founded()) {
+            if (!link.info().bootstrapped()) {
                 tellFounding(link);
             }
         }
@@ -283,12 +283,12 @@ public final class Peer {
     /** A founded member tells the founding set to one that does not know it. */
     private void tellFounding(Link link) {
         if (!context.founding().isEmpty() && role.name() != PeerView.RoleName.STOPPED) {
-            context.send(link, new Message.FoundingSet(context.founding()));
+            context.send(link, new Message.InitialMembers(context.founding()));
         }
     }
 
     /** Something that is not for the protocol came in on a link: whoever sends that is not silent either. */
-    public void heard(int peer, long linkId, long nowMs) {
+    public void recordActivity(int peer, long linkId, long nowMs) {
         Link link = present(peer, linkId);
         if (link != null) {
             link.heard(nowMs);
@@ -305,11 +305,11 @@ public final class Peer {
             become(role.outlived());
         }
         return switch (event.message()) {
-            case Message.FoundingProposal m -> {
+            case Message.BootstrapProposal m -> {
                 tellFounding(link);
                 yield role.foundingProposal(link, m);
             }
-            case Message.FoundingSet m -> role.foundingSet(link, m);
+            case Message.InitialMembers m -> role.foundingSet(link, m);
             case Message.Fetch m -> {
                 context.emit(new Effect.SendRecords(link.peer(), link.id(), m.afterZxid(), m.toZxid()));
                 yield Next.STAY;
@@ -350,10 +350,10 @@ public final class Peer {
             return Next.STAY; // it will hear of the present era, too, and lead no more
         }
         return switch (message) {
-            case Message.FoundingProposal unused -> Next.STAY;
-            case Message.FoundingSet unused -> Next.STAY;
+            case Message.BootstrapProposal unused -> Next.STAY;
+            case Message.InitialMembers unused -> Next.STAY;
             case Message.Ballot m -> role.ballot(link, m);
-            case Message.Loyal unused -> role.loyal(link);
+            case Message.HasLeader unused -> role.loyal(link);
             case Message.Lead m -> role.lead(link, m);
             case Message.Resigned unused -> role.resigned(link);
         };

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param learners the leader's learners, ascending by id; empty elsewhere
  * @param elections how many elections this process went through
  * @param configuration the one in force here, committed or not
- * @param stayOutReason why this member takes no part in a quorum; null when it may
+ * @param exclusion why this member takes no part in a quorum; null when it may
  */
 public record PeerView(
         RoleName role,
@@ -32,10 +32,10 @@ public record PeerView(
         List<LearnerView> learners,
         long elections,
         Configuration configuration,
-        @Nullable Exclusion stayOutReason) {
+        @Nullable Exclusion exclusion) {
 
     /** Up to where its history is committed and durable: each later start on this disk finds at least that much. */
-    public long keptZxid() {
+    public long durableCommittedZxid() {
         return Math.min(committedZxid, durableZxid);
     }
 
@@ -58,13 +58,13 @@ public record PeerView(
     }
 
     /** Whether it is a learner in sync. */
-    public boolean follows() {
+    public boolean isSyncedLearner() {
         return inSync && (role == RoleName.FOLLOWING || role == RoleName.OBSERVING);
     }
 
     /** What a member does. */
     public enum RoleName {
-        FOUNDING,
+        BOOTSTRAPPING,
         LOOKING,
         LEADING,
         FOLLOWING,

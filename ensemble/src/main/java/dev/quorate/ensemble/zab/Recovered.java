@@ -15,9 +15,9 @@ import org.jspecify.annotations.Nullable;
  * @param epochEnds the last zxid of each epoch that occurs after {@code floorZxid} (and {@code floorZxid} itself when
  *     it is not NONE), ascending; its last element is {@link #intactZxid} unless that is NONE
  * @param lastTimeMs {@code timeMs} of the last entry before the first hole, 0 when none
- * @param founding the founding set that is held durably; empty when this disk was never part of an ensemble
+ * @param initialMembers the founding set that is held durably; empty when this disk was never part of an ensemble
  * @param holes what is missing of the history, ascending; the tree can be loaded up to the first one
- * @param lost null unless what this member had promised or logged earlier is lost and it began anew, under another
+ * @param dataLoss null unless what this member had promised or logged earlier is lost and it began anew, under another
  *     incarnation; then what happened, as the beginning of a sentence
  */
 public record Recovered(
@@ -27,9 +27,9 @@ public record Recovered(
         long floorZxid,
         List<Long> epochEnds,
         long lastTimeMs,
-        List<InitialMember> founding,
+        List<InitialMember> initialMembers,
         List<Hole> holes,
-        @Nullable String lost) {
+        @Nullable String dataLoss) {
 
     /** The end of what can be read without a hole. */
     public long intactZxid() {

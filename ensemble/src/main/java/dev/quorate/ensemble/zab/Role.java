@@ -141,11 +141,11 @@ interface Role {
         return Next.STAY;
     }
 
-    default Next foundingProposal(Link from, Message.FoundingProposal message) {
+    default Next foundingProposal(Link from, Message.BootstrapProposal message) {
         return Next.STAY;
     }
 
-    default Next foundingSet(Link from, Message.FoundingSet message) {
+    default Next foundingSet(Link from, Message.InitialMembers message) {
         return Next.STAY;
     }
 

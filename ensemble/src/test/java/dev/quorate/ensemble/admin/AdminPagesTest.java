@@ -244,7 +244,7 @@ class AdminPagesTest {
             List<LearnerView> learners, List<Integer> voters, List<Integer> observers) {
         return new Status(new Status.MemberInfo(1, "c", 0xff, 3, true, "h:2181", 5000),
                 new PeerView(role, 2, 1, 0, inSync, 0x200000009L, 0x200000008L, 0x200000008L, learners, 13,
-                        Configuration.founding(List.of(new ConfigMember(1, votingIncarnation, true, ""))),
+                        Configuration.initial(List.of(new ConfigMember(1, votingIncarnation, true, ""))),
                         stayOutReason),
                 new Status.MembershipInfo(configuration(voters, observers),
                         role == RoleName.LEADING ? configuration(List.of(1), List.of()).members() : null),

@@ -119,7 +119,7 @@ class MemberTest {
     }
 
     private static Message foundingSet(Integer... voters) {
-        return new Message.FoundingSet(Stream.of(voters).map(id -> new InitialMember(id, 100 + id)).toList());
+        return new Message.InitialMembers(Stream.of(voters).map(id -> new InitialMember(id, 100 + id)).toList());
     }
 
     private static Message propose(long epoch, long zxid, Payload payload) {

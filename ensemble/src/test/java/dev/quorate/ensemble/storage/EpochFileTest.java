@@ -31,7 +31,7 @@ class EpochFileTest {
         assertThat(rig.lost()).as(what).isNull();
         assertThat(rig.recovered().acceptedEpoch()).as(what).isEqualTo(6);
         assertThat(rig.recovered().currentEpoch()).as(what).isEqualTo(5);
-        assertThat(rig.recovered().founding()).as(what).isEqualTo(FOUNDING);
+        assertThat(rig.recovered().initialMembers()).as(what).isEqualTo(FOUNDING);
         assertThat(rig.storage.identity().clusterId()).isEqualTo("cluster");
     }
 
@@ -98,7 +98,7 @@ class EpochFileTest {
         for (int start = 1; start <= 2; start++) {
             StorageRig rig = new StorageRig(disk, settings).load();
             assertThat(rig.lost()).contains(why);
-            assertThat(rig.recovered().founding()).isEmpty();
+            assertThat(rig.recovered().initialMembers()).isEmpty();
             assertThat(rig.recovered().lastZxid()).isZero();
             assertThat(rig.loaded).isEmpty();
             another = start == 1 ? rig.storage.identity().incarnation() : another;

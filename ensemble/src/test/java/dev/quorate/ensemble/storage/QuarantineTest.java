@@ -203,7 +203,7 @@ class QuarantineTest {
     private static void assertWhole(StorageRig rig) {
         assertThat(rig.recovered().lastZxid()).isEqualTo(LAST);
         assertThat(rig.recovered().currentEpoch()).isEqualTo(3);
-        assertThat(rig.recovered().founding()).isEqualTo(FOUNDING);
+        assertThat(rig.recovered().initialMembers()).isEqualTo(FOUNDING);
         assertThat(rig.holes()).isEmpty();
         assertThat(rig.load().loaded).hasSize(7);
     }

@@ -92,7 +92,7 @@ final class StorageRig implements Storage.Listener {
 
     @Nullable
     String lost() {
-        return recovered().lost();
+        return recovered().dataLoss();
     }
 
     /** Runs log thread and loop until both have nothing to do. */

@@ -20,8 +20,8 @@ class PeerCodecTest {
             new InitialMember(2, 77));
 
     private static final List<Message> MESSAGES = List.of(
-            new Message.FoundingProposal(MEMBERS), new Message.FoundingSet(MEMBERS),
-            new Message.Ballot(3, 4, true, 2, List.of(1, 3)), new Message.Loyal(1, 9),
+            new Message.BootstrapProposal(MEMBERS), new Message.InitialMembers(MEMBERS),
+            new Message.Ballot(3, 4, true, 2, List.of(1, 3)), new Message.HasLeader(1, 9),
             new Message.Lead(5, true, 4, 0x400000001L), new Message.Resigned(), new Message.LearnerInfo(7),
             new Message.NewEpoch(8), new Message.AckEpoch(8, true, 7, 6, 3), new Message.Diff(8, 6),
             new Message.Trunc(8, 5), new Message.Snap(8), new Message.SyncFrom(8, 5, true),

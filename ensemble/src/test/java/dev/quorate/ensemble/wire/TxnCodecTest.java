@@ -44,7 +44,7 @@ class TxnCodecTest {
                 new Command.Reconfig("", "", "server.1=ä:1:2", 0x100000007L), new Command.CreateSession(30_000),
                 new Command.AttachSession(9, Bytes.utf8("0123456789abcdef")),
                 new Command.CloseSession(9, true), new Command.DeleteContainer("/c"), new Command.RaiseLevel(2),
-                new Command.Joint(7, Configuration.founding(MEMBERS).joint(List.of(MEMBERS.getFirst()))),
+                new Command.Joint(7, Configuration.initial(MEMBERS).joint(List.of(MEMBERS.getFirst()))),
                 new Command.Final(7, 1, 9, MEMBERS), new Command.Abandon(7, ErrorCode.NEW_CONFIG_NO_QUORUM),
                 new Command.Recover(1, 9, MEMBERS),
                 new Command.Found(1, "cluster", Bytes.utf8("key"),

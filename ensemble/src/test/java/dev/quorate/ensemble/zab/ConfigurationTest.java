@@ -30,17 +30,17 @@ class ConfigurationTest {
 
     @Test
     void aQuorumIsMoreThanHalfOfTheVoters() {
-        Configuration four = Configuration.founding(voters(1, 2, 3, 4));
+        Configuration four = Configuration.initial(voters(1, 2, 3, 4));
         assertThat(isQuorum(four, 1, 2)).isFalse();
         assertThat(isQuorum(four, 1, 2, 4)).isTrue();
-        assertThat(isQuorum(Configuration.founding(voters(7)), 7)).isTrue();
+        assertThat(isQuorum(Configuration.initial(voters(7)), 7)).isTrue();
     }
 
     @Test
     void observersAreInNoQuorum() {
         List<ConfigMember> members = voters(1, 2, 3);
         members.add(observer(4));
-        Configuration configuration = Configuration.founding(members);
+        Configuration configuration = Configuration.initial(members);
         assertThat(isQuorum(configuration, 1, 4)).isFalse();
         assertThat(configuration.isVoter(4, 0)).isFalse();
         assertThat(configuration.voters()).containsExactly(1, 2, 3);
@@ -49,7 +49,7 @@ class ConfigurationTest {
 
     @Test
     void anotherDiskUnderTheSameIdDoesNotCount() {
-        Configuration configuration = Configuration.founding(voters(1, 2, 3));
+        Configuration configuration = Configuration.initial(voters(1, 2, 3));
         assertThat(configuration.isVoter(2, 102)).isTrue();
         assertThat(configuration.isVoter(2, 666)).isFalse();
         assertThat(configuration.isQuorum((id, incarnation) -> id == 1 || incarnation == 666)).isFalse();
@@ -57,33 +57,33 @@ class ConfigurationTest {
 
     @Test
     void aJointConfigurationNeedsAQuorumOfTheOldAndOneOfTheNext() {
-        Configuration joint = Configuration.founding(voters(1, 2, 3)).joint(voters(3, 4, 5, 6, 7));
+        Configuration joint = Configuration.initial(voters(1, 2, 3)).joint(voters(3, 4, 5, 6, 7));
         assertThat(isQuorum(joint, 1, 2, 3)).as("the old alone").isFalse();
         assertThat(isQuorum(joint, 4, 5, 6, 7)).as("the next alone").isFalse();
         assertThat(isQuorum(joint, 1, 3, 4, 5)).isTrue();
         assertThat(isQuorum(joint, 1, 4, 5, 6)).as("one of three old").isFalse();
         assertThat(joint.all()).extracting(ConfigMember::id).containsExactly(1, 2, 3, 4, 5, 6, 7);
         assertThat(joint.isVoter(1, 101)).isTrue();
-        assertThat(joint.staysVoter(1, 101)).isFalse();
+        assertThat(joint.remainsVoter(1, 101)).isFalse();
         assertThat(joint.highestId()).isEqualTo(7);
     }
 
     @Test
     void theQuorumsValueIsTheLowerOneOfOldAndNext() {
-        Configuration old = Configuration.founding(voters(1, 2, 3));
+        Configuration old = Configuration.initial(voters(1, 2, 3));
         Configuration joint = old.joint(voters(3, 4, 5));
         long[] reached = {0, 50, 40, 30, 20, 10};
         Configuration.Progress progress = (id, incarnation) -> reached[id];
         assertThat(old.quorumValue(progress)).isEqualTo(40);
         assertThat(joint.quorumValue(progress)).isEqualTo(20);
-        assertThat(Configuration.founding(voters(1, 2, 3, 4)).quorumValue(progress)).isEqualTo(30);
+        assertThat(Configuration.initial(voters(1, 2, 3, 4)).quorumValue(progress)).isEqualTo(30);
     }
 
     @Test
     void whileADiskIsReadmittedTheFormerOneCountsForTheOldMembersAndTheNewOneForTheNext() {
         List<ConfigMember> next = List.of(new ConfigMember(1, 101, true, ""), new ConfigMember(2, 222, true, ""),
                 new ConfigMember(3, 103, true, ""));
-        Configuration joint = Configuration.founding(voters(1, 2, 3)).joint(next);
+        Configuration joint = Configuration.initial(voters(1, 2, 3)).joint(next);
         assertThat(joint.isQuorum((id, incarnation) -> id == 1 || incarnation == 222)).isFalse();
         assertThat(joint.isQuorum((id, incarnation) -> id == 1 || incarnation == 102)).isFalse();
         assertThat(joint.isQuorum((id, incarnation) -> id != 2)).isTrue();
@@ -93,7 +93,7 @@ class ConfigurationTest {
 
     @Test
     void aChangeEndsWithItsNextMembersAndRemembersTheHighestId() {
-        Configuration done = Configuration.founding(voters(1, 2, 9)).changed(77, 1, voters(1, 2, 3));
+        Configuration done = Configuration.initial(voters(1, 2, 9)).changed(77, 1, voters(1, 2, 3));
         assertThat(done.version()).isEqualTo(77);
         assertThat(done.isJoint()).isFalse();
         assertThat(done.highestId()).isEqualTo(9);
@@ -102,9 +102,9 @@ class ConfigurationTest {
 
     @Test
     void impossibleMembersAreRefused() {
-        assertThatThrownBy(() -> Configuration.founding(List.of(observer(1)))).hasMessageContaining("voter");
-        assertThatThrownBy(() -> Configuration.founding(voters(1, 1))).hasMessageContaining("1");
-        assertThatThrownBy(() -> Configuration.founding(voters(0, 1))).hasMessageContaining("0");
+        assertThatThrownBy(() -> Configuration.initial(List.of(observer(1)))).hasMessageContaining("voter");
+        assertThatThrownBy(() -> Configuration.initial(voters(1, 1))).hasMessageContaining("1");
+        assertThatThrownBy(() -> Configuration.initial(voters(0, 1))).hasMessageContaining("0");
         assertThatThrownBy(() -> new Configuration(1, 1, 2, voters(1, 2, 3), null)).hasMessageContaining("3");
     }
 }

@@ -85,7 +85,7 @@ class ElectionRulesTest {
     @Test
     void aMemberThatHearsItsLeaderAnswersACandidateWithItAndDoesNotJoinIn() {
         Rig rig = Rig.founded(3, 1, 1, E1).follow(2).linkUp(3).receive(3, viable(9, E1 + 100));
-        assertThat(rig.sentTo(3)).containsExactly(new Message.Loyal(2, 2));
+        assertThat(rig.sentTo(3)).containsExactly(new Message.HasLeader(2, 2));
         assertThat(rig.role()).isEqualTo(RoleName.FOLLOWING);
     }
 
@@ -159,7 +159,7 @@ class ElectionRulesTest {
         assertThat(rig.sentTo(2)).hasOnlyElementsOfTypes(Message.Ballot.class);
         assertThat(rig.receive(2, new Message.Lead(1, true, 1, E1)).role()).isEqualTo(RoleName.FOLLOWING);
         Rig loyal = Rig.founded(1, 1, 1, E1).fenced(E1).linkUp(2).receive(2, new Message.Lead(1, true, 1, E1));
-        assertThat(loyal.fenced(E1).receive(2, new Message.Loyal(3, 1)).role()).isEqualTo(RoleName.LEADING);
+        assertThat(loyal.fenced(E1).receive(2, new Message.HasLeader(3, 1)).role()).isEqualTo(RoleName.LEADING);
         Rig silent = Rig.founded(1, 1, 1, E1).fenced(E1).linkUp(2).receive(2, new Message.Lead(1, true, 1, E1));
         assertThat(silent.fenced(E1).pass(260).role()).isEqualTo(RoleName.LEADING);
     }

@@ -56,11 +56,11 @@ class EndOfRoleRulesTest {
     void aLeaderThatLostItsQuorumDoesNotCommitBeforeAFreshRound() {
         Rig rig = leader().submit(1).appended(FIRST);
         loseQuorum(rig);
-        assertThat(rig.peer.freshQuorum()).isFalse();
+        assertThat(rig.peer.hasFreshQuorum()).isFalse();
         assertThat(rig.peer.view().inSync()).isFalse();
         assertThat(rig.receive(2, new Message.Ack(2, FIRST)).all(Effect.Commit.class)).isEmpty();
         rig.answerHeartbeat(2, 2);
-        assertThat(rig.peer.freshQuorum()).isTrue();
+        assertThat(rig.peer.hasFreshQuorum()).isTrue();
         assertThat(rig.all(Effect.Commit.class)).hasSize(1);
     }
 
@@ -71,7 +71,7 @@ class EndOfRoleRulesTest {
             loseQuorum(rig);
         }
         assertThat(rig.role()).isEqualTo(RoleName.LEADING);
-        assertThat(rig.peer.freshQuorum()).isFalse();
+        assertThat(rig.peer.hasFreshQuorum()).isFalse();
         rig.pass(1100);
         assertThat(rig.role()).as("once it is silent").isEqualTo(RoleName.LOOKING);
     }
@@ -109,14 +109,14 @@ class EndOfRoleRulesTest {
         Message.Heartbeat before = (Message.Heartbeat) rig.sentTo(2).getFirst();
         rig.tickAfter(1500);
         assertThat(rig.role()).isEqualTo(RoleName.LEADING);
-        assertThat(rig.peer.freshQuorum()).isFalse();
+        assertThat(rig.peer.hasFreshQuorum()).isFalse();
         Message.Heartbeat after = (Message.Heartbeat) rig.sentTo(2).getFirst();
         rig.receive(2, new Message.Ack(2, FIRST)).receive(2, new Message.HeartbeatAck(2, before.round()));
         assertThat(rig.effects).as("a round from before the pause").isEmpty();
         rig.receive(2, new Message.HeartbeatAck(2, after.round()));
         assertThat(rig.all(Effect.Commit.class)).hasSize(1);
         assertThat(rig.all(Effect.SyncReady.class)).hasSize(1);
-        assertThat(rig.peer.freshQuorum()).isTrue();
+        assertThat(rig.peer.hasFreshQuorum()).isTrue();
     }
 
     /**
@@ -130,8 +130,8 @@ class EndOfRoleRulesTest {
         long beforeMs = rig.peer.quorumHeardMs();
         rig.pass(300).receive(2, new Message.HeartbeatAck(2, round.round()));
         assertThat(rig.peer.quorumHeardMs() - beforeMs).as("300 ms before the answer").isBetween(50L, 150L);
-        assertThat(rig.pass(600).peer.freshQuorum()).isTrue();
-        assertThat(rig.pass(200).peer.freshQuorum()).as("asked for longer ago than the limit").isFalse();
+        assertThat(rig.pass(600).peer.hasFreshQuorum()).isTrue();
+        assertThat(rig.pass(200).peer.hasFreshQuorum()).as("asked for longer ago than the limit").isFalse();
     }
 
     @Test
@@ -151,9 +151,9 @@ class EndOfRoleRulesTest {
 
     @Test
     void whoStaysOutTakesPartInNothingAndSaysWhy() {
-        Rig rig = leader().step(new Event.StayOut("fsync"));
+        Rig rig = leader().step(new Event.DiskFailed("fsync"));
         assertThat(rig.role()).isEqualTo(RoleName.STOPPED);
-        assertThat(rig.peer.view().stayOutReason()).isEqualTo(new Exclusion.DiskFailed("fsync"));
+        assertThat(rig.peer.view().exclusion()).isEqualTo(new Exclusion.DiskFailed("fsync"));
         assertThat(rig.sentTo(2)).containsExactly(new Message.Resigned());
         assertThat(rig.receive(2, Rig.ballot(1, E1, 1)).effects).isEmpty();
         assertThat(rig.submit(1).effects).isEmpty();
@@ -225,7 +225,7 @@ class EndOfRoleRulesTest {
         rig.receive(3, new Message.SyncFrom(2, E1, false));
         assertThat(answered(rig, 19_000, 2, 3).role()).isEqualTo(RoleName.LEADING);
         assertThat(rig.tickAfter(30_000).role()).as("a pause is nobody's fault").isEqualTo(RoleName.LEADING);
-        assertThat(answered(rig, 19_000, 2, 3).receive(3, new Message.AckNewLeader(2, E1)).peer.freshQuorum()).isTrue();
+        assertThat(answered(rig, 19_000, 2, 3).receive(3, new Message.AckNewLeader(2, E1)).peer.hasFreshQuorum()).isTrue();
     }
 
     /** Activated; the disk of member 3 hangs, that of 2 does not. */
@@ -244,7 +244,7 @@ class EndOfRoleRulesTest {
     @Test
     void anActivatedLeaderThatGetsNothingCommittedLeavesOnlyToSomebodyWhoCould() {
         Rig rig = answered(stuck(), 100_000, 2, 3);
-        assertThat(rig.peer.freshQuorum()).as("nobody else could serve reads either").isTrue();
+        assertThat(rig.peer.hasFreshQuorum()).as("nobody else could serve reads either").isTrue();
         assertThat(electable(rig, 3, 1000).role()).as("nor could who hangs").isEqualTo(RoleName.LEADING);
         assertThat(electable(rig, 2, 100).role()).isEqualTo(RoleName.LOOKING);
         assertThat(electable(stuck(), 2, 19_000).role()).as("it may be slow").isEqualTo(RoleName.LEADING);
@@ -278,7 +278,7 @@ class EndOfRoleRulesTest {
         assertThat(rig.role()).as("a voter with a later promise begins a new epoch").isEqualTo(RoleName.LOOKING);
         List<ConfigMember> before = List.of(voter(1), voter(2));
         List<ConfigMember> after = List.of(voter(1), voter(2), voter(5));
-        Configuration present = Configuration.founding(after).changed(7, 1, before);
+        Configuration present = Configuration.initial(after).changed(7, 1, before);
         PeerSettings settings = Rig.SETTINGS.withConfigurations(
                 entry -> entry.payload().bytes()[0] == 100 ? present.changed(entry.zxid(), 1, after) : null);
         Rig wider = new Rig(settings, Rig.founders(2), Rig.recovered(2, 1, 1, E1),

@@ -159,7 +159,7 @@ class HandOverRulesTest {
 
     @Test
     void aSuccessorThatDoesNotKnowYetIsWaitedFor() {
-        Rig rig = follower().receive(2, new Message.HandOver(2, 3)).fenced(E1).receive(3, new Message.Loyal(2, 2));
+        Rig rig = follower().receive(2, new Message.HandOver(2, 3)).fenced(E1).receive(3, new Message.HasLeader(2, 2));
         assertThat(rig.sentTo(2)).as("no election").isEmpty();
     }
 

@@ -181,7 +181,7 @@ final class MemoryDisk {
                 switchToStaged();
                 done.accept(new Event.EpochsSaved(e.generation()));
             });
-            case Effect.Refill e -> asked.add(() -> {
+            case Effect.BeginResync e -> asked.add(() -> {
                 staged = new ArrayList<>(intact());
                 staged.removeIf(entry -> entry.zxid() > e.afterZxid());
                 stagedFloor = floorZxid;
@@ -196,9 +196,9 @@ final class MemoryDisk {
                 lent.clear();
                 done.accept(new Event.Fenced(e.generation(), lastOf(intact())));
             });
-            case Effect.SaveFounding e -> asked.add(() -> {
-                founding = e.founding();
-                done.accept(new Event.FoundingSaved());
+            case Effect.SaveInitialMembers e -> asked.add(() -> {
+                founding = e.members();
+                done.accept(new Event.InitialMembersSaved());
             });
             default -> throw new IllegalArgumentException("not for the disk: " + effect);
         }

@@ -13,7 +13,7 @@ class ReconfigRulesTest {
     private static final int JOINT = 100;
     private static final int FINAL = 101;
     /** Voters 1, 2, 3 before, and 1, 4, 5 after the change; incarnations are 100 + id. */
-    private static final Configuration OLD = Configuration.founding(voters(1, 2, 3, 4, 5)).changed(7, 1,
+    private static final Configuration OLD = Configuration.initial(voters(1, 2, 3, 4, 5)).changed(7, 1,
             voters(1, 2, 3));
 
     private static List<ConfigMember> voters(int... ids) {
@@ -225,7 +225,7 @@ class ReconfigRulesTest {
         assertThat(Rig.exclusionMessage(inSyncUnder(before))).contains("readmits");
         assertThat(Rig.exclusionMessage(inSyncUnder(before.joint(voters(1, 2, 3))))).as("2 and 3 are both still needed")
                 .contains("readmits");
-        assertThat(inSyncUnder(OLD).stayOutReason()).isNull();
+        assertThat(inSyncUnder(OLD).exclusion()).isNull();
         assertThat(Rig.exclusionMessage(inSyncUnder(OLD.joint(formerDisk)))).contains("readmits");
     }
 
@@ -243,8 +243,8 @@ class ReconfigRulesTest {
     void whoBecomesAVoterOrCeasesToBeOneDoesNotStayOut() {
         List<ConfigMember> observing = voters(2, 3, 4);
         observing.add(new ConfigMember(1, 0, false, "m1"));
-        assertThat(inSyncUnder(OLD.changed(9, 1, observing).joint(voters(1, 2, 3))).stayOutReason()).isNull();
-        assertThat(inSyncUnder(OLD.joint(observing)).stayOutReason()).isNull();
+        assertThat(inSyncUnder(OLD.changed(9, 1, observing).joint(voters(1, 2, 3))).exclusion()).isNull();
+        assertThat(inSyncUnder(OLD.joint(observing)).exclusion()).isNull();
     }
 
     /** Member 1, up to date with leader 2. */

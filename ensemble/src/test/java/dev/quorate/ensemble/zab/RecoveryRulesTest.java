@@ -29,7 +29,7 @@ class RecoveryRulesTest {
 
     private static Configuration voters(int count) {
         List<ConfigMember> members = IntStream.rangeClosed(1, count).mapToObj(RecoveryRulesTest::voter).toList();
-        return Configuration.founding(members).changed(Zxid.of(1, 1), 1, members);
+        return Configuration.initial(members).changed(Zxid.of(1, 1), 1, members);
     }
 
     /** Member 1 of {@code present}; what it appends to go on alone leaves it as the only voter, with one observer. */
@@ -57,7 +57,7 @@ class RecoveryRulesTest {
     }
 
     private static void assertRefused(Rig rig, Reason reason, String says, Integer... lost) {
-        assertThat(rig.peer.survival(List.of(lost))).isInstanceOfSatisfying(ForcedRecoveryResult.Refused.class,
+        assertThat(rig.peer.evaluateForcedRecovery(List.of(lost))).isInstanceOfSatisfying(ForcedRecoveryResult.Refused.class,
                 refused -> {
                     assertThat(refused.reason()).isEqualTo(reason);
                     assertThat(refused.error()).contains(says);
@@ -67,20 +67,20 @@ class RecoveryRulesTest {
     @Test
     void whoGoesOnAloneIsTheOnlyVoterAndKeepsTheOthersAsObservers() {
         Rig rig = hears(rested(voters(5)), 4, E1 - 1);
-        assertThat(rig.peer.survival(List.of(2, 3, 5))).isEqualTo(new ForcedRecoveryResult.Possible(
+        assertThat(rig.peer.evaluateForcedRecovery(List.of(2, 3, 5))).isEqualTo(new ForcedRecoveryResult.Possible(
                 new Configuration(Zxid.of(1, 1), 1, 5, List.of(voter(1), observer(4)), null)));
     }
 
     @Test
     void itIsUndecidedWhileThereMayYetBeALeader() {
         Rig rig = member(1, voters(5));
-        assertThat(rig.peer.survival(List.of(2, 3, 5))).as("it has just begun to look")
+        assertThat(rig.peer.evaluateForcedRecovery(List.of(2, 3, 5))).as("it has just begun to look")
                 .isEqualTo(new ForcedRecoveryResult.Undecided());
         rig.pass(2100).linkUp(4);
-        assertThat(rig.peer.survival(List.of(2, 3, 5))).as("member 4 has not said how recent it is")
+        assertThat(rig.peer.evaluateForcedRecovery(List.of(2, 3, 5))).as("member 4 has not said how recent it is")
                 .isEqualTo(new ForcedRecoveryResult.Undecided());
         rig.receive(4, new Message.Ballot(1, E1, true, 4, List.of(1)));
-        assertThat(rig.peer.survival(List.of(2, 3, 5))).as("member 4 may be elected")
+        assertThat(rig.peer.evaluateForcedRecovery(List.of(2, 3, 5))).as("member 4 may be elected")
                 .isEqualTo(new ForcedRecoveryResult.Undecided());
     }
 
@@ -95,7 +95,7 @@ class RecoveryRulesTest {
     void aQuorumOfAJointConfigurationIsOneOfBoth() {
         Configuration joint = voters(3).joint(List.of(voter(1), voter(4), voter(5)));
         Rig rig = hears(hears(rested(joint), 2, E1 - 1), 3, E1 - 1);
-        assertThat(rig.peer.survival(List.of(4, 5))).isInstanceOf(ForcedRecoveryResult.Possible.class);
+        assertThat(rig.peer.evaluateForcedRecovery(List.of(4, 5))).isInstanceOf(ForcedRecoveryResult.Possible.class);
         assertRefused(rig, Reason.QUORUM_LEFT, "a quorum is left", 4);
     }
 
@@ -104,7 +104,7 @@ class RecoveryRulesTest {
         Rig rig = hears(rested(voters(3)), 2, E1 - 1);
         assertRefused(rig, Reason.MEMBER_ALIVE, "members [2] are not lost", 2, 3);
         rig.linkDown(2);
-        assertThat(rig.peer.survival(List.of(2, 3))).isInstanceOf(ForcedRecoveryResult.Possible.class);
+        assertThat(rig.peer.evaluateForcedRecovery(List.of(2, 3))).isInstanceOf(ForcedRecoveryResult.Possible.class);
     }
 
     @Test
@@ -113,9 +113,9 @@ class RecoveryRulesTest {
         for (int id : new int[]{2, 3}) {
             rig.linkUp(id, 900 + id, true).receive(id, Rig.ballot(0, 0, 0));
         }
-        assertThat(rig.peer.survival(List.of())).isEqualTo(new ForcedRecoveryResult.Possible(
+        assertThat(rig.peer.evaluateForcedRecovery(List.of())).isEqualTo(new ForcedRecoveryResult.Possible(
                 new Configuration(Zxid.of(1, 1), 1, 3, List.of(voter(1), observer(2), observer(3)), null)));
-        assertThat(rig.peer.survival(List.of(2, 3))).as("its old disk is lost")
+        assertThat(rig.peer.evaluateForcedRecovery(List.of(2, 3))).as("its old disk is lost")
                 .isInstanceOf(ForcedRecoveryResult.Possible.class);
     }
 
@@ -136,7 +136,7 @@ class RecoveryRulesTest {
         Rig other = new Rig(four, Rig.founders(3), Rig.recovered(3, 1, 1, E1),
                 List.of(new ConfigurationAt(Zxid.of(1, 1), present))).fenced(E1).pass(2100);
         other.linkUp(1).receive(1, new Message.Ballot(1, E1, false, 0, List.of(4)));
-        assertThat(other.peer.survival(List.of(2, 3, 5))).isInstanceOf(ForcedRecoveryResult.Possible.class);
+        assertThat(other.peer.evaluateForcedRecovery(List.of(2, 3, 5))).isInstanceOf(ForcedRecoveryResult.Possible.class);
     }
 
     @Test
@@ -144,7 +144,7 @@ class RecoveryRulesTest {
         List<ConfigMember> others = List.of(voter(2), voter(3));
         for (ConfigMember self : List.of(observer(1), new ConfigMember(1, 999, true, "m1"))) {
             Rig rig = rested(voters(3).changed(7, 1, Stream.concat(Stream.of(self), others.stream()).toList()));
-            assertThat(rig.peer.survival(List.of(2, 3))).as("%s", self).isEqualTo(
+            assertThat(rig.peer.evaluateForcedRecovery(List.of(2, 3))).as("%s", self).isEqualTo(
                     new ForcedRecoveryResult.Possible(new Configuration(7, 1, 3, List.of(voter(1)), null)));
         }
     }
@@ -179,7 +179,7 @@ class RecoveryRulesTest {
         assertThat(rig.role()).isEqualTo(RoleName.LEADING);
         assertThat(rig.peer.view().epoch()).as("no epoch is led twice").isEqualTo(FIRST_OF_ERA_1 + 8);
         assertThat(rig.peer.view().committedZxid()).isEqualTo(zxid);
-        assertThat(rig.peer.survival(List.of(2, 3))).isInstanceOf(ForcedRecoveryResult.Done.class);
+        assertThat(rig.peer.evaluateForcedRecovery(List.of(2, 3))).isInstanceOf(ForcedRecoveryResult.Done.class);
     }
 
     @Test
@@ -287,7 +287,7 @@ class RecoveryRulesTest {
     void whoeverWasOutlivedMayGoOnWhenTheRecoveredOneIsLostToo() {
         Rig rig = member(EPOCH, voters(3)).pass(2100);
         hears(rig, 3, E1 - 1);
-        assertThat(rig.peer.survival(List.of(2))).isInstanceOf(ForcedRecoveryResult.Possible.class);
+        assertThat(rig.peer.evaluateForcedRecovery(List.of(2))).isInstanceOf(ForcedRecoveryResult.Possible.class);
         rig.step(new Event.Recover(RECOVER, 5000));
         List<Entry> entries = new ArrayList<>();
         rig.all(Effect.Append.class).forEach(append -> entries.addAll(append.entries()));

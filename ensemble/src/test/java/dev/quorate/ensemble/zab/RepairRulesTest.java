@@ -87,7 +87,7 @@ class RepairRulesTest {
     void onceWholeItStandsLikeAnyOther() {
         Rig rig = rig().linkUp(2).receive(2, records(HOLE.afterZxid(), Zxid.of(1, 4), Zxid.of(1, 6)));
         rig.step(repaired(rig)).fenced(CLAIMED);
-        assertThat(rig.peer.view().stayOutReason()).isNull();
+        assertThat(rig.peer.view().exclusion()).isNull();
         rig.receive(2, Rig.ballot(1, HOLE.afterZxid(), 0)).receive(2, Rig.ballot(1, HOLE.afterZxid(), 1));
         assertThat(rig.role()).isEqualTo(RoleName.LEADING);
     }
@@ -111,8 +111,8 @@ class RepairRulesTest {
     @Test
     void aLearnersDamagedHistoryStaysUntilTheNewOneIsDurable() {
         Rig rig = following().receive(2, new Message.Diff(2, HOLE.afterZxid()));
-        assertThat(rig.all(Effect.Refill.class))
-                .containsExactly(new Effect.Refill(rig.generation(), HOLE.afterZxid()));
+        assertThat(rig.all(Effect.BeginResync.class))
+                .containsExactly(new Effect.BeginResync(rig.generation(), HOLE.afterZxid()));
         rig.receive(2, new Message.Propose(2, Rig.entries(Zxid.of(1, 4), Zxid.of(1, 9))));
         rig.receive(2, new Message.Commit(2, CLAIMED));
         assertThat(rig.has(Effect.Commit.class)).as("the tree is not loaded that far").isFalse();
@@ -138,7 +138,7 @@ class RepairRulesTest {
         assertThat(rig.has(Effect.Truncate.class)).isFalse();
         assertThat(rig.sentTo(2)).containsExactly(new Message.SyncFrom(2, Zxid.of(1, 2), false));
         rig.receive(2, new Message.Diff(2, Zxid.of(1, 2)));
-        assertThat(rig.all(Effect.Refill.class)).containsExactly(new Effect.Refill(rig.generation(), Zxid.of(1, 2)));
+        assertThat(rig.all(Effect.BeginResync.class)).containsExactly(new Effect.BeginResync(rig.generation(), Zxid.of(1, 2)));
     }
 
     @Test
@@ -183,21 +183,21 @@ class RepairRulesTest {
     void whoLostWhatItHadFoundsNothingAndSaysWhatItIs() {
         Recovered lost = new Recovered(0, 0, 0, 0, List.of(), 0, List.of(), List.of(), "the epoch file is lost");
         Rig rig = new Rig(Rig.SETTINGS, Rig.founders(3), lost).linkUp(2, 102, false).linkUp(3, 103, false)
-                .receive(2, new Message.FoundingProposal(Rig.founding(3)))
-                .receive(3, new Message.FoundingProposal(Rig.founding(3)));
-        assertThat(rig.has(Effect.SaveFounding.class)).isFalse();
-        assertThat(rig.role()).isEqualTo(RoleName.FOUNDING);
+                .receive(2, new Message.BootstrapProposal(Rig.founding(3)))
+                .receive(3, new Message.BootstrapProposal(Rig.founding(3)));
+        assertThat(rig.has(Effect.SaveInitialMembers.class)).isFalse();
+        assertThat(rig.role()).isEqualTo(RoleName.BOOTSTRAPPING);
         assertThat(Rig.exclusionMessage(rig.peer.view())).contains("the epoch file is lost").contains("[1, 2, 3]");
         List<InitialMember> withFormerDisk = List.of(
                 new InitialMember(1, 666), new InitialMember(2, 102), new InitialMember(3, 103));
-        rig.receive(2, new Message.FoundingSet(withFormerDisk)).step(new Event.FoundingSaved()).follow(2);
+        rig.receive(2, new Message.InitialMembers(withFormerDisk)).step(new Event.InitialMembersSaved()).follow(2);
         assertThat(rig.role()).isEqualTo(RoleName.OBSERVING);
         rig.receive(2, new Message.Diff(2, Zxid.NONE)).receive(2, new Message.NewLeader(2, Zxid.NONE)).saved();
         rig.receive(2, new Message.UpToDate(2, Zxid.NONE));
         assertThat(rig.peer.view().inSync()).isTrue();
         assertThat(Rig.exclusionMessage(rig.peer.view())).contains("readmits");
         Rig single = new Rig(Rig.SETTINGS, Rig.founders(1), lost);
-        assertThat(single.has(Effect.SaveFounding.class)).isFalse();
+        assertThat(single.has(Effect.SaveInitialMembers.class)).isFalse();
         assertThat(Rig.exclusionMessage(single.peer.view())).contains("no other voter").contains("Restore an intact copy");
     }
 
@@ -206,8 +206,8 @@ class RepairRulesTest {
         Recovered lost = new Recovered(0, 0, 0, 0, List.of(), 0, List.of(), List.of(), "the epoch file is lost");
         List<ConfigMember> members = List.of(new ConfigMember(1, 0, false, "m1"), new ConfigMember(2, 102, true, "m2"));
         Rig rig = new Rig(Rig.SETTINGS, members, lost).linkUp(2, 102, true)
-                .receive(2, new Message.FoundingSet(List.of(new InitialMember(2, 102))))
-                .step(new Event.FoundingSaved()).follow(2);
+                .receive(2, new Message.InitialMembers(List.of(new InitialMember(2, 102))))
+                .step(new Event.InitialMembersSaved()).follow(2);
         List<Entry> entries = Rig.entries(1, 3);
         long last = entries.getLast().zxid();
         rig.receive(2, new Message.Diff(2, Zxid.NONE)).receive(2, new Message.Propose(2, entries))
@@ -216,6 +216,6 @@ class RepairRulesTest {
         assertThat(rig.peer.view().inSync()).isTrue();
         rig.linkDown(2);
         assertThat(rig.role()).isEqualTo(RoleName.LOOKING);
-        assertThat(rig.peer.view().stayOutReason()).as("its clients would be let go").isNull();
+        assertThat(rig.peer.view().exclusion()).as("its clients would be let go").isNull();
     }
 }

@@ -18,26 +18,26 @@ class RestorationRulesTest {
 
     /** The same, and a founded member has told it of the ensemble. */
     private static Rig told() {
-        return anew().linkUp(2).receive(2, new Message.FoundingSet(Rig.founding(3))).step(new Event.FoundingSaved())
+        return anew().linkUp(2).receive(2, new Message.InitialMembers(Rig.founding(3))).step(new Event.InitialMembersSaved())
                 .fenced(0);
     }
 
     @Test
     void whereEverybodyBeganAnewItIsPutBackAfterAWhile() {
         Rig rig = anew().linkUp(2, 902, false).linkUp(3, 903, false);
-        assertThat(rig.peer.restoration()).as("others may be on their way")
+        assertThat(rig.peer.evaluateRestore()).as("others may be on their way")
                 .isEqualTo(new ForcedRecoveryResult.Undecided());
-        assertThat(rig.pass(2100).peer.restoration()).isEqualTo(new ForcedRecoveryResult.Restorable());
+        assertThat(rig.pass(2100).peer.evaluateRestore()).isEqualTo(new ForcedRecoveryResult.Restorable());
         rig.linkDown(3).linkUp(3);
-        assertThat(rig.peer.restoration()).as("a founded member").isEqualTo(new ForcedRecoveryResult.Undecided());
+        assertThat(rig.peer.evaluateRestore()).as("a founded member").isEqualTo(new ForcedRecoveryResult.Undecided());
     }
 
     @Test
     void whoHasDataComesFirst() {
         Rig rig = told().pass(2100);
-        assertThat(rig.peer.restoration()).as("it may follow a leader").isEqualTo(new ForcedRecoveryResult.Undecided());
+        assertThat(rig.peer.evaluateRestore()).as("it may follow a leader").isEqualTo(new ForcedRecoveryResult.Undecided());
         rig.receive(2, Rig.ballot(1, E1, 0));
-        assertThat(rig.peer.restoration()).isInstanceOfSatisfying(ForcedRecoveryResult.Refused.class, refused -> {
+        assertThat(rig.peer.evaluateRestore()).isInstanceOfSatisfying(ForcedRecoveryResult.Refused.class, refused -> {
             assertThat(refused.reason()).isEqualTo(Reason.MEMBER_NEWER);
             assertThat(refused.error()).contains("member 2 has data");
         });
@@ -46,25 +46,25 @@ class RestorationRulesTest {
     @Test
     void whoKnowsTheEnsembleButHasNothingIsNoObstacle() {
         Rig rig = told().pass(2100).receive(2, Rig.ballot(0, 0, 0));
-        assertThat(rig.peer.restoration()).isEqualTo(new ForcedRecoveryResult.Restorable());
+        assertThat(rig.peer.evaluateRestore()).isEqualTo(new ForcedRecoveryResult.Restorable());
     }
 
     @Test
     void theEntriesOfARefillThatBrokeOffAreNothingToGoOnWith() {
         Rig rig = new Rig(PeerSettings.defaults(1, 900), Rig.founders(3), Rig.recovered(3, 1, 0, E1)).fenced(E1)
                 .pass(2100);
-        assertThat(rig.peer.survivalWithRestored(List.of(2, 3, 4))).isEqualTo(new ForcedRecoveryResult.Restorable());
+        assertThat(rig.peer.evaluateRecoveryFromQuarantine(List.of(2, 3, 4))).isEqualTo(new ForcedRecoveryResult.Restorable());
     }
 
     @Test
     void anothersRefillThatBrokeOffIsNoObstacle() {
         Rig rig = told().pass(2100).receive(2, Rig.ballot(0, E1, 0));
-        assertThat(rig.peer.restoration()).isEqualTo(new ForcedRecoveryResult.Restorable());
+        assertThat(rig.peer.evaluateRestore()).isEqualTo(new ForcedRecoveryResult.Restorable());
     }
 
     @Test
     void withALeaderThereIsNothingToPutBack() {
-        assertThat(Rig.founded(3, 1, 1, E1).activate(2).peer.restoration())
+        assertThat(Rig.founded(3, 1, 1, E1).activate(2).peer.evaluateRestore())
                 .isEqualTo(new ForcedRecoveryResult.Undecided());
     }
 
@@ -73,10 +73,10 @@ class RestorationRulesTest {
     void whatWasPutBackYieldsToAnyVotersOwnData() {
         Rig rig = new Rig(PeerSettings.defaults(1, 900), Rig.founders(3), Rig.recovered(3, 1, 1, E1)).fenced(E1)
                 .pass(2100).linkUp(2, 902, true).receive(2, Rig.ballot(0, 0, 0));
-        assertThat(rig.peer.survivalWithRestored(List.of(3, 4))).isInstanceOf(ForcedRecoveryResult.Possible.class);
+        assertThat(rig.peer.evaluateRecoveryFromQuarantine(List.of(3, 4))).isInstanceOf(ForcedRecoveryResult.Possible.class);
         rig.linkDown(2).linkUp(2).receive(2, Rig.ballot(1, E1 - 1, 0));
-        assertThat(rig.peer.survival(List.of(3, 4))).isInstanceOf(ForcedRecoveryResult.Possible.class);
-        assertThat(rig.peer.survivalWithRestored(List.of(3, 4))).isInstanceOfSatisfying(
+        assertThat(rig.peer.evaluateForcedRecovery(List.of(3, 4))).isInstanceOf(ForcedRecoveryResult.Possible.class);
+        assertThat(rig.peer.evaluateRecoveryFromQuarantine(List.of(3, 4))).isInstanceOfSatisfying(
                 ForcedRecoveryResult.Refused.class,
                 refused -> assertThat(refused.error()).contains("members [2] have their own data"));
     }

@@ -83,7 +83,7 @@ final class Rig {
                 case Effect.Append e -> generation = e.generation();
                 case Effect.SaveEpochs e -> generation = e.generation();
                 case Effect.Truncate e -> generation = e.generation();
-                case Effect.Refill e -> generation = e.generation();
+                case Effect.BeginResync e -> generation = e.generation();
                 case Effect.StageSnapshot e -> generation = e.generation();
                 default -> {
                 }
@@ -164,7 +164,7 @@ final class Rig {
 
     /** The message that users see for the exclusion in a view. */
     static String exclusionMessage(PeerView view) {
-        return ExclusionReason.of(Objects.requireNonNull(view.stayOutReason())).message();
+        return ExclusionReason.of(Objects.requireNonNull(view.exclusion())).message();
     }
 
     PeerView.RoleName role() {

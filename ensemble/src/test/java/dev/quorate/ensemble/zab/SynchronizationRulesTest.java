@@ -227,7 +227,7 @@ class SynchronizationRulesTest {
         Rig rig = Rig.founded(3, 1, 1, E1).follow(2).receive(2, new Message.Snap(2));
         for (int piece = 0; piece < 100; piece++) {
             rig.tickAfter(Rig.SETTINGS.peerTimeoutMs() / 2);
-            rig.peer.heard(2, rig.link(2), rig.nowMs);
+            rig.peer.recordActivity(2, rig.link(2), rig.nowMs);
         }
         assertThat(rig.role()).isEqualTo(RoleName.FOLLOWING);
         assertThat(rig.pass(Rig.SETTINGS.peerTimeoutMs() + 20).role()).isEqualTo(RoleName.LOOKING);

@@ -52,7 +52,7 @@ final class TestMember {
     }
 
     boolean freshQuorum() {
-        return running().freshQuorum();
+        return running().hasFreshQuorum();
     }
 
     private Peer running() {
@@ -67,7 +67,7 @@ final class TestMember {
     }
 
     PeerInfo info() {
-        return new PeerInfo(incarnation(), boot, !disk.recovered().founding().isEmpty(), 1);
+        return new PeerInfo(incarnation(), boot, !disk.recovered().initialMembers().isEmpty(), 1);
     }
 
     void start() {
@@ -148,7 +148,7 @@ final class TestMember {
                     deliver(event);
                 });
             }
-            case Effect.Refill e -> {
+            case Effect.BeginResync e -> {
                 refilling = true;
                 staged = new ArrayList<>(history.subList(0, indexAfter(e.afterZxid())));
                 disk.perform(e, this::deliver);
@@ -172,7 +172,7 @@ final class TestMember {
                 staging = -1;
                 disk.perform(e, this::deliver);
             }
-            case Effect.SaveFounding e -> disk.perform(e, this::deliver);
+            case Effect.SaveInitialMembers e -> disk.perform(e, this::deliver);
             case Effect.Commit e -> commit(e);
             case Effect.SendHistory e -> sendHistory(e);
             case Effect.SendSnapshot e -> network.sendSnapshot(id, e.peer(), e.link(), snapshot());

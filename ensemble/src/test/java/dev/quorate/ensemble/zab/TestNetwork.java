@@ -331,7 +331,7 @@ final class TestNetwork {
         if (!theirs.subList(0, common).equals(committed.subList(0, common))) {
             throw new AssertionError("member " + member.id + " committed another history");
         }
-        Configuration configuration = Configuration.founding(founders);
+        Configuration configuration = Configuration.initial(founders);
         for (Entry entry : theirs.subList(common, theirs.size())) {
             if (!configuration.isQuorum((id, incarnation) -> member(id).disk.logged(entry))) {
                 throw new AssertionError("committed, but not on a quorum: " + entry);

@@ -116,7 +116,7 @@ public final class Invariants {
         Seen process = seen[member];
         checkLeader(member, process, view);
         if (process.reachable) {
-            witness(new DiskWatermark(member, process.incarnation, process.boot, process.nonce, view.keptZxid()));
+            witness(new DiskWatermark(member, process.incarnation, process.boot, process.nonce, view.durableCommittedZxid()));
         }
         if (view.committedZxid() != process.committedZxid) {
             checkCommitted(member, process, view.committedZxid());

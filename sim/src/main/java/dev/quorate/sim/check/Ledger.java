@@ -88,11 +88,11 @@ public final class Ledger {
         boolean nothing = found.acceptedEpoch() == 0 && found.currentEpoch() == 0 && found.lastZxid() == Zxid.NONE;
         // Its power may go before it has saved anything, while the others found the ensemble: it is told that it lost
         // something.
-        if ((damaged || owesNothing()) && found.lost() != null && nothing) {
+        if ((damaged || owesNothing()) && found.dataLoss() != null && nothing) {
             wiped();
             begunAnew = true;
         }
-        Broken.unless((begunAnew || found.lost() == null) && (damaged || found.holes().isEmpty()),
+        Broken.unless((begunAnew || found.dataLoss() == null) && (damaged || found.holes().isEmpty()),
                 () -> "member %d misses something though its disk lost nothing that was durable: %s".formatted(member,
                         found));
         Broken.unless(found.acceptedEpoch() >= acceptedEpoch, () -> "member %d forgot that it accepted epoch %d: now %d"

@@ -139,7 +139,7 @@ public final class SimMember {
 
     /** Whether it takes no part, and says why, for the sake of its disk. */
     public boolean staysOut() {
-        return process != null && process.loaded() && process.status().peer().stayOutReason() != null
+        return process != null && process.loaded() && process.status().peer().exclusion() != null
                 && !disk.isWhole();
     }
 

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 
 /** Who may lead: a voter, or one whose removal is the last thing that happened. */
 class InvariantsTest {
-    private static final Configuration FOUNDED = Configuration.founding(voters(1, 2, 3)).changed(Zxid.of(1, 1), 1,
+    private static final Configuration FOUNDED = Configuration.initial(voters(1, 2, 3)).changed(Zxid.of(1, 1), 1,
             voters(1, 2, 3));
     private static final Configuration JOINT = FOUNDED.joint(voters(3, 4, 5));
     private static final Configuration ENDED = JOINT.changed(Zxid.of(1, 9), 1, voters(3, 4, 5));

@@ -72,7 +72,7 @@ public final class SnapshotReceiver {
     }
 
     /** The damaged log is replaced from here on. Its tree is loaded anew once that is done. */
-    public void refill(Effect.Refill refill) {
+    public void refill(Effect.BeginResync refill) {
         refilling = Refilling.APPENDING;
         storage.beginLogResync(refill.generation(), refill.afterZxid());
     }

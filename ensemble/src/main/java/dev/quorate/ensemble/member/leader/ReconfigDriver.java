@@ -118,7 +118,7 @@ final class ReconfigDriver {
                 next.add(wanted.withIncarnation(learner == null ? 0 : learner.incarnation()));
             }
         }
-        ready = ready && Configuration.founding(next).isQuorum((voter, disk) -> isInSync(view, voter, disk));
+        ready = ready && Configuration.initial(next).isQuorum((voter, disk) -> isInSync(view, voter, disk));
         return ready ? new Command.Joint(change.zxid(), current.joint(next)) : abandonIfTimedOut(change, nowMs);
     }
 

@@ -28,7 +28,7 @@ record PeerHello(LocalInfo member, DiskWatermark start, boolean authenticates, b
         out.writeInt(member.id());
         out.writeLong(member.info().incarnation());
         out.writeLong(member.info().boot());
-        out.writeBoolean(member.info().founded());
+        out.writeBoolean(member.info().bootstrapped());
         out.writeInt(member.info().level());
         out.writeLong(start.nonce());
         out.writeLong(start.zxid());

@@ -31,7 +31,7 @@ public sealed interface Command {
     record Found(int level, String clusterId, Bytes clusterKey, List<ConfigMember> members) implements Command {
         /** What is in force from this entry on. */
         public Configuration configuration(long zxid) {
-            return Configuration.founding(members).changed(zxid, level, members);
+            return Configuration.initial(members).changed(zxid, level, members);
         }
     }
 

@@ -59,10 +59,10 @@ class SnapshotReceiverTest {
     /** The log that the leader was to send is gone there: its tree would be loaded for nothing. */
     @Test
     void aSnapshotEndsARefill() {
-        receiver.refill(new Effect.Refill(GENERATION, 5));
+        receiver.refill(new Effect.BeginResync(GENERATION, 5));
         receiver.saveEpochs(new Effect.SaveEpochs(GENERATION, 2, 2));
         assertThat(receiver.takeRefilled()).isTrue();
-        receiver.refill(new Effect.Refill(GENERATION, 5));
+        receiver.refill(new Effect.BeginResync(GENERATION, 5));
         receiver.begin(GENERATION);
         receiver.saveEpochs(new Effect.SaveEpochs(GENERATION, 3, 3));
         assertThat(receiver.takeRefilled()).isFalse();

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 
 /** Three voters, of which the first one leads, and an observer. */
 class DiskPressureTest {
-    private static final Configuration MEMBERS = Configuration.founding(IntStream.rangeClosed(1, 4)
+    private static final Configuration MEMBERS = Configuration.initial(IntStream.rangeClosed(1, 4)
             .mapToObj(id -> new ConfigMember(id, 10 + id, id < 4, "")).toList());
 
     private final DiskPressure room = new DiskPressure(1, 11);

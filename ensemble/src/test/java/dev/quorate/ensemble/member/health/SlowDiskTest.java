@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 
 /** When the log of a leader, the first of three voters, counts as slow. */
 class SlowDiskTest {
-    private static final Configuration MEMBERS = Configuration.founding(
+    private static final Configuration MEMBERS = Configuration.initial(
             IntStream.rangeClosed(1, 3).mapToObj(id -> new ConfigMember(id, 10 + id, true, "")).toList());
 
     private final SlowDiskDetector disk = new SlowDiskDetector();

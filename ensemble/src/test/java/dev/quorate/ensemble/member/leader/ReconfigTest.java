@@ -179,8 +179,8 @@ class ReconfigTest {
         Command.Joint joint = joint(next(membership, view(learner(2), learner(3, 99, true, true)), 1));
         assertThat(joint.change()).isZero();
         assertThat(joint.configuration().isVoter(3, 13)).as("the old quorum counts the former disk").isTrue();
-        assertThat(joint.configuration().staysVoter(3, 99)).isTrue();
-        assertThat(joint.configuration().staysVoter(3, 13)).isFalse();
+        assertThat(joint.configuration().remainsVoter(3, 99)).isTrue();
+        assertThat(joint.configuration().remainsVoter(3, 13)).isFalse();
     }
 
     @Test
