@@ -412,8 +412,6 @@
           <showWarnings>true</showWarnings>
           <compilerArgs>
             <arg>-XDcompilePolicy=simple</arg>
-            <!-- no class has to be made for each "a" + b while a member starts -->
-            <arg>-XDstringConcat=inline</arg>
             <arg>--should-stop=ifError=FLOW</arg>
             <arg>-Xlint:all,-processing,-serial,-classfile,-options,-try</arg>
             <arg>-Werror</arg>

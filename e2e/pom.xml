@@ -92,7 +92,6 @@
           <systemPropertyVariables>
             <quorate.fork>$${surefire.forkNumber}</quorate.fork>
             <quorate.archive>${project.build.directory}/member-tests.jsa</quorate.archive>
-            <quorate.classes>${maven.multiModuleProjectDirectory}/images/src/main/resources/dev/quorate/images/ensemble.classes</quorate.classes>
           </systemPropertyVariables>
         </configuration>
       </plugin>

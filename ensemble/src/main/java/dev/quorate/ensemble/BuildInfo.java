@@ -1,35 +1,38 @@
 package dev.quorate.ensemble;
 
 import java.io.IOException;
+import java.time.OffsetDateTime;
+import java.time.format.DateTimeFormatter;
 import java.util.Properties;
 
 /**
- * Which build this is; the build writes it into a resource.
+ * The version and time of this build, read from a resource that Maven fills in.
  *
- * @param version of the product
- * @param time when it was built, as 2026-11-21T00:00:00Z
+ * @param version the product version
+ * @param time the build time, such as 2026-11-21T00:00:00Z
  */
 record BuildInfo(String version, String time) {
-    /** The ZooKeeper release whose client protocol is spoken. */
+    /** The ZooKeeper release whose client protocol the server implements. */
     private static final String ZOOKEEPER_VERSION = "3.9.5";
+    private static final DateTimeFormatter ZOOKEEPER_TIME = DateTimeFormatter.ofPattern("MM/dd/yyyy HH:mm 'UTC'");
 
     static BuildInfo load() {
         try (var resource = BuildInfo.class.getResourceAsStream("build.properties")) {
             if (resource == null) {
-                throw new IllegalStateException("the resource build.properties is missing from this build");
+                throw new IllegalStateException("The resource build.properties is missing from this build");
             }
             var properties = new Properties();
             properties.load(resource);
             return new BuildInfo(properties.getProperty("version", ""),
                     properties.getProperty("time", ""));
         } catch (IOException unreadable) {
-            throw new IllegalStateException("the resource build.properties can't be read", unreadable);
+            throw new IllegalStateException("The resource build.properties cannot be read", unreadable);
         }
     }
 
-    /** As readers of ZooKeeper's four-letter words take it apart. Cut out: formatters of time take long to set up. */
+    /** Returns the version in the format that tools expect from ZooKeeper's four-letter words. */
     String zooKeeperText() {
-        return ZOOKEEPER_VERSION + "-quorate-" + version + ", built on " + time.substring(5, 7) + "/"
-                + time.substring(8, 10) + "/" + time.substring(0, 4) + " " + time.substring(11, 16) + " UTC";
+        return ZOOKEEPER_VERSION + "-quorate-" + version + ", built on "
+                + ZOOKEEPER_TIME.format(OffsetDateTime.parse(time));
     }
 }

@@ -2,21 +2,21 @@ package dev.quorate.ensemble;
 
 import dev.quorate.ensemble.tree.model.UnknownLevel;
 
-/** How a member's process ends. */
+/** The exit codes of the server process. */
 enum ExitCode {
-    /** SIGTERM. */
+    /** Shut down after SIGTERM. */
     CLEAN(0),
-    /** A bad configuration or command line, or a port that is taken. */
+    /** The configuration or command line is invalid, or a port is in use. */
     USAGE(2),
-    /** No memory is left; the same as {@code -XX:+ExitOnOutOfMemoryError} gives. */
+    /** Out of memory. {@code -XX:+ExitOnOutOfMemoryError} uses the same code. */
     OUT_OF_MEMORY(3),
     /** A write or an fsync failed. */
     STORAGE_FAULT(10),
-    /** The data is not this member's to use, or is damaged beyond what may vote. */
+    /** The data belongs to another member or process, or is too damaged to vote with. */
     DATA_REFUSED(11),
-    /** An error of the program. */
+    /** A bug in the server. */
     INTERNAL(12),
-    /** The ensemble follows rules that came after this build. */
+    /** The ensemble uses a feature level that this build does not support. */
     BUILD_TOO_OLD(13);
 
     private final int code;
@@ -29,11 +29,11 @@ enum ExitCode {
         return code;
     }
 
-    /** How a process ends whose thread died of this. */
-    static ExitCode ofDeath(Throwable death) {
-        return switch (death) {
+    /** Returns the exit code for an exception that terminated a thread. */
+    static ExitCode forUncaught(Throwable failure) {
+        return switch (failure) {
             case UnknownLevel later -> BUILD_TOO_OLD;
-            // Of direct memory the JVM takes no notice.
+            // ExitOnOutOfMemoryError does not cover direct memory.
             case OutOfMemoryError full -> OUT_OF_MEMORY;
             default -> INTERNAL;
         };

@@ -2,6 +2,7 @@ package dev.quorate.ensemble;
 
 import dev.quorate.ensemble.config.Config;
 import dev.quorate.ensemble.config.ConfigException;
+import dev.quorate.ensemble.logging.Logging;
 import dev.quorate.ensemble.storage.DataRefused;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -12,16 +13,12 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Runs one member in the foreground: {@code Main ZOO_CFG}. How it ends is told by {@link ExitCode}. */
+/** Runs one member in the foreground: {@code Main ZOO_CFG}. {@link ExitCode} lists the exit codes. */
 public final class Main {
     private static final String USAGE = "usage: quorate-server FILE, where FILE is a zoo.cfg (see docs/configuration.md)";
-    private static final String NETTY_EVENTS = "io.netty.jfr.enabled";
 
-    /** What was acknowledged is durable: there is nothing to wait for longer. */
+    /** Acknowledged writes are already durable, so exiting after this limit loses none of them. */
     private static final Duration CLOSE_LIMIT = Duration.ofSeconds(10);
-
-    /** A member joins its ensemble before it rehearses; usually that takes a part of this. */
-    private static final int JOINING_MS = 1000;
 
     private Main() {}
 
@@ -29,37 +26,36 @@ public final class Main {
     public static void main(String[] args) {
         prepareProcess();
         if (args.length != 1 || args[0].startsWith("-")) {
-            end(ExitCode.USAGE, USAGE);
+            exit(ExitCode.USAGE, USAGE);
             return;
         }
-        orEnd(() -> {
-            var logging = Meanwhile.start("logging-start", LoggerFactory::getILoggerFactory);
+        runOrExit(() -> {
             var config = Config.load(Path.of(args[0]), System.getenv(), System.getProperty("quorate.bind"),
                     System.getProperties());
-            logging.join();
-            // Recovery may take long; SIGTERM is heard from the start. What is on disk can be left at any moment.
+            Logging.configure(Logging.Level.INFO, Logging.Format.TEXT);
+            // Recovery can take long, so handle SIGTERM before it begins. The data on disk is always crash-safe.
             var running = new AtomicReference<@Nullable Server>();
             Runtime.getRuntime().addShutdownHook(new Thread(() -> shutDown(running), "shutdown"));
             start(config, running);
         });
     }
 
-    /** What may end a start. */
+    /** A start-up step whose failure terminates the process. */
     private interface Start {
         void run() throws ConfigException, IOException, Server.PortTaken;
     }
 
-    private static void orEnd(Start start) {
+    private static void runOrExit(Start start) {
         try {
             start.run();
         } catch (ConfigException bad) {
-            end(ExitCode.USAGE, bad.getMessage());
+            exit(ExitCode.USAGE, bad.getMessage());
         } catch (DataRefused refused) {
-            end(ExitCode.DATA_REFUSED, refused.getMessage());
+            exit(ExitCode.DATA_REFUSED, refused.getMessage());
         } catch (Server.PortTaken taken) {
-            end(ExitCode.USAGE, taken.getMessage());
+            exit(ExitCode.USAGE, taken.getMessage());
         } catch (IOException failed) {
-            fatal(ExitCode.STORAGE_FAULT, "the disk failed while the data was opened", failed);
+            fatal(ExitCode.STORAGE_FAULT, "Disk failure while opening the data directory", failed);
         }
     }
 
@@ -67,17 +63,17 @@ public final class Main {
             throws IOException, Server.PortTaken {
         var server = Server.start(config, Main::fatal);
         running.set(server);
-        if (config.servers().size() > 1) {
-            Rehearsing.begin(JOINING_MS);
-        }
-        server.whenToRestart(restart -> orEnd(() -> {
+        server.onRestartRequired(restart -> runOrExit(() -> {
             if (prepare(restart, config, running)) {
                 start(config, running);
             }
         }));
     }
 
-    /** False where SIGTERM came first; one that comes now waits, or the next process might vote with the old data. */
+    /**
+     * Returns false if SIGTERM arrived first. A SIGTERM that arrives during this call waits for it, because the next
+     * process could otherwise vote with the old data.
+     */
     private static synchronized boolean prepare(Server.Restart restart, Config config,
             AtomicReference<@Nullable Server> running) throws IOException {
         if (running.getAndSet(null) == null) {
@@ -94,25 +90,13 @@ public final class Main {
         }
     }
 
-    /** What must be set before the first logger, the first host name and the first thread. */
+    /** Must run before the first DNS lookup and before the first thread starts. */
     private static void prepareProcess() {
-        LogSetup.enable();
-        // Netty would register its events with the flight recorder, recording or not: an eighth of a start.
-        if (System.getProperty(NETTY_EVENTS) == null) {
-            System.setProperty(NETTY_EVENTS, "false");
-        }
-        // Members move between addresses: a name is worth what its server says now.
-        keepNoAddresses("networkaddress.cache.ttl");
-        keepNoAddresses("networkaddress.cache.negative.ttl");
-        Thread.setDefaultUncaughtExceptionHandler(
-                (thread, death) -> fatal(ExitCode.ofDeath(death), "thread " + thread.getName() + " died", death));
-    }
-
-    /** The images have it so: a tenth of a start goes by when a security property changes, since the JVM may log that. */
-    private static void keepNoAddresses(String property) {
-        if (!"0".equals(Security.getProperty(property))) {
-            Security.setProperty(property, "0");
-        }
+        // Members change their IP addresses, so DNS results must not be cached.
+        Security.setProperty("networkaddress.cache.ttl", "0");
+        Security.setProperty("networkaddress.cache.negative.ttl", "0");
+        Thread.setDefaultUncaughtExceptionHandler((thread, failure) -> fatal(ExitCode.forUncaught(failure),
+                "Uncaught exception in thread " + thread.getName(), failure));
     }
 
     /** @param running holds null while the data is being opened */
@@ -120,30 +104,32 @@ public final class Main {
         try {
             var closing = Thread.ofPlatform().name("closing").daemon().start(() -> close(running));
             if (!closing.join(CLOSE_LIMIT)) {
-                log().warn("a disk that does not answer keeps this member from ending in order");
+                log().warn("Shutdown did not finish within {} s, probably because the disk is stalled; exiting",
+                        CLOSE_LIMIT.toSeconds());
             }
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
         } finally {
-            Runtime.getRuntime().halt(ExitCode.CLEAN.code()); // else the process would end with the signal's number
+            Runtime.getRuntime().halt(ExitCode.CLEAN.code()); // the JVM would otherwise exit with 128 + signal
         }
     }
 
-    /** Says why, plainly, and ends the process. */
-    private static void end(ExitCode code, @Nullable String why) {
+    /** Prints the reason without log formatting and exits. */
+    private static void exit(ExitCode code, @Nullable String why) {
         System.err.println(why);
         Runtime.getRuntime().halt(code.code());
     }
 
-    /** Ends the process at once: what it holds in memory is not to be trusted any more. */
+    /** Exits at once, without a graceful shutdown, because the state in memory can no longer be trusted. */
     private static void fatal(ExitCode code, String what, Throwable cause) {
         try {
-            log().error("{}; the process ends with code {}", what, code.code(), cause);
+            log().error("{}; exiting with code {}", what, code.code(), cause);
         } finally {
             Runtime.getRuntime().halt(code.code());
         }
     }
 
+    /** Not a constant, because no logger may be created before {@link Logging#configure}. */
     private static Logger log() {
         return LoggerFactory.getLogger(Main.class);
     }

@@ -11,6 +11,8 @@ import dev.quorate.ensemble.admin.RecoverCommand;
 import dev.quorate.ensemble.admin.SettingsCommand;
 import dev.quorate.ensemble.config.Config;
 import dev.quorate.ensemble.config.LiveSettings;
+import dev.quorate.ensemble.lifecycle.DeferredExecutor;
+import dev.quorate.ensemble.lifecycle.GracefulShutdown;
 import dev.quorate.ensemble.member.Loop;
 import dev.quorate.ensemble.member.Member;
 import dev.quorate.ensemble.member.port.DiskWatermark;
@@ -27,6 +29,8 @@ import dev.quorate.ensemble.storage.io.LogThread;
 import dev.quorate.ensemble.storage.io.NioDisk;
 import dev.quorate.ensemble.storage.meta.PeerWatermarkFile;
 import dev.quorate.ensemble.storage.io.StorageSettings;
+import dev.quorate.ensemble.system.SystemClock;
+import dev.quorate.ensemble.system.SystemRandom;
 import dev.quorate.ensemble.tree.Levels;
 import dev.quorate.ensemble.wire.TxnCodec;
 import dev.quorate.ensemble.zab.ForcedRecoveryResult;
@@ -43,13 +47,13 @@ import java.util.function.LongConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** All parts of a member, put together. */
+/** Creates the components of one member, connects them, and starts and stops them in order. */
 public final class Server implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Server.class);
     private static final int ANSWER_TIMEOUT_MS = 5000;
     private static final int COMMAND_LIMIT_MS = 30_000;
-    private static final int ANSWER_MS = 200;
-    /** Clients are read up to twice the limit: what takes more is of those that have left. */
+    private static final int RESTART_DELAY_MS = 200;
+    /** Connected clients can have twice the outstanding limit in flight. Any more is from closed connections. */
     private static final int UNAPPLIED_PER_OUTSTANDING = 3;
 
     private final BuildInfo build;
@@ -65,19 +69,19 @@ public final class Server implements AutoCloseable {
     private final int drainMs;
     private final DiskRollbackDetector witness;
     private final CompletableFuture<Restart> restart = new CompletableFuture<>();
-    private volatile boolean leaving;
+    private volatile boolean shuttingDown;
 
-    /** Ends the process; does not return. */
+    /** Terminates the process. Does not return. */
     interface Fatal {
-        void end(ExitCode code, String what, Throwable cause);
+        void exit(ExitCode code, String what, Throwable cause);
     }
 
-    /** Ends this server, and changes which data the next one finds. */
+    /** Stops this server and changes the data directory for the server that replaces it in this process. */
     interface Restart {
         void prepare(Config config) throws IOException;
     }
 
-    /** A port that can't be listened on. */
+    /** Thrown when the server cannot listen on a configured port. */
     static final class PortTaken extends Exception {
         private static final long serialVersionUID = 1;
 
@@ -87,28 +91,26 @@ public final class Server implements AutoCloseable {
     }
 
     private Server(Config config, Function<LongConsumer, Disk> disk, Fatal fatal) throws IOException {
-        // First of all: the network's classes take longer than all that is done until it is needed.
-        var networkReady = Meanwhile.start("network-start", () -> new Network(config.networkThreads()));
         build = BuildInfo.load();
         var random = new SystemRandom();
-        // The loop and the member need each other; nothing is posted before the loop is there.
+        // The loop and the member depend on each other. No component posts before the loop exists.
         var posted = new DeferredExecutor();
         var files = disk.apply(fsyncNs::record);
         storage = FileStorage.open(files, new LogThread("log"), posted::execute, storageSettings(config, random));
         witness = new DiskRollbackDetector(new PeerWatermarkFile(files, config.data().dataDir().toString()),
                 DiskWatermark.begun(config.identity().id(), storage.identity(), random.nextLong()),
                 () -> posted.execute(this::tellKept), this::outdated);
-        network = networkReady.join();
+        network = new Network(config.networkThreads());
         transport = new PeerTransport(network, config.peers(), witness.lives(), posted, storage::isFull);
-        live = new LiveSettings(config.live(), this::changed);
+        live = new LiveSettings(config.live(), this::onSettingsChanged);
         member = new Member(memberSettings(config, live, this::clientPort), peerSettings(config), storage, transport,
                 new SystemClock(),
                 random,
-                // What the member says to its peers on leaving is sent first.
+                // Queue the exit behind the member's last messages to its peers.
                 (what, cause) -> network.loop()
-                        .execute(() -> fatal.end(ExitCode.STORAGE_FAULT, "the disk failed: " + what, cause)));
-        loop = new Loop(member, network.loop(), death -> fatal.end(ExitCode.ofDeath(death), "the loop died", death));
-        posted.loop = loop;
+                        .execute(() -> fatal.exit(ExitCode.STORAGE_FAULT, "Disk failure: " + what, cause)));
+        loop = new Loop(member, network.loop(), failure -> fatal.exit(ExitCode.forUncaught(failure), "The loop failed", failure));
+        posted.bind(loop::post);
         storage.listen(member.disk());
         var ask = new AskLoop(posted, this::observe, ANSWER_TIMEOUT_MS);
         var words = new FourLetterWords(ask, live::words, () -> config.settings(live.now(), clientPort()),
@@ -121,14 +123,14 @@ public final class Server implements AutoCloseable {
     /**
      * Starts a member. It serves clients as soon as it is in a quorum.
      *
-     * @throws PortTaken when it can't listen where it should
-     * @throws IOException when its data can't be opened; {@code DataRefused} when it is not its to use
+     * @throws PortTaken if a configured port cannot be bound
+     * @throws IOException if the data cannot be opened; {@code DataRefused} if this member must not use it
      */
     static Server start(Config config, Fatal fatal) throws IOException, PortTaken {
         return start(config, NioDisk::new, fatal);
     }
 
-    /** @param disk makes the disk, which tells how long each fsync took, in nanoseconds */
+    /** @param disk creates the disk, given a consumer for the duration of each fsync in nanoseconds */
     static Server start(Config config, Function<LongConsumer, Disk> disk, Fatal fatal)
             throws IOException, PortTaken {
         config.warnings().forEach(LOG::warn);
@@ -137,29 +139,28 @@ public final class Server implements AutoCloseable {
         server.loop.start();
         server.loop.post(server.member::start);
         server.witness.start();
-        LOG.info("member {} of {} runs, version {}: clients at {}, data in {}", config.identity().id(),
-                Math.max(1, config.servers().size()), server.build.version(), config.clientAddress(),
-                config.data().dataDir());
+        LOG.info("Started member {}: version={}, {}", config.identity().id(), server.build.version(),
+                config.summary());
         return server;
     }
 
     /**
-     * Not ready from now on. Hands leadership over, serves clients a last moment, then accepts nobody any more,
-     * finishes what is being written, and lets go of the data.
+     * Shuts down gracefully: reports not ready, hands leadership over, drains the clients, closes the ports, finishes
+     * pending disk writes and unlocks the data directory.
      */
     @Override
     public void close() {
         try {
-            LOG.info("this member ends");
-            leaving = true;
-            new GracefulShutdown(loop::post, this::observe, member::handOver).leave(drainMs);
-            end();
+            LOG.info("Shutting down");
+            shuttingDown = true;
+            new GracefulShutdown(loop::post, this::observe, member::handOver).run(drainMs);
+            stop();
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
         }
     }
 
-    private void end() {
+    private void stop() {
         try {
             loop.stop();
             http.close();
@@ -186,12 +187,12 @@ public final class Server implements AutoCloseable {
         }
     }
 
-    /** What may be changed while it runs. */
+    /** Returns the settings that can change at run time. */
     public LiveSettings settings() {
         return live;
     }
 
-    private void changed(Config.Live now) {
+    private void onSettingsChanged(Config.Live now) {
         clients.connectionsPerAddress(now.maxClientCnxns());
     }
 
@@ -203,7 +204,7 @@ public final class Server implements AutoCloseable {
         clients.follow(port);
     }
 
-    /** The thread that owns the member. */
+    /** Returns the loop that owns the member. */
     Loop loop() {
         return loop;
     }
@@ -212,7 +213,7 @@ public final class Server implements AutoCloseable {
         var metrics = new Metrics();
         metrics.addTiming("fsynctime", fsyncNs);
         metrics.addCounter("peer_messages_unwritable",
-                "Messages to other members that could not be written; each ended its link.",
+                "Messages to other members that could not be encoded. Each one closed its connection.",
                 transport.counters()::unwritable);
         var pages = new AdminPages(ask, metrics, live::given, build.version(), Levels.KNOWN.highest());
         var membership = new MembershipCommands(member::submit);
@@ -236,16 +237,16 @@ public final class Server implements AutoCloseable {
 
     private void recover(List<Integer> lost, CompletableFuture<ForcedRecoveryResult> answer) {
         member.recover(lost, answer);
-        var unused = answer.thenAccept(survival -> {
-            if (survival instanceof ForcedRecoveryResult.Restorable) {
-                // Whoever asked is to hear of it before this member ends.
-                restart.completeOnTimeout(this::restore, ANSWER_MS, TimeUnit.MILLISECONDS);
+        var unused = answer.thenAccept(result -> {
+            if (result instanceof ForcedRecoveryResult.Restorable) {
+                // Delay the restart so that the caller receives the response first.
+                restart.completeOnTimeout(this::restore, RESTART_DELAY_MS, TimeUnit.MILLISECONDS);
             }
         });
     }
 
     private void restore(Config config) throws IOException {
-        LOG.warn("this member starts again, with the data that it had set aside");
+        LOG.warn("Restarting with the quarantined data restored");
         close();
         FileStorage.putBackSetAside(new NioDisk(unusedNs -> {}), storageSettings(config, new SystemRandom()));
     }
@@ -264,24 +265,24 @@ public final class Server implements AutoCloseable {
 
     private void setAside(Config config, String why) throws IOException {
         LOG.warn("{}: this member sets it aside, and starts again without a vote", why);
-        end(); // with such data it hands nothing over, and serves nobody a last moment
+        stop(); // with such data it hands nothing over, and serves nobody a last moment
         FileStorage.setAsideOutdated(new NioDisk(unusedNs -> {}), storageSettings(config, new SystemRandom()), why);
     }
 
-    /** Runs this, in a thread that keeps the process alive, when the member has to start again with other data. */
-    void whenToRestart(Consumer<Restart> run) {
+    /** Calls {@code run} on a non-daemon thread when the member must restart with different data. */
+    void onRestartRequired(Consumer<Restart> run) {
         var unused = restart
                 .thenAccept(how -> Thread.ofPlatform().name("restart").daemon(false).start(() -> run.accept(how)));
     }
 
-    /** On the loop. */
+    /** Must be called on the loop. */
     Observation observe() {
         var traffic = clients.traffic();
         return new Observation(member.status(),
                 new Observation.Traffic(traffic.connections(), clients.outstanding(), traffic.packetsReceived(),
                         traffic.packetsSent(), traffic.rejected(), traffic.malformed(), traffic.tooLarge(),
                         traffic.slowClosed(), traffic.latencyNs()),
-                leaving);
+                shuttingDown);
     }
 
     private static StorageSettings storageSettings(Config config, SystemRandom random) {

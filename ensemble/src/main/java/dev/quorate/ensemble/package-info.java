@@ -1,3 +1,3 @@
-/** The server's wiring: {@code Main} and {@code Config}. Every limit and setting is a named field of {@code Config}. */
+/** The entry point of the server. {@code Main} runs the process, and {@code Server} wires the components together. */
 @org.jspecify.annotations.NullMarked
 package dev.quorate.ensemble;

@@ -10,44 +10,48 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 
-/** The packages of the server and the arrows between them. */
+/** Checks the allowed dependencies between the packages of the server. */
 class BoundariesTest {
     private static final String ROOT = "dev.quorate.ensemble";
     private static final JavaClasses CLASSES = importClasses();
 
-    /** What the rules ask of classes of others are their names: so those are not read. */
+    /** The rules need only the names of library classes, so those classes are not imported. */
     private static JavaClasses importClasses() {
         ArchConfiguration.get().setResolveMissingDependenciesFromClassPath(false);
         return new ClassFileImporter().importPath(Path.of("target", "classes"));
     }
 
     @Test
-    void arrowsPointInward() {
-        layeredArchitecture().consideringOnlyDependenciesInLayers()
-                .layer("main").definedBy(ROOT).layer("net").definedBy(ROOT + ".net..").layer("storage")
-                .definedBy(ROOT + ".storage..").layer("rehearsal").definedBy(ROOT + ".rehearsal..").layer("admin")
-                .definedBy(ROOT + ".admin..").layer("member")
-                .definedBy(ROOT + ".member..").layer("wire").definedBy(ROOT + ".wire..").layer("tree")
-                .definedBy(ROOT + ".tree..").layer("zab").definedBy(ROOT + ".zab..").withOptionalLayers(true)
-                .whereLayer("main").mayNotBeAccessedByAnyLayer().whereLayer("net").mayOnlyBeAccessedByLayers("main")
-                .whereLayer("rehearsal").mayOnlyBeAccessedByLayers("main").whereLayer("storage")
-                .mayOnlyBeAccessedByLayers("main", "rehearsal").whereLayer("admin")
-                .mayOnlyBeAccessedByLayers("main").whereLayer("member")
-                .mayOnlyBeAccessedByLayers("main", "rehearsal", "net", "storage", "admin").whereLayer("wire")
-                .mayOnlyBeAccessedByLayers("main", "rehearsal", "net", "storage", "admin", "member").whereLayer("tree")
-                .mayOnlyBeAccessedByLayers("main", "rehearsal", "net", "storage", "admin", "member", "wire")
+    void dependenciesPointInward() {
+        layeredArchitecture().consideringOnlyDependenciesInLayers().withOptionalLayers(true)
+                .layer("main").definedBy(ROOT, ROOT + ".lifecycle..", ROOT + ".system..", ROOT + ".logging..",
+                        ROOT + ".config..")
+                .layer("net").definedBy(ROOT + ".net..")
+                .layer("storage").definedBy(ROOT + ".storage..")
+                .layer("admin").definedBy(ROOT + ".admin..")
+                .layer("member").definedBy(ROOT + ".member..")
+                .layer("wire").definedBy(ROOT + ".wire..")
+                .layer("tree").definedBy(ROOT + ".tree..")
+                .layer("zab").definedBy(ROOT + ".zab..")
+                .whereLayer("main").mayNotBeAccessedByAnyLayer()
+                .whereLayer("net").mayOnlyBeAccessedByLayers("main")
+                .whereLayer("storage").mayOnlyBeAccessedByLayers("main")
+                .whereLayer("admin").mayOnlyBeAccessedByLayers("main")
+                .whereLayer("member").mayOnlyBeAccessedByLayers("main", "net", "storage", "admin")
+                .whereLayer("wire").mayOnlyBeAccessedByLayers("main", "net", "storage", "admin", "member")
+                .whereLayer("tree").mayOnlyBeAccessedByLayers("main", "net", "storage", "admin", "member", "wire")
                 .whereLayer("zab")
-                .mayOnlyBeAccessedByLayers("main", "rehearsal", "net", "storage", "admin", "member", "wire", "tree")
+                .mayOnlyBeAccessedByLayers("main", "net", "storage", "admin", "member", "wire", "tree")
                 .check(CLASSES);
     }
 
     @Test
-    void noRings() {
+    void packagesHaveNoCycles() {
         slices().matching(ROOT + ".(*)..").should().beFreeOfCycles().check(CLASSES);
     }
 
     @Test
-    void theCoreKnowsOnlyTheLanguage() {
+    void coreDependsOnlyOnBasicJdkPackages() {
         noClasses().that().resideInAnyPackage(ROOT + ".zab..",
                 ROOT + ".tree..").should().dependOnClassesThat()
                 .resideOutsideOfPackages(ROOT + ".zab..", ROOT + ".tree..",
@@ -59,7 +63,7 @@ class BoundariesTest {
     }
 
     @Test
-    void theCoreHasNoClockThreadOrRandomness() {
+    void coreHasNoClockThreadOrRandomness() {
         noClasses().that()
                 .resideInAnyPackage(ROOT + ".zab..", ROOT + ".tree..").should().dependOnClassesThat()
                 .haveFullyQualifiedName("java.lang.Thread").orShould().dependOnClassesThat()
@@ -72,7 +76,7 @@ class BoundariesTest {
     }
 
     @Test
-    void onlyTheNetworkKnowsChannels() {
+    void onlyNetworkCodeUsesNettyChannels() {
         noClasses().that().resideOutsideOfPackages(ROOT + ".net..",
                 ROOT + ".admin..", ROOT).should().dependOnClassesThat()
                 .resideInAnyPackage("io.netty.channel..", "io.netty.handler..", "io.netty.bootstrap..").check(CLASSES);

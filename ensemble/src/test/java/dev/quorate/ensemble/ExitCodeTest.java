@@ -22,8 +22,8 @@ class ExitCodeTest {
         var found = new Txn(new Origin(0, 0, 0), 1, Caller.ENSEMBLE,
                 new Command.Found(later, "c", Bytes.utf8("key"), members));
         Throwable death = catchThrowable(() -> new DataTree(event -> {}, Levels.KNOWN).apply(1, 1, found));
-        assertThat(ExitCode.ofDeath(death)).isEqualTo(ExitCode.BUILD_TOO_OLD);
-        assertThat(ExitCode.ofDeath(new OutOfMemoryError("direct"))).isEqualTo(ExitCode.OUT_OF_MEMORY);
-        assertThat(ExitCode.ofDeath(new IllegalStateException("a bug"))).isEqualTo(ExitCode.INTERNAL);
+        assertThat(ExitCode.forUncaught(death)).isEqualTo(ExitCode.BUILD_TOO_OLD);
+        assertThat(ExitCode.forUncaught(new OutOfMemoryError("direct"))).isEqualTo(ExitCode.OUT_OF_MEMORY);
+        assertThat(ExitCode.forUncaught(new IllegalStateException("a bug"))).isEqualTo(ExitCode.INTERNAL);
     }
 }

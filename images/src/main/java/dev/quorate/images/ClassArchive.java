@@ -1,31 +1,37 @@
 package dev.quorate.images;
 
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.jar.JarEntry;
+import java.util.jar.JarFile;
 
 /**
- * The archive from which a JVM maps its classes, parsed and linked. It is made of a list of classes that is kept with
- * the sources ({@code bin/record-classes} writes it): what a run happens to load differs from run to run, and images
- * would, too. A class that the list lacks is loaded the slow way, one that it has too many is left out.
+ * Creates the class data sharing archive of an image, from which the JVM maps classes instead of parsing them. The
+ * class list is derived from the JDK and the jars, not from a training run, so that every build has the same archive.
  */
 final class ClassArchive {
     private ClassArchive() {}
 
-    /** The list that is kept for a product. */
-    static String list(Product product) throws IOException {
-        try (InputStream list = ClassArchive.class.getResourceAsStream(product.id() + ".classes")) {
-            return list == null ? "" : new String(list.readAllBytes(), StandardCharsets.UTF_8);
+    /** Returns the JDK's default class list, followed by every class in the jars if the product archives those. */
+    private static List<String> classList(Staged staged, Product product) throws IOException {
+        var classes = new ArrayList<>(Files.readAllLines(staged.javaHome().resolve("lib/classlist")));
+        if (product.archiveJars()) {
+            for (var jar : staged.jars()) {
+                try (var contents = new JarFile(jar.toFile())) {
+                    contents.stream().map(JarEntry::getName)
+                            .filter(name -> name.endsWith(".class") && !name.contains("-")) // no META-INF, no *-info
+                            .map(name -> name.substring(0, name.lastIndexOf('.'))).sorted().forEach(classes::add);
+                }
+            }
         }
+        return classes;
     }
 
-    /** Writes the archive of the staged product's classes; the same list and jars give the same archive. */
     static void write(Staged staged, Product product, Path work) throws IOException, InterruptedException {
-        var list = Files.writeString(work.resolve("classes"), list(product));
+        var list = Files.write(work.resolve("classes"), classList(staged, product));
         var log = work.resolve("dump.log");
         var command = new ArrayList<>(List.of(java(staged), "-Xshare:dump", "-XX:SharedClassListFile=" + list,
                 "-XX:SharedArchiveFile=" + staged.archive(), "-Xmx256m", "-Xms256m"));
@@ -33,7 +39,7 @@ final class ClassArchive {
         var dump = new ProcessBuilder(command).directory(staged.root().toFile()).redirectErrorStream(true)
                 .redirectOutput(log.toFile()).start();
         if (dump.waitFor() != 0 || !Files.exists(staged.archive())) {
-            throw new IllegalStateException("the JVM made no archive of its classes:\n" + Files.readString(log));
+            throw new IllegalStateException("The JVM did not create the class archive:\n" + Files.readString(log));
         }
     }
 

@@ -1,11 +1,8 @@
 package dev.quorate.images;
 
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.regex.Pattern;
 import java.util.spi.ToolProvider;
 
 /** The Java runtime of an image: the modules that are needed, and the flags that hold without being given. */
@@ -18,7 +15,7 @@ final class JavaRuntime {
      * @param modules what the program names; what those need comes with them
      * @param options what the JVM does unless its environment or command line says otherwise
      */
-    static void link(Path folder, List<String> modules, List<String> options) throws IOException {
+    static void link(Path folder, List<String> modules, List<String> options) {
         var jlink = ToolProvider.findFirst("jlink")
                 .orElseThrow(() -> new IllegalStateException("no jlink here: build with a JDK, not with a JRE"));
         warnOfAnotherJdk();
@@ -31,10 +28,6 @@ final class JavaRuntime {
         if (code != 0) {
             throw new IllegalStateException("jlink ended with " + code + ", see above");
         }
-        var security = folder.resolve("conf/security/java.security");
-        // Pods move between addresses: a name is worth what its server says now.
-        Files.writeString(security, withHmacEarly(Files.readString(security))
-                + "networkaddress.cache.ttl=0\nnetworkaddress.cache.negative.ttl=0\n");
     }
 
     /** The runtime is cut from the JDK that builds, and nothing here runs it on the base. */
@@ -45,14 +38,5 @@ final class JavaRuntime {
                     + " image; the JDK of a Linux distribution needs zlib and libstdc++, too, and does not start"
                     + " without. Build with Temurin 25, or name a base that has them by -DBASE=.");
         }
-    }
-
-    /**
-     * Providers are set up in their order until one has the algorithm. The one for HMAC changes places with the one for
-     * RSA signatures, so that a member sets up neither elliptic curves nor TLS. They have no algorithm in common.
-     */
-    private static String withHmacEarly(String security) {
-        return Pattern.compile("(?m)^(security\\.provider\\.\\d+=)(SunJCE|SunRsaSign)$").matcher(security)
-                .replaceAll(line -> line.group(2).equals("SunJCE") ? "$1SunRsaSign" : "$1SunJCE");
     }
 }

@@ -44,7 +44,7 @@ public final class Main {
         var time = Instant.parse(get("timestamp"));
         var module = path("root").resolve(product.id());
         var staged = Staged.of(work.resolve("root"), module.resolve("target"), product, get("version"), time);
-        JavaRuntime.link(staged.javaHome(), product.modules(), product.allOptions(module));
+        JavaRuntime.link(staged.javaHome(), product.modules(), product.options());
         ClassArchive.write(staged, product, work);
         var name = "quorate/" + product.id() + ":" + get("version");
         var tar = path("output").resolve(product.id() + ".tar");

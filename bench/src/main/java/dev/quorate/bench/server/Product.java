@@ -16,8 +16,7 @@ public enum Product {
 
         @Override
         List<String> ownFlags() {
-            return List.of("-Dquorate.bind=" + Members.HOST, "--sun-misc-unsafe-memory-access=allow",
-                    "@" + BUILT.resolve("../../ensemble/src/main/compiler.options"));
+            return List.of("-Dquorate.bind=" + Members.HOST, "--sun-misc-unsafe-memory-access=allow");
         }
     },
 

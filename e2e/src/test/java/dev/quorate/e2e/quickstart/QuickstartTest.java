@@ -35,7 +35,7 @@ class QuickstartTest {
                 ProcessHandle.current().info().command().orElse("java"), "-XX:+UseSerialGC",
                 "-XX:TieredStopAtLevel=1", "--sun-misc-unsafe-memory-access=allow",
                 "-Dquorate.archive=" + System.getProperty("quorate.archive", ""),
-                "-Dquorate.classes=" + System.getProperty("quorate.classes", ""), "-cp", ServerClasses.path(),
+                "-cp", ServerClasses.path(),
                 Quickstart.class.getName(), "--data", folder.resolve("data").toString(), file.toString())
                 .redirectErrorStream(true).redirectOutput(output().toFile()).start();
     }

@@ -95,6 +95,20 @@ public record Config(Identity identity, List<ServerLine> servers, Ports ports, D
         }
     }
 
+    /** Describes the settings that an administrator looks for first, for the start-up log line. Has no secrets. */
+    public String summary() {
+        var admin = ports.admin();
+        var peer = peers.listen();
+        return "members=" + (servers.isEmpty() ? List.of(identity.id()) : servers.stream().map(ServerLine::id).toList())
+                + ", clientAddress=" + clientAddress()
+                + ", peerPort=" + (peer == null ? "none" : peer.getPort())
+                + ", adminPort=" + (admin == null ? "none" : admin.getPort())
+                + ", dataDir=" + data.dataDir() + ", dataLogDir=" + data.dataLogDir()
+                + ", maxHeapMiB=" + (Runtime.getRuntime().maxMemory() >> 20)
+                + ", sessionTimeoutMs=" + sessions.minTimeoutMs() + ".." + sessions.maxTimeoutMs()
+                + ", peerTimeoutMs=" + peers.timeoutMs() + ", noQuorumLimitMs=" + sessions.noQuorumLimitMs();
+    }
+
     /** {@code host:port} at which clients reach this member. */
     public String clientAddress() {
         return ServerLine.address(ports.advertisedHost(), ports.client().getPort());

@@ -9,7 +9,6 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
-import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -17,7 +16,6 @@ import org.slf4j.LoggerFactory;
  * starts again has those of its zoo.cfg.
  */
 public final class LiveSettings implements SettingsCommand.Live {
-    private static final Logger LOG = LoggerFactory.getLogger(LiveSettings.class);
     private static final Set<ConfigKey> KEYS = EnumSet.of(ConfigKey.MAX_CLIENT_CNXNS, ConfigKey.SNAP_COUNT,
             ConfigKey.WORDS);
 
@@ -87,7 +85,7 @@ public final class LiveSettings implements SettingsCommand.Live {
             file.throwProblems();
             now = next;
             changed.accept(next);
-            LOG.info("settings that are given from now on: {}", next.given());
+            LoggerFactory.getLogger(LiveSettings.class).info("settings that are given from now on: {}", next.given());
             return "";
         } catch (ConfigException refused) {
             return String.valueOf(refused.getMessage()).replace("\n", "; ");

@@ -1,2 +1,3 @@
-/** Logging support: rate limiting and escaping of untrusted text. Depends on no other package of the server. */
+/** Configures the log level and the log format of the server process. */
+@org.jspecify.annotations.NullMarked
 package dev.quorate.ensemble.logging;

@@ -1,10 +1,10 @@
-package dev.quorate.ensemble;
+package dev.quorate.ensemble.system;
 
 import dev.quorate.ensemble.member.port.RandomSource;
 import java.security.SecureRandom;
 
-/** Cryptographically strong randomness. */
-final class SystemRandom implements RandomSource {
+/** Provides cryptographically strong random numbers. */
+public final class SystemRandom implements RandomSource {
     private final SecureRandom random = new SecureRandom();
 
     @Override

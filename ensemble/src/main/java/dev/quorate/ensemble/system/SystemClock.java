@@ -1,9 +1,9 @@
-package dev.quorate.ensemble;
+package dev.quorate.ensemble.system;
 
 import dev.quorate.ensemble.member.port.Clock;
 
-/** The clocks of this machine. */
-final class SystemClock implements Clock {
+/** Reads the monotonic clock and the wall clock of the operating system. */
+public final class SystemClock implements Clock {
     @Override
     public long monotonicMs() {
         return System.nanoTime() / 1_000_000;

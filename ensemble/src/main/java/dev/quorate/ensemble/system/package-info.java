@@ -1,0 +1,3 @@
+/** Implements the clock and randomness ports with the facilities of the operating system. */
+@org.jspecify.annotations.NullMarked
+package dev.quorate.ensemble.system;
