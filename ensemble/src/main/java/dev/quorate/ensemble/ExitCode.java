@@ -1,6 +1,6 @@
 package dev.quorate.ensemble;
 
-import dev.quorate.ensemble.tree.model.UnknownLevel;
+import dev.quorate.ensemble.tree.model.UnknownFeatureLevelException;
 
 /** The exit codes of the server process. */
 enum ExitCode {
@@ -32,7 +32,7 @@ enum ExitCode {
     /** Returns the exit code for an exception that terminated a thread. */
     static ExitCode forUncaught(Throwable failure) {
         return switch (failure) {
-            case UnknownLevel later -> BUILD_TOO_OLD;
+            case UnknownFeatureLevelException later -> BUILD_TOO_OLD;
             // ExitOnOutOfMemoryError does not cover direct memory.
             case OutOfMemoryError full -> OUT_OF_MEMORY;
             default -> INTERNAL;

@@ -3,7 +3,7 @@ package dev.quorate.ensemble;
 import dev.quorate.ensemble.config.Config;
 import dev.quorate.ensemble.config.ConfigException;
 import dev.quorate.ensemble.logging.Logging;
-import dev.quorate.ensemble.storage.DataRefused;
+import dev.quorate.ensemble.storage.UnusableDataDirException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.Security;
@@ -50,7 +50,7 @@ public final class Main {
             start.run();
         } catch (ConfigException bad) {
             exit(ExitCode.USAGE, bad.getMessage());
-        } catch (DataRefused refused) {
+        } catch (UnusableDataDirException refused) {
             exit(ExitCode.DATA_REFUSED, refused.getMessage());
         } catch (Server.PortTaken taken) {
             exit(ExitCode.USAGE, taken.getMessage());

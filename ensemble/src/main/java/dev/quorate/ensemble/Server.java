@@ -16,22 +16,22 @@ import dev.quorate.ensemble.lifecycle.GracefulShutdown;
 import dev.quorate.ensemble.member.Loop;
 import dev.quorate.ensemble.member.Member;
 import dev.quorate.ensemble.member.port.DiskWatermark;
-import dev.quorate.ensemble.member.port.MemberSettings;
 import dev.quorate.ensemble.member.port.MemberSettings.ServerLine;
+import dev.quorate.ensemble.member.port.MemberSettings;
 import dev.quorate.ensemble.metrics.Histogram;
 import dev.quorate.ensemble.net.Network;
 import dev.quorate.ensemble.net.client.ClientServer;
 import dev.quorate.ensemble.net.http.HttpServer;
 import dev.quorate.ensemble.net.peer.PeerTransport;
-import dev.quorate.ensemble.storage.io.Disk;
 import dev.quorate.ensemble.storage.FileStorage;
+import dev.quorate.ensemble.storage.io.Disk;
 import dev.quorate.ensemble.storage.io.LogThread;
 import dev.quorate.ensemble.storage.io.NioDisk;
-import dev.quorate.ensemble.storage.meta.PeerWatermarkFile;
 import dev.quorate.ensemble.storage.io.StorageSettings;
+import dev.quorate.ensemble.storage.meta.PeerWatermarkFile;
 import dev.quorate.ensemble.system.SystemClock;
 import dev.quorate.ensemble.system.SystemRandom;
-import dev.quorate.ensemble.tree.Levels;
+import dev.quorate.ensemble.tree.FeatureLevels;
 import dev.quorate.ensemble.wire.TxnCodec;
 import dev.quorate.ensemble.zab.ForcedRecoveryResult;
 import dev.quorate.ensemble.zab.PeerSettings;
@@ -111,7 +111,7 @@ public final class Server implements AutoCloseable {
                         .execute(() -> fatal.exit(ExitCode.STORAGE_FAULT, "Disk failure: " + what, cause)));
         loop = new Loop(member, network.loop(), failure -> fatal.exit(ExitCode.forUncaught(failure), "The loop failed", failure));
         posted.bind(loop::post);
-        storage.listen(member.disk());
+        storage.setListener(member.disk());
         var ask = new AskLoop(posted, this::observe, ANSWER_TIMEOUT_MS);
         var words = new FourLetterWords(ask, live::words, () -> config.settings(live.now(), clientPort()),
                 build.zooKeeperText());
@@ -215,7 +215,7 @@ public final class Server implements AutoCloseable {
         metrics.addCounter("peer_messages_unwritable",
                 "Messages to other members that could not be encoded. Each one closed its connection.",
                 transport.counters()::unwritable);
-        var pages = new AdminPages(ask, metrics, live::given, build.version(), Levels.KNOWN.highest());
+        var pages = new AdminPages(ask, metrics, live::given, build.version(), FeatureLevels.SUPPORTED.highest());
         var membership = new MembershipCommands(member::submit);
         var commands = new AdminCommands(ask, adminToken, COMMAND_LIMIT_MS,
                 Map.of("/v1/handover", AdminCommands.handOver(member::handOver), "/v1/reconfig", membership::reconfig,
@@ -248,7 +248,7 @@ public final class Server implements AutoCloseable {
     private void restore(Config config) throws IOException {
         LOG.warn("Restarting with the quarantined data restored");
         close();
-        FileStorage.putBackSetAside(new NioDisk(unusedNs -> {}), storageSettings(config, new SystemRandom()));
+        FileStorage.restoreQuarantined(new NioDisk(unusedNs -> {}), storageSettings(config, new SystemRandom()));
     }
 
     private void tellKept() {
@@ -266,7 +266,7 @@ public final class Server implements AutoCloseable {
     private void setAside(Config config, String why) throws IOException {
         LOG.warn("{}: this member sets it aside, and starts again without a vote", why);
         stop(); // with such data it hands nothing over, and serves nobody a last moment
-        FileStorage.setAsideOutdated(new NioDisk(unusedNs -> {}), storageSettings(config, new SystemRandom()), why);
+        FileStorage.quarantineOutdated(new NioDisk(unusedNs -> {}), storageSettings(config, new SystemRandom()), why);
     }
 
     /** Calls {@code run} on a non-daemon thread when the member must restart with different data. */
@@ -315,6 +315,6 @@ public final class Server implements AutoCloseable {
                 Math.max(1, timeoutMs / 10), timeoutMs, config.sessions().noQuorumLimitMs(),
                 live::snapCount, config.sessions().containerCheckMs(), config.sessions().maxUnapplied(),
                 UNAPPLIED_PER_OUTSTANDING * config.clients().requests().totalBytes(),
-                config.sessions().reads(), config.reconfigEnabled(), clientPort, config.superDigest(), Levels.KNOWN);
+                config.sessions().reads(), config.reconfigEnabled(), clientPort, config.superDigest(), FeatureLevels.SUPPORTED);
     }
 }

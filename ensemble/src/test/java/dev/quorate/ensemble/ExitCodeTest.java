@@ -2,9 +2,8 @@ package dev.quorate.ensemble;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
-
 import dev.quorate.ensemble.tree.DataTree;
-import dev.quorate.ensemble.tree.Levels;
+import dev.quorate.ensemble.tree.FeatureLevels;
 import dev.quorate.ensemble.tree.model.Bytes;
 import dev.quorate.ensemble.tree.model.Caller;
 import dev.quorate.ensemble.tree.model.Command;
@@ -17,11 +16,11 @@ import org.junit.jupiter.api.Test;
 class ExitCodeTest {
     @Test
     void aBuildThatIsTooOldForTheLevelSaysSo() {
-        int later = Levels.KNOWN.highest() + 1;
+        int later = FeatureLevels.SUPPORTED.highest() + 1;
         var members = List.of(new ConfigMember(1, 11, true, "a:2888:3888"));
         var found = new Txn(new Origin(0, 0, 0), 1, Caller.ENSEMBLE,
-                new Command.Found(later, "c", Bytes.utf8("key"), members));
-        Throwable death = catchThrowable(() -> new DataTree(event -> {}, Levels.KNOWN).apply(1, 1, found));
+                new Command.Bootstrap(later, "c", Bytes.utf8("key"), members));
+        Throwable death = catchThrowable(() -> new DataTree(event -> {}, FeatureLevels.SUPPORTED).apply(1, 1, found));
         assertThat(ExitCode.forUncaught(death)).isEqualTo(ExitCode.BUILD_TOO_OLD);
         assertThat(ExitCode.forUncaught(new OutOfMemoryError("direct"))).isEqualTo(ExitCode.OUT_OF_MEMORY);
         assertThat(ExitCode.forUncaught(new IllegalStateException("a bug"))).isEqualTo(ExitCode.INTERNAL);

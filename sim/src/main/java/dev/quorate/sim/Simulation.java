@@ -2,7 +2,7 @@ package dev.quorate.sim;
 
 import dev.quorate.ensemble.member.Status;
 import dev.quorate.ensemble.tree.model.Outcome;
-import dev.quorate.ensemble.wire.MalformedPacket;
+import dev.quorate.ensemble.wire.MalformedPacketException;
 import dev.quorate.ensemble.wire.TxnCodec;
 import dev.quorate.ensemble.zab.Configuration;
 import dev.quorate.ensemble.zab.Entry;
@@ -94,7 +94,7 @@ public final class Simulation {
         public String toString() {
             try {
                 return Zxid.text(entry.zxid()) + " " + TxnCodec.decode(entry.payload());
-            } catch (MalformedPacket malformed) {
+            } catch (MalformedPacketException malformed) {
                 return Zxid.text(entry.zxid()) + " malformed: " + malformed.getMessage();
             }
         }

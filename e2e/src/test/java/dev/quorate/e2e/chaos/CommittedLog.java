@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.e2e.process.DataFolders;
 import dev.quorate.ensemble.member.port.Storage;
-import dev.quorate.ensemble.storage.io.Exec;
+import dev.quorate.ensemble.storage.io.LogExecutor;
 import dev.quorate.ensemble.storage.FileStorage;
 import dev.quorate.ensemble.storage.io.NioDisk;
 import dev.quorate.ensemble.storage.io.StorageSettings;
@@ -43,7 +43,7 @@ final class CommittedLog {
         DataFolders.copy(data, copy);
         var settings = new StorageSettings(copy.toString(), copy.toString(), id, "", "", false,
                 StorageSettings.Limits.DEFAULT, () -> 1);
-        var storage = FileStorage.open(new NioDisk(), new Exec() {
+        var storage = FileStorage.open(new NioDisk(), new LogExecutor() {
             @Override
             public void execute(Runnable task) {
                 task.run();
@@ -87,7 +87,7 @@ final class CommittedLog {
     @SuppressWarnings("unchecked") // the only argument list of the one call that is looked at
     private static List<Entry> entries(FileStorage storage, Recovered found) {
         List<Entry> read = new ArrayList<>();
-        storage.listen((Storage.Listener) Proxy.newProxyInstance(Storage.Listener.class.getClassLoader(),
+        storage.setListener((Storage.Listener) Proxy.newProxyInstance(Storage.Listener.class.getClassLoader(),
                 new Class<?>[]{Storage.Listener.class}, (proxy, method, arguments) -> {
                     switch (method.getName()) {
                         case "historyRead" -> read.addAll((List<Entry>) arguments[1]);

@@ -1,7 +1,7 @@
 package dev.quorate.ensemble.admin;
 
 import dev.quorate.ensemble.member.replica.OutcomeCallback;
-import dev.quorate.ensemble.tree.model.BadServerLine;
+import dev.quorate.ensemble.tree.model.InvalidServerLineException;
 import dev.quorate.ensemble.tree.model.Command;
 import dev.quorate.ensemble.tree.model.ErrorCode;
 import dev.quorate.ensemble.tree.model.Outcome;
@@ -54,7 +54,7 @@ public final class MembershipCommands {
                     asked.number(FROM_VERSION, Command.ANY_VERSION));
             var objection = objection(command, seen.status().membership().configuration());
             return objection.isEmpty() ? submit(seen, command) : refused(objection);
-        } catch (CommandBody.Malformed | BadServerLine bad) {
+        } catch (CommandBody.Malformed | InvalidServerLineException bad) {
             return refused(String.valueOf(bad.getMessage()));
         }
     }
@@ -87,11 +87,11 @@ public final class MembershipCommands {
     }
 
     /** Why this can't be, as far as this member knows; empty when it can. */
-    private static String objection(Command.Reconfig asked, Configuration present) throws BadServerLine {
+    private static String objection(Command.Reconfig asked, Configuration present) throws InvalidServerLineException {
         var newMembers = asked.newMembers();
         var wanted = newMembers == null
-                ? ServerLines.changed(lines(present), asked.joining(), asked.leaving())
-                : ServerLines.all(newMembers);
+                ? ServerLines.applyChanges(lines(present), asked.joining(), asked.leaving())
+                : ServerLines.parseAll(newMembers);
         for (var line : wanted) {
             if (present.member(line.id()) == null && line.id() <= present.highestId()) {
                 return "number " + line.id() + " was given before, and numbers are never given again: take one above "
@@ -101,11 +101,11 @@ public final class MembershipCommands {
         return "";
     }
 
-    private static List<ServerLine> lines(Configuration present) throws BadServerLine {
+    private static List<ServerLine> lines(Configuration present) throws InvalidServerLineException {
         var lines = new ArrayList<ServerLine>();
         for (ConfigMember member : present.members()) {
             if (member.address().isEmpty()) {
-                throw new BadServerLine(
+                throw new InvalidServerLineException(
                         "member " + member.id() + " has no address yet, so others could not find it: send"
                                 + " its line alone as members first");
             }

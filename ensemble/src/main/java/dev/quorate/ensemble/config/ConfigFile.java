@@ -1,6 +1,6 @@
 package dev.quorate.ensemble.config;
 
-import dev.quorate.ensemble.tree.model.BadServerLine;
+import dev.quorate.ensemble.tree.model.InvalidServerLineException;
 import dev.quorate.ensemble.tree.model.ServerLine;
 import java.io.IOException;
 import java.io.StringReader;
@@ -105,7 +105,7 @@ final class ConfigFile {
                     if (servers.put(server.id(), server) != null) {
                         problem("server." + server.id() + " is there twice");
                     }
-                } catch (BadServerLine malformed) {
+                } catch (InvalidServerLineException malformed) {
                     problem(String.valueOf(malformed.getMessage()));
                 }
             }

@@ -3,7 +3,7 @@ package dev.quorate.ensemble.member;
 import dev.quorate.ensemble.member.leader.Leadership;
 import dev.quorate.ensemble.member.port.QuarantinedData;
 import dev.quorate.ensemble.member.port.Storage;
-import dev.quorate.ensemble.tree.model.BadServerLine;
+import dev.quorate.ensemble.tree.model.InvalidServerLineException;
 import dev.quorate.ensemble.tree.model.Caller;
 import dev.quorate.ensemble.tree.model.Command;
 import dev.quorate.ensemble.tree.model.ServerLine;
@@ -85,7 +85,7 @@ final class ForcedRecoveryRequests {
             ServerLine line = ServerLine.parse(Integer.toString(member.id()), member.address());
             return new ConfigMember(member.id(), member.incarnation(), member.voter(),
                     line.withVote(member.voter()).text());
-        } catch (BadServerLine e) {
+        } catch (InvalidServerLineException e) {
             throw new IllegalStateException("a configuration holds only lines that were understood", e);
         }
     }

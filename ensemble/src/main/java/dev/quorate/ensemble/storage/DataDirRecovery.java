@@ -1,6 +1,6 @@
 package dev.quorate.ensemble.storage;
 
-import dev.quorate.ensemble.storage.snapshot.Snapshots;
+import dev.quorate.ensemble.storage.snapshot.SnapshotStore;
 import dev.quorate.ensemble.storage.snapshot.SnapshotFormat;
 import dev.quorate.ensemble.storage.meta.PeerWatermarkFile;
 import dev.quorate.ensemble.storage.meta.EpochFile;
@@ -11,7 +11,7 @@ import dev.quorate.ensemble.storage.log.LogRun;
 import dev.quorate.ensemble.storage.log.LogRecovery;
 import dev.quorate.ensemble.storage.log.LogPoint;
 import dev.quorate.ensemble.storage.log.LogFormat;
-import dev.quorate.ensemble.storage.io.Window;
+import dev.quorate.ensemble.storage.io.ReadWindow;
 import dev.quorate.ensemble.storage.io.StorageSettings;
 import dev.quorate.ensemble.storage.io.FreeSpace;
 import dev.quorate.ensemble.storage.io.DiskFile;
@@ -31,12 +31,12 @@ import org.jspecify.annotations.Nullable;
 final class DataDirRecovery {
     private final Disk disk;
     private final StorageSettings settings;
-    private final Folders folders;
+    private final DataDirLayout folders;
     private final List<Closeable> locks;
     private final EpochFile epochFile;
-    private final Window window;
+    private final ReadWindow window;
 
-    DataDirRecovery(Disk disk, StorageSettings settings, Window window, Folders folders, List<Closeable> locks) {
+    DataDirRecovery(Disk disk, StorageSettings settings, ReadWindow window, DataDirLayout folders, List<Closeable> locks) {
         this.window = window;
         this.disk = disk;
         this.settings = settings;
@@ -65,12 +65,12 @@ final class DataDirRecovery {
 
     private RecoveredDataDir fresh() throws IOException {
         if (disk.list(settings.dataDir()).contains("version-2")) {
-            throw new DataRefused(
+            throw new UnusableDataDirException(
                     settings.dataDir() + " holds the data of an Apache ZooKeeper server, which cannot be read:"
                             + " give this member an empty folder (dataDir).");
         }
         DiskState state = DiskState.empty(settings, newIncarnation());
-        if (settings.mustBeFounded()) {
+        if (settings.ensembleBootstrapped()) {
             return emptied(state);
         }
         epochFile.write(state);
@@ -93,7 +93,7 @@ final class DataDirRecovery {
     private RecoveredDataDir beginAnew(DiskState before, String lost) throws IOException {
         new PeerWatermarkFile(disk, settings.dataDir()).delete(); // who has no data must not stop those that have some
         long number = folders.histories().isEmpty() ? 1 : folders.histories().last() + 1;
-        DiskState state = before.anew(newIncarnation(), number, settings.claimUid(), lost);
+        DiskState state = before.anew(newIncarnation(), number, settings.pvcUid(), lost);
         epochFile.write(state);
         return recover(state);
     }
@@ -101,51 +101,51 @@ final class DataDirRecovery {
     private RecoveredDataDir known(DiskState state) throws IOException {
         DiskState.Owner owner = state.owner();
         if (owner.memberId() != settings.memberId()) {
-            throw new DataRefused(
+            throw new UnusableDataDirException(
                     settings.dataDir() + " belongs to member " + owner.memberId() + ", and this is member "
                             + settings.memberId() + ": correct the id (myid, QUORATE_ID) or the folder (dataDir).");
         }
         String clusterId = settings.clusterId();
         if (!clusterId.isEmpty() && !owner.clusterId().isEmpty() && !owner.clusterId().equals(clusterId)
                 && !state.isUnused()) {
-            throw new DataRefused(
+            throw new UnusableDataDirException(
                     settings.dataDir() + " belongs to the ensemble " + owner.clusterId() + ", and this is "
                             + clusterId + ": correct the clusterId (QUORATE_CLUSTER_ID) or the folder (dataDir).");
         }
-        boolean otherClaim = !owner.claimUid().isEmpty() && !settings.claimUid().isEmpty()
-                && !owner.claimUid().equals(settings.claimUid());
+        boolean otherClaim = !owner.claimUid().isEmpty() && !settings.pvcUid().isEmpty()
+                && !owner.claimUid().equals(settings.pvcUid());
         if (otherClaim) {
             return setAside(state, "the data was written under the claim " + owner.claimUid()
-                    + ", and this is the claim " + settings.claimUid() + ": it is a copy, or an older state");
+                    + ", and this is the claim " + settings.pvcUid() + ": it is a copy, or an older state");
         }
-        if (settings.mustBeFounded() && state.isUnused() && owner.lost() == null) {
+        if (settings.ensembleBootstrapped() && state.isUnused() && owner.lost() == null) {
             return emptied(state);
         }
         LogFormat.SegmentHeader newest = state.newest();
-        if (newest != null && !folders.haveLogs(state.history())) {
-            throw new DataRefused(logIsElsewhere(state.history()));
+        if (newest != null && !folders.isLogInPlace(state.history())) {
+            throw new UnusableDataDirException(logIsElsewhere(state.history()));
         }
-        if (newest != null && folders.haveOldLogs(state.history(), newest.number())) {
-            throw new DataRefused("the log in " + folders.logs(state.history()) + " is an old one, and went on in "
-                    + folders.snapshots(state.history()) + ": take dataLogDir out again, or replace the old log by"
+        if (newest != null && folders.hasStaleLog(state.history(), newest.number())) {
+            throw new UnusableDataDirException("the log in " + folders.logDir(state.history()) + " is an old one, and went on in "
+                    + folders.snapshotDir(state.history()) + ": take dataLogDir out again, or replace the old log by"
                     + " the files \"" + Segment.PREFIX + "*\" from there.");
         }
         return recover(state);
     }
 
     private String logIsElsewhere(long history) {
-        String logs = folders.logs(history);
+        String logs = folders.logDir(history);
         return settings.dataDir().equals(settings.dataLogDir())
                 ? "the log of this member is not in " + logs + " but where dataLogDir was before: set it again. If the"
-                        + " log was moved here, delete " + logs + "/" + Folders.ELSEWHERE + "."
+                        + " log was moved here, delete " + logs + "/" + DataDirLayout.SEPARATE_LOG_MARKER + "."
                 : logs + " is not there, where this member has written its log: mount the disk of "
                         + settings.dataLogDir() + ", or correct dataLogDir. If the log is lost for good, make this"
                         + " folder: the member then gets its data from the others.";
     }
 
     private RecoveredDataDir recover(DiskState state) throws IOException {
-        Snapshots snapshots = new Snapshots(disk, folders.snapshots(state.history()));
-        String logDir = folders.logs(state.history());
+        SnapshotStore snapshots = new SnapshotStore(disk, folders.snapshotDir(state.history()));
+        String logDir = folders.logDir(state.history());
         LogRecovery.Result found = new LogRecovery(disk, logDir, window, state.newest(), state.mark(),
                 snapshots.highestZxid()).run();
         if (found.endIsLost()) {
@@ -162,7 +162,7 @@ final class DataDirRecovery {
         }
         DiskState opened = takeOver(state, found, remains, log);
         HistoryStore store = new HistoryStore(disk, settings, window, epochFile, opened,
-                new History(state.history(), log, snapshots), remains);
+                new StoredHistory(state.history(), log, snapshots), remains);
         DiskState.Owner owner = opened.owner();
         String lost = owner.lost();
         return new RecoveredDataDir(
@@ -178,14 +178,14 @@ final class DataDirRecovery {
             folders.deleteOthers(state.history());
         }
         folders.create(state.history());
-        String snapshotDir = folders.snapshots(state.history());
+        String snapshotDir = folders.snapshotDir(state.history());
         disk.delete(snapshotDir + "/" + SnapshotFormat.UNFINISHED);
         disk.syncDir(snapshotDir);
         LogFormat.SegmentHeader newest = state.newest();
         if (newest != null) {
             makeDurable(log.path(newest.number()), found.newestHeaderIsBad() ? newest : null);
         }
-        DiskState opened = state.withOwner(state.owner().adopting(settings.clusterId(), settings.claimUid()))
+        DiskState opened = state.withOwner(state.owner().adopting(settings.clusterId(), settings.pvcUid()))
                 .withBoot(state.boot() + 1);
         if (remains.isWhole()) {
             beginSegment(log, found, remains, state.mark());

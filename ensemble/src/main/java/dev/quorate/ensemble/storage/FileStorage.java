@@ -1,10 +1,10 @@
 package dev.quorate.ensemble.storage;
 
 import dev.quorate.ensemble.storage.log.TxnLog;
-import dev.quorate.ensemble.storage.io.Window;
+import dev.quorate.ensemble.storage.io.ReadWindow;
 import dev.quorate.ensemble.storage.io.StorageSettings;
 import dev.quorate.ensemble.storage.io.FreeSpace;
-import dev.quorate.ensemble.storage.io.Exec;
+import dev.quorate.ensemble.storage.io.LogExecutor;
 import dev.quorate.ensemble.storage.io.Disk;
 import dev.quorate.ensemble.member.port.QuarantinedData;
 import dev.quorate.ensemble.member.port.Storage;
@@ -24,7 +24,7 @@ public final class FileStorage implements Storage {
     /** Under load the end of the log is marked once in so many ticks, about a second. */
     private static final int TICKS_TO_A_MARK = 100;
 
-    private final Exec exec;
+    private final LogExecutor exec;
     private final Consumer<Runnable> loop;
     private final RecoveredDataDir opened;
     private final int batchBytes;
@@ -39,7 +39,7 @@ public final class FileStorage implements Storage {
     private @Nullable QuarantinedData setAside;
 
     private FileStorage(
-            Exec exec, Consumer<Runnable> loop, StorageSettings settings, RecoveredDataDir opened,
+            LogExecutor exec, Consumer<Runnable> loop, StorageSettings settings, RecoveredDataDir opened,
             HistoryReader reader) {
         this.exec = exec;
         this.loop = loop;
@@ -55,12 +55,12 @@ public final class FileStorage implements Storage {
      * later runs on {@code exec}.
      *
      * @param loop posts a task to the loop: all calls of the listener are made that way
-     * @throws DataRefused when the data is not this member's to use
+     * @throws UnusableDataDirException when the data is not this member's to use
      * @throws IOException when the disk fails
      */
-    public static FileStorage open(Disk disk, Exec exec, Consumer<Runnable> loop, StorageSettings settings)
+    public static FileStorage open(Disk disk, LogExecutor exec, Consumer<Runnable> loop, StorageSettings settings)
             throws IOException {
-        Window window = new Window();
+        ReadWindow window = new ReadWindow();
         RecoveredDataDir opened = RecoveredDataDir.open(disk, settings, window, null);
         return new FileStorage(exec, loop, settings, opened, new HistoryReader(disk, window));
     }
@@ -72,8 +72,8 @@ public final class FileStorage implements Storage {
      * @param why as the beginning of a sentence
      * @throws IOException when the disk fails, or somebody uses the data
      */
-    public static void setAsideOutdated(Disk disk, StorageSettings settings, String why) throws IOException {
-        RecoveredDataDir.open(disk, settings, new Window(), why).close();
+    public static void quarantineOutdated(Disk disk, StorageSettings settings, String why) throws IOException {
+        RecoveredDataDir.open(disk, settings, new ReadWindow(), why).close();
     }
 
     /**
@@ -82,12 +82,12 @@ public final class FileStorage implements Storage {
      *
      * @throws IOException when the disk fails, or somebody uses the data
      */
-    public static void putBackSetAside(Disk disk, StorageSettings settings) throws IOException {
+    public static void restoreQuarantined(Disk disk, StorageSettings settings) throws IOException {
         RecoveredDataDir.putBackSetAside(disk, settings);
     }
 
     /** Names the listener; before any other call but {@link #identity}. */
-    public void listen(Listener newListener) {
+    public void setListener(Listener newListener) {
         listener = newListener;
     }
 

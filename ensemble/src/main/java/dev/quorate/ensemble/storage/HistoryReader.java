@@ -1,12 +1,12 @@
 package dev.quorate.ensemble.storage;
 
-import dev.quorate.ensemble.storage.snapshot.Snapshots;
+import dev.quorate.ensemble.storage.snapshot.SnapshotStore;
 import dev.quorate.ensemble.storage.snapshot.SnapshotReader;
 import dev.quorate.ensemble.storage.log.TxnLog;
 import dev.quorate.ensemble.storage.log.Segment;
 import dev.quorate.ensemble.storage.log.LogRun;
 import dev.quorate.ensemble.storage.log.LogCursor;
-import dev.quorate.ensemble.storage.io.Window;
+import dev.quorate.ensemble.storage.io.ReadWindow;
 import dev.quorate.ensemble.storage.io.Disk;
 import dev.quorate.ensemble.zab.Entry;
 import dev.quorate.ensemble.zab.Payload;
@@ -25,19 +25,19 @@ final class HistoryReader implements Closeable {
     private static final int LOAD_ENTRIES = 8192;
 
     private final Disk disk;
-    private final Window window;
+    private final ReadWindow window;
     private final Map<Long, Long> reads = new HashMap<>();
     private @Nullable Load load;
 
     /** A load under way: first a snapshot, then the log up to where it ended when the load began. */
     private static final class Load {
-        final History history;
+        final StoredHistory history;
         final long endZxid;
         final @Nullable SnapshotReader snapshot;
         long offset;
         long afterZxid;
 
-        Load(History history, long endZxid, long afterZxid, @Nullable SnapshotReader snapshot) {
+        Load(StoredHistory history, long endZxid, long afterZxid, @Nullable SnapshotReader snapshot) {
             this.history = history;
             this.endZxid = endZxid;
             this.afterZxid = afterZxid;
@@ -58,13 +58,13 @@ final class HistoryReader implements Closeable {
     /** A piece of a snapshot for a learner; at {@code Zxid.NONE} when there is none. */
     record SnapshotPiece(long zxid, Payload bytes, boolean last) {}
 
-    HistoryReader(Disk disk, Window window) {
+    HistoryReader(Disk disk, ReadWindow window) {
         this.disk = disk;
         this.window = window;
     }
 
     /** Entries after {@code afterZxid}; none when the log does not reach back there. */
-    List<Entry> readHistory(History history, long token, long afterZxid, long toZxid, int maxBytes)
+    List<Entry> readHistory(StoredHistory history, long token, long afterZxid, long toZxid, int maxBytes)
             throws IOException {
         if (afterZxid < history.log().floor().zxid()) {
             return List.of();
@@ -104,10 +104,10 @@ final class HistoryReader implements Closeable {
         return false;
     }
 
-    SnapshotPiece readSnapshot(History history, long token, long offset, int maxBytes) throws IOException {
-        Snapshots snapshots = history.snapshots();
+    SnapshotPiece readSnapshot(StoredHistory history, long token, long offset, int maxBytes) throws IOException {
+        SnapshotStore snapshots = history.snapshots();
         while (true) {
-            Snapshots.Reading reading = snapshots.reading(token, history.log().floor().zxid());
+            SnapshotStore.OpenRead reading = snapshots.openRead(token, history.log().floor().zxid());
             if (reading == null) {
                 return new SnapshotPiece(Zxid.NONE, new Payload(new byte[0]), true);
             }
@@ -116,8 +116,8 @@ final class HistoryReader implements Closeable {
                 Payload bytes = reading.reader().read(offset, maxBytes);
                 return new SnapshotPiece(reading.zxid(), bytes, reading.reader().atEnd());
             } catch (SnapshotReader.Damaged e) {
-                snapshots.disregard(reading.zxid());
-                snapshots.endReading(token);
+                snapshots.ignore(reading.zxid());
+                snapshots.closeRead(token);
                 if (offset > 0) {
                     return new SnapshotPiece(Zxid.NONE, new Payload(new byte[0]), true);
                 }
@@ -125,9 +125,9 @@ final class HistoryReader implements Closeable {
         }
     }
 
-    void endRead(History history, long token) throws IOException {
+    void endRead(StoredHistory history, long token) throws IOException {
         reads.remove(token);
-        history.snapshots().endReading(token);
+        history.snapshots().closeRead(token);
     }
 
     /** The lowest zxid after which somebody reads the log. */
@@ -140,7 +140,7 @@ final class HistoryReader implements Closeable {
     }
 
     /** Starts to load; a load that is under way is given up. */
-    void beginLoad(History history) throws IOException {
+    void beginLoad(StoredHistory history) throws IOException {
         close();
         long endZxid = history.log().end().zxid();
         Long snapshot = history.snapshotBefore(endZxid);

@@ -1,6 +1,6 @@
 package dev.quorate.ensemble.storage;
 
-import dev.quorate.ensemble.storage.snapshot.Snapshots;
+import dev.quorate.ensemble.storage.snapshot.SnapshotStore;
 import dev.quorate.ensemble.storage.snapshot.SnapshotWriter;
 import dev.quorate.ensemble.storage.meta.EpochFile;
 import dev.quorate.ensemble.storage.meta.DiskState;
@@ -8,7 +8,7 @@ import dev.quorate.ensemble.storage.log.TxnLog;
 import dev.quorate.ensemble.storage.log.LogRun;
 import dev.quorate.ensemble.storage.log.LogPoint;
 import dev.quorate.ensemble.storage.log.LogFormat;
-import dev.quorate.ensemble.storage.io.Window;
+import dev.quorate.ensemble.storage.io.ReadWindow;
 import dev.quorate.ensemble.storage.io.StorageSettings;
 import dev.quorate.ensemble.storage.io.FreeSpace;
 import dev.quorate.ensemble.storage.io.Disk;
@@ -31,12 +31,12 @@ import org.jspecify.annotations.Nullable;
 final class HistoryStore implements Closeable {
     private final Disk disk;
     private final StorageSettings settings;
-    private final Folders folders;
+    private final DataDirLayout folders;
     private final EpochFile epochFile;
-    private final Window window;
+    private final ReadWindow window;
     private final FreeSpace room;
     private DiskState state;
-    private History current;
+    private StoredHistory current;
     private RecoveredLog remains;
     private @Nullable Staged staged;
     /** What a leader's entries are appended to; the next epochs put it in the place of the damaged log. */
@@ -52,7 +52,7 @@ final class HistoryStore implements Closeable {
         final long number;
         final SnapshotWriter snapshot;
         @Nullable
-        History history;
+        StoredHistory history;
 
         Staged(long number, SnapshotWriter snapshot) {
             this.number = number;
@@ -60,8 +60,8 @@ final class HistoryStore implements Closeable {
         }
     }
 
-    HistoryStore(Disk disk, StorageSettings settings, Window window, EpochFile epochFile, DiskState state,
-            History current, RecoveredLog remains) {
+    HistoryStore(Disk disk, StorageSettings settings, ReadWindow window, EpochFile epochFile, DiskState state,
+            StoredHistory current, RecoveredLog remains) {
         this.window = window;
         this.disk = disk;
         this.settings = settings;
@@ -69,7 +69,7 @@ final class HistoryStore implements Closeable {
         this.state = state;
         this.current = current;
         this.remains = remains;
-        folders = new Folders(disk, settings);
+        folders = new DataDirLayout(disk, settings);
         room = new FreeSpace(disk, settings);
         current.log().tell(this::segmentBegun);
     }
@@ -90,7 +90,7 @@ final class HistoryStore implements Closeable {
     }
 
     /** The history in force. */
-    History current() {
+    StoredHistory current() {
         return current;
     }
 
@@ -154,10 +154,10 @@ final class HistoryStore implements Closeable {
         }
     }
 
-    private void replaced(DiskState saved, History next) throws IOException {
+    private void replaced(DiskState saved, StoredHistory next) throws IOException {
         save(saved.withLog(next.number(), next.log().newestHeader(), next.log().end()));
         abandonSnapshot();
-        History old = current;
+        StoredHistory old = current;
         current = next;
         staged = null;
         remains = RecoveredLog.whole(LogRun.empty(next.log().end()));
@@ -171,8 +171,8 @@ final class HistoryStore implements Closeable {
         TxnLog log = done.log();
         save(saved.withLog(current.number(), log.newestHeader(), log.end()));
         current.log().close();
-        current.snapshots().cut(remains.intact().end().zxid());
-        current = new History(current.number(), log, current.snapshots());
+        current.snapshots().deleteAfter(remains.intact().end().zxid());
+        current = new StoredHistory(current.number(), log, current.snapshots());
         remains = RecoveredLog.whole(new LogRun(log.segments(), log.end(), done.epochEnds())).after(remains.earlier());
         refill = null;
         filling = null;
@@ -245,7 +245,7 @@ final class HistoryStore implements Closeable {
         if (snapshot != null && snapshot.zxid() > zxid) {
             abandonSnapshot();
         }
-        current.snapshots().cut(zxid);
+        current.snapshots().deleteAfter(zxid);
         remains = remains.after(List.of()); // they may be in files that go now
         log.cut(point, this::segmentBegun);
     }
@@ -282,7 +282,7 @@ final class HistoryStore implements Closeable {
         long number = current.number() + 1;
         folders.delete(number);
         folders.create(number);
-        staged = new Staged(number, new SnapshotWriter(disk, folders.snapshots(number), zxid));
+        staged = new Staged(number, new SnapshotWriter(disk, folders.snapshotDir(number), zxid));
     }
 
     void writeStaged(Payload bytes) throws IOException {
@@ -299,16 +299,16 @@ final class HistoryStore implements Closeable {
         SnapshotWriter writer = staged.snapshot;
         writer.finish(lastTimeMs);
         LogPoint start = new LogPoint(writer.zxid(), lastTimeMs, 0);
-        TxnLog log = new TxnLog(disk, folders.logs(staged.number), settings, List.of(), start);
+        TxnLog log = new TxnLog(disk, folders.logDir(staged.number), settings, List.of(), start);
         log.beginSegment(0);
-        staged.history = new History(staged.number, log, new Snapshots(disk, folders.snapshots(staged.number)));
+        staged.history = new StoredHistory(staged.number, log, new SnapshotStore(disk, folders.snapshotDir(staged.number)));
     }
 
     /** Starts a snapshot; nothing of it is durable before {@link #endSnapshot}. */
     void beginSnapshot(long zxid, long timeMs) throws IOException {
         abandonSnapshot();
         snapshotDidNotFit = false;
-        snapshot = new SnapshotWriter(disk, folders.snapshots(current.number()), zxid);
+        snapshot = new SnapshotWriter(disk, folders.snapshotDir(current.number()), zxid);
         snapshotTimeMs = timeMs;
     }
 

@@ -4,7 +4,7 @@ import dev.quorate.ensemble.storage.log.TxnLog;
 import dev.quorate.ensemble.storage.log.LogRun;
 import dev.quorate.ensemble.storage.log.LogPoint;
 import dev.quorate.ensemble.storage.log.LogCursor;
-import dev.quorate.ensemble.storage.io.Window;
+import dev.quorate.ensemble.storage.io.ReadWindow;
 import dev.quorate.ensemble.storage.io.Disk;
 import dev.quorate.ensemble.zab.Entry;
 import dev.quorate.ensemble.zab.Hole;
@@ -20,7 +20,7 @@ import java.util.List;
  */
 final class LogResync implements Closeable {
     private final Disk disk;
-    private final Window window;
+    private final ReadWindow window;
     private final int batchBytes;
     private final RecoveredLog remains;
     private final LogPoint reached;
@@ -33,7 +33,7 @@ final class LogResync implements Closeable {
      * @param point where it goes on
      * @param reached a point of the damaged log that is known to be right
      */
-    LogResync(Disk disk, Window window, int batchBytes, RecoveredLog remains, TxnLog damaged, LogPoint point,
+    LogResync(Disk disk, ReadWindow window, int batchBytes, RecoveredLog remains, TxnLog damaged, LogPoint point,
             LogPoint reached)
             throws IOException {
         this.disk = disk;

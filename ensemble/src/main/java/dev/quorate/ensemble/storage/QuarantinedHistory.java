@@ -1,10 +1,10 @@
 package dev.quorate.ensemble.storage;
 
-import dev.quorate.ensemble.storage.snapshot.Snapshots;
+import dev.quorate.ensemble.storage.snapshot.SnapshotStore;
 import dev.quorate.ensemble.storage.meta.EpochFile;
 import dev.quorate.ensemble.storage.meta.DiskState;
 import dev.quorate.ensemble.storage.log.LogRecovery;
-import dev.quorate.ensemble.storage.io.Window;
+import dev.quorate.ensemble.storage.io.ReadWindow;
 import dev.quorate.ensemble.storage.io.Disk;
 import dev.quorate.ensemble.member.port.QuarantinedData;
 import java.io.IOException;
@@ -17,9 +17,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class QuarantinedHistory {
     private final Disk disk;
-    private final Folders folders;
+    private final DataDirLayout folders;
 
-    QuarantinedHistory(Disk disk, Folders folders) {
+    QuarantinedHistory(Disk disk, DataDirLayout folders) {
         this.disk = disk;
         this.folders = folders;
     }
@@ -37,7 +37,7 @@ final class QuarantinedHistory {
     }
 
     private EpochFile epochFile(long history) {
-        return new EpochFile(disk, folders.snapshots(history));
+        return new EpochFile(disk, folders.snapshotDir(history));
     }
 
     /** What was kept last; null when there is nothing, or it can't be read. */
@@ -67,8 +67,8 @@ final class QuarantinedHistory {
         if (kept.history() == store.current().number()) {
             return describe(reason, kept, store.recovered().lastZxid(), store.recovered().holes().isEmpty());
         }
-        Snapshots snapshots = new Snapshots(disk, folders.snapshots(kept.history()));
-        LogRecovery.Result found = new LogRecovery(disk, folders.logs(kept.history()), new Window(), kept.newest(),
+        SnapshotStore snapshots = new SnapshotStore(disk, folders.snapshotDir(kept.history()));
+        LogRecovery.Result found = new LogRecovery(disk, folders.logDir(kept.history()), new ReadWindow(), kept.newest(),
                 kept.mark(), snapshots.highestZxid()).run();
         RecoveredLog remains = RecoveredLog.of(found, snapshots, kept.mark());
         return describe(reason, kept, remains.claimZxid(), !found.endIsLost() && remains.isWhole());

@@ -1,7 +1,7 @@
 package dev.quorate.ensemble.storage;
 
 import dev.quorate.ensemble.storage.meta.EpochFile;
-import dev.quorate.ensemble.storage.io.Window;
+import dev.quorate.ensemble.storage.io.ReadWindow;
 import dev.quorate.ensemble.storage.io.StorageSettings;
 import dev.quorate.ensemble.storage.io.Disk;
 import dev.quorate.ensemble.member.port.QuarantinedData;
@@ -27,9 +27,9 @@ record RecoveredDataDir(Storage.DiskIdentity identity, HistoryStore store, List<
             Closeable {
 
     /** @param outdated null, or why the data that is there is to be set aside */
-    static RecoveredDataDir open(Disk disk, StorageSettings settings, Window window, @Nullable String outdated)
+    static RecoveredDataDir open(Disk disk, StorageSettings settings, ReadWindow window, @Nullable String outdated)
             throws IOException {
-        Folders folders = new Folders(disk, settings);
+        DataDirLayout folders = new DataDirLayout(disk, settings);
         List<Closeable> locks = new ArrayList<>();
         boolean done = false;
         try {
@@ -52,7 +52,7 @@ record RecoveredDataDir(Storage.DiskIdentity identity, HistoryStore store, List<
 
     /** Puts what was set aside back in its place, for the next start; while nobody uses the folder. */
     static void putBackSetAside(Disk disk, StorageSettings settings) throws IOException {
-        Folders folders = new Folders(disk, settings);
+        DataDirLayout folders = new DataDirLayout(disk, settings);
         List<Closeable> locks = new ArrayList<>();
         try (EpochFile epochFile = new EpochFile(disk, settings.dataDir())) {
             for (String root : folders.roots()) {
@@ -69,7 +69,7 @@ record RecoveredDataDir(Storage.DiskIdentity identity, HistoryStore store, List<
     private static Closeable lock(Disk disk, String dir) throws IOException {
         Closeable lock = disk.lock(dir + "/lock");
         if (lock == null) {
-            throw new DataRefused("Another process uses " + dir
+            throw new UnusableDataDirException("Another process uses " + dir
                     + ": end it, or give this member a folder of its own (dataDir, dataLogDir).");
         }
         return lock;

@@ -1,6 +1,6 @@
 package dev.quorate.ensemble.storage;
 
-import dev.quorate.ensemble.storage.snapshot.Snapshots;
+import dev.quorate.ensemble.storage.snapshot.SnapshotStore;
 import dev.quorate.ensemble.storage.log.LogRun;
 import dev.quorate.ensemble.storage.log.LogRecovery;
 import dev.quorate.ensemble.storage.log.LogPoint;
@@ -22,11 +22,11 @@ import java.util.List;
 record RecoveredLog(List<LogRun> earlier, LogRun intact, List<LogRun> later, long claimZxid) {
 
     /** Brings together what is left of the log and of the snapshots; {@code reached} was durable once. */
-    static RecoveredLog of(LogRecovery.Result found, Snapshots snapshots, LogPoint reached) throws IOException {
+    static RecoveredLog of(LogRecovery.Result found, SnapshotStore snapshots, LogPoint reached) throws IOException {
         List<LogRun> runs = found.runs();
         long claim = Math.max(runs.isEmpty() ? Zxid.NONE : runs.getLast().end().zxid(), reached.zxid());
         claim = Math.max(claim, snapshots.highestZxid());
-        Snapshots.Intact snapshot = snapshots.newestIntact();
+        SnapshotStore.Intact snapshot = snapshots.newestIntact();
         LogPoint start = snapshot == null
                 ? LogPoint.START
                 : new LogPoint(snapshot.zxid(), snapshot.timeMs(), LogPoint.START.crc());

@@ -1,6 +1,6 @@
 package dev.quorate.ensemble.storage;
 
-import dev.quorate.ensemble.storage.io.Exec;
+import dev.quorate.ensemble.storage.io.LogExecutor;
 import dev.quorate.ensemble.zab.Entry;
 import java.io.IOException;
 import java.util.List;
@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * disk is unknown.
  */
 final class WorkQueue {
-    private final Exec exec;
+    private final LogExecutor exec;
     private final BatchWork batches;
     private final BiConsumer<String, Exception> failure;
     private final Queue<Work> queue = new ConcurrentLinkedQueue<>();
@@ -58,7 +58,7 @@ final class WorkQueue {
         void append(Work.Append first) throws IOException;
     }
 
-    WorkQueue(Exec exec, BatchWork batches, BiConsumer<String, Exception> failure) {
+    WorkQueue(LogExecutor exec, BatchWork batches, BiConsumer<String, Exception> failure) {
         this.exec = exec;
         this.batches = batches;
         this.failure = failure;

@@ -1,7 +1,7 @@
 package dev.quorate.ensemble.tree;
 
 import dev.quorate.ensemble.tree.model.Acl;
-import dev.quorate.ensemble.tree.model.Identity;
+import dev.quorate.ensemble.tree.model.AuthIdentity;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
@@ -23,21 +23,21 @@ final class AccessControl {
     private AccessControl() {}
 
     /** @param perms any of these will do */
-    static boolean allowed(List<Acl> acl, int perms, List<Identity> identities) {
+    static boolean allowed(List<Acl> acl, int perms, List<AuthIdentity> identities) {
         return (granted(acl, identities) & perms) != 0;
     }
 
     /** All that somebody may do. */
-    static int granted(List<Acl> acl, List<Identity> identities) {
+    static int granted(List<Acl> acl, List<AuthIdentity> identities) {
         if (acl.isEmpty()) {
             return Acl.ALL;
         }
         for (int i = 0; i < identities.size(); i++) {
-            if (identities.get(i).scheme().equals(Identity.SUPER.scheme())) {
+            if (identities.get(i).scheme().equals(AuthIdentity.SUPER.scheme())) {
                 return Acl.ALL;
             }
         }
-        Collection<Identity> known = acl.size() * identities.size() > FEW_PAIRS
+        Collection<AuthIdentity> known = acl.size() * identities.size() > FEW_PAIRS
                 ? new HashSet<>(identities)
                 : identities;
         int granted = 0;
@@ -55,7 +55,7 @@ final class AccessControl {
      * client proved to be. Null when it is not a valid list, or too long a one: it would take the time of every request
      * that meets it.
      */
-    static @Nullable List<Acl> resolve(List<Acl> asked, List<Identity> identities) {
+    static @Nullable List<Acl> resolve(List<Acl> asked, List<AuthIdentity> identities) {
         if (asked.size() == 1 && asked.getFirst().equals(Acl.OPEN.getFirst())) {
             return Acl.OPEN;
         }
@@ -85,18 +85,18 @@ final class AccessControl {
     static List<Acl> masked(List<Acl> acl) {
         List<Acl> masked = new ArrayList<>(acl.size());
         for (Acl line : acl) {
-            Identity identity = line.identity();
+            AuthIdentity identity = line.identity();
             int colon = identity.id().indexOf(':');
             masked.add(identity.scheme().equals(DIGEST) && colon >= 0
-                    ? new Acl(line.perms(), new Identity(DIGEST, identity.id().substring(0, colon) + ":x"))
+                    ? new Acl(line.perms(), new AuthIdentity(DIGEST, identity.id().substring(0, colon) + ":x"))
                     : line);
         }
         return masked;
     }
 
-    private static boolean expand(int perms, List<Identity> identities, List<Acl> into) {
+    private static boolean expand(int perms, List<AuthIdentity> identities, List<Acl> into) {
         boolean any = false;
-        for (Identity identity : identities) {
+        for (AuthIdentity identity : identities) {
             if (identity.scheme().equals(DIGEST)) {
                 into.add(new Acl(perms, identity));
                 any = true;
@@ -105,9 +105,9 @@ final class AccessControl {
         return any;
     }
 
-    private static boolean valid(Identity identity) {
+    private static boolean valid(AuthIdentity identity) {
         return switch (identity.scheme()) {
-            case "world" -> identity.equals(Identity.ANYONE);
+            case "world" -> identity.equals(AuthIdentity.ANYONE);
             case DIGEST -> identity.id().split(":", -1).length == 2;
             case IP -> IpScheme.valid(identity.id());
             default -> false;
@@ -115,18 +115,18 @@ final class AccessControl {
     }
 
     /** @param known the same identities, to look them up */
-    private static boolean fits(Identity wanted, List<Identity> identities, Collection<Identity> known) {
+    private static boolean fits(AuthIdentity wanted, List<AuthIdentity> identities, Collection<AuthIdentity> known) {
         return switch (wanted.scheme()) {
-            case "world" -> wanted.equals(Identity.ANYONE);
+            case "world" -> wanted.equals(AuthIdentity.ANYONE);
             case DIGEST -> known.contains(wanted);
             case IP -> comesFrom(wanted.id(), identities);
             default -> false;
         };
     }
 
-    private static boolean comesFrom(String addresses, List<Identity> identities) {
+    private static boolean comesFrom(String addresses, List<AuthIdentity> identities) {
         for (int i = 0; i < identities.size(); i++) {
-            Identity identity = identities.get(i);
+            AuthIdentity identity = identities.get(i);
             if (identity.scheme().equals(IP) && IpScheme.matches(identity.id(), addresses)) {
                 return true;
             }

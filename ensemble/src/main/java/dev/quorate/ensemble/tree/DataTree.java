@@ -21,23 +21,23 @@ import org.jspecify.annotations.Nullable;
 /** The replicated tree with its sessions, and this member's watches on it. Not thread-safe: the loop owns it. */
 public final class DataTree {
     private final TreeState state;
-    private final Levels levels;
-    private final Watches watches;
-    private final TxnApplier rules;
+    private final FeatureLevels levels;
+    private final WatchManager watches;
+    private final TxnApplier applier;
     private final ReadProcessor reads;
     private @Nullable RuntimeException fault;
 
     /** An empty tree, before the founding entry. */
-    public DataTree(WatchSink watchSink, Levels levels) {
+    public DataTree(WatchSink watchSink, FeatureLevels levels) {
         this(new TreeState(), watchSink, levels);
         TxnApplier.plant(state);
     }
 
-    DataTree(TreeState state, WatchSink watchSink, Levels levels) {
+    DataTree(TreeState state, WatchSink watchSink, FeatureLevels levels) {
         this.state = state;
         this.levels = levels;
-        watches = new Watches(watchSink);
-        rules = new TxnApplier(state, watches);
+        watches = new WatchManager(watchSink);
+        applier = new TxnApplier(state, watches);
         reads = new ReadProcessor(state, watches);
     }
 
@@ -61,10 +61,10 @@ public final class DataTree {
         if (!state.origins.admit(txn.origin(), txn.seq())) {
             return new Outcome.Skipped();
         }
-        Outcome outcome = decide(txn);
+        Outcome outcome = execute(txn);
         if (outcome instanceof Outcome.Failed || outcome instanceof Outcome.MultiFailed) {
             state.undo();
-            watches.forgetChanges();
+            watches.discardChanges();
         } else {
             state.settle();
             watches.fireChanges(zxid);
@@ -75,9 +75,9 @@ public final class DataTree {
         return outcome;
     }
 
-    private Outcome decide(Txn txn) {
+    private Outcome execute(Txn txn) {
         try {
-            return rules.apply(levels.read(state.level(), txn));
+            return applier.apply(levels.rewrite(state.level(), txn));
         } catch (RuntimeException e) {
             fault = e;
             return new Outcome.Failed(ErrorCode.SYSTEM_ERROR);
@@ -102,28 +102,28 @@ public final class DataTree {
     }
 
     /** About how many bytes the answer would take if it were given now. */
-    public long replyBytes(Request.Read request, Caller caller) {
+    public long estimateReplyBytes(Request.Read request, Caller caller) {
         return reads.estimate(request, caller);
     }
 
     /** Whether this can't be the password of the session, if there is such a one; told without any entry. */
-    public boolean isForged(long sessionId, Bytes password) {
-        return level() > 0 && !state.sessions.passwordFits(sessionId, password);
+    public boolean isWrongPassword(long sessionId, Bytes password) {
+        return level() > 0 && !state.sessions.isValidPassword(sessionId, password);
     }
 
     /** A session proved to be more than it was: its armed watches are delivered by what it is now. */
-    public void identify(Caller caller) {
-        watches.identify(caller);
+    public void updateIdentities(Caller caller) {
+        watches.updateIdentities(caller);
     }
 
     /** The session's connection here ended: its watches go. */
-    public void disconnected(long sessionId) {
+    public void removeWatches(long sessionId) {
         watches.removeSession(sessionId);
     }
 
     /** Clears away up to so many watches of each kind that clients left behind. */
-    public void clearWatches(int atMost) {
-        watches.clear(atMost);
+    public void purgeRemovedWatches(int atMost) {
+        watches.purgeRemoved(atMost);
     }
 
     /** The last entry applied; what replies name as the server's zxid. */
@@ -216,7 +216,7 @@ public final class DataTree {
     }
 
     /**
-     * Begins a snapshot of the tree as it stands: {@link #walk} emits it in slices; between them entries may be
+     * Begins a snapshot of the tree as it stands: {@link #continueSnapshot} emits it in slices; between them entries may be
      * applied, which emit what they are about to change first.
      */
     public void startSnapshot(SnapshotSink sink) {
@@ -231,7 +231,7 @@ public final class DataTree {
      *
      * @return whether the snapshot is complete
      */
-    public boolean walk(int budget) {
+    public boolean continueSnapshot(int budget) {
         SnapshotWalk snapshot = state.snapshot;
         if (snapshot == null) {
             throw new IllegalStateException("no snapshot is being taken");

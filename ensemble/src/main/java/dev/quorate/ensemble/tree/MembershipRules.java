@@ -1,7 +1,7 @@
 package dev.quorate.ensemble.tree;
 
 import dev.quorate.ensemble.tree.model.Acl;
-import dev.quorate.ensemble.tree.model.BadServerLine;
+import dev.quorate.ensemble.tree.model.InvalidServerLineException;
 import dev.quorate.ensemble.tree.model.Bytes;
 import dev.quorate.ensemble.tree.model.Command;
 import dev.quorate.ensemble.tree.model.ConfigText;
@@ -29,21 +29,21 @@ final class MembershipRules {
     private static final int MOST_IDS_SKIPPED = 1_000_000;
 
     private final TreeState state;
-    private final Watches watches;
+    private final WatchManager watches;
 
-    MembershipRules(TreeState state, Watches watches) {
+    MembershipRules(TreeState state, WatchManager watches) {
         this.state = state;
         this.watches = watches;
     }
 
-    Outcome found(Command.Found found) {
+    Outcome found(Command.Bootstrap found) {
         if (state.membership != null) {
             return fail(ErrorCode.BAD_ARGUMENTS);
         }
         state.sessions.setClusterKey(found.clusterKey());
         state.clusterId = found.clusterId();
         show(found.configuration(state.lastZxid));
-        return new Outcome.Founded();
+        return new Outcome.Bootstrapped();
     }
 
     /** ZooKeeper looks at what is under way first, then at the version, then at the servers. */
@@ -103,23 +103,23 @@ final class MembershipRules {
                 }
                 wanted.add(new ConfigMember(line.id(), 0, !line.observer(), line.text()));
             }
-        } catch (BadServerLine e) {
+        } catch (InvalidServerLineException e) {
             return null;
         }
         return wanted;
     }
 
     private static List<ServerLine> lines(Command.Reconfig reconfig, Configuration configuration)
-            throws BadServerLine {
+            throws InvalidServerLineException {
         String newMembers = reconfig.newMembers();
         if (newMembers != null) {
-            return ServerLines.all(newMembers);
+            return ServerLines.parseAll(newMembers);
         }
         List<ServerLine> present = new ArrayList<>();
         for (ConfigMember member : configuration.members()) {
             present.add(ServerLine.parse(Integer.toString(member.id()), member.address()));
         }
-        return ServerLines.changed(present, reconfig.joining(), reconfig.leaving());
+        return ServerLines.applyChanges(present, reconfig.joining(), reconfig.leaving());
     }
 
     Outcome joint(Command.Joint joint) {
@@ -174,13 +174,13 @@ final class MembershipRules {
         byte[] node = state.znodes.node(id);
         state.replace(id, Znode.withData(node, Bytes.utf8(ConfigText.of(configuration)), state.lastZxid,
                 state.lastTimeMs, Command.ANY_VERSION), pathHash);
-        if (watches.any()) {
-            watches.dataChanged(Paths.CONFIG, state.acls.acl(Znode.acl(node)));
+        if (watches.hasWatches()) {
+            watches.onDataChanged(ZnodePaths.CONFIG, state.acls.acl(Znode.acl(node)));
         }
     }
 
     private int configZnode() {
-        byte[] path = Paths.CONFIG.getBytes(StandardCharsets.UTF_8);
+        byte[] path = ZnodePaths.CONFIG.getBytes(StandardCharsets.UTF_8);
         return state.znodes.find(path, path.length);
     }
 

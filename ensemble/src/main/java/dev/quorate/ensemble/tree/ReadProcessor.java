@@ -1,6 +1,6 @@
 package dev.quorate.ensemble.tree;
 
-import dev.quorate.ensemble.tree.model.PathSegments;
+import dev.quorate.ensemble.tree.model.ChildNames;
 import dev.quorate.ensemble.tree.model.Acl;
 import dev.quorate.ensemble.tree.model.AddWatchMode;
 import dev.quorate.ensemble.tree.model.Bytes;
@@ -39,12 +39,12 @@ final class ReadProcessor {
     private static final int LONG_LIST = 1000;
 
     private final TreeState state;
-    private final Watches watches;
-    private PathSegments longList = new PathSegments(0, Bytes.EMPTY);
-    private int longListOf = Znodes.NONE;
+    private final WatchManager watches;
+    private ChildNames longList = new ChildNames(0, Bytes.EMPTY);
+    private int longListOf = ZnodeTable.NONE;
     private long longListPzxid;
 
-    ReadProcessor(TreeState state, Watches watches) {
+    ReadProcessor(TreeState state, WatchManager watches) {
         this.state = state;
         this.watches = watches;
     }
@@ -75,11 +75,11 @@ final class ReadProcessor {
     }
 
     private Response exists(Request.Exists exists, Caller caller, ReadLimits limits) {
-        if (exists.path().length() > Paths.MAX_LENGTH || exists.path().indexOf('\0') >= 0) {
+        if (exists.path().length() > ZnodePaths.MAX_LENGTH || exists.path().indexOf('\0') >= 0) {
             return BAD_ARGUMENTS;
         }
         int id = find(exists.path());
-        if (id != Znodes.NONE && !allowed(id, Acl.READ, caller)) {
+        if (id != ZnodeTable.NONE && !allowed(id, Acl.READ, caller)) {
             return NO_AUTH;
         }
         if (exists.watch()) {
@@ -88,12 +88,12 @@ final class ReadProcessor {
             }
             watches.watchData(caller, exists.path());
         }
-        return id == Znodes.NONE ? NO_NODE : new Response.StatOnly(Znode.stat(state.znodes.node(id)));
+        return id == ZnodeTable.NONE ? NO_NODE : new Response.StatOnly(Znode.stat(state.znodes.node(id)));
     }
 
     private Response getData(Request.GetData get, Caller caller, ReadLimits limits) {
         int id = find(get.path());
-        if (id == Znodes.NONE) {
+        if (id == ZnodeTable.NONE) {
             return NO_NODE;
         }
         if (!allowed(id, Acl.READ, caller)) {
@@ -111,7 +111,7 @@ final class ReadProcessor {
 
     private Response getChildren(Request.GetChildren get, Caller caller, ReadLimits limits) {
         int id = find(get.path());
-        if (id == Znodes.NONE) {
+        if (id == ZnodeTable.NONE) {
             return NO_NODE;
         }
         if (!allowed(id, Acl.READ, caller)) {
@@ -120,7 +120,7 @@ final class ReadProcessor {
         if (get.watch() && !hasRoom(caller, get.path(), limits)) {
             return TOO_MANY_WATCHES;
         }
-        PathSegments names = childNames(id, limits.maxReplyBytes());
+        ChildNames names = childNames(id, limits.maxReplyBytes());
         if (names == null) {
             return TOO_LARGE;
         }
@@ -133,20 +133,20 @@ final class ReadProcessor {
     }
 
     private boolean hasRoom(Caller caller, String path, ReadLimits limits) {
-        return watches.hasRoom(caller.sessionId(), path, limits.maxWatchBytes());
+        return watches.canAdd(caller.sessionId(), path, limits.maxWatchBytes());
     }
 
     /**
      * The names of a node's children; null when they are longer than that. Long lists are made once for each change.
      */
-    private @Nullable PathSegments childNames(int id, int maxBytes) {
+    private @Nullable ChildNames childNames(int id, int maxBytes) {
         byte[] parent = state.znodes.node(id);
         int count = Znode.children(parent);
         if (count < LONG_LIST) {
             return packNames(id, count, maxBytes);
         }
         if (id != longListOf || Znode.pzxid(parent) != longListPzxid) {
-            PathSegments names = packNames(id, count, maxBytes);
+            ChildNames names = packNames(id, count, maxBytes);
             if (names == null) {
                 return null;
             }
@@ -157,10 +157,10 @@ final class ReadProcessor {
         return longList.packed().length() > maxBytes ? null : longList;
     }
 
-    private @Nullable PathSegments packNames(int id, int count, int maxBytes) {
+    private @Nullable ChildNames packNames(int id, int count, int maxBytes) {
         byte[] packed = new byte[(int) Math.min(count * 20L, maxBytes)];
         int at = 0;
-        for (int child = state.znodes.firstChild(id); child != Znodes.NONE; child = state.znodes.nextSibling(child)) {
+        for (int child = state.znodes.firstChild(id); child != ZnodeTable.NONE; child = state.znodes.nextSibling(child)) {
             byte[] node = state.znodes.node(child);
             int length = Znode.nameLength(node);
             if (at + length + 4L > maxBytes) {
@@ -176,7 +176,7 @@ final class ReadProcessor {
             System.arraycopy(node, Znode.nameAt(node), packed, at + 4, length);
             at += 4 + length;
         }
-        return new PathSegments(count, new Bytes(packed, 0, at));
+        return new ChildNames(count, new Bytes(packed, 0, at));
     }
 
     /**
@@ -196,7 +196,7 @@ final class ReadProcessor {
             case Request.GetAllChildrenNumber count -> Response.FIXED_BYTES + state.znodes.count();
             case Request.GetAcl get -> {
                 int id = find(get.path());
-                long bytes = id == Znodes.NONE ? 0 : state.acls.bytes(Znode.acl(state.znodes.node(id)));
+                long bytes = id == ZnodeTable.NONE ? 0 : state.acls.bytes(Znode.acl(state.znodes.node(id)));
                 yield Response.FIXED_BYTES + bytes;
             }
             case Request.GetEphemerals unused ->
@@ -209,12 +209,12 @@ final class ReadProcessor {
         return switch (op) {
             case Request.GetData get -> {
                 int id = find(get.path());
-                Bytes data = id == Znodes.NONE ? null : Znode.data(state.znodes.node(id));
+                Bytes data = id == ZnodeTable.NONE ? null : Znode.data(state.znodes.node(id));
                 yield Response.FIXED_BYTES + (data == null ? 0 : data.length());
             }
             case Request.GetChildren get -> {
                 int id = find(get.path());
-                long count = id == Znodes.NONE ? 0 : Znode.children(state.znodes.node(id));
+                long count = id == ZnodeTable.NONE ? 0 : Znode.children(state.znodes.node(id));
                 yield Response.FIXED_BYTES + count * NAME_BYTES;
             }
         };
@@ -222,7 +222,7 @@ final class ReadProcessor {
 
     private Response getAcl(Request.GetAcl get, Caller caller) {
         int id = find(get.path());
-        if (id == Znodes.NONE) {
+        if (id == ZnodeTable.NONE) {
             return NO_NODE;
         }
         if (!allowed(id, Acl.READ | Acl.ADMIN, caller)) {
@@ -236,7 +236,7 @@ final class ReadProcessor {
 
     private Response getEphemerals(Request.GetEphemerals get, Caller caller) {
         String prefix = get.prefix();
-        boolean all = prefix.isBlank() || prefix.strip().equals(Paths.ROOT);
+        boolean all = prefix.isBlank() || prefix.strip().equals(ZnodePaths.ROOT);
         List<String> paths = new ArrayList<>();
         for (String path : state.sessions.ephemerals(caller.sessionId())) {
             if (all || path.startsWith(prefix)) {
@@ -248,24 +248,24 @@ final class ReadProcessor {
 
     private Response getAllChildrenNumber(Request.GetAllChildrenNumber get, Caller caller) {
         int root = find(get.path());
-        if (root == Znodes.NONE) {
+        if (root == ZnodeTable.NONE) {
             return NO_NODE;
         }
         if (!allowed(root, Acl.READ, caller)) {
             return NO_AUTH;
         }
-        if (root == Znodes.ROOT) {
+        if (root == ZnodeTable.ROOT) {
             return new Response.ChildrenNumber(state.znodes.count() - 1);
         }
         int count = 0;
         int id = root;
         while (true) {
             int next = state.znodes.firstChild(id);
-            while (next == Znodes.NONE && id != root) {
+            while (next == ZnodeTable.NONE && id != root) {
                 next = state.znodes.nextSibling(id);
-                id = next == Znodes.NONE ? state.znodes.parent(id) : id;
+                id = next == ZnodeTable.NONE ? state.znodes.parent(id) : id;
             }
-            if (next == Znodes.NONE) {
+            if (next == ZnodeTable.NONE) {
                 return new Response.ChildrenNumber(count);
             }
             id = next;
@@ -302,7 +302,7 @@ final class ReadProcessor {
     }
 
     private Response addWatch(Request.AddWatch add, Caller caller, ReadLimits limits) {
-        if (!Paths.valid(add.path())) {
+        if (!ZnodePaths.isValid(add.path())) {
             return BAD_ARGUMENTS;
         }
         if (!hasRoom(caller, add.path(), limits)) {
@@ -317,7 +317,7 @@ final class ReadProcessor {
         long session = caller.sessionId();
         for (String path : set.data()) {
             int id = find(path);
-            if (id == Znodes.NONE) {
+            if (id == ZnodeTable.NONE) {
                 watches.fireMissed(session, EventType.DELETED, path);
             } else if (Znode.mzxid(state.znodes.node(id)) > set.relativeZxid() && allowed(id, Acl.READ, caller)) {
                 watches.fireMissed(session, EventType.DATA_CHANGED, path);
@@ -327,7 +327,7 @@ final class ReadProcessor {
         }
         for (String path : set.exist()) {
             int id = find(path);
-            if (id != Znodes.NONE && allowed(id, Acl.READ, caller)) {
+            if (id != ZnodeTable.NONE && allowed(id, Acl.READ, caller)) {
                 watches.fireMissed(session, EventType.CREATED, path);
             } else {
                 watches.watchData(caller, path);
@@ -335,7 +335,7 @@ final class ReadProcessor {
         }
         for (String path : set.child()) {
             int id = find(path);
-            if (id == Znodes.NONE) {
+            if (id == ZnodeTable.NONE) {
                 watches.fireMissed(session, EventType.DELETED, path);
             } else if (Znode.pzxid(state.znodes.node(id)) > set.relativeZxid() && allowed(id, Acl.READ, caller)) {
                 watches.fireMissed(session, EventType.CHILDREN_CHANGED, path);
@@ -349,7 +349,7 @@ final class ReadProcessor {
         for (String path : set.recursive()) {
             watches.watchPersistently(caller, path, AddWatchMode.PERSISTENT_RECURSIVE);
         }
-        return watches.mayHold(session, limits.maxWatchBytes()) ? Response.Done.DONE : TOO_MANY_WATCHES;
+        return watches.isWithinRestoreLimit(session, limits.maxWatchBytes()) ? Response.Done.DONE : TOO_MANY_WATCHES;
     }
 
     private int find(String path) {

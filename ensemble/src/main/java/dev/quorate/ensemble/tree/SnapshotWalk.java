@@ -45,7 +45,7 @@ final class SnapshotWalk {
             sink.record(new SnapshotRecord.SessionRow(sessions.get(sessionCursor++)));
         }
         for (; left > 0 && cursor < limit; left--) {
-            if (!isDone(cursor) && state.znodes.live(cursor)) {
+            if (!isDone(cursor) && state.znodes.exists(cursor)) {
                 emit(cursor);
             }
             cursor++;

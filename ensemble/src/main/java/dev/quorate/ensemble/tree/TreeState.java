@@ -13,10 +13,10 @@ import org.jspecify.annotations.Nullable;
  * is being taken in step, and can be undone until the entry is done.
  */
 final class TreeState {
-    final Znodes znodes = new Znodes();
-    final Acls acls = new Acls();
-    final Sessions sessions = new Sessions();
-    final Origins origins = new Origins();
+    final ZnodeTable znodes = new ZnodeTable();
+    final AclTable acls = new AclTable();
+    final SessionTable sessions = new SessionTable();
+    final OriginTable origins = new OriginTable();
     final TreeSet<Integer> containers = new TreeSet<>();
 
     String clusterId = "";
@@ -72,7 +72,7 @@ final class TreeState {
     /** The entry is done: its changes stay. */
     void settle() {
         journal.clear();
-        acls.settle();
+        acls.dropUnused();
     }
 
     /** Takes back all changes to znodes since the last {@link #settle}. */
@@ -112,7 +112,7 @@ final class TreeState {
     /** A znode of a snapshot was placed and is reachable: counts it in. */
     void entered(int id, byte[] node, long pathHash) {
         int acl = Znode.acl(node);
-        acls.use(acl);
+        acls.retain(acl);
         contentBytes += Znode.contentBytes(node);
         znodeDigest += Znode.hash(node, pathHash, acls.hash(acl)) + Znode.childrenHash(node, pathHash);
         if (Znode.owner(node) != 0) {
@@ -144,7 +144,7 @@ final class TreeState {
     void replace(int id, byte[] node, long pathHash) {
         changing(id);
         byte[] before = znodes.node(id);
-        acls.use(Znode.acl(node));
+        acls.retain(Znode.acl(node));
         contentBytes += Znode.contentBytes(node) - Znode.contentBytes(before);
         znodeDigest += Znode.hash(node, pathHash, acls.hash(Znode.acl(node)))
                 - Znode.hash(before, pathHash, acls.hash(Znode.acl(before)));

@@ -23,11 +23,11 @@ import org.jspecify.annotations.Nullable;
  */
 final class TxnApplier {
     private final TreeState state;
-    private final Watches watches;
+    private final WatchManager watches;
     private final MembershipRules membership;
     private Caller caller = Caller.ENSEMBLE;
 
-    TxnApplier(TreeState state, Watches watches) {
+    TxnApplier(TreeState state, WatchManager watches) {
         this.state = state;
         this.watches = watches;
         this.membership = new MembershipRules(state, watches);
@@ -36,11 +36,11 @@ final class TxnApplier {
     /** The znodes that every tree begins with. */
     static void plant(TreeState state) {
         Bytes nothing = Bytes.EMPTY;
-        state.add(Znodes.NONE, Znode.create(0, 0, nothing, nothing, Acls.OPEN, 0, false), Hash.ROOT);
-        int readOnly = state.acls.number(Acl.READ_ONLY);
-        plant(state, Paths.ZOOKEEPER, readOnly);
-        plant(state, Paths.CONFIG, readOnly);
-        plant(state, Paths.QUOTA, Acls.OPEN);
+        state.add(ZnodeTable.NONE, Znode.create(0, 0, nothing, nothing, AclTable.OPEN, 0, false), Hash.ROOT);
+        int readOnly = state.acls.intern(Acl.READ_ONLY);
+        plant(state, ZnodePaths.ZOOKEEPER, readOnly);
+        plant(state, ZnodePaths.CONFIG, readOnly);
+        plant(state, ZnodePaths.QUOTA, AclTable.OPEN);
         state.settle();
     }
 
@@ -57,11 +57,11 @@ final class TxnApplier {
 
     Outcome apply(Txn txn) {
         caller = txn.caller();
-        if (state.membership == null && !(txn.command() instanceof Command.Found)) {
+        if (state.membership == null && !(txn.command() instanceof Command.Bootstrap)) {
             return fail(ErrorCode.SYSTEM_ERROR);
         }
         return switch (txn.command()) {
-            case Command.Found found -> membership.found(found);
+            case Command.Bootstrap found -> membership.found(found);
             case Command.CreateSession create -> createSession(create, txn.origin());
             case Command.AttachSession attach -> attachSession(attach, txn.origin());
             case Command.CloseSession close -> closeSession(close, txn.origin());
@@ -80,7 +80,7 @@ final class TxnApplier {
             case Command.Check check -> fail(ErrorCode.UNIMPLEMENTED);
             case Command.Create create -> {
                 // ZooKeeper looks at the kind of znode before it looks at the session.
-                ErrorCode error = create.mode().ttl() ? ErrorCode.UNIMPLEMENTED : sessionError(txn.origin());
+                ErrorCode error = create.mode().hasTtl() ? ErrorCode.UNIMPLEMENTED : sessionError(txn.origin());
                 yield error != null ? fail(error) : create(create);
             }
             case Command.Op op -> {
@@ -115,7 +115,7 @@ final class TxnApplier {
 
     private Outcome attachSession(Command.AttachSession attach, Origin origin) {
         Session session = state.sessions.get(attach.sessionId());
-        if (session == null || !state.sessions.passwordFits(session.id(), attach.password())) {
+        if (session == null || !state.sessions.isValidPassword(session.id(), attach.password())) {
             return new Outcome.SessionRefused(attach.sessionId());
         }
         if (session.owner() != origin.id()) {
@@ -136,7 +136,7 @@ final class TxnApplier {
             byte[] bytes = path.getBytes(StandardCharsets.UTF_8);
             int slash = path.lastIndexOf('/');
             Target target = target(bytes);
-            if (target == null || target.id() == Znodes.NONE) {
+            if (target == null || target.id() == ZnodeTable.NONE) {
                 throw new IllegalStateException("the ephemeral " + path + " is missing");
             }
             remove(path, slash, target);
@@ -147,11 +147,11 @@ final class TxnApplier {
 
     private Outcome deleteContainer(String path) {
         int slash = path.lastIndexOf('/');
-        if (slash < 0 || Paths.special(path)) {
+        if (slash < 0 || ZnodePaths.isSystemPath(path)) {
             return fail(ErrorCode.BAD_ARGUMENTS);
         }
         Target target = target(path.getBytes(StandardCharsets.UTF_8));
-        if (target == null || target.id() == Znodes.NONE) {
+        if (target == null || target.id() == ZnodeTable.NONE) {
             return fail(ErrorCode.NO_NODE);
         }
         byte[] node = state.znodes.node(target.id());
@@ -197,11 +197,11 @@ final class TxnApplier {
     private Outcome create(Command.Create create) {
         CreateMode mode = create.mode();
         String asked = create.path();
-        if (mode.ttl() || Paths.quota(asked)) {
+        if (mode.hasTtl() || ZnodePaths.isQuotaPath(asked)) {
             return fail(ErrorCode.UNIMPLEMENTED);
         }
         int slash = asked.lastIndexOf('/');
-        if (slash < 0 || asked.length() > Paths.MAX_LENGTH || asked.indexOf('\0') >= 0) {
+        if (slash < 0 || asked.length() > ZnodePaths.MAX_LENGTH || asked.indexOf('\0') >= 0) {
             return fail(ErrorCode.BAD_ARGUMENTS);
         }
         List<Acl> acl = AccessControl.resolve(create.acl(), caller.identities());
@@ -211,7 +211,7 @@ final class TxnApplier {
         byte[] bytes = asked.getBytes(StandardCharsets.UTF_8);
         int parent = state.znodes.find(bytes, lastSlash(bytes));
         long parentHash = state.znodes.foundHash();
-        if (parent == Znodes.NONE) {
+        if (parent == ZnodeTable.NONE) {
             return fail(ErrorCode.NO_NODE);
         }
         byte[] parentNode = state.znodes.node(parent);
@@ -219,32 +219,32 @@ final class TxnApplier {
             return fail(ErrorCode.NO_AUTH);
         }
         String path = asked;
-        if (mode.sequential()) {
+        if (mode.isSequential()) {
             path = asked + sequence(Znode.createdChildren(parentNode));
             bytes = path.getBytes(StandardCharsets.UTF_8);
         }
-        if (!Paths.valid(path)) {
+        if (!ZnodePaths.isValid(path)) {
             return fail(ErrorCode.BAD_ARGUMENTS);
         }
         int nameAt = lastSlash(bytes) + 1;
         long nameHash = Hash.name(bytes, nameAt, bytes.length);
-        if (path.length() == 1 || state.znodes.child(parent, bytes, nameAt, bytes.length) != Znodes.NONE) {
+        if (path.length() == 1 || state.znodes.child(parent, bytes, nameAt, bytes.length) != ZnodeTable.NONE) {
             return fail(ErrorCode.NODE_EXISTS);
         }
         if (Znode.owner(parentNode) != 0) {
             return fail(ErrorCode.NO_CHILDREN_FOR_EPHEMERALS);
         }
-        if (mode.ephemeral() && !state.sessions.takesEphemeral(caller.sessionId())) {
+        if (mode.isEphemeral() && !state.sessions.canAddEphemeral(caller.sessionId())) {
             return fail(ErrorCode.QUOTA_EXCEEDED);
         }
         byte[] node = Znode.create(state.lastZxid, state.lastTimeMs, new Bytes(bytes, nameAt, bytes.length - nameAt),
-                create.data(), state.acls.number(acl), mode.ephemeral() ? caller.sessionId() : 0,
+                create.data(), state.acls.intern(acl), mode.isEphemeral() ? caller.sessionId() : 0,
                 mode == CreateMode.CONTAINER);
         state.add(parent, node, Hash.mix(parentHash, nameHash));
         state.setChildren(parent, Znode.createdChildren(parentNode) + 1, Znode.children(parentNode) + 1,
                 state.lastZxid, parentHash);
-        if (watches.any()) {
-            watches.created(path, acl, Paths.parent(path, slash), state.acls.acl(Znode.acl(parentNode)));
+        if (watches.hasWatches()) {
+            watches.onCreated(path, acl, ZnodePaths.parent(path, slash), state.acls.acl(Znode.acl(parentNode)));
         }
         return new Outcome.Created(path, Znode.stat(node));
     }
@@ -252,7 +252,7 @@ final class TxnApplier {
     private Outcome delete(Command.Delete delete) {
         String path = delete.path();
         int slash = path.lastIndexOf('/');
-        if (slash < 0 || path.indexOf('\0') >= 0 || Paths.special(path)) {
+        if (slash < 0 || path.indexOf('\0') >= 0 || ZnodePaths.isSystemPath(path)) {
             return fail(ErrorCode.BAD_ARGUMENTS);
         }
         Target target = target(path.getBytes(StandardCharsets.UTF_8));
@@ -262,7 +262,7 @@ final class TxnApplier {
         if (!allowed(state.znodes.node(target.parent()), Acl.DELETE)) {
             return fail(ErrorCode.NO_AUTH);
         }
-        if (target.id() == Znodes.NONE) {
+        if (target.id() == ZnodeTable.NONE) {
             return fail(ErrorCode.NO_NODE);
         }
         byte[] node = state.znodes.node(target.id());
@@ -279,7 +279,7 @@ final class TxnApplier {
     private Outcome setData(Command.SetData set) {
         int id = find(set.path());
         if (id < 0) {
-            return fail(Paths.valid(set.path()) ? ErrorCode.NO_NODE : ErrorCode.BAD_ARGUMENTS);
+            return fail(ZnodePaths.isValid(set.path()) ? ErrorCode.NO_NODE : ErrorCode.BAD_ARGUMENTS);
         }
         long pathHash = state.znodes.foundHash();
         byte[] node = state.znodes.node(id);
@@ -291,14 +291,14 @@ final class TxnApplier {
         }
         byte[] changed = Znode.withData(node, set.data(), state.lastZxid, state.lastTimeMs, Znode.version(node) + 1);
         state.replace(id, changed, pathHash);
-        if (watches.any()) {
-            watches.dataChanged(set.path(), state.acls.acl(Znode.acl(node)));
+        if (watches.hasWatches()) {
+            watches.onDataChanged(set.path(), state.acls.acl(Znode.acl(node)));
         }
         return new Outcome.StatResult(Znode.stat(changed));
     }
 
     private Outcome setAcl(Command.SetAcl set) {
-        if (!Paths.valid(set.path())) {
+        if (!ZnodePaths.isValid(set.path())) {
             return fail(ErrorCode.BAD_ARGUMENTS);
         }
         List<Acl> acl = AccessControl.resolve(set.acl(), caller.identities());
@@ -317,7 +317,7 @@ final class TxnApplier {
         if (set.version() != Command.ANY_VERSION && set.version() != Znode.aversion(node)) {
             return fail(ErrorCode.BAD_VERSION);
         }
-        byte[] changed = Znode.withAcl(node, state.acls.number(acl), Znode.aversion(node) + 1);
+        byte[] changed = Znode.withAcl(node, state.acls.intern(acl), Znode.aversion(node) + 1);
         state.replace(id, changed, pathHash);
         return new Outcome.StatResult(Znode.stat(changed));
     }
@@ -325,7 +325,7 @@ final class TxnApplier {
     private Outcome check(Command.Check check) {
         int id = find(check.path());
         if (id < 0) {
-            return fail(Paths.valid(check.path()) ? ErrorCode.NO_NODE : ErrorCode.BAD_ARGUMENTS);
+            return fail(ZnodePaths.isValid(check.path()) ? ErrorCode.NO_NODE : ErrorCode.BAD_ARGUMENTS);
         }
         byte[] node = state.znodes.node(id);
         if (!allowed(node, Acl.READ)) {
@@ -344,22 +344,22 @@ final class TxnApplier {
     private @Nullable Target target(byte[] bytes) {
         int nameAt = lastSlash(bytes) + 1;
         int parent = state.znodes.find(bytes, nameAt - 1);
-        if (parent == Znodes.NONE) {
+        if (parent == ZnodeTable.NONE) {
             return null;
         }
         long parentHash = state.znodes.foundHash();
         long nameHash = Hash.name(bytes, nameAt, bytes.length);
         // The parent of "//a" reads as the root, and yet it is no path of a znode.
         boolean emptyName = nameAt == 2;
-        int id = emptyName ? Znodes.NONE : state.znodes.child(parent, bytes, nameAt, bytes.length);
+        int id = emptyName ? ZnodeTable.NONE : state.znodes.child(parent, bytes, nameAt, bytes.length);
         return new Target(parent, parentHash, id, Hash.mix(parentHash, nameHash));
     }
 
     private void remove(String path, int slash, Target target) {
         byte[] parent = state.znodes.node(target.parent());
-        if (watches.any()) {
+        if (watches.hasWatches()) {
             byte[] node = state.znodes.node(target.id());
-            watches.deleted(path, state.acls.acl(Znode.acl(node)), Paths.parent(path, slash),
+            watches.onDeleted(path, state.acls.acl(Znode.acl(node)), ZnodePaths.parent(path, slash),
                     state.acls.acl(Znode.acl(parent)));
         }
         state.remove(target.id(), target.pathHash());
@@ -369,7 +369,7 @@ final class TxnApplier {
 
     private int find(String path) {
         byte[] bytes = path.getBytes(StandardCharsets.UTF_8);
-        return bytes.length == 0 ? Znodes.NONE : state.znodes.find(bytes, bytes.length);
+        return bytes.length == 0 ? ZnodeTable.NONE : state.znodes.find(bytes, bytes.length);
     }
 
     private boolean allowed(byte[] node, int perm) {

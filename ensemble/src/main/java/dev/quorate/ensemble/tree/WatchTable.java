@@ -139,7 +139,7 @@ final class WatchTable {
 
     /** Adds who watches an ancestor recursively. A path may be long and deep: only where its hash is known one is cut. */
     private void addRecursive(String path, Set<Long> fired) {
-        addRecursiveAt(Paths.ROOT, fired);
+        addRecursiveAt(ZnodePaths.ROOT, fired);
         int hash = '/';
         for (int i = 1; i < path.length(); i++) {
             char c = path.charAt(i);

@@ -50,11 +50,11 @@ final class Znode {
     /** A znode that was just created. */
     static byte[] create(long zxid, long timeMs, Bytes name, @Nullable Bytes data, int acl, long owner,
             boolean container) {
-        int flags = (acl == Acls.OPEN ? 0 : ACCESS) | (owner == 0 ? 0 : EPHEMERAL) | (container ? CONTAINER : 0);
+        int flags = (acl == AclTable.OPEN ? 0 : ACCESS) | (owner == 0 ? 0 : EPHEMERAL) | (container ? CONTAINER : 0);
         byte[] node = allocate(flags, name, data);
         LONG.set(node, CZXID_AT, zxid);
         LONG.set(node, CTIME_AT, timeMs);
-        if (acl != Acls.OPEN) {
+        if (acl != AclTable.OPEN) {
             setAccess(node, acl, 0);
         }
         if (owner != 0) {
@@ -67,7 +67,7 @@ final class Znode {
     static byte[] load(SnapshotRecord.Znode row, int acl) {
         boolean children = row.createdChildren() != 0 || row.pzxid() != row.czxid();
         boolean changed = row.mzxid() != row.czxid() || row.mtimeMs() != row.ctimeMs() || row.version() != 0;
-        boolean access = acl != Acls.OPEN || row.aversion() != 0;
+        boolean access = acl != AclTable.OPEN || row.aversion() != 0;
         int flags = (children ? CHILDREN : 0) | (changed ? CHANGED : 0) | (access ? ACCESS : 0)
                 | (row.ephemeralOwner() != 0 ? EPHEMERAL : 0) | (row.container() ? CONTAINER : 0);
         byte[] node = allocate(flags, row.name(), row.data());
@@ -167,7 +167,7 @@ final class Znode {
     }
 
     static int acl(byte[] node) {
-        return (node[0] & ACCESS) == 0 ? Acls.OPEN : (int) INT.get(node, at(node, ACCESS));
+        return (node[0] & ACCESS) == 0 ? AclTable.OPEN : (int) INT.get(node, at(node, ACCESS));
     }
 
     static int aversion(byte[] node) {

@@ -2,7 +2,7 @@ package dev.quorate.ensemble.wire;
 
 import dev.quorate.ensemble.tree.model.Acl;
 import dev.quorate.ensemble.tree.model.Bytes;
-import dev.quorate.ensemble.tree.model.Identity;
+import dev.quorate.ensemble.tree.model.AuthIdentity;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
@@ -30,24 +30,24 @@ final class ByteReader {
         return end - at;
     }
 
-    byte readByte() throws MalformedPacket {
+    byte readByte() throws MalformedPacketException {
         need(1, "a byte");
         return array[at++];
     }
 
     /** Anything but 0 is true, as in jute. */
-    boolean readBoolean() throws MalformedPacket {
+    boolean readBoolean() throws MalformedPacketException {
         return readByte() != 0;
     }
 
-    int readInt() throws MalformedPacket {
+    int readInt() throws MalformedPacketException {
         need(4, "an int");
         int value = (int) INT.get(array, at);
         at += 4;
         return value;
     }
 
-    long readLong() throws MalformedPacket {
+    long readLong() throws MalformedPacketException {
         need(8, "a long");
         long value = (long) LONG.get(array, at);
         at += 8;
@@ -56,22 +56,22 @@ final class ByteReader {
 
     /** The bytes stay in this array: whoever keeps them keeps the array. */
     @Nullable
-    Bytes readNullableBytes() throws MalformedPacket {
+    Bytes readNullableBytes() throws MalformedPacketException {
         int length = readInt();
         return length == -1 ? null : slice(length);
     }
 
-    Bytes readBytes() throws MalformedPacket {
+    Bytes readBytes() throws MalformedPacketException {
         return slice(readInt());
     }
 
-    private Bytes slice(int length) throws MalformedPacket {
+    private Bytes slice(int length) throws MalformedPacketException {
         need(length, "bytes");
         at += length;
         return new Bytes(array, at - length, length);
     }
 
-    String readString() throws MalformedPacket {
+    String readString() throws MalformedPacketException {
         int length = readInt();
         need(length, "a text");
         at += length;
@@ -79,13 +79,13 @@ final class ByteReader {
     }
 
     /** A text that may be missing: then it is empty. */
-    String readNullableString() throws MalformedPacket {
+    String readNullableString() throws MalformedPacketException {
         Bytes bytes = readNullableBytes();
         return bytes == null ? "" : bytes.text();
     }
 
     /** A list of texts; a missing one is empty. */
-    List<String> readStrings() throws MalformedPacket {
+    List<String> readStrings() throws MalformedPacketException {
         int count = readCountOrNone(4);
         List<String> texts = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
@@ -95,9 +95,9 @@ final class ByteReader {
     }
 
     /** ZooKeeper takes {@code auth} without an id: it means whoever asks, so none is looked at. */
-    Identity readIdentity() throws MalformedPacket {
+    AuthIdentity readIdentity() throws MalformedPacketException {
         String scheme = readString();
-        return new Identity(scheme, scheme.equals("auth") ? readNullableString() : readString());
+        return new AuthIdentity(scheme, scheme.equals("auth") ? readNullableString() : readString());
     }
 
     /**
@@ -105,24 +105,24 @@ final class ByteReader {
      *
      * @param leastBytes what each of them takes at least
      */
-    int readCount(int leastBytes) throws MalformedPacket {
+    int readCount(int leastBytes) throws MalformedPacketException {
         int count = readInt();
         if (count < 0 || count > remaining() / leastBytes) {
-            throw new MalformedPacket(count + " elements can't be in the " + remaining() + " bytes left");
+            throw new MalformedPacketException(count + " elements can't be in the " + remaining() + " bytes left");
         }
         return count;
     }
 
-    List<Acl> readAcl() throws MalformedPacket {
+    List<Acl> readAcl() throws MalformedPacketException {
         return readAcl(readCount(12));
     }
 
     /** An access list; a missing one is empty. */
-    List<Acl> readNullableAcl() throws MalformedPacket {
+    List<Acl> readNullableAcl() throws MalformedPacketException {
         return readAcl(readCountOrNone(12));
     }
 
-    private int readCountOrNone(int leastBytes) throws MalformedPacket {
+    private int readCountOrNone(int leastBytes) throws MalformedPacketException {
         if (remaining() >= 4 && (int) INT.get(array, at) == -1) {
             at += 4;
             return 0;
@@ -130,7 +130,7 @@ final class ByteReader {
         return readCount(leastBytes);
     }
 
-    private List<Acl> readAcl(int count) throws MalformedPacket {
+    private List<Acl> readAcl(int count) throws MalformedPacketException {
         List<Acl> acl = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
             acl.add(new Acl(readInt(), readIdentity()));
@@ -138,9 +138,9 @@ final class ByteReader {
         return acl;
     }
 
-    private void need(int length, String what) throws MalformedPacket {
+    private void need(int length, String what) throws MalformedPacketException {
         if (length < 0 || length > end - at) {
-            throw new MalformedPacket(what + " of " + length + " bytes at byte " + at + " of " + end);
+            throw new MalformedPacketException(what + " of " + length + " bytes at byte " + at + " of " + end);
         }
     }
 }

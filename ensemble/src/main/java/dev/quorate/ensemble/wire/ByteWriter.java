@@ -2,7 +2,7 @@ package dev.quorate.ensemble.wire;
 
 import dev.quorate.ensemble.tree.model.Acl;
 import dev.quorate.ensemble.tree.model.Bytes;
-import dev.quorate.ensemble.tree.model.Identity;
+import dev.quorate.ensemble.tree.model.AuthIdentity;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
@@ -82,7 +82,7 @@ final class ByteWriter {
         size += utf8.length;
     }
 
-    void writeIdentity(Identity identity) {
+    void writeIdentity(AuthIdentity identity) {
         writeString(identity.scheme());
         writeString(identity.id());
     }

@@ -26,7 +26,7 @@ public final class ClientCodec {
      *
      * @param packet the packet without its length; read to its end
      */
-    public static ConnectRequest decodeConnect(ByteBuf packet) throws MalformedPacket {
+    public static ConnectRequest decodeConnect(ByteBuf packet) throws MalformedPacketException {
         ByteReader in = reader(packet);
         int protocolVersion = in.readInt();
         long lastZxidSeen = in.readLong();
@@ -55,9 +55,9 @@ public final class ClientCodec {
      * Reads a request. A body that can't be read makes a {@link Request.Malformed}, so that it is answered in its turn.
      *
      * @param packet the packet without its length; nothing of the request refers to it afterwards
-     * @throws MalformedPacket when not even xid and opcode are there
+     * @throws MalformedPacketException when not even xid and opcode are there
      */
-    public static Packet decodeRequest(ByteBuf packet) throws MalformedPacket {
+    public static Packet decodeRequest(ByteBuf packet) throws MalformedPacketException {
         ByteReader in = reader(packet);
         int xid = in.readInt();
         int opcode = in.readInt();

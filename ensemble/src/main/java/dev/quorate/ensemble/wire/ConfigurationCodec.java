@@ -27,7 +27,7 @@ final class ConfigurationCodec {
         }
     }
 
-    static Configuration read(ByteReader in) throws MalformedPacket {
+    static Configuration read(ByteReader in) throws MalformedPacketException {
         long version = in.readLong();
         int level = in.readInt();
         int highestId = in.readInt();
@@ -36,7 +36,7 @@ final class ConfigurationCodec {
         try {
             return new Configuration(version, level, highestId, members, next);
         } catch (IllegalArgumentException e) {
-            throw new MalformedPacket("not a configuration: " + e.getMessage());
+            throw new MalformedPacketException("not a configuration: " + e.getMessage());
         }
     }
 
@@ -59,13 +59,13 @@ final class ConfigurationCodec {
         }
     }
 
-    static @Nullable Membership readNullable(ByteReader in) throws MalformedPacket {
+    static @Nullable Membership readNullable(ByteReader in) throws MalformedPacketException {
         return in.readBoolean()
                 ? new Membership(read(in), in.readLong(), in.readBoolean() ? readChange(in) : null)
                 : null;
     }
 
-    private static PendingChange readChange(ByteReader in) throws MalformedPacket {
+    private static PendingChange readChange(ByteReader in) throws MalformedPacketException {
         long zxid = in.readLong();
         Origin origin = new Origin(in.readInt(), in.readLong(), in.readLong());
         return new PendingChange(zxid, origin, in.readLong(), in.readInt(), readMembers(in));
@@ -81,7 +81,7 @@ final class ConfigurationCodec {
         }
     }
 
-    static List<ConfigMember> readMembers(ByteReader in) throws MalformedPacket {
+    static List<ConfigMember> readMembers(ByteReader in) throws MalformedPacketException {
         int count = in.readCount(SMALLEST_MEMBER_BYTES);
         List<ConfigMember> members = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {

@@ -1,6 +1,6 @@
 package dev.quorate.ensemble.wire;
 
-import dev.quorate.ensemble.tree.model.PathSegments;
+import dev.quorate.ensemble.tree.model.ChildNames;
 import dev.quorate.ensemble.tree.model.Acl;
 import dev.quorate.ensemble.tree.model.Bytes;
 import dev.quorate.ensemble.tree.model.Stat;
@@ -29,7 +29,7 @@ final class JuteWriter {
         }
     }
 
-    static void names(PathSegments names, ByteBuf out) {
+    static void names(ChildNames names, ByteBuf out) {
         out.writeInt(names.count());
         Bytes packed = names.packed();
         out.writeBytes(packed.array(), packed.offset(), packed.length());

@@ -193,20 +193,20 @@ public final class PeerCodec {
     /**
      * Reads one message, which must take up all the readable bytes of {@code in}.
      *
-     * @throws MalformedPacket if the bytes are no message; nothing larger than {@code in} is ever allocated
+     * @throws MalformedPacketException if the bytes are no message; nothing larger than {@code in} is ever allocated
      */
-    public static Message decode(ByteBuf in) throws MalformedPacket {
+    public static Message decode(ByteBuf in) throws MalformedPacketException {
         PeerReader reader = new PeerReader(in);
         int kind = reader.u8();
         if (kind >= Kind.ALL.size()) {
-            throw new MalformedPacket("a peer sent a message of the unknown kind " + kind);
+            throw new MalformedPacketException("a peer sent a message of the unknown kind " + kind);
         }
         Message message = decode(Kind.ALL.get(kind), reader);
         reader.end();
         return message;
     }
 
-    private static Message decode(Kind kind, PeerReader in) throws MalformedPacket {
+    private static Message decode(Kind kind, PeerReader in) throws MalformedPacketException {
         return switch (kind) {
             case FOUNDING_PROPOSAL -> new Message.BootstrapProposal(members(in));
             case FOUNDING_SET -> new Message.InitialMembers(members(in));
@@ -243,15 +243,15 @@ public final class PeerCodec {
         };
     }
 
-    private static List<InitialMember> members(PeerReader in) throws MalformedPacket {
+    private static List<InitialMember> members(PeerReader in) throws MalformedPacketException {
         return in.list(FOUNDING_MEMBER_BYTES, r -> new InitialMember(r.i32(), r.i64()));
     }
 
-    private static Entry entry(PeerReader in) throws MalformedPacket {
+    private static Entry entry(PeerReader in) throws MalformedPacketException {
         return new Entry(in.i64(), in.i64(), in.payload());
     }
 
-    private static Message snapshotChunk(PeerReader in) throws MalformedPacket {
+    private static Message snapshotChunk(PeerReader in) throws MalformedPacketException {
         long zxid = in.i64();
         long offset = in.i64();
         boolean last = in.bool();

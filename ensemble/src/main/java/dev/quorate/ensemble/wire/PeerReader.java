@@ -16,39 +16,39 @@ final class PeerReader {
 
     /** Reads one element of a list. */
     interface Element<T> {
-        T read(PeerReader in) throws MalformedPacket;
+        T read(PeerReader in) throws MalformedPacketException;
     }
 
-    int u8() throws MalformedPacket {
+    int u8() throws MalformedPacketException {
         need(1);
         return in.readUnsignedByte();
     }
 
-    boolean bool() throws MalformedPacket {
+    boolean bool() throws MalformedPacketException {
         int value = u8();
         if (value > 1) {
-            throw new MalformedPacket("a peer's message has " + value + " where 0 or 1 must be");
+            throw new MalformedPacketException("a peer's message has " + value + " where 0 or 1 must be");
         }
         return value == 1;
     }
 
-    int i32() throws MalformedPacket {
+    int i32() throws MalformedPacketException {
         need(Integer.BYTES);
         return in.readInt();
     }
 
-    long i64() throws MalformedPacket {
+    long i64() throws MalformedPacketException {
         need(Long.BYTES);
         return in.readLong();
     }
 
-    Payload payload() throws MalformedPacket {
+    Payload payload() throws MalformedPacketException {
         byte[] bytes = new byte[count(1)];
         in.readBytes(bytes);
         return new Payload(bytes);
     }
 
-    long[] longs() throws MalformedPacket {
+    long[] longs() throws MalformedPacketException {
         long[] values = new long[count(Long.BYTES)];
         for (int i = 0; i < values.length; i++) {
             values[i] = in.readLong();
@@ -56,7 +56,7 @@ final class PeerReader {
         return values;
     }
 
-    <T> List<T> list(int minElementBytes, Element<T> element) throws MalformedPacket {
+    <T> List<T> list(int minElementBytes, Element<T> element) throws MalformedPacketException {
         int count = count(minElementBytes);
         List<T> list = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
@@ -65,25 +65,25 @@ final class PeerReader {
         return Collections.unmodifiableList(list);
     }
 
-    void end() throws MalformedPacket {
+    void end() throws MalformedPacketException {
         if (in.isReadable()) {
-            throw new MalformedPacket("a peer's message has " + in.readableBytes() + " bytes too many");
+            throw new MalformedPacketException("a peer's message has " + in.readableBytes() + " bytes too many");
         }
     }
 
     /** A count of elements that can be there at all: each takes up at least so many of the bytes left. */
-    private int count(int minElementBytes) throws MalformedPacket {
+    private int count(int minElementBytes) throws MalformedPacketException {
         int count = i32();
         if (count < 0 || count > in.readableBytes() / minElementBytes) {
-            throw new MalformedPacket("a peer's message names " + count + " elements, but only " + in.readableBytes()
+            throw new MalformedPacketException("a peer's message names " + count + " elements, but only " + in.readableBytes()
                     + " bytes are left");
         }
         return count;
     }
 
-    private void need(int bytes) throws MalformedPacket {
+    private void need(int bytes) throws MalformedPacketException {
         if (in.readableBytes() < bytes) {
-            throw new MalformedPacket("a peer's message ends too early: " + bytes + " more bytes were expected, "
+            throw new MalformedPacketException("a peer's message ends too early: " + bytes + " more bytes were expected, "
                     + in.readableBytes() + " are there");
         }
     }

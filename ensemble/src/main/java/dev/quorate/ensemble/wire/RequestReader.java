@@ -20,12 +20,12 @@ final class RequestReader {
     static Request read(int opcode, ByteReader in) {
         try {
             return body(opcode, in);
-        } catch (MalformedPacket e) {
+        } catch (MalformedPacketException e) {
             return new Request.Malformed(ErrorCode.MARSHALLING_ERROR, "opcode " + opcode + ": " + e.getMessage());
         }
     }
 
-    private static Request body(int opcode, ByteReader in) throws MalformedPacket {
+    private static Request body(int opcode, ByteReader in) throws MalformedPacketException {
         return switch (opcode) {
             case OpCode.CREATE, OpCode.CREATE2, OpCode.CREATE_CONTAINER, OpCode.CREATE_TTL -> {
                 Command.Create create = create(opcode, in);
@@ -67,7 +67,7 @@ final class RequestReader {
         return bytes == null ? null : bytes.text();
     }
 
-    private static Request multi(ByteReader in) throws MalformedPacket {
+    private static Request multi(ByteReader in) throws MalformedPacketException {
         List<Command.Op> ops = new ArrayList<>();
         List<ReplyShape> shapes = new ArrayList<>();
         for (int opcode = multiHeader(in); opcode != OpCode.ERROR; opcode = multiHeader(in)) {
@@ -77,7 +77,7 @@ final class RequestReader {
         return new Request.WriteMulti(new Command.Multi(ops), shapes);
     }
 
-    private static Request multiRead(ByteReader in) throws MalformedPacket {
+    private static Request multiRead(ByteReader in) throws MalformedPacketException {
         List<Request.ReadOp> ops = new ArrayList<>();
         for (int opcode = multiHeader(in); opcode != OpCode.ERROR; opcode = multiHeader(in)) {
             String path = in.readString();
@@ -85,41 +85,41 @@ final class RequestReader {
             ops.add(switch (opcode) {
                 case OpCode.GET_DATA -> new Request.GetData(path, false);
                 case OpCode.GET_CHILDREN -> new Request.GetChildren(path, false, false);
-                default -> throw new MalformedPacket("opcode " + opcode + " in a multiRead");
+                default -> throw new MalformedPacketException("opcode " + opcode + " in a multiRead");
             });
         }
         return new Request.MultiRead(ops);
     }
 
     /** The opcode of the operation that follows; ERROR behind the last one. */
-    private static int multiHeader(ByteReader in) throws MalformedPacket {
+    private static int multiHeader(ByteReader in) throws MalformedPacketException {
         int opcode = in.readInt();
         boolean done = in.readBoolean();
         in.readInt();
         if (!done && opcode == OpCode.ERROR) {
-            throw new MalformedPacket("an operation of a multi without opcode");
+            throw new MalformedPacketException("an operation of a multi without opcode");
         }
         return done ? OpCode.ERROR : opcode;
     }
 
-    private static Command.Op op(int opcode, ByteReader in) throws MalformedPacket {
+    private static Command.Op op(int opcode, ByteReader in) throws MalformedPacketException {
         return switch (opcode) {
             case OpCode.CREATE, OpCode.CREATE2, OpCode.CREATE_CONTAINER, OpCode.CREATE_TTL -> {
                 Command.Create create = create(opcode, in);
                 if (create == null) {
-                    throw new MalformedPacket("no such create mode in a multi");
+                    throw new MalformedPacketException("no such create mode in a multi");
                 }
                 yield create;
             }
             case OpCode.DELETE -> new Command.Delete(in.readString(), in.readInt());
             case OpCode.SET_DATA -> new Command.SetData(in.readString(), in.readNullableBytes(), in.readInt());
             case OpCode.CHECK -> new Command.Check(in.readString(), in.readInt());
-            default -> throw new MalformedPacket("opcode " + opcode + " in a multi");
+            default -> throw new MalformedPacketException("opcode " + opcode + " in a multi");
         };
     }
 
     /** Null when there is no mode of that flag. */
-    private static Command.@Nullable Create create(int opcode, ByteReader in) throws MalformedPacket {
+    private static Command.@Nullable Create create(int opcode, ByteReader in) throws MalformedPacketException {
         String path = in.readString();
         Bytes data = in.readNullableBytes();
         List<Acl> acl = in.readNullableAcl();
@@ -137,20 +137,20 @@ final class RequestReader {
         };
     }
 
-    private static AddWatchMode addWatchMode(ByteReader in) throws MalformedPacket {
+    private static AddWatchMode addWatchMode(ByteReader in) throws MalformedPacketException {
         int mode = in.readInt();
         return switch (mode) {
             case 0 -> AddWatchMode.PERSISTENT;
             case 1 -> AddWatchMode.PERSISTENT_RECURSIVE;
-            default -> throw new MalformedPacket("addWatch has no mode " + mode);
+            default -> throw new MalformedPacketException("addWatch has no mode " + mode);
         };
     }
 
-    private static WatcherType watcherType(ByteReader in) throws MalformedPacket {
+    private static WatcherType watcherType(ByteReader in) throws MalformedPacketException {
         int code = in.readInt();
         WatcherType type = WatcherType.of(code);
         if (type == null) {
-            throw new MalformedPacket("no watches have type " + code);
+            throw new MalformedPacketException("no watches have type " + code);
         }
         return type;
     }

@@ -1,6 +1,6 @@
 package dev.quorate.ensemble.wire;
 
-import dev.quorate.ensemble.tree.model.Identity;
+import dev.quorate.ensemble.tree.model.AuthIdentity;
 import dev.quorate.ensemble.tree.model.Response;
 import io.netty.buffer.ByteBuf;
 
@@ -81,8 +81,8 @@ final class ResponseWriter {
         int countAt = out.writerIndex();
         out.writeInt(0);
         int count = 0;
-        for (Identity identity : who.identities()) {
-            if (!identity.scheme().equals(Identity.SUPER.scheme())) {
+        for (AuthIdentity identity : who.identities()) {
+            if (!identity.scheme().equals(AuthIdentity.SUPER.scheme())) {
                 int colon = identity.scheme().equals("digest") ? identity.id().indexOf(':') : -1;
                 JuteWriter.string(identity.scheme(), out);
                 JuteWriter.string(colon < 0 ? identity.id() : identity.id().substring(0, colon), out);

@@ -1,8 +1,8 @@
 package dev.quorate.ensemble.wire;
 
 import dev.quorate.ensemble.tree.DataTree;
-import dev.quorate.ensemble.tree.Levels;
-import dev.quorate.ensemble.tree.Loader;
+import dev.quorate.ensemble.tree.FeatureLevels;
+import dev.quorate.ensemble.tree.SnapshotLoader;
 import dev.quorate.ensemble.tree.model.Acl;
 import dev.quorate.ensemble.tree.model.Bytes;
 import dev.quorate.ensemble.tree.model.Origin;
@@ -60,25 +60,25 @@ public final class SnapshotCodec {
 
     /** Builds a tree from the bytes of a snapshot, piece by piece. */
     public static final class Reader {
-        private final Loader loader;
-        private byte[] rest = new byte[0];
+        private final SnapshotLoader loader;
+        private byte[] partialRecord = new byte[0];
 
-        public Reader(WatchSink watchSink, Levels levels) {
-            loader = new Loader(watchSink, levels);
+        public Reader(WatchSink watchSink, FeatureLevels levels) {
+            loader = new SnapshotLoader(watchSink, levels);
         }
 
-        /** @throws MalformedPacket when the bytes are not a snapshot's */
-        public void accept(byte[] piece) throws MalformedPacket {
+        /** @throws MalformedPacketException when the bytes are not a snapshot's */
+        public void accept(byte[] piece) throws MalformedPacketException {
             byte[] bytes = piece;
-            if (rest.length > 0) {
-                bytes = Arrays.copyOf(rest, rest.length + piece.length);
-                System.arraycopy(piece, 0, bytes, rest.length, piece.length);
+            if (partialRecord.length > 0) {
+                bytes = Arrays.copyOf(partialRecord, partialRecord.length + piece.length);
+                System.arraycopy(piece, 0, bytes, partialRecord.length, piece.length);
             }
             int at = 0;
             while (bytes.length - at >= 4) {
                 int length = new ByteReader(bytes, at, bytes.length).readInt();
                 if (length < 1 || length > MAX_RECORD_BYTES) {
-                    throw new MalformedPacket("a record of " + length + " bytes in a snapshot");
+                    throw new MalformedPacketException("a record of " + length + " bytes in a snapshot");
                 }
                 if (bytes.length - at - 4 < length) {
                     break;
@@ -86,43 +86,43 @@ public final class SnapshotCodec {
                 load(new ByteReader(bytes, at + 4, at + 4 + length));
                 at += 4 + length;
             }
-            rest = Arrays.copyOfRange(bytes, at, bytes.length);
+            partialRecord = Arrays.copyOfRange(bytes, at, bytes.length);
         }
 
         /**
-         * Makes a part of the tree after the last piece; see {@link Loader#enter}.
+         * Makes a part of the tree after the last piece; see {@link SnapshotLoader#link}.
          *
-         * @throws MalformedPacket when the snapshot is not whole
+         * @throws MalformedPacketException when the snapshot is not whole
          */
-        public boolean enter(int atMost) throws MalformedPacket {
+        public boolean link(int atMost) throws MalformedPacketException {
             try {
-                return loader.enter(atMost);
+                return loader.link(atMost);
             } catch (IllegalArgumentException e) {
-                throw new MalformedPacket(String.valueOf(e.getMessage()));
+                throw new MalformedPacketException(String.valueOf(e.getMessage()));
             }
         }
 
-        /** @throws MalformedPacket when the snapshot is not whole, or not the tree that its digest says */
-        public DataTree finish() throws MalformedPacket {
-            if (rest.length > 0) {
-                throw new MalformedPacket("the snapshot ends within a record");
+        /** @throws MalformedPacketException when the snapshot is not whole, or not the tree that its digest says */
+        public DataTree finish() throws MalformedPacketException {
+            if (partialRecord.length > 0) {
+                throw new MalformedPacketException("the snapshot ends within a record");
             }
             try {
                 return loader.finish();
             } catch (IllegalArgumentException e) {
-                throw new MalformedPacket(String.valueOf(e.getMessage()));
+                throw new MalformedPacketException(String.valueOf(e.getMessage()));
             }
         }
 
-        private void load(ByteReader in) throws MalformedPacket {
+        private void load(ByteReader in) throws MalformedPacketException {
             SnapshotRecord record = read(in);
             if (in.remaining() > 0) {
-                throw new MalformedPacket(in.remaining() + " bytes behind a record of a snapshot");
+                throw new MalformedPacketException(in.remaining() + " bytes behind a record of a snapshot");
             }
             try {
                 loader.load(record);
             } catch (IllegalArgumentException e) {
-                throw new MalformedPacket(String.valueOf(e.getMessage()));
+                throw new MalformedPacketException(String.valueOf(e.getMessage()));
             }
         }
     }
@@ -184,13 +184,13 @@ public final class SnapshotCodec {
         out.writeBytes(znode.data());
     }
 
-    private static SnapshotRecord read(ByteReader in) throws MalformedPacket {
+    private static SnapshotRecord read(ByteReader in) throws MalformedPacketException {
         int type = in.readByte();
         return switch (type) {
             case HEADER -> {
                 int format = in.readInt();
                 if (format != FORMAT) {
-                    throw new MalformedPacket("a snapshot of format " + format + "; this build knows " + FORMAT);
+                    throw new MalformedPacketException("a snapshot of format " + format + "; this build knows " + FORMAT);
                 }
                 yield new SnapshotRecord.Header(in.readLong(), in.readLong(), in.readLong(),
                         in.readString(), new Bytes(in.readBytes().toArray()),
@@ -201,11 +201,11 @@ public final class SnapshotCodec {
             case SESSION -> new SnapshotRecord.SessionRow(new Session(in.readLong(), in.readInt(), in.readInt()));
             case ZNODE -> readZnode(in);
             case END -> new SnapshotRecord.End(in.readLong(), in.readLong());
-            default -> throw new MalformedPacket("a record of type " + type + " in a snapshot");
+            default -> throw new MalformedPacketException("a record of type " + type + " in a snapshot");
         };
     }
 
-    private static SnapshotRecord.Znode readZnode(ByteReader in) throws MalformedPacket {
+    private static SnapshotRecord.Znode readZnode(ByteReader in) throws MalformedPacketException {
         int id = in.readInt();
         int parent = in.readInt();
         Bytes name = in.readBytes();

@@ -6,7 +6,7 @@ import dev.quorate.ensemble.tree.model.Caller;
 import dev.quorate.ensemble.tree.model.Command;
 import dev.quorate.ensemble.tree.model.CreateMode;
 import dev.quorate.ensemble.tree.model.ErrorCode;
-import dev.quorate.ensemble.tree.model.Identity;
+import dev.quorate.ensemble.tree.model.AuthIdentity;
 import dev.quorate.ensemble.tree.model.Origin;
 import dev.quorate.ensemble.tree.model.Txn;
 import dev.quorate.ensemble.zab.Configuration;
@@ -71,7 +71,7 @@ public final class TxnCodec {
         out.writeLong(txn.origin().boot());
         out.writeLong(txn.seq());
         out.writeLong(txn.caller().sessionId());
-        List<Identity> identities = txn.caller().identities();
+        List<AuthIdentity> identities = txn.caller().identities();
         out.writeInt(identities.size());
         for (int i = 0; i < identities.size(); i++) {
             out.writeIdentity(identities.get(i));
@@ -80,24 +80,24 @@ public final class TxnCodec {
         return new Payload(out.toArray());
     }
 
-    /** @throws MalformedPacket when the bytes are not a transaction */
-    public static Txn decode(Payload payload) throws MalformedPacket {
+    /** @throws MalformedPacketException when the bytes are not a transaction */
+    public static Txn decode(Payload payload) throws MalformedPacketException {
         ByteReader in = new ByteReader(payload.bytes(), 0, payload.size());
         byte format = in.readByte();
         if (format != FORMAT) {
-            throw new MalformedPacket("a transaction of format " + format + "; this build knows " + FORMAT);
+            throw new MalformedPacketException("a transaction of format " + format + "; this build knows " + FORMAT);
         }
         Origin origin = new Origin(in.readInt(), in.readLong(), in.readLong());
         long seq = in.readLong();
         long sessionId = in.readLong();
         int count = in.readCount(8);
-        List<Identity> identities = new ArrayList<>(count);
+        List<AuthIdentity> identities = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
             identities.add(in.readIdentity());
         }
         Txn txn = new Txn(origin, seq, new Caller(sessionId, identities), readCommand(in));
         if (in.remaining() != 0) {
-            throw new MalformedPacket(in.remaining() + " bytes behind the end of a transaction");
+            throw new MalformedPacketException(in.remaining() + " bytes behind the end of a transaction");
         }
         return txn;
     }
@@ -130,13 +130,13 @@ public final class TxnCodec {
         }
         try {
             return switch (decode(entry.payload()).command()) {
-                case Command.Found found -> found.configuration(entry.zxid());
+                case Command.Bootstrap found -> found.configuration(entry.zxid());
                 case Command.Joint joint -> joint.configuration();
                 case Command.Final done -> done.configuration(entry.zxid());
                 case Command.Recover recover -> recover.configuration(entry.zxid());
                 default -> null;
             };
-        } catch (MalformedPacket e) {
+        } catch (MalformedPacketException e) {
             throw new IllegalStateException("an entry with a good checksum can't be read", e);
         }
     }
@@ -153,7 +153,7 @@ public final class TxnCodec {
                 in.readIdentity();
             }
             return in.readByte() == ATTACH_SESSION ? in.readLong() : 0;
-        } catch (MalformedPacket e) {
+        } catch (MalformedPacketException e) {
             throw new IllegalArgumentException("not a transaction", e);
         }
     }
@@ -234,7 +234,7 @@ public final class TxnCodec {
                 out.writeInt(recover.highestId());
                 ConfigurationCodec.writeMembers(recover.members(), out);
             }
-            case Command.Found found -> {
+            case Command.Bootstrap found -> {
                 out.writeByte(FOUND);
                 out.writeInt(found.level());
                 out.writeString(found.clusterId());
@@ -281,10 +281,10 @@ public final class TxnCodec {
         }
     }
 
-    private static Command readCommand(ByteReader in) throws MalformedPacket {
+    private static Command readCommand(ByteReader in) throws MalformedPacketException {
         int type = in.readByte();
         return switch (type) {
-            case FOUND -> new Command.Found(in.readInt(), in.readString(), in.readBytes(),
+            case FOUND -> new Command.Bootstrap(in.readInt(), in.readString(), in.readBytes(),
                     ConfigurationCodec.readMembers(in));
             case SET_ACL -> new Command.SetAcl(in.readString(), in.readAcl(), in.readInt());
             case CREATE_SESSION -> new Command.CreateSession(in.readInt());
@@ -311,10 +311,10 @@ public final class TxnCodec {
         };
     }
 
-    private static ErrorCode error(int code) throws MalformedPacket {
+    private static ErrorCode error(int code) throws MalformedPacketException {
         ErrorCode error = ErrorCode.of(code);
         if (error == null) {
-            throw new MalformedPacket("no error has code " + code);
+            throw new MalformedPacketException("no error has code " + code);
         }
         return error;
     }
@@ -323,7 +323,7 @@ public final class TxnCodec {
         return new Command.Reconfig(joining, leaving, all ? members : null, from);
     }
 
-    private static Command.Op readOp(int type, ByteReader in) throws MalformedPacket {
+    private static Command.Op readOp(int type, ByteReader in) throws MalformedPacketException {
         return switch (type) {
             case CREATE -> {
                 String path = in.readString();
@@ -332,14 +332,14 @@ public final class TxnCodec {
                 byte flag = in.readByte();
                 CreateMode mode = CreateMode.ofFlag(flag);
                 if (mode == null) {
-                    throw new MalformedPacket("no create mode has flag " + flag);
+                    throw new MalformedPacketException("no create mode has flag " + flag);
                 }
                 yield new Command.Create(path, data, acl, mode);
             }
             case DELETE -> new Command.Delete(in.readString(), in.readInt());
             case SET_DATA -> new Command.SetData(in.readString(), in.readNullableBytes(), in.readInt());
             case CHECK -> new Command.Check(in.readString(), in.readInt());
-            default -> throw new MalformedPacket("no command has type " + type);
+            default -> throw new MalformedPacketException("no command has type " + type);
         };
     }
 }

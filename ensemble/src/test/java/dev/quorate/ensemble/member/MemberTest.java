@@ -6,19 +6,19 @@ import dev.quorate.ensemble.member.client.RecordedConnection;
 import dev.quorate.ensemble.member.port.MemberSettings;
 import dev.quorate.ensemble.member.port.RandomSource;
 import dev.quorate.ensemble.member.port.Transport;
-import dev.quorate.ensemble.storage.io.Exec;
+import dev.quorate.ensemble.storage.io.LogExecutor;
 import dev.quorate.ensemble.storage.FileStorage;
 import dev.quorate.ensemble.storage.io.NioDisk;
 import dev.quorate.ensemble.storage.io.StorageSettings;
 import dev.quorate.ensemble.tree.DataTree;
-import dev.quorate.ensemble.tree.Levels;
+import dev.quorate.ensemble.tree.FeatureLevels;
 import dev.quorate.ensemble.tree.model.Bytes;
 import dev.quorate.ensemble.tree.model.Caller;
 import dev.quorate.ensemble.tree.model.Command;
 import dev.quorate.ensemble.tree.model.Origin;
 import dev.quorate.ensemble.tree.model.ReadLimits;
 import dev.quorate.ensemble.tree.model.Txn;
-import dev.quorate.ensemble.wire.MalformedPacket;
+import dev.quorate.ensemble.wire.MalformedPacketException;
 import dev.quorate.ensemble.wire.SnapshotCodec;
 import dev.quorate.ensemble.wire.TxnCodec;
 import dev.quorate.ensemble.zab.ConfigMember;
@@ -66,12 +66,12 @@ class MemberTest {
                 new StorageSettings(dir, dir, ID, "", "", false, StorageSettings.Limits.DEFAULT, () -> INCARNATION));
         MemberSettings settings = new MemberSettings(ID, seeds(), "127.0.0.1:2181", "", 4000, 40_000, 100, 1000,
                 5000, () -> 100_000, 60_000, 10_000, 1 << 30, new ReadLimits(1 << 20, 1 << 20), false, port -> {},
-                "", Levels.KNOWN);
+                "", FeatureLevels.SUPPORTED);
         PeerSettings peers = PeerSettings.defaults(ID, INCARNATION).withConfigurations(TxnCodec::configuration);
         member = new Member(settings, peers, storage, transport, clock, new Zeros(), (what, cause) -> {
             throw new IllegalStateException(what, cause);
         });
-        storage.listen(member.disk());
+        storage.setListener(member.disk());
         member.start();
         settle();
     }
@@ -115,7 +115,7 @@ class MemberTest {
         List<ConfigMember> members = Stream.of(voters).map(id -> new ConfigMember(id, 100 + id, true, address(id)))
                 .toList();
         return TxnCodec.encode(new Txn(new Origin(0, 0, 0), 0, Caller.ENSEMBLE,
-                new Command.Found(1, "test", new Bytes(new byte[32]), members)));
+                new Command.Bootstrap(1, "test", new Bytes(new byte[32]), members)));
     }
 
     private static Message foundingSet(Integer... voters) {
@@ -144,12 +144,12 @@ class MemberTest {
         settle();
     }
 
-    private static Payload snapshotOf(Payload founding) throws MalformedPacket {
-        DataTree tree = new DataTree(event -> {}, Levels.KNOWN);
+    private static Payload snapshotOf(Payload founding) throws MalformedPacketException {
+        DataTree tree = new DataTree(event -> {}, FeatureLevels.SUPPORTED);
         tree.apply(FIRST, 1, TxnCodec.decode(founding));
         SnapshotCodec.Writer bytes = new SnapshotCodec.Writer();
         tree.startSnapshot(bytes);
-        boolean complete = tree.walk(1000);
+        boolean complete = tree.continueSnapshot(1000);
         assertThat(complete).isTrue();
         return new Payload(bytes.take());
     }
@@ -174,7 +174,7 @@ class MemberTest {
     }
 
     @Test
-    void aWriteThatCameBackWithASnapshotAndWasNotCommittedIsSubmittedAgain() throws MalformedPacket {
+    void aWriteThatCameBackWithASnapshotAndWasNotCommittedIsSubmittedAgain() throws MalformedPacketException {
         Payload founding = founding(2, 3);
         follow(foundingSet(2, 3), founding);
         RecordedConnection first = connect();
@@ -203,7 +203,7 @@ class MemberTest {
     }
 
     @Test
-    void onlyTheLeadersSnapshotIsStaged() throws MalformedPacket {
+    void onlyTheLeadersSnapshotIsStaged() throws MalformedPacketException {
         Payload founding = founding(2, 3);
         follow(foundingSet(2, 3), founding);
         unlink(2, 1);
@@ -342,7 +342,7 @@ class MemberTest {
     private record Sent(int peer, long link, Message message) {}
 
     /** The log's thread is the test's own; it can be made to wait for its disk. */
-    private static final class TestLog implements Exec {
+    private static final class TestLog implements LogExecutor {
         private final Queue<Runnable> waiting = new ArrayDeque<>();
         boolean hangs;
 

@@ -245,9 +245,9 @@ class EpochFileTest {
     void aForeignFolderIsRefusedPlainly() {
         FakeDisk disk = written();
         assertThatThrownBy(() -> new StorageRig(disk, StorageRig.settings("other", "", false, StorageRig.SMALL)))
-                .isInstanceOf(DataRefused.class).hasMessageContaining("cluster").hasMessageContaining("other");
+                .isInstanceOf(UnusableDataDirException.class).hasMessageContaining("cluster").hasMessageContaining("other");
         StorageSettings second = new StorageSettings("data", "log", 2, "cluster", "", false, StorageRig.SMALL, () -> 1);
-        assertThatThrownBy(() -> new StorageRig(disk, second)).isInstanceOf(DataRefused.class)
+        assertThatThrownBy(() -> new StorageRig(disk, second)).isInstanceOf(UnusableDataDirException.class)
                 .hasMessageContaining("member 1");
         assertWhole(StorageRig.open(disk), "the right one, afterwards");
     }
@@ -257,7 +257,7 @@ class EpochFileTest {
         FakeDisk disk = written();
         FakeDisk unmounted = disk.copy();
         unmounted.files().stream().filter(path -> path.startsWith("log")).forEach(unmounted::lose);
-        assertThatThrownBy(() -> StorageRig.open(unmounted)).isInstanceOf(DataRefused.class)
+        assertThatThrownBy(() -> StorageRig.open(unmounted)).isInstanceOf(UnusableDataDirException.class)
                 .hasMessageContaining("log/history-1 is not there").hasMessageContaining("mount the disk of log");
         for (String path : disk.files()) {
             if (path.startsWith("data")) {
@@ -271,7 +271,7 @@ class EpochFileTest {
         FakeDisk disk = written();
         StorageSettings without = new StorageSettings("data", "data", 1, "cluster", "", false, StorageRig.SMALL,
                 () -> 1);
-        assertThatThrownBy(() -> new StorageRig(disk, without)).isInstanceOf(DataRefused.class)
+        assertThatThrownBy(() -> new StorageRig(disk, without)).isInstanceOf(UnusableDataDirException.class)
                 .hasMessageContaining("where dataLogDir was before");
         assertWhole(StorageRig.open(disk), "configured again");
     }
@@ -287,7 +287,7 @@ class EpochFileTest {
         disk.createDirs("log/history-1");
         disk.create("log/history-1/" + Segment.name(999)).close();
         disk.restart();
-        assertThatThrownBy(() -> StorageRig.open(disk)).isInstanceOf(DataRefused.class)
+        assertThatThrownBy(() -> StorageRig.open(disk)).isInstanceOf(UnusableDataDirException.class)
                 .hasMessageContaining("log/history-1 is an old one, and went on in data/history-1");
         assertThat(new StorageRig(disk, beside).load().loaded).isEqualTo(StorageRig.entries(1, 1, 2));
     }
@@ -296,7 +296,7 @@ class EpochFileTest {
     void aFolderInUseIsRefusedPlainly() {
         FakeDisk disk = written();
         StorageRig rig = StorageRig.open(disk);
-        assertThatThrownBy(() -> StorageRig.open(disk)).isInstanceOf(DataRefused.class)
+        assertThatThrownBy(() -> StorageRig.open(disk)).isInstanceOf(UnusableDataDirException.class)
                 .hasMessageContaining("Another process");
         rig.close();
         assertWhole(StorageRig.open(disk), "after the first one ended");

@@ -139,7 +139,7 @@ class NioDiskTest {
         StorageSettings settings = new StorageSettings(data, data, 1, "", "", false,
                 StorageSettings.Limits.DEFAULT, new Random(1)::nextLong);
         FileStorage storage = FileStorage.open(new NioDisk(), new LogThread("log"), loop::add, settings);
-        storage.listen(counter);
+        storage.setListener(counter);
         return storage;
     }
 
@@ -194,7 +194,7 @@ class NioDiskTest {
     @Test
     void anotherProcessCannotOpenTheFolder() throws Exception {
         FileStorage storage = open(new Counter());
-        assertThatThrownBy(() -> open(new Counter())).isInstanceOf(DataRefused.class);
+        assertThatThrownBy(() -> open(new Counter())).isInstanceOf(UnusableDataDirException.class);
         storage.close();
         open(new Counter()).close();
     }

@@ -81,7 +81,7 @@ class QuarantineTest {
             FakeDisk disk = written();
             disk.crashAfter(crashAt);
             try {
-                FileStorage.setAsideOutdated(disk, sameClaim, "it is old");
+                FileStorage.quarantineOutdated(disk, sameClaim, "it is old");
                 crashed = false;
             } catch (FakeDisk.Crash e) {
                 crashed = true;
@@ -159,8 +159,8 @@ class QuarantineTest {
     void nothingIsPutBackUnderAMemberThatRuns() {
         FakeDisk disk = written();
         open(disk, "claim-2");
-        assertThatThrownBy(() -> FileStorage.putBackSetAside(disk, settings("claim-2")))
-                .isInstanceOf(DataRefused.class);
+        assertThatThrownBy(() -> FileStorage.restoreQuarantined(disk, settings("claim-2")))
+                .isInstanceOf(UnusableDataDirException.class);
     }
 
     /** Three entries of one epoch and four of a later one, under the first claim. */
@@ -187,7 +187,7 @@ class QuarantineTest {
 
     private static void putBack(FakeDisk disk) {
         try {
-            FileStorage.putBackSetAside(disk, settings("claim-2"));
+            FileStorage.restoreQuarantined(disk, settings("claim-2"));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

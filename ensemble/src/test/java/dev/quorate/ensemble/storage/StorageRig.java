@@ -1,7 +1,7 @@
 package dev.quorate.ensemble.storage;
 
 import dev.quorate.ensemble.storage.io.StorageSettings;
-import dev.quorate.ensemble.storage.io.Exec;
+import dev.quorate.ensemble.storage.io.LogExecutor;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.ensemble.member.port.Storage;
@@ -55,7 +55,7 @@ final class StorageRig implements Storage.Listener {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        storage.listen(this);
+        storage.setListener(this);
     }
 
     static StorageRig open(FakeDisk disk) {
@@ -187,7 +187,7 @@ final class StorageRig implements Storage.Listener {
         return new Payload(text.getBytes(StandardCharsets.UTF_8));
     }
 
-    private final class LogTasks implements Exec {
+    private final class LogTasks implements LogExecutor {
         @Override
         public void execute(Runnable task) {
             tasks.add(task);

@@ -8,7 +8,7 @@ import dev.quorate.ensemble.tree.model.Caller;
 import dev.quorate.ensemble.tree.model.Command;
 import dev.quorate.ensemble.tree.model.CreateMode;
 import dev.quorate.ensemble.tree.model.ErrorCode;
-import dev.quorate.ensemble.tree.model.Identity;
+import dev.quorate.ensemble.tree.model.AuthIdentity;
 import dev.quorate.ensemble.tree.model.Outcome;
 import dev.quorate.ensemble.tree.model.Request;
 import dev.quorate.ensemble.tree.model.Response;
@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Access lists: ZooKeeper's semantics, one test each. */
 class AccessRulesTest {
-    private static final Identity ME = new Identity("digest", "me:hash");
+    private static final AuthIdentity ME = new AuthIdentity("digest", "me:hash");
 
     private final TestTree tree = new TestTree();
     private final Caller owner = tree.digest("me");
@@ -48,13 +48,13 @@ class AccessRulesTest {
     @Test
     void superMayDoEverything() {
         tree.create(owner, "/p", "", CreateMode.PERSISTENT, List.of(new Acl(Acl.READ, ME)));
-        Caller admin = TestTree.with(tree.caller, Identity.SUPER);
+        Caller admin = TestTree.with(tree.caller, AuthIdentity.SUPER);
         assertThat(tree.apply(admin, new Command.SetData("/p", null, -1))).isInstanceOf(Outcome.StatResult.class);
     }
 
     @Test
     void authMeansWhatTheClientProvedToBe() {
-        List<Acl> auth = List.of(new Acl(Acl.ALL, new Identity("auth", "")));
+        List<Acl> auth = List.of(new Acl(Acl.ALL, new AuthIdentity("auth", "")));
         assertFailed(tree.create(tree.caller, "/p", "", CreateMode.PERSISTENT, auth), ErrorCode.INVALID_ACL);
         tree.create(owner, "/p", "", CreateMode.PERSISTENT, auth);
         assertThat(tree.read(new Request.GetAcl("/p"), owner)).isInstanceOfSatisfying(Response.AclResult.class,
@@ -64,16 +64,16 @@ class AccessRulesTest {
     @Test
     void whoMayNotAdministerSeesNoHashes() {
         tree.create(owner, "/p", "", CreateMode.PERSISTENT,
-                List.of(new Acl(Acl.ALL, ME), new Acl(Acl.READ, Identity.ANYONE)));
+                List.of(new Acl(Acl.ALL, ME), new Acl(Acl.READ, AuthIdentity.ANYONE)));
         assertThat(tree.read(new Request.GetAcl("/p"))).isInstanceOfSatisfying(Response.AclResult.class,
-                result -> assertThat(result.acl()).containsExactly(new Acl(Acl.ALL, new Identity("digest", "me:x")),
-                        new Acl(Acl.READ, Identity.ANYONE)));
+                result -> assertThat(result.acl()).containsExactly(new Acl(Acl.ALL, new AuthIdentity("digest", "me:x")),
+                        new Acl(Acl.READ, AuthIdentity.ANYONE)));
     }
 
     @Test
     void setAclCountsAversionAndRepetitionsGo() {
         tree.create("/p");
-        Acl line = new Acl(Acl.ALL, Identity.ANYONE);
+        Acl line = new Acl(Acl.ALL, AuthIdentity.ANYONE);
         Acl other = new Acl(Acl.READ, ME);
         assertThat(tree.apply(new Command.SetAcl("/p", List.of(line, other, line), 0)))
                 .isInstanceOfSatisfying(Outcome.StatResult.class, r -> {
@@ -92,8 +92,8 @@ class AccessRulesTest {
     void anAddressOrANetworkOfItMayBeNamed(String expression, boolean allowed) {
         assertThat(IpScheme.valid(expression)).isTrue();
         assertThat(IpScheme.matches("10.1.2.3", expression)).isEqualTo(allowed);
-        assertThat(AccessControl.allowed(List.of(new Acl(Acl.READ, new Identity("ip", expression))), Acl.READ,
-                List.of(new Identity("ip", "10.1.2.3")))).isEqualTo(allowed);
+        assertThat(AccessControl.allowed(List.of(new Acl(Acl.READ, new AuthIdentity("ip", expression))), Acl.READ,
+                List.of(new AuthIdentity("ip", "10.1.2.3")))).isEqualTo(allowed);
     }
 
     @ParameterizedTest
@@ -108,7 +108,7 @@ class AccessRulesTest {
     void whatIsNoAddressIsNoAccessList(String expression) {
         assertThat(IpScheme.valid(expression)).isFalse();
         assertFailed(tree.create(tree.caller, "/p", "", CreateMode.PERSISTENT,
-                List.of(new Acl(Acl.READ, new Identity("ip", expression)))), ErrorCode.INVALID_ACL);
+                List.of(new Acl(Acl.READ, new AuthIdentity("ip", expression)))), ErrorCode.INVALID_ACL);
     }
 
     @Test
@@ -121,7 +121,7 @@ class AccessRulesTest {
                 ErrorCode.INVALID_ACL);
         Caller many = owner;
         for (int i = 0; i < 10; i++) {
-            many = TestTree.with(many, new Identity("digest", i + ":hash"));
+            many = TestTree.with(many, new AuthIdentity("digest", i + ":hash"));
         }
         assertFailed(
                 tree.create(many, "/q", "", CreateMode.PERSISTENT, lines(AccessControl.MAX_LINES / 10, "auth", "")),
@@ -129,15 +129,15 @@ class AccessRulesTest {
     }
 
     private static List<Acl> lines(int count, String scheme, String id) {
-        return IntStream.range(0, count).mapToObj(i -> new Acl(Acl.ALL | (i << 5), new Identity(scheme, id))).toList();
+        return IntStream.range(0, count).mapToObj(i -> new Acl(Acl.ALL | (i << 5), new AuthIdentity(scheme, id))).toList();
     }
 
     @Test
     void whoIsManyIsFoundInALongList() {
-        List<Identity> many = IntStream.range(0, 100).mapToObj(i -> new Identity("digest", i + ":h")).toList();
+        List<AuthIdentity> many = IntStream.range(0, 100).mapToObj(i -> new AuthIdentity("digest", i + ":h")).toList();
         List<Acl> list = new ArrayList<>(lines(AccessControl.MAX_LINES - 1, "digest", "u:h"));
         assertThat(AccessControl.allowed(list, Acl.READ, many)).isFalse();
-        list.add(new Acl(Acl.READ, new Identity("digest", "99:h")));
+        list.add(new Acl(Acl.READ, new AuthIdentity("digest", "99:h")));
         assertThat(AccessControl.allowed(list, Acl.READ, many)).isTrue();
         assertThat(AccessControl.allowed(list, Acl.WRITE, many)).isFalse();
     }
@@ -145,12 +145,12 @@ class AccessRulesTest {
     /** Each line names a network, so that a look at the whole list takes a while. */
     @Test
     void aLongListIsLookedThroughOnceForACaller() {
-        Acls acls = new Acls();
+        AclTable acls = new AclTable();
         List<Acl> lines = IntStream.range(0, AccessControl.MAX_LINES)
-                .mapToObj(i -> new Acl(Acl.READ, new Identity("ip", "10.0." + i + ".0/24"))).toList();
-        int number = acls.number(lines);
-        List<Identity> within = List.of(new Identity("ip", "10.0.249.7"));
-        List<Identity> outside = List.of(new Identity("ip", "10.1.0.7"));
+                .mapToObj(i -> new Acl(Acl.READ, new AuthIdentity("ip", "10.0." + i + ".0/24"))).toList();
+        int number = acls.intern(lines);
+        List<AuthIdentity> within = List.of(new AuthIdentity("ip", "10.0.249.7"));
+        List<AuthIdentity> outside = List.of(new AuthIdentity("ip", "10.1.0.7"));
         boolean allowed = true;
         long startNs = System.nanoTime();
         for (int i = 0; i < 1_000_000; i++) {
@@ -165,13 +165,13 @@ class AccessRulesTest {
 
     @Test
     void aListThatNobodyHasAnyMoreGoesAndItsNumberIsUsedAgain() {
-        Acls acls = new Acls();
-        int first = acls.number(Acl.READ_ONLY);
-        acls.use(first);
-        acls.settle();
+        AclTable acls = new AclTable();
+        int first = acls.intern(Acl.READ_ONLY);
+        acls.retain(first);
+        acls.dropUnused();
         acls.release(first);
         assertThat(acls.acl(first)).isEqualTo(Acl.READ_ONLY);
-        acls.settle();
-        assertThat(acls.number(List.of(new Acl(1, ME)))).isEqualTo(first);
+        acls.dropUnused();
+        assertThat(acls.intern(List.of(new Acl(1, ME)))).isEqualTo(first);
     }
 }

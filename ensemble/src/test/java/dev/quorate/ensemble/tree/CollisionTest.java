@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.ensemble.tree.model.Acl;
-import dev.quorate.ensemble.tree.model.Identity;
+import dev.quorate.ensemble.tree.model.AuthIdentity;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -28,12 +28,12 @@ class CollisionTest {
     @Test
     @Timeout(40)
     void accessListsWhoseHashesAreEqualAreToldApart() {
-        var acls = new Acls();
+        var acls = new AclTable();
         List<List<Acl>> lists = texts("Aa", "BB", 15)
-                .map(id -> List.of(new Acl(Acl.ALL, new Identity("digest", id)))).toList();
+                .map(id -> List.of(new Acl(Acl.ALL, new AuthIdentity("digest", id)))).toList();
         assertThat(lists.stream().map(List::hashCode).distinct()).hasSize(1);
-        assertThat(lists.stream().map(acls::number).distinct()).hasSize(1 << 15);
-        assertThat(lists).allMatch(list -> acls.acl(acls.number(list)).equals(list));
+        assertThat(lists.stream().map(acls::intern).distinct()).hasSize(1 << 15);
+        assertThat(lists).allMatch(list -> acls.acl(acls.intern(list)).equals(list));
     }
 
     @Test

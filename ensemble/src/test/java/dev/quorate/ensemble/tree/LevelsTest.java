@@ -13,7 +13,7 @@ import dev.quorate.ensemble.tree.model.Origin;
 import dev.quorate.ensemble.tree.model.Outcome;
 import dev.quorate.ensemble.tree.model.SnapshotRecord;
 import dev.quorate.ensemble.tree.model.Txn;
-import dev.quorate.ensemble.tree.model.UnknownLevel;
+import dev.quorate.ensemble.tree.model.UnknownFeatureLevelException;
 import dev.quorate.ensemble.zab.ConfigMember;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,13 +24,13 @@ class LevelsTest {
     private static final List<ConfigMember> MEMBERS = List.of(new ConfigMember(1, 11, true, "a:2888:3888"));
     private static final Origin LEADER = new Origin(0, 0, 0);
     /** A build of a later day, in which a znode can't be deleted at level 2. */
-    private static final Levels LATER = new Levels(2,
+    private static final FeatureLevels LATER = new FeatureLevels(2,
             (level, txn) -> level == 2 && txn.command() instanceof Command.Delete delete
                     ? new Txn(txn.origin(), txn.seq(), txn.caller(),
                             new Command.Delete(delete.path(), Integer.MAX_VALUE))
                     : txn);
 
-    private final DataTree older = new DataTree(event -> {}, Levels.KNOWN);
+    private final DataTree older = new DataTree(event -> {}, FeatureLevels.SUPPORTED);
     private final DataTree newer = new DataTree(event -> {}, LATER);
     private long zxid;
 
@@ -43,7 +43,7 @@ class LevelsTest {
     }
 
     private void begin() {
-        both(LEADER, new Command.Found(1, "c", Bytes.utf8("key"), MEMBERS));
+        both(LEADER, new Command.Bootstrap(1, "c", Bytes.utf8("key"), MEMBERS));
         both(TestTree.ORIGIN, new Command.CreateSession(1000));
         both(TestTree.ORIGIN, new Command.Create("/a", Bytes.EMPTY, Acl.OPEN, CreateMode.PERSISTENT));
         both(TestTree.ORIGIN, new Command.Create("/b", Bytes.EMPTY, Acl.OPEN, CreateMode.PERSISTENT));
@@ -55,7 +55,7 @@ class LevelsTest {
         assertThat(both(TestTree.ORIGIN, new Command.Delete("/a", -1))).isEqualTo(new Outcome.Deleted());
         Txn raised = new Txn(LEADER, ++zxid, Caller.ENSEMBLE, new Command.Final(0, 2, 1, MEMBERS));
         newer.apply(zxid, zxid, raised);
-        assertThatThrownBy(() -> older.apply(zxid, zxid, raised)).isInstanceOf(UnknownLevel.class)
+        assertThatThrownBy(() -> older.apply(zxid, zxid, raised)).isInstanceOf(UnknownFeatureLevelException.class)
                 .hasMessageContaining("level 2").hasMessageContaining("install");
         Txn delete = new Txn(TestTree.ORIGIN, ++zxid, new Caller(2, TestTree.LOCALHOST),
                 new Command.Delete("/b", -1));
@@ -69,18 +69,18 @@ class LevelsTest {
         newer.apply(zxid, zxid, new Txn(LEADER, zxid, Caller.ENSEMBLE, new Command.Final(0, 2, 1, MEMBERS)));
         List<SnapshotRecord> records = new ArrayList<>();
         newer.startSnapshot(records::add);
-        newer.walk(Integer.MAX_VALUE);
-        assertThatThrownBy(() -> new Loader(event -> {}, Levels.KNOWN).load(records.getFirst()))
-                .isInstanceOf(UnknownLevel.class);
-        Loader loader = new Loader(event -> {}, LATER);
+        newer.continueSnapshot(Integer.MAX_VALUE);
+        assertThatThrownBy(() -> new SnapshotLoader(event -> {}, FeatureLevels.SUPPORTED).load(records.getFirst()))
+                .isInstanceOf(UnknownFeatureLevelException.class);
+        SnapshotLoader loader = new SnapshotLoader(event -> {}, LATER);
         records.forEach(loader::load);
         assertThat(loader.finish().level()).isEqualTo(2);
     }
 
     @Test
     void aNewEnsembleBeginsAtALevelThatTheBuildBeforeKnows() {
-        assertThat(Levels.KNOWN.founding()).isEqualTo(1);
-        assertThat(LATER.founding()).isEqualTo(1);
-        assertThat(new Levels(3, LATER.reading()).founding()).isEqualTo(2);
+        assertThat(FeatureLevels.SUPPORTED.bootstrapLevel()).isEqualTo(1);
+        assertThat(LATER.bootstrapLevel()).isEqualTo(1);
+        assertThat(new FeatureLevels(3, LATER.rewriter()).bootstrapLevel()).isEqualTo(2);
     }
 }

@@ -46,30 +46,30 @@ class ManyZnodesTest {
                 .isEqualTo(new Response.ChildrenNumber(there.size()));
         List<SnapshotRecord> records = new ArrayList<>();
         tree.tree.startSnapshot(records::add);
-        tree.tree.walk(Integer.MAX_VALUE);
+        tree.tree.continueSnapshot(Integer.MAX_VALUE);
         assertThat(SnapshotTest.load(records).digest()).isEqualTo(tree.tree.digest());
     }
 
     @Test
     void theDeepestPathWorksAndADeeperOneIsABadArgument() {
         StringBuilder path = new StringBuilder();
-        for (int i = 0; i < Paths.MAX_DEPTH; i++) {
+        for (int i = 0; i < ZnodePaths.MAX_DEPTH; i++) {
             path.append("/d");
             assertThat(tree.create(path.toString())).isInstanceOf(Outcome.Created.class);
         }
         TestTree.assertFailed(tree.create(path + "/d"), ErrorCode.BAD_ARGUMENTS);
         assertThat(tree.read(new Request.GetAllChildrenNumber("/d")))
-                .isEqualTo(new Response.ChildrenNumber(Paths.MAX_DEPTH - 1));
+                .isEqualTo(new Response.ChildrenNumber(ZnodePaths.MAX_DEPTH - 1));
         List<SnapshotRecord> records = new ArrayList<>();
         tree.tree.startSnapshot(records::add);
-        tree.tree.walk(Integer.MAX_VALUE);
+        tree.tree.continueSnapshot(Integer.MAX_VALUE);
         assertThat(SnapshotTest.load(records).digest()).isEqualTo(tree.tree.digest());
     }
 
     @Test
     void aSessionHasNoMoreEphemeralsThanCanGoAtOnce() {
         Caller other = tree.session(TestTree.ORIGIN);
-        for (int i = 0; i < Sessions.MAX_EPHEMERALS; i++) {
+        for (int i = 0; i < SessionTable.MAX_EPHEMERALS; i++) {
             tree.create(other, "/e" + i, null, CreateMode.EPHEMERAL, Acl.OPEN);
         }
         TestTree.assertFailed(tree.create(other, "/more", null, CreateMode.EPHEMERAL, Acl.OPEN),

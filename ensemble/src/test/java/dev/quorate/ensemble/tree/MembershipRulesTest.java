@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.quorate.ensemble.tree.model.Caller;
 import dev.quorate.ensemble.tree.model.Command;
 import dev.quorate.ensemble.tree.model.ErrorCode;
-import dev.quorate.ensemble.tree.model.Identity;
+import dev.quorate.ensemble.tree.model.AuthIdentity;
 import dev.quorate.ensemble.tree.model.Membership;
 import dev.quorate.ensemble.tree.model.Origin;
 import dev.quorate.ensemble.tree.model.Outcome;
@@ -26,7 +26,7 @@ class MembershipRulesTest {
     private static final String NEW = "server.2=b:2888:3888;2181";
 
     private final TestTree tree = new TestTree();
-    private final Caller root = TestTree.with(tree.caller, Identity.SUPER);
+    private final Caller root = TestTree.with(tree.caller, AuthIdentity.SUPER);
 
     private Outcome reconfig(String joining, String leaving, long fromVersion) {
         return tree.apply(root, new Command.Reconfig(joining, leaving, null, fromVersion));
@@ -222,7 +222,7 @@ class MembershipRulesTest {
         TestTree other = new TestTree();
         assertThat(other.tree.digest()).isEqualTo(tree.tree.digest());
         reconfig(NEW, "", -1);
-        other.apply(TestTree.with(other.caller, Identity.SUPER),
+        other.apply(TestTree.with(other.caller, AuthIdentity.SUPER),
                 new Command.Reconfig("server.2=c:2888:3888;2181", "", null, -1));
         assertThat(other.tree.digest()).isNotEqualTo(tree.tree.digest());
     }

@@ -5,7 +5,7 @@ import dev.quorate.ensemble.tree.model.Bytes;
 import dev.quorate.ensemble.tree.model.Caller;
 import dev.quorate.ensemble.tree.model.Command;
 import dev.quorate.ensemble.tree.model.CreateMode;
-import dev.quorate.ensemble.tree.model.Identity;
+import dev.quorate.ensemble.tree.model.AuthIdentity;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -67,7 +67,7 @@ final class RandomCommands {
     }
 
     private static List<Acl> someAcl(Random dice) {
-        return List.of(new Acl(Acl.ALL, Identity.ANYONE), new Acl(dice.nextInt(4), new Identity("digest", "u:p")));
+        return List.of(new Acl(Acl.ALL, AuthIdentity.ANYONE), new Acl(dice.nextInt(4), new AuthIdentity("digest", "u:p")));
     }
 
     private static @Nullable Bytes data(Random dice) {

@@ -1,6 +1,6 @@
 package dev.quorate.ensemble.tree;
 
-import dev.quorate.ensemble.tree.model.PathSegments;
+import dev.quorate.ensemble.tree.model.ChildNames;
 import static dev.quorate.ensemble.tree.TestTree.assertFailed;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -8,7 +8,7 @@ import dev.quorate.ensemble.tree.model.Acl;
 import dev.quorate.ensemble.tree.model.AddWatchMode;
 import dev.quorate.ensemble.tree.model.Caller;
 import dev.quorate.ensemble.tree.model.ErrorCode;
-import dev.quorate.ensemble.tree.model.Identity;
+import dev.quorate.ensemble.tree.model.AuthIdentity;
 import dev.quorate.ensemble.tree.model.ReadLimits;
 import dev.quorate.ensemble.tree.model.Request;
 import dev.quorate.ensemble.tree.model.Response;
@@ -63,7 +63,7 @@ class ReadLimitsTest {
         assertFailed(read(new Request.Exists("/y", true)), ErrorCode.SYSTEM_ERROR);
         read(new Request.RemoveWatches("/4", WatcherType.ANY));
         assertFailed(read(new Request.Exists("/y", true)), ErrorCode.NO_NODE);
-        tree.tree.disconnected(tree.caller.sessionId());
+        tree.tree.removeWatches(tree.caller.sessionId());
         tree.delete("/3");
         fill();
     }
@@ -75,7 +75,7 @@ class ReadLimitsTest {
         paths.forEach(path -> read(new Request.GetData(path, true)));
         paths.forEach(path -> read(new Request.GetChildren(path, true, false)));
         assertThat(tree.tree.watchCount()).isEqualTo(2 * WATCHES);
-        tree.tree.disconnected(tree.caller.sessionId());
+        tree.tree.removeWatches(tree.caller.sessionId());
         long seen = tree.tree.lastZxid();
         assertThat(read(new Request.SetWatches(seen, paths, List.of(), paths, List.of(), List.of())))
                 .isEqualTo(new Response.Done());
@@ -106,7 +106,7 @@ class ReadLimitsTest {
     @Test
     void longIdentitiesAndPathsCountWhatTheyTake() {
         String id = "x".repeat(100_000);
-        Response acl = new Response.AclResult(List.of(new Acl(Acl.READ, new Identity("digest", id))), tree.stat("/"));
+        Response acl = new Response.AclResult(List.of(new Acl(Acl.READ, new AuthIdentity("digest", id))), tree.stat("/"));
         assertThat(acl.bytes()).isGreaterThan(id.length());
         assertThat(new Response.Synced("/" + id).bytes()).isGreaterThan(id.length());
         assertThat(new Response.Ephemerals(List.of("/" + id)).bytes()).isGreaterThan(id.length());
@@ -127,7 +127,7 @@ class ReadLimitsTest {
         assertThat(names("/p").list()).hasSize(1500);
     }
 
-    private PathSegments names(String path) {
+    private ChildNames names(String path) {
         return ((Response.Children) tree.read(new Request.GetChildren(path, false, false))).names();
     }
 }

@@ -3,7 +3,7 @@ package dev.quorate.ensemble.tree;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.quorate.ensemble.tree.model.BadServerLine;
+import dev.quorate.ensemble.tree.model.InvalidServerLineException;
 import dev.quorate.ensemble.tree.model.ServerLine;
 import dev.quorate.ensemble.tree.model.ServerLines;
 import java.util.List;
@@ -49,22 +49,22 @@ class ServerLinesTest {
             a:1:2:boss => neither participant nor observer
             a:1:2|b:1:2 => several addresses for one member""")
     void aBadLineIsToldWithWhatToWrite(String value, String expected) {
-        assertThatThrownBy(() -> ServerLine.parse("server.7", value)).isInstanceOf(BadServerLine.class)
+        assertThatThrownBy(() -> ServerLine.parse("server.7", value)).isInstanceOf(InvalidServerLineException.class)
                 .hasMessageContaining(expected);
     }
 
     @ParameterizedTest
     @CsvSource({"server.x", "server.", "server.0", "server.-1", "server.2147483648", "server.99999999999999999999"})
     void aNumberIsPositiveAndFits(String key) {
-        assertThatThrownBy(() -> ServerLine.parse(key, "a:1:2")).isInstanceOf(BadServerLine.class)
+        assertThatThrownBy(() -> ServerLine.parse(key, "a:1:2")).isInstanceOf(InvalidServerLineException.class)
                 .hasMessageContaining("is not a member's number");
     }
 
     @Test
     void allMembersAreSeparatedByCommasOrLines() throws Exception {
-        assertThat(ServerLines.all(THREE + "version=100000001")).isEqualTo(ServerLines.all(THREE.replace('\n', ',')))
+        assertThat(ServerLines.parseAll(THREE + "version=100000001")).isEqualTo(ServerLines.parseAll(THREE.replace('\n', ',')))
                 .extracting(ServerLine::id).containsExactly(1, 2, 3);
-        assertThat(ServerLines.text(ServerLines.all("server.2=b:1:2;3\r\nserver.1 = a:1:2;3")))
+        assertThat(ServerLines.text(ServerLines.parseAll("server.2=b:1:2;3\r\nserver.1 = a:1:2;3")))
                 .isEqualTo("server.1=a:1:2:participant;a:3\nserver.2=b:1:2:participant;b:3\n");
     }
 
@@ -80,7 +80,7 @@ class ServerLinesTest {
             server.1=[::]:1:2 => nobody can reach a member at ::
             version=5 => no participant would be left""")
     void aBadListIsToldWithWhatToWrite(String members, String expected) {
-        assertThatThrownBy(() -> ServerLines.all(members)).isInstanceOf(BadServerLine.class)
+        assertThatThrownBy(() -> ServerLines.parseAll(members)).isInstanceOf(InvalidServerLineException.class)
                 .hasMessageContaining(expected);
     }
 
@@ -106,7 +106,7 @@ class ServerLinesTest {
             - => 1,2 => no participant would be left
             server.1=a:1:2:observer;3 => 2 => no participant would be left""")
     void aBadDifferenceIsToldWithWhatToWrite(@Nullable String joining, @Nullable String leaving, String expected) {
-        assertThatThrownBy(() -> changed(joining, leaving)).isInstanceOf(BadServerLine.class)
+        assertThatThrownBy(() -> changed(joining, leaving)).isInstanceOf(InvalidServerLineException.class)
                 .hasMessageContaining(expected);
     }
 
@@ -116,12 +116,12 @@ class ServerLinesTest {
         for (int id = 1; id <= ServerLines.MAX_MEMBERS; id++) {
             members.append("server.").append(id).append("=h").append(id).append(":1:2\n");
         }
-        assertThat(ServerLines.all(members.toString())).hasSize(ServerLines.MAX_MEMBERS);
-        assertThatThrownBy(() -> ServerLines.all(members + "server.9999=a:1:2")).hasMessageContaining("too many");
+        assertThat(ServerLines.parseAll(members.toString())).hasSize(ServerLines.MAX_MEMBERS);
+        assertThatThrownBy(() -> ServerLines.parseAll(members + "server.9999=a:1:2")).hasMessageContaining("too many");
     }
 
     private static List<ServerLine> changed(@Nullable String joining, @Nullable String leaving) throws Exception {
-        return ServerLines.changed(ServerLines.all(THREE), joining, leaving);
+        return ServerLines.applyChanges(ServerLines.parseAll(THREE), joining, leaving);
     }
 
     private static List<Integer> ids(List<ServerLine> members) {

@@ -109,7 +109,7 @@ class SessionRulesTest {
     }
 
     private Bytes password() {
-        Sessions sessions = new Sessions();
+        SessionTable sessions = new SessionTable();
         sessions.setClusterKey(Bytes.utf8("secret key of the cluster"));
         return sessions.password(tree.caller.sessionId());
     }

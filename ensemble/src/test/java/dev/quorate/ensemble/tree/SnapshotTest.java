@@ -39,7 +39,7 @@ class SnapshotTest {
         tree.tree.startSnapshot(records::add);
         do {
             commands.run(3);
-        } while (!tree.tree.walk(5));
+        } while (!tree.tree.continueSnapshot(5));
         assertThat(tree.tree.digest()).isNotEqualTo(digest);
 
         DataTree loaded = load(records);
@@ -57,7 +57,7 @@ class SnapshotTest {
         commands.run(WARM_UP);
         List<SnapshotRecord> records = new ArrayList<>();
         tree.tree.startSnapshot(records::add);
-        assertThat(tree.tree.walk(Integer.MAX_VALUE)).isTrue();
+        assertThat(tree.tree.continueSnapshot(Integer.MAX_VALUE)).isTrue();
         DataTree loaded = load(records);
         Random random = new Random(seed);
         for (int i = 0; i < WARM_UP; i++) {
@@ -81,7 +81,7 @@ class SnapshotTest {
             commands.run(25);
             List<SnapshotRecord> records = new ArrayList<>();
             tree.tree.startSnapshot(records::add);
-            tree.tree.walk(Integer.MAX_VALUE);
+            tree.tree.continueSnapshot(Integer.MAX_VALUE);
             // Loading computes the digest anew and refuses any other.
             assertThat(load(records).digest()).isEqualTo(tree.tree.digest());
         }
@@ -109,7 +109,7 @@ class SnapshotTest {
         tree.create("/a/b");
         List<SnapshotRecord> records = new ArrayList<>();
         tree.tree.startSnapshot(records::add);
-        tree.tree.walk(Integer.MAX_VALUE);
+        tree.tree.continueSnapshot(Integer.MAX_VALUE);
         for (int i = 0; i < records.size(); i++) {
             List<SnapshotRecord> damaged = new ArrayList<>(records);
             damaged.remove(i);
@@ -131,9 +131,9 @@ class SnapshotTest {
     }
 
     static DataTree load(List<SnapshotRecord> records) {
-        Loader loader = new Loader(event -> {}, Levels.KNOWN);
+        SnapshotLoader loader = new SnapshotLoader(event -> {}, FeatureLevels.SUPPORTED);
         records.forEach(loader::load);
-        while (!loader.enter(3)) {
+        while (!loader.link(3)) {
             // as somebody who has other things to do
         }
         return loader.finish();
@@ -144,7 +144,7 @@ class SnapshotTest {
         ConfigMember member = new ConfigMember(1, 1, true, "a:2888:3888;2181");
         Membership membership = new Membership(new Configuration(7, 2, 1, List.of(member), null), 0, null);
         SnapshotRecord.Header header = new SnapshotRecord.Header(9, 1, 0, "test", new Bytes(new byte[32]), membership);
-        assertThatThrownBy(() -> new Loader(event -> {}, Levels.KNOWN).load(header))
+        assertThatThrownBy(() -> new SnapshotLoader(event -> {}, FeatureLevels.SUPPORTED).load(header))
                 .isInstanceOf(IllegalStateException.class).hasMessageContaining("level 2");
     }
 }

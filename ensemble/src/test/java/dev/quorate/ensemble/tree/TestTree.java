@@ -8,7 +8,7 @@ import dev.quorate.ensemble.tree.model.Caller;
 import dev.quorate.ensemble.tree.model.Command;
 import dev.quorate.ensemble.tree.model.CreateMode;
 import dev.quorate.ensemble.tree.model.ErrorCode;
-import dev.quorate.ensemble.tree.model.Identity;
+import dev.quorate.ensemble.tree.model.AuthIdentity;
 import dev.quorate.ensemble.tree.model.Origin;
 import dev.quorate.ensemble.tree.model.Outcome;
 import dev.quorate.ensemble.tree.model.ReadLimits;
@@ -25,11 +25,11 @@ import org.jspecify.annotations.Nullable;
 /** A founded tree with one session and words for what tests do to it. */
 final class TestTree {
     static final Origin ORIGIN = new Origin(1, 77, 1);
-    static final List<Identity> LOCALHOST = List.of(new Identity("ip", "127.0.0.1"));
+    static final List<AuthIdentity> LOCALHOST = List.of(new AuthIdentity("ip", "127.0.0.1"));
     static final int TIMEOUT_MS = 10_000;
 
     final List<WatchEvent> events = new ArrayList<>();
-    DataTree tree = new DataTree(events::add, Levels.KNOWN);
+    DataTree tree = new DataTree(events::add, FeatureLevels.SUPPORTED);
     long zxid = 0x100000000L;
     long timeMs = 1_700_000_000_000L;
     static final ReadLimits LIMITS = new ReadLimits(32 << 20, 1 << 20);
@@ -37,7 +37,7 @@ final class TestTree {
     Caller caller;
 
     TestTree() {
-        apply(Caller.ENSEMBLE, new Command.Found(1, "cluster", Bytes.utf8("secret key of the cluster"),
+        apply(Caller.ENSEMBLE, new Command.Bootstrap(1, "cluster", Bytes.utf8("secret key of the cluster"),
                 List.of(new ConfigMember(1, 11, true, "a:2888:3888:participant;0.0.0.0:2181"))));
         caller = session(ORIGIN);
     }
@@ -48,11 +48,11 @@ final class TestTree {
     }
 
     Caller digest(String user) {
-        return with(caller, new Identity("digest", user + ":hash"));
+        return with(caller, new AuthIdentity("digest", user + ":hash"));
     }
 
-    static Caller with(Caller caller, Identity identity) {
-        List<Identity> identities = new ArrayList<>(caller.identities());
+    static Caller with(Caller caller, AuthIdentity identity) {
+        List<AuthIdentity> identities = new ArrayList<>(caller.identities());
         identities.add(identity);
         return new Caller(caller.sessionId(), identities);
     }

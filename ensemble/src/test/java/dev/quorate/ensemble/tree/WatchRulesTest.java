@@ -10,7 +10,7 @@ import dev.quorate.ensemble.tree.model.Command;
 import dev.quorate.ensemble.tree.model.CreateMode;
 import dev.quorate.ensemble.tree.model.ErrorCode;
 import dev.quorate.ensemble.tree.model.EventType;
-import dev.quorate.ensemble.tree.model.Identity;
+import dev.quorate.ensemble.tree.model.AuthIdentity;
 import dev.quorate.ensemble.tree.model.Request;
 import dev.quorate.ensemble.tree.model.Response;
 import dev.quorate.ensemble.tree.model.WatchEvent;
@@ -157,7 +157,7 @@ class WatchRulesTest {
     @Test
     void anEventIsDeliveredOnlyToWhoMayReadTheZnode() {
         Caller owner = tree.digest("me");
-        List<Acl> mine = List.of(new Acl(Acl.ALL, new Identity("digest", "me:hash")));
+        List<Acl> mine = List.of(new Acl(Acl.ALL, new AuthIdentity("digest", "me:hash")));
         tree.read(new Request.Exists("/secret", true));
         tree.create(owner, "/secret", "", CreateMode.PERSISTENT, mine);
         assertEvents();
@@ -170,9 +170,9 @@ class WatchRulesTest {
     @Test
     void whatASessionProvedLaterCountsWhenTheEventIsDelivered() {
         Caller owner = tree.digest("me");
-        List<Acl> mine = List.of(new Acl(Acl.ALL, new Identity("digest", "me:hash")));
+        List<Acl> mine = List.of(new Acl(Acl.ALL, new AuthIdentity("digest", "me:hash")));
         tree.read(new Request.Exists("/secret", true));
-        tree.tree.identify(owner);
+        tree.tree.updateIdentities(owner);
         tree.create(owner, "/secret", "", CreateMode.PERSISTENT, mine);
         assertEvents(event(EventType.CREATED, "/secret"));
     }
@@ -185,7 +185,7 @@ class WatchRulesTest {
         tree.apply(Caller.ENSEMBLE, new Command.CloseSession(other.sessionId(), true));
         assertEvents(event(EventType.DELETED, "/e"));
         tree.read(new Request.GetData("/a", true));
-        tree.tree.disconnected(tree.caller.sessionId());
+        tree.tree.removeWatches(tree.caller.sessionId());
         tree.setData("/a", "1");
         assertEvents();
     }
@@ -195,13 +195,13 @@ class WatchRulesTest {
         tree.read(new Request.AddWatch("/a", AddWatchMode.PERSISTENT_RECURSIVE));
         tree.read(new Request.GetData("/a", true));
         tree.read(new Request.GetData("/a/b", true));
-        tree.tree.disconnected(tree.caller.sessionId());
+        tree.tree.removeWatches(tree.caller.sessionId());
         assertThat(tree.tree.watchCount()).isZero();
         tree.read(new Request.GetData("/a/b", true));
-        tree.tree.clearWatches(1);
+        tree.tree.purgeRemovedWatches(1);
         tree.setData("/a", "1");
         assertEvents();
-        tree.tree.clearWatches(10);
+        tree.tree.purgeRemovedWatches(10);
         tree.setData("/a/b", "1");
         assertEvents(event(EventType.DATA_CHANGED, "/a/b"));
         tree.setData("/a/b", "2");

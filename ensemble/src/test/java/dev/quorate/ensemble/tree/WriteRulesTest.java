@@ -10,7 +10,7 @@ import dev.quorate.ensemble.tree.model.Caller;
 import dev.quorate.ensemble.tree.model.Command;
 import dev.quorate.ensemble.tree.model.CreateMode;
 import dev.quorate.ensemble.tree.model.ErrorCode;
-import dev.quorate.ensemble.tree.model.Identity;
+import dev.quorate.ensemble.tree.model.AuthIdentity;
 import dev.quorate.ensemble.tree.model.Outcome;
 import dev.quorate.ensemble.tree.model.Request;
 import dev.quorate.ensemble.tree.model.Response;
@@ -235,10 +235,10 @@ class WriteRulesTest {
 
     @Test
     void nothingHappensBeforeTheFoundingEntryNorASecondTime() {
-        DataTree empty = new DataTree(event -> {}, Levels.KNOWN);
+        DataTree empty = new DataTree(event -> {}, FeatureLevels.SUPPORTED);
         assertFailed(empty.apply(1, 1, new Txn(TestTree.ORIGIN, 1, Caller.ENSEMBLE, new Command.CreateSession(1))),
                 ErrorCode.SYSTEM_ERROR);
-        assertFailed(tree.apply(Caller.ENSEMBLE, new Command.Found(1, "other", Bytes.EMPTY, FOUNDERS)),
+        assertFailed(tree.apply(Caller.ENSEMBLE, new Command.Bootstrap(1, "other", Bytes.EMPTY, FOUNDERS)),
                 ErrorCode.BAD_ARGUMENTS);
         assertThat(tree.tree.clusterId()).isEqualTo("cluster");
         assertThat(tree.tree.level()).isOne();
@@ -246,8 +246,8 @@ class WriteRulesTest {
 
     @Test
     void aLevelThatIsNotKnownStopsTheMember() {
-        DataTree empty = new DataTree(event -> {}, Levels.KNOWN);
-        Txn txn = new Txn(TestTree.ORIGIN, 1, Caller.ENSEMBLE, new Command.Found(2, "c", Bytes.EMPTY, FOUNDERS));
+        DataTree empty = new DataTree(event -> {}, FeatureLevels.SUPPORTED);
+        Txn txn = new Txn(TestTree.ORIGIN, 1, Caller.ENSEMBLE, new Command.Bootstrap(2, "c", Bytes.EMPTY, FOUNDERS));
         assertThatThrownBy(() -> empty.apply(1, 1, txn)).isInstanceOf(IllegalStateException.class)
                 .hasMessageContaining("level 2");
     }
@@ -268,7 +268,7 @@ class WriteRulesTest {
         assertThat(tree.stat("/zookeeper").cversion()).isEqualTo(-2);
         assertFailed(tree.create("/zookeeper/x"), ErrorCode.NO_AUTH);
         assertFailed(tree.setData("/zookeeper/config", ""), ErrorCode.NO_AUTH);
-        assertThat(tree.create(TestTree.with(tree.caller, Identity.SUPER), "/zookeeper/x", "", CreateMode.PERSISTENT,
+        assertThat(tree.create(TestTree.with(tree.caller, AuthIdentity.SUPER), "/zookeeper/x", "", CreateMode.PERSISTENT,
                 Acl.OPEN)).isInstanceOf(Outcome.Created.class);
     }
 

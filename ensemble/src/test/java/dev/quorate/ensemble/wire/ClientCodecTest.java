@@ -8,7 +8,7 @@ import dev.quorate.ensemble.tree.model.Bytes;
 import dev.quorate.ensemble.tree.model.Command;
 import dev.quorate.ensemble.tree.model.ErrorCode;
 import dev.quorate.ensemble.tree.model.EventType;
-import dev.quorate.ensemble.tree.model.Identity;
+import dev.quorate.ensemble.tree.model.AuthIdentity;
 import dev.quorate.ensemble.tree.model.Request;
 import dev.quorate.ensemble.tree.model.Response;
 import dev.quorate.ensemble.tree.model.WatchEvent;
@@ -97,7 +97,7 @@ class ClientCodecTest {
         var auth = new org.apache.zookeeper.data.ACL(31, new org.apache.zookeeper.data.Id("auth", null));
         assertThat(decode(ReferenceServer.request(1, OpCode.setACL, new SetACLRequest("/a", List.of(auth), -1))))
                 .isEqualTo(
-                        new Request.Write(new Command.SetAcl("/a", List.of(new Acl(31, new Identity("auth", ""))), -1),
+                        new Request.Write(new Command.SetAcl("/a", List.of(new Acl(31, new AuthIdentity("auth", ""))), -1),
                                 Request.ReplyShape.PLAIN));
     }
 
@@ -117,7 +117,7 @@ class ClientCodecTest {
         }
         for (int length = 0; length < 8; length++) {
             byte[] cut = Arrays.copyOf(packet, length);
-            assertThatThrownBy(() -> decode(cut)).isInstanceOf(MalformedPacket.class);
+            assertThatThrownBy(() -> decode(cut)).isInstanceOf(MalformedPacketException.class);
         }
     }
 
@@ -165,12 +165,12 @@ class ClientCodecTest {
     private static boolean survives(byte[] packet) {
         try {
             ClientCodec.decodeConnect(Unpooled.wrappedBuffer(packet));
-        } catch (MalformedPacket e) {
+        } catch (MalformedPacketException e) {
             assertThat(e.getMessage()).isNotEmpty();
         }
         try {
             return !(decode(packet) instanceof Request.Malformed);
-        } catch (MalformedPacket e) {
+        } catch (MalformedPacketException e) {
             return false;
         }
     }
@@ -185,7 +185,7 @@ class ClientCodecTest {
         });
     }
 
-    private static Request decode(byte[] packet) throws MalformedPacket {
+    private static Request decode(byte[] packet) throws MalformedPacketException {
         return ClientCodec.decodeRequest(Unpooled.wrappedBuffer(packet)).request();
     }
 

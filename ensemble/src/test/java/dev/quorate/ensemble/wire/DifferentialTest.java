@@ -3,12 +3,12 @@ package dev.quorate.ensemble.wire;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.ensemble.tree.DataTree;
-import dev.quorate.ensemble.tree.Levels;
+import dev.quorate.ensemble.tree.FeatureLevels;
 import dev.quorate.ensemble.tree.model.Bytes;
 import dev.quorate.ensemble.tree.model.Caller;
 import dev.quorate.ensemble.tree.model.Command;
 import dev.quorate.ensemble.tree.model.ErrorCode;
-import dev.quorate.ensemble.tree.model.Identity;
+import dev.quorate.ensemble.tree.model.AuthIdentity;
 import dev.quorate.ensemble.tree.model.Origin;
 import dev.quorate.ensemble.tree.model.Outcome;
 import dev.quorate.ensemble.tree.model.ReadLimits;
@@ -64,7 +64,7 @@ class DifferentialTest {
     private static final Origin ORIGIN = new Origin(1, 1, 1);
 
     private final List<WatchEvent> events = new ArrayList<>();
-    private final DataTree tree = new DataTree(events::add, Levels.KNOWN);
+    private final DataTree tree = new DataTree(events::add, FeatureLevels.SUPPORTED);
     private Caller caller = Caller.ENSEMBLE;
     private long zxid;
     private long seq;
@@ -73,10 +73,10 @@ class DifferentialTest {
     @ValueSource(longs = {1, 2, 3})
     void everyReplyAndEventIsZooKeepers(long seed, @TempDir Path folder) throws Exception {
         try (ReferenceServer reference = new ReferenceServer(folder)) {
-            apply(new Command.Found(1, "c", Bytes.utf8("key"), List.of(new ConfigMember(1, 1, true, ""))));
+            apply(new Command.Bootstrap(1, "c", Bytes.utf8("key"), List.of(new ConfigMember(1, 1, true, ""))));
             Outcome session = apply(new Command.CreateSession(30_000));
             caller = new Caller(((Outcome.SessionCreated) session).sessionId(),
-                    List.of(new Identity("ip", "127.0.0.1")));
+                    List.of(new AuthIdentity("ip", "127.0.0.1")));
             // Ours has an entry more, the founding one: ZooKeeper's catches up with a delete that fails.
             ask(reference, ReferenceServer.request(1, OpCode.delete, new DeleteRequest("/none", -1)));
             RandomRequests requests = new RandomRequests(seed);
@@ -90,7 +90,7 @@ class DifferentialTest {
         }
     }
 
-    private void compare(ReferenceServer reference, int number, Sample sample) throws IOException, MalformedPacket {
+    private void compare(ReferenceServer reference, int number, Sample sample) throws IOException, MalformedPacketException {
         byte[] packet = ReferenceServer.request(number + 2, sample.opcode(), sample.body());
         List<String> theirs = readable(sample.opcode(), ask(reference, packet));
         events.clear();
@@ -114,7 +114,7 @@ class DifferentialTest {
         return packets;
     }
 
-    private List<byte[]> answer(byte[] packet, List<String> theirs) throws MalformedPacket {
+    private List<byte[]> answer(byte[] packet, List<String> theirs) throws MalformedPacketException {
         ClientCodec.Packet decoded = ClientCodec.decodeRequest(Unpooled.wrappedBuffer(packet));
         Response response = switch (decoded.request()) {
             case Request.Read read -> tree.read(read, caller, new ReadLimits(1 << 20, 1 << 20));
@@ -147,10 +147,10 @@ class DifferentialTest {
     private void authenticate(ReferenceServer reference) throws Exception {
         byte[] proof = "user:password".getBytes(StandardCharsets.UTF_8);
         ask(reference, ReferenceServer.request(ClientCodec.AUTH_XID, OpCode.auth, new AuthPacket(0, "digest", proof)));
-        List<Identity> identities = new ArrayList<>(caller.identities());
-        identities.add(new Identity("digest", DigestAuthenticationProvider.generateDigest("user:password")));
+        List<AuthIdentity> identities = new ArrayList<>(caller.identities());
+        identities.add(new AuthIdentity("digest", DigestAuthenticationProvider.generateDigest("user:password")));
         caller = new Caller(caller.sessionId(), identities);
-        tree.identify(caller);
+        tree.updateIdentities(caller);
     }
 
     private Outcome apply(Command command) {

@@ -42,7 +42,7 @@ class PeerCodecTest {
     }
 
     @Test
-    void everyMessageComesBackAsItWas() throws MalformedPacket {
+    void everyMessageComesBackAsItWas() throws MalformedPacketException {
         for (Message message : MESSAGES) {
             ByteBuf bytes = encoded(message);
             assertThat(bytes.readableBytes()).as("%s", message).isLessThanOrEqualTo(PeerCodec.sizeHint(message));
@@ -72,7 +72,7 @@ class PeerCodecTest {
             ByteBuf bytes = encoded(message);
             for (int length = 0; length < bytes.readableBytes(); length++) {
                 ByteBuf part = bytes.slice(0, length);
-                assertThatThrownBy(() -> PeerCodec.decode(part)).as("%s", message).isInstanceOf(MalformedPacket.class);
+                assertThatThrownBy(() -> PeerCodec.decode(part)).as("%s", message).isInstanceOf(MalformedPacketException.class);
             }
         }
     }
@@ -80,7 +80,7 @@ class PeerCodecTest {
     @Test
     void trailingBytesAreRefused() {
         ByteBuf bytes = encoded(new Message.Ack(1, 2)).writeByte(0);
-        assertThatThrownBy(() -> PeerCodec.decode(bytes)).isInstanceOf(MalformedPacket.class)
+        assertThatThrownBy(() -> PeerCodec.decode(bytes)).isInstanceOf(MalformedPacketException.class)
                 .hasMessageContaining("too many");
     }
 
@@ -89,7 +89,7 @@ class PeerCodecTest {
         for (int count : new int[]{-1, Integer.MIN_VALUE, Integer.MAX_VALUE, 1 << 28}) {
             ByteBuf bytes = encoded(new Message.Propose(8, List.of()));
             bytes.setInt(bytes.writerIndex() - Integer.BYTES, count);
-            assertThatThrownBy(() -> PeerCodec.decode(bytes)).isInstanceOf(MalformedPacket.class)
+            assertThatThrownBy(() -> PeerCodec.decode(bytes)).isInstanceOf(MalformedPacketException.class)
                     .hasMessageContaining("elements");
         }
     }
@@ -106,7 +106,7 @@ class PeerCodecTest {
             try {
                 Message message = PeerCodec.decode(Unpooled.wrappedBuffer(bytes));
                 assertThat(encoded(message).readableBytes()).isEqualTo(bytes.length);
-            } catch (MalformedPacket expected) {
+            } catch (MalformedPacketException expected) {
                 assertThat(expected).hasMessageContaining("peer");
             }
         }

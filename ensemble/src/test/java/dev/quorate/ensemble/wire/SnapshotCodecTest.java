@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.ensemble.tree.DataTree;
-import dev.quorate.ensemble.tree.Levels;
+import dev.quorate.ensemble.tree.FeatureLevels;
 import dev.quorate.ensemble.tree.model.Acl;
 import dev.quorate.ensemble.tree.model.Bytes;
 import dev.quorate.ensemble.tree.model.Caller;
@@ -21,12 +21,12 @@ import org.junit.jupiter.api.Test;
 
 /** A tree survives its snapshot's bytes, wherever they are cut. */
 class SnapshotCodecTest {
-    private final DataTree tree = new DataTree(event -> {}, Levels.KNOWN);
+    private final DataTree tree = new DataTree(event -> {}, FeatureLevels.SUPPORTED);
     private long zxid;
 
     @BeforeEach
     void someTree() {
-        apply(new Command.Found(1, "cluster", Bytes.utf8("key"), List.of(new ConfigMember(1, 1, true, "a:1:2"))));
+        apply(new Command.Bootstrap(1, "cluster", Bytes.utf8("key"), List.of(new ConfigMember(1, 1, true, "a:1:2"))));
         apply(new Command.CreateSession(1_000));
         for (int i = 0; i < 300; i++) {
             apply(new Command.Create("/n" + i, i % 3 == 0 ? null : Bytes.utf8("x".repeat(i)),
@@ -35,11 +35,11 @@ class SnapshotCodecTest {
     }
 
     @Test
-    void theTreeComesBackFromPiecesOfAnySize() throws MalformedPacket {
+    void theTreeComesBackFromPiecesOfAnySize() throws MalformedPacketException {
         byte[] bytes = snapshot();
         Random random = new Random(1);
         for (int round = 0; round < 20; round++) {
-            SnapshotCodec.Reader reader = new SnapshotCodec.Reader(event -> {}, Levels.KNOWN);
+            SnapshotCodec.Reader reader = new SnapshotCodec.Reader(event -> {}, FeatureLevels.SUPPORTED);
             int at = 0;
             while (at < bytes.length) {
                 int length = Math.min(bytes.length - at, 1 + random.nextInt(round < 10 ? 50 : 5_000));
@@ -61,30 +61,30 @@ class SnapshotCodecTest {
             byte[] damaged = bytes.clone();
             int at = random.nextInt(bytes.length);
             damaged[at] ^= (byte) (1 + random.nextInt(255));
-            SnapshotCodec.Reader reader = new SnapshotCodec.Reader(event -> {}, Levels.KNOWN);
+            SnapshotCodec.Reader reader = new SnapshotCodec.Reader(event -> {}, FeatureLevels.SUPPORTED);
             try {
                 reader.accept(damaged);
                 assertThat(reader.finish().digest()).isEqualTo(tree.digest());
-            } catch (MalformedPacket e) {
+            } catch (MalformedPacketException e) {
                 assertThat(e).hasMessageMatching(".+");
             }
         }
     }
 
     @Test
-    void aCutSnapshotIsRefused() throws MalformedPacket {
+    void aCutSnapshotIsRefused() throws MalformedPacketException {
         byte[] bytes = snapshot();
         for (int length : List.of(0, 1, 100, bytes.length / 2, bytes.length - 1)) {
-            SnapshotCodec.Reader reader = new SnapshotCodec.Reader(event -> {}, Levels.KNOWN);
+            SnapshotCodec.Reader reader = new SnapshotCodec.Reader(event -> {}, FeatureLevels.SUPPORTED);
             reader.accept(Arrays.copyOf(bytes, length));
-            assertThatThrownBy(reader::finish).isInstanceOf(MalformedPacket.class);
+            assertThatThrownBy(reader::finish).isInstanceOf(MalformedPacketException.class);
         }
     }
 
     private byte[] snapshot() {
         SnapshotCodec.Writer writer = new SnapshotCodec.Writer();
         tree.startSnapshot(writer);
-        while (!tree.walk(10)) {
+        while (!tree.continueSnapshot(10)) {
             assertThat(writer.size()).isPositive();
         }
         return writer.take();

@@ -9,7 +9,7 @@ import dev.quorate.ensemble.tree.model.Caller;
 import dev.quorate.ensemble.tree.model.Command;
 import dev.quorate.ensemble.tree.model.CreateMode;
 import dev.quorate.ensemble.tree.model.ErrorCode;
-import dev.quorate.ensemble.tree.model.Identity;
+import dev.quorate.ensemble.tree.model.AuthIdentity;
 import dev.quorate.ensemble.tree.model.Origin;
 import dev.quorate.ensemble.tree.model.Txn;
 import dev.quorate.ensemble.zab.ConfigMember;
@@ -26,9 +26,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 class TxnCodecTest {
     private static final Origin ORIGIN = new Origin(3, 0x123456789abcdefL, 42);
     private static final Caller CALLER = new Caller(77,
-            List.of(new Identity("ip", "127.0.0.1"), new Identity("digest", "u:h")));
+            List.of(new AuthIdentity("ip", "127.0.0.1"), new AuthIdentity("digest", "u:h")));
     private static final Command.Create CREATE = new Command.Create("/ä/b", Bytes.utf8("data"),
-            List.of(new Acl(5, new Identity("digest", "x:y")), new Acl(31, Identity.ANYONE)),
+            List.of(new Acl(5, new AuthIdentity("digest", "x:y")), new Acl(31, AuthIdentity.ANYONE)),
             CreateMode.EPHEMERAL_SEQUENTIAL);
 
     private static final List<ConfigMember> MEMBERS = List.of(new ConfigMember(1, -7, true, "a:1:2"),
@@ -47,13 +47,13 @@ class TxnCodecTest {
                 new Command.Joint(7, Configuration.initial(MEMBERS).joint(List.of(MEMBERS.getFirst()))),
                 new Command.Final(7, 1, 9, MEMBERS), new Command.Abandon(7, ErrorCode.NEW_CONFIG_NO_QUORUM),
                 new Command.Recover(1, 9, MEMBERS),
-                new Command.Found(1, "cluster", Bytes.utf8("key"),
+                new Command.Bootstrap(1, "cluster", Bytes.utf8("key"),
                         List.of(new ConfigMember(1, -7, true, "a:1:2"), new ConfigMember(2, 0, false, ""))));
     }
 
     @ParameterizedTest
     @MethodSource("commands")
-    void everyCommandComesBackAsItWas(Command command) throws MalformedPacket {
+    void everyCommandComesBackAsItWas(Command command) throws MalformedPacketException {
         Txn txn = new Txn(ORIGIN, 99, CALLER, command);
         Payload payload = TxnCodec.encode(txn);
         assertThat(TxnCodec.decode(payload)).isEqualTo(txn);
@@ -78,10 +78,10 @@ class TxnCodecTest {
         byte[] bytes = TxnCodec.encode(new Txn(ORIGIN, 1, CALLER, command)).bytes();
         for (int length = 0; length < bytes.length; length++) {
             Payload cut = new Payload(Arrays.copyOf(bytes, length));
-            assertThatThrownBy(() -> TxnCodec.decode(cut)).isInstanceOf(MalformedPacket.class);
+            assertThatThrownBy(() -> TxnCodec.decode(cut)).isInstanceOf(MalformedPacketException.class);
         }
         Payload longer = new Payload(Arrays.copyOf(bytes, bytes.length + 1));
-        assertThatThrownBy(() -> TxnCodec.decode(longer)).isInstanceOf(MalformedPacket.class);
+        assertThatThrownBy(() -> TxnCodec.decode(longer)).isInstanceOf(MalformedPacketException.class);
     }
 
     @Test

@@ -2,7 +2,7 @@ package dev.quorate.sim.check;
 
 import dev.quorate.ensemble.tree.model.Command;
 import dev.quorate.ensemble.tree.model.Txn;
-import dev.quorate.ensemble.wire.MalformedPacket;
+import dev.quorate.ensemble.wire.MalformedPacketException;
 import dev.quorate.ensemble.wire.TxnCodec;
 import dev.quorate.ensemble.zab.Entry;
 import dev.quorate.ensemble.zab.Zxid;
@@ -109,7 +109,7 @@ public final class SessionCheck {
     private static Txn decode(Entry entry) {
         try {
             return TxnCodec.decode(entry.payload());
-        } catch (MalformedPacket malformed) {
+        } catch (MalformedPacketException malformed) {
             throw new IllegalStateException("a committed entry can not be read", malformed);
         }
     }

@@ -4,7 +4,7 @@ import dev.quorate.ensemble.tree.model.Command;
 import dev.quorate.ensemble.tree.model.CreateMode;
 import dev.quorate.ensemble.tree.model.Origin;
 import dev.quorate.ensemble.tree.model.Txn;
-import dev.quorate.ensemble.wire.MalformedPacket;
+import dev.quorate.ensemble.wire.MalformedPacketException;
 import dev.quorate.ensemble.wire.TxnCodec;
 import dev.quorate.ensemble.zab.Entry;
 import dev.quorate.sim.history.Call;
@@ -122,7 +122,7 @@ public final class Settlement {
             }
             case Command.Op op -> write(zxid, txn);
             case Command.Multi multi -> write(zxid, txn);
-            case Command.Found found -> {
+            case Command.Bootstrap found -> {
             }
             case Command.SetAcl set -> write(zxid, txn);
             case Command.DeleteContainer delete -> {
@@ -176,7 +176,7 @@ public final class Settlement {
     private static Txn decode(Entry entry) {
         try {
             return TxnCodec.decode(entry.payload());
-        } catch (MalformedPacket malformed) {
+        } catch (MalformedPacketException malformed) {
             throw new IllegalStateException("a committed entry can not be read", malformed);
         }
     }
@@ -200,8 +200,8 @@ public final class Settlement {
             case Command.Create create -> {
                 CreateMode mode = create.mode();
                 yield new Call.Create(create.path(), create.data() == null ? "" : create.data().text(),
-                        mode.ephemeral(),
-                        mode.sequential());
+                        mode.isEphemeral(),
+                        mode.isSequential());
             }
             case Command.SetData set ->
                 new Call.SetData(set.path(), set.data() == null ? "" : set.data().text(), set.version());

@@ -2,7 +2,7 @@ package dev.quorate.sim.client;
 
 import dev.quorate.ensemble.tree.model.Acl;
 import dev.quorate.ensemble.tree.model.Bytes;
-import dev.quorate.ensemble.tree.model.Identity;
+import dev.quorate.ensemble.tree.model.AuthIdentity;
 import dev.quorate.ensemble.tree.model.Request;
 import dev.quorate.sim.history.Grant;
 import java.nio.charset.StandardCharsets;
@@ -30,12 +30,12 @@ final class Users {
         return acl.stream().map(line -> new Grant(user(line.identity()), line.perms())).toList();
     }
 
-    private static Identity identity(String user) {
-        return user.equals(Grant.ANYONE) ? Identity.ANYONE : new Identity(SCHEME, user + ":" + hash(secret(user)));
+    private static AuthIdentity identity(String user) {
+        return user.equals(Grant.ANYONE) ? AuthIdentity.ANYONE : new AuthIdentity(SCHEME, user + ":" + hash(secret(user)));
     }
 
-    private static String user(Identity identity) {
-        return identity.equals(Identity.ANYONE) ? Grant.ANYONE : identity.id().substring(0, identity.id().indexOf(':'));
+    private static String user(AuthIdentity identity) {
+        return identity.equals(AuthIdentity.ANYONE) ? Grant.ANYONE : identity.id().substring(0, identity.id().indexOf(':'));
     }
 
     private static String secret(String user) {

@@ -1,12 +1,12 @@
 package dev.quorate.sim.disk;
 
-import dev.quorate.ensemble.storage.io.Exec;
+import dev.quorate.ensemble.storage.io.LogExecutor;
 import dev.quorate.sim.kernel.Scheduler;
 import java.util.ArrayDeque;
 import java.util.Deque;
 
 /** The log's thread of one process: tasks one after the other, each as long as its disk operations take. */
-public final class SimExec implements Exec {
+public final class SimExec implements LogExecutor {
     private final Scheduler scheduler;
     private final SimDisk disk;
     private final Deque<Runnable> tasks = new ArrayDeque<>();

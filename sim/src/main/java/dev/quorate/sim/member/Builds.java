@@ -1,6 +1,6 @@
 package dev.quorate.sim.member;
 
-import dev.quorate.ensemble.tree.Levels;
+import dev.quorate.ensemble.tree.FeatureLevels;
 import dev.quorate.ensemble.tree.model.Bytes;
 import dev.quorate.ensemble.tree.model.Command;
 import dev.quorate.ensemble.tree.model.Txn;
@@ -17,8 +17,8 @@ public final class Builds {
 
     private Builds() {}
 
-    static Levels levels(int build) {
-        return new Levels(build, Builds::read);
+    static FeatureLevels levels(int build) {
+        return new FeatureLevels(build, Builds::read);
     }
 
     private static Txn read(int level, Txn txn) {

@@ -3,7 +3,7 @@ package dev.quorate.sim.member;
 import dev.quorate.ensemble.member.Status;
 import dev.quorate.ensemble.member.port.MemberSettings;
 import dev.quorate.ensemble.tree.model.Outcome;
-import dev.quorate.ensemble.tree.model.UnknownLevel;
+import dev.quorate.ensemble.tree.model.UnknownFeatureLevelException;
 import dev.quorate.ensemble.zab.ConfigMember;
 import dev.quorate.ensemble.zab.Configuration;
 import dev.quorate.ensemble.zab.ForcedRecoveryResult;
@@ -79,7 +79,7 @@ public final class SimMember {
     }
 
     /** The ensemble has gone on to rules that its build does not know: whoever runs it installs the newer one. */
-    void isTooOld(UnknownLevel unknown) {
+    void isTooOld(UnknownFeatureLevelException unknown) {
         world.trace().event(world.scheduler().nowNs(), id, "too old", build, unknown.getMessage());
         Broken.unless(build < Builds.NEWER, () -> "member %d: %s".formatted(id, unknown.getMessage()));
         build = Builds.NEWER;

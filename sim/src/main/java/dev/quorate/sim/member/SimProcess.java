@@ -11,7 +11,7 @@ import dev.quorate.ensemble.storage.io.StorageSettings;
 import dev.quorate.ensemble.tree.model.Command;
 import dev.quorate.ensemble.tree.model.Outcome;
 import dev.quorate.ensemble.tree.model.ReadLimits;
-import dev.quorate.ensemble.tree.model.UnknownLevel;
+import dev.quorate.ensemble.tree.model.UnknownFeatureLevelException;
 import dev.quorate.ensemble.wire.TxnCodec;
 import dev.quorate.ensemble.zab.Configuration;
 import dev.quorate.ensemble.zab.ForcedRecoveryResult;
@@ -68,7 +68,7 @@ public final class SimProcess implements Host {
                 new ProbedTransport(world, id(), world.network().attach(this)), clock,
                 new Draws(dice),
                 (what, cause) -> owner.storageFailed(this, what, cause));
-        files.listen(storage.listener(started.disk()));
+        files.setListener(storage.listener(started.disk()));
         member = started;
         world.scheduler().at(world.scheduler().nowNs() + disk.takeBusyNs(), () -> post("load", 0, null, () -> {
             world.invariants().ledger(id()).opened(identity.recovered());
@@ -224,7 +224,7 @@ public final class SimProcess implements Host {
         scheduled = false;
         try {
             runBatch(nowNs, started());
-        } catch (UnknownLevel unknown) {
+        } catch (UnknownFeatureLevelException unknown) {
             owner.isTooOld(unknown);
         }
     }

@@ -1,6 +1,6 @@
 package dev.quorate.sim.network;
 
-import dev.quorate.ensemble.wire.MalformedPacket;
+import dev.quorate.ensemble.wire.MalformedPacketException;
 import dev.quorate.ensemble.wire.PeerCodec;
 import dev.quorate.ensemble.zab.Message;
 import io.netty.buffer.ByteBuf;
@@ -48,7 +48,7 @@ final class PeerWire {
     private Message decode(Message original) {
         try {
             return PeerCodec.decode(buffer);
-        } catch (MalformedPacket malformed) {
+        } catch (MalformedPacketException malformed) {
             throw new IllegalStateException("the codec does not read what it wrote: " + original, malformed);
         }
     }

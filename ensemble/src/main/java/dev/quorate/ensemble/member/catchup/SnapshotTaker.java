@@ -104,7 +104,7 @@ public final class SnapshotTaker {
         }
         boolean complete = false;
         for (int i = 0; i < SLICE_ZNODES && bytes.size() < CHUNK_BYTES && !complete; i++) {
-            complete = tree.walk(1);
+            complete = tree.continueSnapshot(1);
         }
         if (bytes.size() >= CHUNK_BYTES || complete) {
             unwrittenChunks++;

@@ -2,7 +2,7 @@ package dev.quorate.ensemble.member.client;
 
 import dev.quorate.ensemble.tree.model.Bytes;
 import dev.quorate.ensemble.tree.model.Caller;
-import dev.quorate.ensemble.tree.model.Identity;
+import dev.quorate.ensemble.tree.model.AuthIdentity;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -48,7 +48,7 @@ final class Authentication {
     /** About what the identities add to each entry of the log that the caller asks for. */
     static int bytes(Caller caller) {
         int bytes = 0;
-        for (Identity identity : caller.identities()) {
+        for (AuthIdentity identity : caller.identities()) {
             bytes += BYTES_PER_IDENTITY + identity.scheme().length()
                     + identity.id().getBytes(StandardCharsets.UTF_8).length;
         }
@@ -58,12 +58,12 @@ final class Authentication {
     private @Nullable Caller digest(Caller caller, byte[] userAndPassword) {
         String user = userOf(userAndPassword);
         String id = user + ":" + Base64.getEncoder().encodeToString(sha1(userAndPassword));
-        List<Identity> identities = new ArrayList<>(caller.identities());
-        add(identities, new Identity("digest", id));
+        List<AuthIdentity> identities = new ArrayList<>(caller.identities());
+        add(identities, new AuthIdentity("digest", id));
         boolean isSuper = superDigest.length > 0
                 && MessageDigest.isEqual(superDigest, id.getBytes(StandardCharsets.UTF_8));
         if (isSuper) {
-            add(identities, Identity.SUPER);
+            add(identities, AuthIdentity.SUPER);
         }
         if (identities.size() == caller.identities().size()) {
             return caller;
@@ -72,7 +72,7 @@ final class Authentication {
         return identities.size() > MAX_IDENTITIES || bytes(more) > MAX_BYTES ? null : more;
     }
 
-    private static void add(List<Identity> identities, Identity identity) {
+    private static void add(List<AuthIdentity> identities, AuthIdentity identity) {
         if (!identities.contains(identity)) {
             identities.add(identity);
         }

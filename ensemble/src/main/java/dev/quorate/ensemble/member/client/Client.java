@@ -4,7 +4,7 @@ import dev.quorate.ensemble.member.port.ClientConnection;
 import dev.quorate.ensemble.member.replica.Forwarder;
 import dev.quorate.ensemble.tree.model.Caller;
 import dev.quorate.ensemble.tree.model.Command;
-import dev.quorate.ensemble.tree.model.Identity;
+import dev.quorate.ensemble.tree.model.AuthIdentity;
 import dev.quorate.ensemble.tree.model.Outcome;
 import dev.quorate.ensemble.tree.model.Request;
 import java.util.ArrayDeque;
@@ -82,7 +82,7 @@ public final class Client {
         this.connection = connection;
         this.sinceMs = sinceMs;
         this.hold = new Lease.Hold(sinceMs);
-        this.caller = new Caller(0, List.of(new Identity("ip", connection.remoteAddress())));
+        this.caller = new Caller(0, List.of(new AuthIdentity("ip", connection.remoteAddress())));
     }
 
     /** 0 while the session is not established. */

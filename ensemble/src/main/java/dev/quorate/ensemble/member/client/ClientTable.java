@@ -102,7 +102,7 @@ public final class ClientTable implements ClientListener {
         Client client = new Client(connection, clock.monotonicMs());
         byConnection.put(connection, client);
         // Whoever reads the id of a session in a Stat must not hold up its writes.
-        if (sessionId != 0 && replica.tree().isForged(sessionId, new Bytes(password))) {
+        if (sessionId != 0 && replica.tree().isWrongPassword(sessionId, new Bytes(password))) {
             refuse(client);
             return;
         }
@@ -216,7 +216,7 @@ public final class ClientTable implements ClientListener {
             case Request.Read read -> {
                 Client.Pending pending = wait(client, xid, request);
                 if (client.writes > 0) {
-                    pending.replyBytes = replica.tree().replyBytes(read, client.caller);
+                    pending.replyBytes = replica.tree().estimateReplyBytes(read, client.caller);
                     client.readBytes += pending.replyBytes;
                 }
             }
@@ -282,7 +282,7 @@ public final class ClientTable implements ClientListener {
 
     /** Answered before its turn. Most clients send −4 as its xid, but the one for Go counts on. */
     private void authenticate(Client client, int xid, Request.Auth auth) {
-        Caller caller = authentication.authenticate(client.caller, auth.scheme(), auth.proof());
+        Caller caller = authentication.authenticate(client.caller, auth.scheme(), auth.credentials());
         if (caller == null) {
             replies.reply(client, xid, 0, new Response.Failed(ErrorCode.AUTH_FAILED));
             close(client);
@@ -290,7 +290,7 @@ public final class ClientTable implements ClientListener {
         }
         if (!caller.equals(client.caller)) {
             client.identify(caller);
-            replica.tree().identify(caller);
+            replica.tree().updateIdentities(caller);
         }
         replies.reply(client, xid, 0, DONE);
     }
@@ -385,7 +385,7 @@ public final class ClientTable implements ClientListener {
                     return false;
                 }
                 if (!pending.caller.equals(client.caller)) {
-                    replica.tree().identify(client.caller); // it may have set a watch, whose events are for who asks now
+                    replica.tree().updateIdentities(client.caller); // it may have set a watch, whose events are for who asks now
                 }
                 replies.reply(client, pending.xid, replica.tree().lastZxid(), response);
                 if (read instanceof Request.SetWatches && response instanceof Response.Failed) {
@@ -533,7 +533,7 @@ public final class ClientTable implements ClientListener {
         client.pending.clear();
         byConnection.remove(client.connection);
         if (bySession.remove(client.sessionId(), client)) {
-            replica.tree().disconnected(client.sessionId());
+            replica.tree().removeWatches(client.sessionId());
         }
     }
 }

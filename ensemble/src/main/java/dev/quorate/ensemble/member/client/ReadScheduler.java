@@ -60,7 +60,7 @@ final class ReadScheduler {
 
     void endBatch() {
         spentNs = 0;
-        replica.tree().clearWatches(WATCHES_CLEARED);
+        replica.tree().purgeRemovedWatches(WATCHES_CLEARED);
     }
 
     /** Lets those go on that wait, in their order; whoever gets no turn keeps its place. */

@@ -130,7 +130,7 @@ public final class DiskPressure {
 
     /** Whether this write is one of those that are not taken now. */
     public boolean rejects(Command command) {
-        return rejectingWrites && command.grows();
+        return rejectingWrites && command.mayGrowData();
     }
 
     public Status.Disk status(long queuedBytes) {

@@ -1,6 +1,6 @@
 package dev.quorate.ensemble.member.leader;
 
-import dev.quorate.ensemble.tree.model.BadServerLine;
+import dev.quorate.ensemble.tree.model.InvalidServerLineException;
 import dev.quorate.ensemble.tree.model.ServerLine;
 import dev.quorate.ensemble.zab.ConfigMember;
 import dev.quorate.ensemble.zab.InitialMember;
@@ -26,7 +26,7 @@ public final class InitialConfiguration {
     public static ServerLine parseLine(int id, String text) {
         try {
             return ServerLine.parse(Integer.toString(id), text);
-        } catch (BadServerLine e) {
+        } catch (InvalidServerLineException e) {
             throw new IllegalStateException("a configuration holds only lines that were understood", e);
         }
     }

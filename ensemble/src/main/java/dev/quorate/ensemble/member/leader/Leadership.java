@@ -112,7 +112,7 @@ public final class Leadership {
      * @param members the founding set and the observers
      */
     public void bootstrap(String clusterId, byte[] clusterKey, List<ConfigMember> members) {
-        order(new Command.Found(settings.levels().founding(), clusterId, new Bytes(clusterKey), members));
+        order(new Command.Bootstrap(settings.levels().bootstrapLevel(), clusterId, new Bytes(clusterKey), members));
     }
 
     // The members.

@@ -1,7 +1,7 @@
 package dev.quorate.ensemble.member.port;
 
 import dev.quorate.ensemble.member.PeerAddressBook;
-import dev.quorate.ensemble.tree.Levels;
+import dev.quorate.ensemble.tree.FeatureLevels;
 import dev.quorate.ensemble.tree.model.ReadLimits;
 import dev.quorate.ensemble.zab.ConfigMember;
 import java.util.List;
@@ -49,7 +49,7 @@ public record MemberSettings(
         boolean reconfigEnabled,
         IntConsumer clientPort,
         String superDigest,
-        Levels levels) {
+        FeatureLevels levels) {
 
     /**
      * One member as {@code /zookeeper/config} shows it.

@@ -1,12 +1,12 @@
 package dev.quorate.ensemble.member.replica;
 
 import dev.quorate.ensemble.tree.DataTree;
-import dev.quorate.ensemble.tree.Levels;
+import dev.quorate.ensemble.tree.FeatureLevels;
 import dev.quorate.ensemble.tree.model.ErrorCode;
 import dev.quorate.ensemble.tree.model.Outcome;
 import dev.quorate.ensemble.tree.model.Txn;
 import dev.quorate.ensemble.tree.model.WatchSink;
-import dev.quorate.ensemble.wire.MalformedPacket;
+import dev.quorate.ensemble.wire.MalformedPacketException;
 import dev.quorate.ensemble.wire.SnapshotCodec;
 import dev.quorate.ensemble.wire.TxnCodec;
 import dev.quorate.ensemble.zab.Configuration;
@@ -28,14 +28,14 @@ public final class Replica {
     public static final int ZNODES_PER_SLICE = 20_000;
 
     private final WatchSink events;
-    private final Levels levels;
+    private final FeatureLevels levels;
     private DataTree tree;
     private SnapshotCodec.@Nullable Reader loading;
     private SnapshotCodec.@Nullable Reader staging;
     private @Nullable DataTree staged;
     private final List<ConfigurationAt> loadedConfigurations = new ArrayList<>();
 
-    public Replica(WatchSink events, Levels levels) {
+    public Replica(WatchSink events, FeatureLevels levels) {
         this.events = events;
         this.levels = levels;
         this.tree = new DataTree(events, levels);
@@ -165,15 +165,15 @@ public final class Replica {
     private static void accept(SnapshotCodec.Reader reader, Payload bytes) {
         try {
             reader.accept(bytes.bytes());
-        } catch (MalformedPacket e) {
+        } catch (MalformedPacketException e) {
             throw new IllegalStateException("a snapshot with good checksums can't be read", e);
         }
     }
 
     private static boolean buildSlice(SnapshotCodec.Reader reader) {
         try {
-            return reader.enter(ZNODES_PER_SLICE);
-        } catch (MalformedPacket e) {
+            return reader.link(ZNODES_PER_SLICE);
+        } catch (MalformedPacketException e) {
             throw new IllegalStateException("a snapshot with good checksums can't be read", e);
         }
     }
@@ -181,7 +181,7 @@ public final class Replica {
     private static DataTree finish(SnapshotCodec.Reader reader) {
         try {
             return reader.finish();
-        } catch (MalformedPacket e) {
+        } catch (MalformedPacketException e) {
             throw new IllegalStateException("a snapshot with good checksums is not whole", e);
         }
     }
@@ -214,7 +214,7 @@ public final class Replica {
     private static Txn decode(Entry entry) {
         try {
             return TxnCodec.decode(entry.payload());
-        } catch (MalformedPacket e) {
+        } catch (MalformedPacketException e) {
             throw new IllegalStateException("an entry with a good checksum can't be read", e);
         }
     }

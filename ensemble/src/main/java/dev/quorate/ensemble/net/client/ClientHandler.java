@@ -4,7 +4,7 @@ import dev.quorate.ensemble.member.port.ClientListener.ClientRequest;
 import dev.quorate.ensemble.tree.model.Bytes;
 import dev.quorate.ensemble.wire.ClientCodec;
 import dev.quorate.ensemble.wire.ConnectResponse;
-import dev.quorate.ensemble.wire.MalformedPacket;
+import dev.quorate.ensemble.wire.MalformedPacketException;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
@@ -80,7 +80,7 @@ final class ClientHandler extends ChannelInboundHandlerAdapter {
     }
 
     @Override
-    public void channelRead(ChannelHandlerContext context, Object message) throws MalformedPacket {
+    public void channelRead(ChannelHandlerContext context, Object message) throws MalformedPacketException {
         if (message instanceof String word) {
             if (phase != Phase.NEW) {
                 return;
@@ -145,7 +145,7 @@ final class ClientHandler extends ChannelInboundHandlerAdapter {
                     "sent a packet that is longer than jute.maxbuffer allows: " + tooLong.getMessage());
             case CorruptedFrameException bad -> server.refused(server.traffic().malformed, connection,
                     "sent bytes that are no packet: " + bad.getMessage());
-            case MalformedPacket bad -> server.refused(server.traffic().malformed, connection,
+            case MalformedPacketException bad -> server.refused(server.traffic().malformed, connection,
                     "sent a malformed packet: " + bad.getMessage());
             case IOException broken -> server.broken(connection, broken);
             default -> server.failed(connection, reason);
@@ -188,7 +188,7 @@ final class ClientHandler extends ChannelInboundHandlerAdapter {
         server.loop().execute(() -> server.clients().onDrained(connection));
     }
 
-    private void connect(ByteBuf packet) throws MalformedPacket {
+    private void connect(ByteBuf packet) throws MalformedPacketException {
         var request = ClientCodec.decodeConnect(packet);
         phase = Phase.CONNECTING;
         withReadOnly = request.hasReadOnly();
@@ -197,7 +197,7 @@ final class ClientHandler extends ChannelInboundHandlerAdapter {
                 request.sessionId(), request.password().toArray()));
     }
 
-    private void add(ByteBuf packet) throws MalformedPacket {
+    private void add(ByteBuf packet) throws MalformedPacketException {
         batchBytes += packet.readableBytes();
         var decoded = ClientCodec.decodeRequest(packet);
         batch.add(new ClientRequest(decoded.xid(), decoded.request()));

@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.quorate.ensemble.member.port.DiskWatermark;
 import dev.quorate.ensemble.member.port.Transport.LocalInfo;
-import dev.quorate.ensemble.wire.MalformedPacket;
+import dev.quorate.ensemble.wire.MalformedPacketException;
 import dev.quorate.ensemble.wire.PeerCodec;
 import dev.quorate.ensemble.zab.Message;
 import io.netty.buffer.ByteBuf;
@@ -121,7 +121,7 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
     }
 
     @Override
-    public void channelRead(ChannelHandlerContext context, Object message) throws MalformedPacket {
+    public void channelRead(ChannelHandlerContext context, Object message) throws MalformedPacketException {
         var frame = (ByteBuf) message;
         try {
             if (phase != Phase.CLOSED) {
@@ -179,7 +179,7 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
         var reason = cause instanceof DecoderException && cause.getCause() != null ? cause.getCause() : cause;
-        if (reason instanceof DecoderException || reason instanceof MalformedPacket) {
+        if (reason instanceof DecoderException || reason instanceof MalformedPacketException) {
             transport.counters().badFrames.increment();
             refuse("it sent " + reason.getMessage());
         } else {
@@ -252,7 +252,7 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
         channel.close();
     }
 
-    private void read(PeerFrames.Kind kind, ByteBuf body) throws MalformedPacket {
+    private void read(PeerFrames.Kind kind, ByteBuf body) throws MalformedPacketException {
         switch (kind) {
             case HELLO -> greeted(body);
             case PROOF -> proved(body);

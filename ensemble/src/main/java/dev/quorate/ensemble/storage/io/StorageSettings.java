@@ -9,8 +9,8 @@ import java.util.function.LongSupplier;
  * @param dataLogDir folder of the log; may be the same
  * @param memberId this member's id, positive
  * @param clusterId the ensemble's id as given from outside; empty when it is derived from the founding set
- * @param claimUid uid of the claim that holds the data; empty when there is none
- * @param mustBeFounded whether an operator says that the ensemble exists already, so that an empty disk founds nothing
+ * @param pvcUid uid of the claim that holds the data; empty when there is none
+ * @param ensembleBootstrapped whether an operator says that the ensemble exists already, so that an empty disk founds nothing
  * @param limits sizes and counts
  * @param random source of the incarnation and of salts
  */
@@ -19,8 +19,8 @@ public record StorageSettings(
         String dataLogDir,
         int memberId,
         String clusterId,
-        String claimUid,
-        boolean mustBeFounded,
+        String pvcUid,
+        boolean ensembleBootstrapped,
         Limits limits,
         LongSupplier random) {
 

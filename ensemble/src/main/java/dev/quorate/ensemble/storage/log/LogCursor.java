@@ -1,6 +1,6 @@
 package dev.quorate.ensemble.storage.log;
 
-import dev.quorate.ensemble.storage.io.Window;
+import dev.quorate.ensemble.storage.io.ReadWindow;
 import dev.quorate.ensemble.storage.io.Disk;
 import dev.quorate.ensemble.zab.Entry;
 import java.io.Closeable;
@@ -16,7 +16,7 @@ public final class LogCursor implements Closeable {
     private final Disk disk;
     private final List<Segment> segments;
     private final long endZxid;
-    private final Window window;
+    private final ReadWindow window;
     private final long afterZxid;
     private int index;
     private SegmentReader reader;
@@ -27,7 +27,7 @@ public final class LogCursor implements Closeable {
      * @param segments what is read, at least one
      * @param endZxid where it ends
      */
-    public LogCursor(Disk disk, List<Segment> segments, long endZxid, long afterZxid, Window window) throws IOException {
+    public LogCursor(Disk disk, List<Segment> segments, long endZxid, long afterZxid, ReadWindow window) throws IOException {
         this.disk = disk;
         this.segments = segments;
         this.endZxid = endZxid;
@@ -77,7 +77,7 @@ public final class LogCursor implements Closeable {
 
     private void nextBatch(long limitZxid) throws IOException {
         if (!reader.nextBatch(limitZxid)) {
-            throw new DamagedLog(segments.get(index), reader.position());
+            throw new CorruptLogException(segments.get(index), reader.position());
         }
     }
 

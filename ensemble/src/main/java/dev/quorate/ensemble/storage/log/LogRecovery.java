@@ -1,10 +1,10 @@
 package dev.quorate.ensemble.storage.log;
 
-import dev.quorate.ensemble.storage.io.Window;
+import dev.quorate.ensemble.storage.io.ReadWindow;
 import dev.quorate.ensemble.storage.io.DiskFile;
 import dev.quorate.ensemble.storage.io.Disk;
 import dev.quorate.ensemble.storage.io.Checksum;
-import dev.quorate.ensemble.storage.io.BadSectors;
+import dev.quorate.ensemble.storage.io.BadSectorReader;
 import dev.quorate.ensemble.zab.Zxid;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 public final class LogRecovery {
     private final Disk disk;
     private final String dir;
-    private final Window window;
+    private final ReadWindow window;
     private final Checksum checksum = new Checksum();
 
     private final LogFormat.@Nullable SegmentHeader newest;
@@ -43,7 +43,7 @@ public final class LogRecovery {
      * @param reached a point up to which the log was durable once
      * @param snapshotZxid the highest zxid of a snapshot, which shows that the log reached there
      */
-    public LogRecovery(Disk disk, String dir, Window window, LogFormat.@Nullable SegmentHeader newest, LogPoint reached,
+    public LogRecovery(Disk disk, String dir, ReadWindow window, LogFormat.@Nullable SegmentHeader newest, LogPoint reached,
             long snapshotZxid) {
         this.disk = disk;
         this.dir = dir;
@@ -138,7 +138,7 @@ public final class LogRecovery {
             throws IOException {
         try (DiskFile file = disk.open(Segment.path(dir, number))) {
             ByteBuffer buffer = ByteBuffer.allocate((int) Math.min(file.size(), 512));
-            new BadSectors().read(file, buffer, 0);
+            new BadSectorReader().read(file, buffer, 0);
             LogFormat.FirstSector first = LogFormat.decode(buffer.flip(), checksum);
             if (newest != null && newest.number() == number) {
                 newestHeaderIsBad = first == null;

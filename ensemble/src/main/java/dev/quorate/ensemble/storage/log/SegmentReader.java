@@ -1,6 +1,6 @@
 package dev.quorate.ensemble.storage.log;
 
-import dev.quorate.ensemble.storage.io.Window;
+import dev.quorate.ensemble.storage.io.ReadWindow;
 import dev.quorate.ensemble.storage.io.DiskFile;
 import dev.quorate.ensemble.storage.io.Disk;
 import dev.quorate.ensemble.storage.io.Checksum;
@@ -18,7 +18,7 @@ final class SegmentReader implements Closeable {
     private static final int MAX_SALVAGED_BYTES = 16 << 20;
 
     private final Segment segment;
-    private final Window window;
+    private final ReadWindow window;
     private final DiskFile file;
     private final Checksum checksum = new Checksum();
     private long position;
@@ -33,7 +33,7 @@ final class SegmentReader implements Closeable {
     private int recordsEnd;
     private int nextRecordAt;
 
-    SegmentReader(Disk disk, Segment segment, Window window) throws IOException {
+    SegmentReader(Disk disk, Segment segment, ReadWindow window) throws IOException {
         this.segment = segment;
         this.window = window;
         file = disk.open(segment.path);
@@ -54,7 +54,7 @@ final class SegmentReader implements Closeable {
         begin(Segment.Start.atBatch(at));
         int offset = window.require(file, at, LogFormat.BATCH_HEADER_BYTES);
         if (offset < 0 || !isHeader(offset)) {
-            throw new DamagedLog(segment, at);
+            throw new CorruptLogException(segment, at);
         }
         point = LogFormat.mark(window.buffer(), offset);
     }

@@ -1,6 +1,6 @@
 package dev.quorate.ensemble.storage.log;
 
-import dev.quorate.ensemble.storage.io.Window;
+import dev.quorate.ensemble.storage.io.ReadWindow;
 import dev.quorate.ensemble.storage.io.StorageSettings;
 import dev.quorate.ensemble.storage.io.DiskFile;
 import dev.quorate.ensemble.storage.io.Disk;
@@ -150,7 +150,7 @@ public final class TxnLog implements Closeable {
      *
      * @param after the highest number that any file has
      */
-    public void writeAgain(LogPoint point, long after, Window window) throws IOException {
+    public void writeAgain(LogPoint point, long after, ReadWindow window) throws IOException {
         List<Entry> entries = new ArrayList<>();
         try (LogCursor cursor = new LogCursor(disk, List.copyOf(segments), end.zxid(), point.zxid(), window)) {
             for (Entry next = cursor.next(); next != null; next = cursor.next()) {
@@ -169,7 +169,7 @@ public final class TxnLog implements Closeable {
 
     /** The point after the entry {@code zxid}; null when the log does not hold it. */
     public @Nullable
-    LogPoint find(long zxid, Window window) throws IOException {
+    LogPoint find(long zxid, ReadWindow window) throws IOException {
         if (zxid == end.zxid()) {
             return end;
         }

@@ -51,7 +51,7 @@ public record DiskState(
 
     /** The state of a disk that holds nothing yet. */
     public static DiskState empty(StorageSettings settings, long incarnation) {
-        Owner owner = new Owner(settings.clusterId(), List.of(), settings.memberId(), incarnation, settings.claimUid(),
+        Owner owner = new Owner(settings.clusterId(), List.of(), settings.memberId(), incarnation, settings.pvcUid(),
                 null);
         return new DiskState(owner, 0, 0, 0, 1, null, LogPoint.START);
     }

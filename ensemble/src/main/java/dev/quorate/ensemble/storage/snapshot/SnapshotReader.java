@@ -3,7 +3,7 @@ package dev.quorate.ensemble.storage.snapshot;
 import dev.quorate.ensemble.storage.io.DiskFile;
 import dev.quorate.ensemble.storage.io.Disk;
 import dev.quorate.ensemble.storage.io.Checksum;
-import dev.quorate.ensemble.storage.io.BadSectors;
+import dev.quorate.ensemble.storage.io.BadSectorReader;
 import dev.quorate.ensemble.zab.Payload;
 import java.io.Closeable;
 import java.io.IOException;
@@ -16,7 +16,7 @@ public final class SnapshotReader implements Closeable {
     private final DiskFile file;
     private final Checksum checksum = new Checksum();
     private final ByteBuffer chunk;
-    private final BadSectors badSectors = new BadSectors();
+    private final BadSectorReader badSectors = new BadSectorReader();
     private int crc;
     private long position;
     private long offset;

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param perms any of the permission bits
  */
-public record Acl(int perms, Identity identity) {
+public record Acl(int perms, AuthIdentity identity) {
     public static final int READ = 1;
     public static final int WRITE = 2;
     public static final int CREATE = 4;
@@ -17,10 +17,10 @@ public record Acl(int perms, Identity identity) {
     public static final int ALL = 31;
 
     /** Everybody may do everything. */
-    public static final List<Acl> OPEN = List.of(new Acl(ALL, Identity.ANYONE));
+    public static final List<Acl> OPEN = List.of(new Acl(ALL, AuthIdentity.ANYONE));
 
     /** Everybody may read. */
-    public static final List<Acl> READ_ONLY = List.of(new Acl(READ, Identity.ANYONE));
+    public static final List<Acl> READ_ONLY = List.of(new Acl(READ, AuthIdentity.ANYONE));
 
     // Written out: a record's own ones are put together at first use, which takes a twentieth of a member's start.
 

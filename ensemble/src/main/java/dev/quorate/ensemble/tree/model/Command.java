@@ -11,7 +11,7 @@ public sealed interface Command {
     int ANY_VERSION = -1;
 
     /** Whether it may leave more data than there was. */
-    default boolean grows() {
+    default boolean mayGrowData() {
         return false;
     }
 
@@ -28,7 +28,7 @@ public sealed interface Command {
      * @param clusterKey random secret of the ensemble; session passwords come from it
      * @param members the founding voters, with the disks that they founded it with, and the observers
      */
-    record Found(int level, String clusterId, Bytes clusterKey, List<ConfigMember> members) implements Command {
+    record Bootstrap(int level, String clusterId, Bytes clusterKey, List<ConfigMember> members) implements Command {
         /** What is in force from this entry on. */
         public Configuration configuration(long zxid) {
             return Configuration.initial(members).changed(zxid, level, members);
@@ -93,7 +93,7 @@ public sealed interface Command {
 
     record Create(String path, @Nullable Bytes data, List<Acl> acl, CreateMode mode) implements Op {
         @Override
-        public boolean grows() {
+        public boolean mayGrowData() {
             return true;
         }
     }
@@ -102,14 +102,14 @@ public sealed interface Command {
 
     record SetData(String path, @Nullable Bytes data, int version) implements Op {
         @Override
-        public boolean grows() {
+        public boolean mayGrowData() {
             return true;
         }
     }
 
     record SetAcl(String path, List<Acl> acl, int version) implements Command {
         @Override
-        public boolean grows() {
+        public boolean mayGrowData() {
             return true;
         }
     }
@@ -120,8 +120,8 @@ public sealed interface Command {
     /** All or nothing. */
     record Multi(List<Op> ops) implements Command {
         @Override
-        public boolean grows() {
-            return ops.stream().anyMatch(Op::grows);
+        public boolean mayGrowData() {
+            return ops.stream().anyMatch(Op::mayGrowData);
         }
     }
 

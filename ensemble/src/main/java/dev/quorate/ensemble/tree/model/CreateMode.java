@@ -34,17 +34,17 @@ public enum CreateMode {
     }
 
     /** Whether the znode goes with its session. */
-    public boolean ephemeral() {
+    public boolean isEphemeral() {
         return ephemeral;
     }
 
     /** Whether the parent's counter is put behind the name. */
-    public boolean sequential() {
+    public boolean isSequential() {
         return sequential;
     }
 
     /** Whether the znode has a time to live, which this level does not offer. */
-    public boolean ttl() {
+    public boolean hasTtl() {
         return this == PERSISTENT_WITH_TTL || this == PERSISTENT_SEQUENTIAL_WITH_TTL;
     }
 }

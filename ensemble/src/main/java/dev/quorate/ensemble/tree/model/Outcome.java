@@ -4,7 +4,7 @@ import java.util.List;
 
 /** What became of a transaction; the same on every member. */
 public sealed interface Outcome {
-    record Founded() implements Outcome {}
+    record Bootstrapped() implements Outcome {}
 
     record Created(String path, Stat stat) implements Outcome {}
 

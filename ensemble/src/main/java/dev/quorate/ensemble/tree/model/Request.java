@@ -66,8 +66,8 @@ public sealed interface Request {
 
     record Ping() implements Request {}
 
-    /** @param proof what the client sends to show who it is: for digest {@code user:password} */
-    record Auth(int type, String scheme, @Nullable Bytes proof) implements Request {}
+    /** @param credentials what the client sends to show who it is: for digest {@code user:password} */
+    record Auth(int type, String scheme, @Nullable Bytes credentials) implements Request {}
 
     record CloseSession() implements Request {}
 

@@ -21,7 +21,7 @@ public sealed interface Response {
             case Ephemerals all -> FIXED_BYTES + bytes(all.paths());
             case AclResult result ->
                 FIXED_BYTES + bytes(result.acl().stream().map(line -> line.identity().id()).toList());
-            case WhoAmI who -> FIXED_BYTES + bytes(who.identities().stream().map(Identity::id).toList());
+            case WhoAmI who -> FIXED_BYTES + bytes(who.identities().stream().map(AuthIdentity::id).toList());
             case Created created -> FIXED_BYTES + created.path().length();
             case CreatedWithStat created -> FIXED_BYTES + created.path().length();
             case Synced synced -> FIXED_BYTES + synced.path().length();
@@ -54,9 +54,9 @@ public sealed interface Response {
 
     record Data(@Nullable Bytes data, Stat stat) implements Response {}
 
-    record Children(PathSegments names) implements Response {}
+    record Children(ChildNames names) implements Response {}
 
-    record ChildrenWithStat(PathSegments names, Stat stat) implements Response {}
+    record ChildrenWithStat(ChildNames names, Stat stat) implements Response {}
 
     record AclResult(List<Acl> acl, Stat stat) implements Response {}
 
@@ -64,7 +64,7 @@ public sealed interface Response {
 
     record ChildrenNumber(int count) implements Response {}
 
-    record WhoAmI(List<Identity> identities) implements Response {}
+    record WhoAmI(List<AuthIdentity> identities) implements Response {}
 
     record Synced(String path) implements Response {}
 

@@ -24,13 +24,13 @@ public record ServerLine(int id, String host, int peerPort, int electionPort, bo
      * Reads one line.
      *
      * @param key what stands before the equals sign: a number, or one behind the last dot
-     * @throws BadServerLine when it is not such a line; says what it should look like
+     * @throws InvalidServerLineException when it is not such a line; says what it should look like
      */
-    public static ServerLine parse(String key, String value) throws BadServerLine {
+    public static ServerLine parse(String key, String value) throws InvalidServerLineException {
         int id = id(key.substring(key.lastIndexOf('.') + 1));
         String text = value.replace(" ", "");
         if (text.indexOf('|') >= 0) {
-            throw new BadServerLine(
+            throw new InvalidServerLineException(
                     key + "=" + value + ": several addresses for one member are not supported, name one");
         }
         int semicolon = text.indexOf(';');
@@ -39,12 +39,12 @@ public record ServerLine(int id, String host, int peerPort, int electionPort, bo
         List<String> client = semicolon < 0 ? List.of() : parts(text.substring(semicolon + 1));
         if (server.size() < 3 || server.size() > 4 || client.size() > 2 || !oneClient
                 || !isHost(server.getFirst()) || (client.size() == 2 && !isHost(client.getFirst()))) {
-            throw new BadServerLine(key + "=" + value + " is not understood: write " + FORM);
+            throw new InvalidServerLineException(key + "=" + value + " is not understood: write " + FORM);
         }
         int peerPort = port(key, server.get(1));
         int electionPort = port(key, server.get(2));
         if (peerPort == electionPort) {
-            throw new BadServerLine(key + "=" + value + ": the peer port and the election port must be different");
+            throw new InvalidServerLineException(key + "=" + value + ": the peer port and the election port must be different");
         }
         boolean observer = server.size() == 4 && isObserver(key, value, server.get(3));
         String clientHost = client.size() == 2 ? client.getFirst() : "";
@@ -102,24 +102,24 @@ public record ServerLine(int id, String host, int peerPort, int electionPort, bo
         return host.indexOf(':') >= 0 ? "[" + host + "]" : host;
     }
 
-    private static int id(String text) throws BadServerLine {
+    private static int id(String text) throws InvalidServerLineException {
         int id = number(text, 10);
         if (id < 1) {
-            throw new BadServerLine(
+            throw new InvalidServerLineException(
                     "\"" + text + "\" is not a member's number: write one from 1 to " + Integer.MAX_VALUE);
         }
         return id;
     }
 
     /** The id of a member that is to leave. */
-    static int leavingId(String text) throws BadServerLine {
+    static int leavingId(String text) throws InvalidServerLineException {
         return id(text);
     }
 
-    private static int port(String key, String text) throws BadServerLine {
+    private static int port(String key, String text) throws InvalidServerLineException {
         int port = number(text, 5);
         if (port < 1 || port > 65_535) {
-            throw new BadServerLine(key + ": port " + text + " is not between 1 and 65535");
+            throw new InvalidServerLineException(key + ": port " + text + " is not between 1 and 65535");
         }
         return port;
     }
@@ -140,11 +140,11 @@ public record ServerLine(int id, String host, int peerPort, int electionPort, bo
         return text.isEmpty() ? -1 : (int) number;
     }
 
-    private static boolean isObserver(String key, String value, String role) throws BadServerLine {
+    private static boolean isObserver(String key, String value, String role) throws InvalidServerLineException {
         return switch (role.toLowerCase(Locale.ROOT)) {
             case "observer" -> true;
             case "participant" -> false;
-            default -> throw new BadServerLine(
+            default -> throw new InvalidServerLineException(
                     key + "=" + value + ": the role \"" + role + "\" is neither participant nor observer");
         };
     }

@@ -21,24 +21,24 @@ public final class ServerLines {
      * version=...} is allowed and means nothing, so that the text of {@code /zookeeper/config} can be sent back.
      *
      * @return ascending by id
-     * @throws BadServerLine when it is not such a list
+     * @throws InvalidServerLineException when it is not such a list
      */
-    public static List<ServerLine> all(String newMembers) throws BadServerLine {
+    public static List<ServerLine> parseAll(String newMembers) throws InvalidServerLineException {
         TreeMap<Integer, ServerLine> members = new TreeMap<>();
         for (String line : split(newMembers.replace('\r', ',').replace('\n', ','))) {
             int equals = line.indexOf('=');
             String key = equals < 0 ? line : line.substring(0, equals).strip();
             if (equals < 0 || !(key.startsWith("server.") || key.equals("version"))) {
-                throw new BadServerLine(line + " is not understood: write server.N=... for each member");
+                throw new InvalidServerLineException(line + " is not understood: write server.N=... for each member");
             }
             if (key.startsWith("server.")) {
-                ServerLine member = reachable(key, line.substring(equals + 1));
+                ServerLine member = parseReachable(key, line.substring(equals + 1));
                 if (members.put(member.id(), member) != null) {
-                    throw new BadServerLine("server." + member.id() + " is there twice");
+                    throw new InvalidServerLineException("server." + member.id() + " is there twice");
                 }
             }
         }
-        return checked(List.copyOf(members.values()));
+        return validate(List.copyOf(members.values()));
     }
 
     /**
@@ -48,10 +48,10 @@ public final class ServerLines {
      * @param joining lines {@code server.N=...} with a client port, separated by commas; null for none
      * @param leaving numbers, separated by commas; null for none; who is not there need not leave
      * @return ascending by id
-     * @throws BadServerLine when the texts are not such lists
+     * @throws InvalidServerLineException when the texts are not such lists
      */
-    public static List<ServerLine> changed(List<ServerLine> present, @Nullable String joining, @Nullable String leaving)
-            throws BadServerLine {
+    public static List<ServerLine> applyChanges(List<ServerLine> present, @Nullable String joining, @Nullable String leaving)
+            throws InvalidServerLineException {
         TreeMap<Integer, ServerLine> members = new TreeMap<>();
         for (ServerLine member : present) {
             members.put(member.id(), member);
@@ -62,15 +62,15 @@ public final class ServerLines {
         for (String line : split(joining == null ? "" : joining)) {
             int equals = line.indexOf('=');
             if (equals < 0) {
-                throw new BadServerLine(line + " is not understood: write server.N=... for each member that joins");
+                throw new InvalidServerLineException(line + " is not understood: write server.N=... for each member that joins");
             }
-            ServerLine member = reachable(line.substring(0, equals).strip(), line.substring(equals + 1));
+            ServerLine member = parseReachable(line.substring(0, equals).strip(), line.substring(equals + 1));
             if (member.clientPort() == 0) {
-                throw new BadServerLine(line + " names no client port: add ;clientPort");
+                throw new InvalidServerLineException(line + " names no client port: add ;clientPort");
             }
             members.put(member.id(), member);
         }
-        return checked(List.copyOf(members.values()));
+        return validate(List.copyOf(members.values()));
     }
 
     /** The lines as {@code /zookeeper/config} shows them, each with its end; without {@code version=}. */
@@ -82,33 +82,33 @@ public final class ServerLines {
         return text.toString();
     }
 
-    private static ServerLine reachable(String key, String value) throws BadServerLine {
+    private static ServerLine parseReachable(String key, String value) throws InvalidServerLineException {
         ServerLine member = ServerLine.parse(key, value);
         if (ServerLine.isWildcard(member.host())) {
-            throw new BadServerLine(key + "=" + value + ": nobody can reach a member at " + member.host()
+            throw new InvalidServerLineException(key + "=" + value + ": nobody can reach a member at " + member.host()
                     + ": write its host name; it listens on all of its addresses anyway");
         }
         return member;
     }
 
-    private static List<ServerLine> checked(List<ServerLine> members) throws BadServerLine {
+    private static List<ServerLine> validate(List<ServerLine> members) throws InvalidServerLineException {
         if (members.size() > MAX_MEMBERS) {
-            throw new BadServerLine(
+            throw new InvalidServerLineException(
                     members.size() + " members are too many: an ensemble has " + MAX_MEMBERS + " at most");
         }
         TreeSet<String> addresses = new TreeSet<>();
         boolean voter = false;
         for (ServerLine member : members) {
             voter |= !member.observer();
-            boolean own = addresses.add(member.peerAddress())
+            boolean unique = addresses.add(member.peerAddress())
                     && (member.clientPort() == 0 || addresses.add(member.clientAddress()));
-            if (!own) {
-                throw new BadServerLine("server." + member.id() + "=" + member.text()
+            if (!unique) {
+                throw new InvalidServerLineException("server." + member.id() + "=" + member.text()
                         + " has the address of another member: each needs its own");
             }
         }
         if (!voter) {
-            throw new BadServerLine("no participant would be left: an ensemble needs at least one");
+            throw new InvalidServerLineException("no participant would be left: an ensemble needs at least one");
         }
         return members;
     }

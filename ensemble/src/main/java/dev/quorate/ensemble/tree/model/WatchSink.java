@@ -3,5 +3,5 @@ package dev.quorate.ensemble.tree.model;
 /** Takes the events that fire, in order, while {@link DataTree} applies or reads. */
 @FunctionalInterface
 public interface WatchSink {
-    void fired(WatchEvent event);
+    void onEvent(WatchEvent event);
 }

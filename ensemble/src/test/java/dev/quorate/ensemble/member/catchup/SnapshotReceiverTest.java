@@ -7,7 +7,7 @@ import dev.quorate.ensemble.member.health.SlowDiskDetector;
 import dev.quorate.ensemble.member.port.Storage;
 import dev.quorate.ensemble.member.replica.Replica;
 import dev.quorate.ensemble.tree.DataTree;
-import dev.quorate.ensemble.tree.Levels;
+import dev.quorate.ensemble.tree.FeatureLevels;
 import dev.quorate.ensemble.tree.model.Acl;
 import dev.quorate.ensemble.tree.model.Bytes;
 import dev.quorate.ensemble.tree.model.Caller;
@@ -34,7 +34,7 @@ class SnapshotReceiverTest {
                 asked.add(method.getName());
                 return null;
             });
-    private final Replica replica = new Replica(event -> {}, Levels.KNOWN);
+    private final Replica replica = new Replica(event -> {}, FeatureLevels.SUPPORTED);
     private final SnapshotReceiver receiver = new SnapshotReceiver(storage, replica, new SlowDiskDetector(),
             new ManualClock());
 
@@ -69,17 +69,17 @@ class SnapshotReceiverTest {
     }
 
     private static Message.SnapshotChunk snapshot(int znodes) {
-        var tree = new DataTree(event -> {}, Levels.KNOWN);
+        var tree = new DataTree(event -> {}, FeatureLevels.SUPPORTED);
         var origin = new Origin(1, 77, 1);
         var founders = List.of(new ConfigMember(1, 11, true, "a:2888:3888:participant;0.0.0.0:2181"));
-        tree.apply(1, 0, new Txn(origin, 1, Caller.ENSEMBLE, new Command.Found(1, "c", Bytes.utf8("key"), founders)));
+        tree.apply(1, 0, new Txn(origin, 1, Caller.ENSEMBLE, new Command.Bootstrap(1, "c", Bytes.utf8("key"), founders)));
         for (int i = 2; i <= znodes + 1; i++) {
             tree.apply(i, 0, new Txn(origin, i, Caller.ENSEMBLE,
                     new Command.Create("/n" + i, null, Acl.OPEN, CreateMode.PERSISTENT)));
         }
         var writer = new SnapshotCodec.Writer();
         tree.startSnapshot(writer);
-        tree.walk(Integer.MAX_VALUE);
+        tree.continueSnapshot(Integer.MAX_VALUE);
         return new Message.SnapshotChunk(znodes + 1, 0, new Payload(writer.take()), true);
     }
 }

@@ -9,7 +9,7 @@ import dev.quorate.ensemble.tree.model.Bytes;
 import dev.quorate.ensemble.tree.model.Caller;
 import dev.quorate.ensemble.tree.model.Command;
 import dev.quorate.ensemble.tree.model.CreateMode;
-import dev.quorate.ensemble.tree.model.Identity;
+import dev.quorate.ensemble.tree.model.AuthIdentity;
 import dev.quorate.ensemble.tree.model.Request;
 import dev.quorate.ensemble.tree.model.WatchEvent;
 import java.time.Duration;
@@ -51,7 +51,7 @@ class ClientLimitsTest extends ClientRig {
         Caller caller = new Caller(connection.sessionId, List.of());
         assertTimeout(Duration.ofSeconds(1), () -> {
             for (int i = 0; i < 100_000; i++) {
-                assertThat(replica.tree().replyBytes(new Request.GetEphemerals(""), caller)).isGreaterThan(50_000);
+                assertThat(replica.tree().estimateReplyBytes(new Request.GetEphemerals(""), caller)).isGreaterThan(50_000);
             }
         });
     }
@@ -85,7 +85,7 @@ class ClientLimitsTest extends ClientRig {
         clients.serving(false);
         send(connection, new Request.Exists("/s", true), new Request.Auth(0, "digest", Bytes.utf8("joe:secret")));
         clients.serving(true);
-        Identity joe = new Identity("digest", "joe:oesAybBun9icKJjQSTRN8OBueSc=");
+        AuthIdentity joe = new AuthIdentity("digest", "joe:oesAybBun9icKJjQSTRN8OBueSc=");
         RecordedConnection other = connect();
         send(other, new Request.Write(new Command.Create("/s", Bytes.utf8(""), List.of(new Acl(Acl.READ, joe)),
                 CreateMode.PERSISTENT), Request.ReplyShape.PLAIN));

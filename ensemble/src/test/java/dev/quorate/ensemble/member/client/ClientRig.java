@@ -6,7 +6,7 @@ import dev.quorate.ensemble.member.port.ClientListener.ClientRequest;
 import dev.quorate.ensemble.member.port.MemberSettings;
 import dev.quorate.ensemble.member.replica.Forwarder;
 import dev.quorate.ensemble.member.replica.Replica;
-import dev.quorate.ensemble.tree.Levels;
+import dev.quorate.ensemble.tree.FeatureLevels;
 import dev.quorate.ensemble.tree.model.Acl;
 import dev.quorate.ensemble.tree.model.Bytes;
 import dev.quorate.ensemble.tree.model.Caller;
@@ -36,7 +36,7 @@ abstract class ClientRig {
     final ManualClock clock = new ManualClock();
     final Forwarder forwarder = new Forwarder(new Origin(1, 7, 1));
     final Syncs syncs = new Syncs();
-    final Replica replica = new Replica(this::fired, Levels.KNOWN);
+    final Replica replica = new Replica(this::fired, FeatureLevels.SUPPORTED);
     final DiskPressure room = new DiskPressure(1, 7);
     final ClientTable clients = new ClientTable(settings(false), clock, forwarder, syncs, replica, room);
     final ArrayDeque<Payload> submitted = new ArrayDeque<>();
@@ -45,7 +45,7 @@ abstract class ClientRig {
     static MemberSettings settings(boolean reconfigEnabled) {
         return new MemberSettings(1, List.of(), "127.0.0.1:2181", "", 4000,
                 40_000, 100, 1000, 10_000, () -> 100_000, 60_000, 10_000, MAX_BYTES, LIMITS, reconfigEnabled,
-                port -> {}, "", Levels.KNOWN);
+                port -> {}, "", FeatureLevels.SUPPORTED);
     }
 
     void fired(WatchEvent event) {
@@ -55,7 +55,7 @@ abstract class ClientRig {
     @BeforeEach
     void found() {
         Txn founding = new Txn(new Origin(0, 0, 0), 0, Caller.ENSEMBLE,
-                new Command.Found(1, "test", new Bytes(new byte[32]),
+                new Command.Bootstrap(1, "test", new Bytes(new byte[32]),
                         List.of(new ConfigMember(1, 1, true, "127.0.0.1:2888:3888:participant"))));
         commit(TxnCodec.encode(founding));
         clients.serving(true);

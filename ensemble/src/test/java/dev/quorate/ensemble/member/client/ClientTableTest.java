@@ -6,13 +6,13 @@ import dev.quorate.ensemble.tree.model.Bytes;
 import dev.quorate.ensemble.tree.model.Caller;
 import dev.quorate.ensemble.tree.model.Command;
 import dev.quorate.ensemble.tree.model.ErrorCode;
-import dev.quorate.ensemble.tree.model.Identity;
+import dev.quorate.ensemble.tree.model.AuthIdentity;
 import dev.quorate.ensemble.tree.model.Origin;
 import dev.quorate.ensemble.tree.model.Request;
 import dev.quorate.ensemble.tree.model.Response;
 import dev.quorate.ensemble.tree.model.Txn;
 import dev.quorate.ensemble.tree.model.WatchEvent;
-import dev.quorate.ensemble.wire.MalformedPacket;
+import dev.quorate.ensemble.wire.MalformedPacketException;
 import dev.quorate.ensemble.wire.TxnCodec;
 import dev.quorate.ensemble.zab.Payload;
 import java.util.ArrayList;
@@ -175,7 +175,7 @@ class ClientTableTest extends ClientRig {
     private static Txn decoded(Payload payload) {
         try {
             return TxnCodec.decode(payload);
-        } catch (MalformedPacket e) {
+        } catch (MalformedPacketException e) {
             throw new AssertionError(e);
         }
     }
@@ -207,7 +207,7 @@ class ClientTableTest extends ClientRig {
         send(connection, new Request.Sync("/"), create("/a"),
                 new Request.Auth(0, "digest", Bytes.utf8("later:secret")));
         answerSync();
-        assertThat(ordered().getFirst().caller().identities()).extracting(Identity::scheme).containsExactly("ip");
+        assertThat(ordered().getFirst().caller().identities()).extracting(AuthIdentity::scheme).containsExactly("ip");
     }
 
     @Test

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.ensemble.member.port.MemberSettings;
 import dev.quorate.ensemble.member.replica.Replica;
-import dev.quorate.ensemble.tree.Levels;
+import dev.quorate.ensemble.tree.FeatureLevels;
 import dev.quorate.ensemble.tree.model.Bytes;
 import dev.quorate.ensemble.tree.model.Caller;
 import dev.quorate.ensemble.tree.model.Command;
@@ -12,7 +12,7 @@ import dev.quorate.ensemble.tree.model.Origin;
 import dev.quorate.ensemble.tree.model.Outcome;
 import dev.quorate.ensemble.tree.model.ReadLimits;
 import dev.quorate.ensemble.tree.model.Txn;
-import dev.quorate.ensemble.wire.MalformedPacket;
+import dev.quorate.ensemble.wire.MalformedPacketException;
 import dev.quorate.ensemble.wire.TxnCodec;
 import dev.quorate.ensemble.zab.ConfigMember;
 import dev.quorate.ensemble.zab.Entry;
@@ -29,14 +29,14 @@ class LeadershipTest {
     private static final int TIMEOUT_MS = 6000;
     private static final Origin MEMBER = new Origin(1, 7, 1);
 
-    private final Replica replica = new Replica(event -> {}, Levels.KNOWN);
+    private final Replica replica = new Replica(event -> {}, FeatureLevels.SUPPORTED);
     private long lastZxid = Zxid.of(1, 0);
     private Outcome last = new Outcome.Skipped();
 
     private static MemberSettings settings() {
         return new MemberSettings(1, List.of(), "127.0.0.1:2181", "", 4000,
                 40_000, 100, 10_000, 10_000, () -> 100_000, 600_000, 10_000, 1 << 30, new ReadLimits(1 << 20, 1 << 20),
-                false, port -> {}, "", Levels.KNOWN);
+                false, port -> {}, "", FeatureLevels.SUPPORTED);
     }
 
     private void commit(Payload payload) {
@@ -47,7 +47,7 @@ class LeadershipTest {
         return TxnCodec.encode(new Txn(origin, seq, Caller.ENSEMBLE, command));
     }
 
-    private static List<Command> commands(Leadership leadership) throws MalformedPacket {
+    private static List<Command> commands(Leadership leadership) throws MalformedPacketException {
         List<Command> commands = new ArrayList<>();
         for (Payload each : leadership.takeSubmissions()) {
             commands.add(TxnCodec.decode(each).command());
@@ -62,7 +62,7 @@ class LeadershipTest {
     }
 
     private Outcome.SessionCreated session() {
-        commit(payload(new Origin(0, 0, 0), 0, new Command.Found(1, "test", new Bytes(new byte[32]),
+        commit(payload(new Origin(0, 0, 0), 0, new Command.Bootstrap(1, "test", new Bytes(new byte[32]),
                 List.of(new ConfigMember(1, 1, true, "127.0.0.1:2888:3888:participant")))));
         commit(payload(MEMBER, 1, new Command.CreateSession(TIMEOUT_MS)));
         return (Outcome.SessionCreated) last;
@@ -70,7 +70,7 @@ class LeadershipTest {
 
     /** Its report may wait in the loop behind the tick that finds its time over, or the log may have no room. */
     @Test
-    void aSessionThatIsHeardBeforeItsEndIsOrderedLivesOn() throws MalformedPacket {
+    void aSessionThatIsHeardBeforeItsEndIsOrderedLivesOn() throws MalformedPacketException {
         Outcome.SessionCreated session = session();
         Leadership leadership = new Leadership(settings(), 1, replica, 0);
         pass(leadership, 0, TIMEOUT_MS);
@@ -81,7 +81,7 @@ class LeadershipTest {
     }
 
     @Test
-    void aNewLeaderGivesEverySessionItsFullTimeout() throws MalformedPacket {
+    void aNewLeaderGivesEverySessionItsFullTimeout() throws MalformedPacketException {
         Outcome.SessionCreated session = session();
         Leadership leadership = new Leadership(settings(), 1, replica, 50_000);
         pass(leadership, 50_000, 50_000 + TIMEOUT_MS - 1);
@@ -107,7 +107,7 @@ class LeadershipTest {
     }
 
     @Test
-    void withoutAFreshQuorumNothingExpires() throws MalformedPacket {
+    void withoutAFreshQuorumNothingExpires() throws MalformedPacketException {
         Outcome.SessionCreated session = session();
         Leadership leadership = new Leadership(settings(), 1, replica, 0);
         for (long nowMs = 500; nowMs <= 5L * TIMEOUT_MS; nowMs += 500) {
@@ -122,7 +122,7 @@ class LeadershipTest {
     }
 
     @Test
-    void afterAPauseEverySessionHasItsFullTimeoutAgain() throws MalformedPacket {
+    void afterAPauseEverySessionHasItsFullTimeoutAgain() throws MalformedPacketException {
         Outcome.SessionCreated session = session();
         Leadership leadership = new Leadership(settings(), 1, replica, 0);
         long wokeMs = TIMEOUT_MS + 1000;
@@ -135,7 +135,7 @@ class LeadershipTest {
     }
 
     @Test
-    void aSessionDoesNotExpireWhileItsAttachmentIsUnderWay() throws MalformedPacket {
+    void aSessionDoesNotExpireWhileItsAttachmentIsUnderWay() throws MalformedPacketException {
         Outcome.SessionCreated session = session();
         Leadership leadership = new Leadership(settings(), 1, replica, 0);
 

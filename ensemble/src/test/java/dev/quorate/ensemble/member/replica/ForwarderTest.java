@@ -9,7 +9,7 @@ import dev.quorate.ensemble.tree.model.ErrorCode;
 import dev.quorate.ensemble.tree.model.Origin;
 import dev.quorate.ensemble.tree.model.OriginSeq;
 import dev.quorate.ensemble.tree.model.Outcome;
-import dev.quorate.ensemble.wire.MalformedPacket;
+import dev.quorate.ensemble.wire.MalformedPacketException;
 import dev.quorate.ensemble.wire.TxnCodec;
 import dev.quorate.ensemble.zab.Payload;
 import java.util.ArrayList;
@@ -74,7 +74,7 @@ class ForwarderTest {
     }
 
     @Test
-    void aWriteThatIsTooLongToBeHandedOnFailsAloneAndHoldsUpNothing() throws MalformedPacket {
+    void aWriteThatIsTooLongToBeHandedOnFailsAloneAndHoldsUpNothing() throws MalformedPacketException {
         Forwarder narrow = new Forwarder(ORIGIN, 200);
         List<Outcome> outcomes = new ArrayList<>();
         narrow.submit(Caller.ENSEMBLE, new Command.Delete("/" + "long".repeat(100), -1),
@@ -91,7 +91,7 @@ class ForwarderTest {
 
     /** A leader that has ordered it already takes no other one for it. */
     @Test
-    void whatIsWithdrawnIsNotSentAgainButSomethingInItsTurn() throws MalformedPacket {
+    void whatIsWithdrawnIsNotSentAgainButSomethingInItsTurn() throws MalformedPacketException {
         Forwarder.Unapplied given = forwarder.submit(Caller.ENSEMBLE, new Command.Delete("/a", -1),
                 (zxid, outcome) -> heard.add("a"));
         submit("b");

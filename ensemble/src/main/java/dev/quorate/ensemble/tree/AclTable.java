@@ -2,7 +2,7 @@ package dev.quorate.ensemble.tree;
 
 import dev.quorate.ensemble.tree.model.Acl;
 import dev.quorate.ensemble.tree.model.Hash;
-import dev.quorate.ensemble.tree.model.Identity;
+import dev.quorate.ensemble.tree.model.AuthIdentity;
 import dev.quorate.ensemble.tree.model.Response;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -15,15 +15,15 @@ import org.jspecify.annotations.Nullable;
  * The access lists in use, each once; znodes name them by number. A list goes when no znode has it any more. Numbers
  * may differ between members.
  */
-final class Acls {
+final class AclTable {
     /** The number of the list that lets everybody do everything; it never goes. */
     static final int OPEN = 0;
 
     private static final Comparator<Acl> BY_CONTENT = Comparator.comparingInt(Acl::perms)
-            .thenComparing(line -> line.identity().scheme()).thenComparing(line -> line.identity().id());
+            .thenComparing(aclEntry -> aclEntry.identity().scheme()).thenComparing(aclEntry -> aclEntry.identity().id());
 
     /** No hashes: clients choose the lists, and could choose thousands that collide. */
-    private final Map<List<Acl>, Integer> numbers = new TreeMap<>(Acls::compare);
+    private final Map<List<Acl>, Integer> numbers = new TreeMap<>(AclTable::compare);
     private final List<Entry> entries = new ArrayList<>();
     private final List<Integer> unused = new ArrayList<>();
     private final List<Integer> idle = new ArrayList<>();
@@ -32,27 +32,27 @@ final class Acls {
         private final List<Acl> acl;
         private final long hash;
         private final long bytes;
-        private int users;
-        private @Nullable List<Identity> lastAsked;
-        private int lastGranted;
+        private int references;
+        private @Nullable List<AuthIdentity> cachedIdentities;
+        private int cachedPermissions;
 
         private Entry(List<Acl> acl) {
             this.acl = acl;
             this.hash = hash(acl);
-            this.bytes = acl.stream().mapToLong(line -> Response.STRING_BYTES + line.identity().id().length()).sum();
+            this.bytes = acl.stream().mapToLong(aclEntry -> Response.STRING_BYTES + aclEntry.identity().id().length()).sum();
         }
 
         private static long hash(List<Acl> acl) {
             long hash = acl.size();
-            for (Acl line : acl) {
-                hash = Hash.mix(hash + line.perms(), Hash.text(line.identity().scheme()));
-                hash = Hash.mix(hash, Hash.text(line.identity().id()));
+            for (Acl aclEntry : acl) {
+                hash = Hash.mix(hash + aclEntry.perms(), Hash.text(aclEntry.identity().scheme()));
+                hash = Hash.mix(hash, Hash.text(aclEntry.identity().id()));
             }
             return hash;
         }
     }
 
-    Acls() {
+    AclTable() {
         entries.add(new Entry(Acl.OPEN));
         numbers.put(Acl.OPEN, OPEN);
     }
@@ -65,8 +65,8 @@ final class Acls {
         return order;
     }
 
-    /** The number of a list, which stays only if {@link #use} is called before the next {@link #settle}. */
-    int number(List<Acl> acl) {
+    /** The number of a list, which stays only if {@link #retain} is called before the next {@link #dropUnused}. */
+    int intern(List<Acl> acl) {
         if (acl.equals(Acl.OPEN)) {
             return OPEN;
         }
@@ -99,39 +99,39 @@ final class Acls {
      * Whether a list lets somebody do something. One multi may ask that of the same long list thousands of times, so
      * the last answer is kept.
      */
-    boolean allows(int number, int perm, List<Identity> identities) {
+    boolean allows(int number, int perm, List<AuthIdentity> identities) {
         if (number == OPEN) {
             return true;
         }
         Entry entry = entries.get(number);
-        if (!identities.equals(entry.lastAsked)) {
-            entry.lastGranted = AccessControl.granted(entry.acl, identities);
-            entry.lastAsked = identities;
+        if (!identities.equals(entry.cachedIdentities)) {
+            entry.cachedPermissions = AccessControl.granted(entry.acl, identities);
+            entry.cachedIdentities = identities;
         }
-        return (entry.lastGranted & perm) != 0;
+        return (entry.cachedPermissions & perm) != 0;
     }
 
     long hash(int number) {
         return entries.get(number).hash;
     }
 
-    void use(int number) {
-        entries.get(number).users++;
+    void retain(int number) {
+        entries.get(number).references++;
     }
 
-    /** The list stays until the next {@link #settle}, so that an undone removal finds it again. */
+    /** The list stays until the next {@link #dropUnused}, so that an undone removal finds it again. */
     void release(int number) {
-        if (--entries.get(number).users == 0 && number != OPEN) {
+        if (--entries.get(number).references == 0 && number != OPEN) {
             idle.add(number);
         }
     }
 
     /** Drops the lists that nobody uses any more. */
-    void settle() {
+    void dropUnused() {
         for (int i = 0; i < idle.size(); i++) {
             int number = idle.get(i);
             Entry entry = entries.get(number);
-            if (entry.users == 0 && numbers.remove(entry.acl) != null) {
+            if (entry.references == 0 && numbers.remove(entry.acl) != null) {
                 unused.add(number);
             }
         }

@@ -4,11 +4,11 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 
 /** A part of a file in memory, in a buffer that all readers of a log take turns to use. */
-public final class Window {
-    private static final int USUAL_BYTES = 128 << 10;
+public final class ReadWindow {
+    private static final int DEFAULT_BYTES = 128 << 10;
 
     private ByteBuffer buffer = ByteBuffer.allocateDirect(0);
-    private final BadSectors badSectors = new BadSectors();
+    private final BadSectorReader badSectors = new BadSectorReader();
     private long from;
     private int length;
 
@@ -20,8 +20,8 @@ public final class Window {
     public void clear() {
         length = 0;
         badSectors.clear();
-        if (buffer.capacity() > 64 * USUAL_BYTES) {
-            buffer = ByteBuffer.allocateDirect(USUAL_BYTES);
+        if (buffer.capacity() > 64 * DEFAULT_BYTES) {
+            buffer = ByteBuffer.allocateDirect(DEFAULT_BYTES);
         }
     }
 
@@ -36,7 +36,7 @@ public final class Window {
         if (bytes > left) {
             return -1;
         }
-        int wanted = (int) Math.max(bytes, Math.min(left, USUAL_BYTES));
+        int wanted = (int) Math.max(bytes, Math.min(left, DEFAULT_BYTES));
         if (wanted > buffer.capacity()) {
             buffer = ByteBuffer.allocateDirect(Math.max(wanted, 2 * buffer.capacity()));
         }

@@ -9,7 +9,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** The last transaction of every origin: what makes a write happen once, however often it was forwarded. */
-final class Origins {
+final class OriginTable {
     private final TreeMap<Integer, OriginSeq> rows = new TreeMap<>();
     private long digest;
 

@@ -9,27 +9,27 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 
 /** Where things are: each history has a directory for its log and one for its snapshots, which may be the same. */
-record Folders(Disk disk, String dataDir, String dataLogDir) {
+record DataDirLayout(Disk disk, String dataDir, String dataLogDir) {
     private static final String PREFIX = "history-";
     /** An empty file beside the snapshots of a history whose log is below another root. */
-    static final String ELSEWHERE = "log-is-in-dataLogDir";
+    static final String SEPARATE_LOG_MARKER = "log-is-in-dataLogDir";
     private static final Pattern NAME = Pattern.compile(PREFIX + "[0-9]{1,18}");
 
-    Folders(Disk disk, StorageSettings settings) {
+    DataDirLayout(Disk disk, StorageSettings settings) {
         this(disk, settings.dataDir(), settings.dataLogDir());
     }
 
-    String logs(long history) {
+    String logDir(long history) {
         return dataLogDir + "/" + PREFIX + history;
     }
 
-    String snapshots(long history) {
+    String snapshotDir(long history) {
         return dataDir + "/" + PREFIX + history;
     }
 
     /** The different ones of the two roots. */
     List<String> roots() {
-        return isOneRoot() ? List.of(dataDir) : List.of(dataDir, dataLogDir);
+        return isSingleRoot() ? List.of(dataDir) : List.of(dataDir, dataLogDir);
     }
 
     /** Numbers of all histories that have a directory. */
@@ -46,32 +46,32 @@ record Folders(Disk disk, String dataDir, String dataLogDir) {
     }
 
     /** Whether the log is where it was written: on a disk of its own, or beside the other data. */
-    boolean haveLogs(long history) throws IOException {
-        return isOneRoot()
-                ? !disk.list(snapshots(history)).contains(ELSEWHERE)
+    boolean isLogInPlace(long history) throws IOException {
+        return isSingleRoot()
+                ? !disk.list(snapshotDir(history)).contains(SEPARATE_LOG_MARKER)
                 : disk.list(dataLogDir).contains(PREFIX + history);
     }
 
     /** Whether the log went on beside the other data after this one was left where it is. */
-    boolean haveOldLogs(long history, long newestSegment) throws IOException {
+    boolean hasStaleLog(long history, long newestSegment) throws IOException {
         String newest = Segment.name(newestSegment);
-        return !disk.list(logs(history)).contains(newest) && disk.list(snapshots(history)).contains(newest);
+        return !disk.list(logDir(history)).contains(newest) && disk.list(snapshotDir(history)).contains(newest);
     }
 
-    private boolean isOneRoot() {
+    private boolean isSingleRoot() {
         return dataDir.equals(dataLogDir);
     }
 
     /** Makes the directories, or sees to it that those which are there will stay there. */
     void create(long history) throws IOException {
-        disk.createDirs(logs(history));
-        disk.createDirs(snapshots(history));
+        disk.createDirs(logDir(history));
+        disk.createDirs(snapshotDir(history));
         for (String root : roots()) {
             disk.syncDir(root);
         }
-        String dir = snapshots(history);
-        if (!isOneRoot() && !disk.list(dir).contains(ELSEWHERE)) {
-            disk.create(dir + "/" + ELSEWHERE).close();
+        String dir = snapshotDir(history);
+        if (!isSingleRoot() && !disk.list(dir).contains(SEPARATE_LOG_MARKER)) {
+            disk.create(dir + "/" + SEPARATE_LOG_MARKER).close();
             disk.syncDir(dir);
         }
     }

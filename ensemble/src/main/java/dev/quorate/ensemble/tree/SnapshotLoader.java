@@ -8,18 +8,18 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Builds a tree from the records of a snapshot, as they come. */
-public final class Loader {
+public final class SnapshotLoader {
     /** Numbers of znodes above this are taken for damage. */
     private static final int MAX_ID = 1 << 30;
 
     private final WatchSink watchSink;
-    private final Levels levels;
+    private final FeatureLevels levels;
     private final TreeState state = new TreeState();
     private SnapshotRecord.@Nullable Header header;
     private boolean ended;
-    private final Entering entering = new Entering();
+    private final Linker linker = new Linker();
 
-    public Loader(WatchSink watchSink, Levels levels) {
+    public SnapshotLoader(WatchSink watchSink, FeatureLevels levels) {
         this.watchSink = watchSink;
         this.levels = levels;
     }
@@ -53,18 +53,18 @@ public final class Loader {
      * @return whether that is done, so that {@link #finish} takes no time
      * @throws IllegalArgumentException when the records are not a whole snapshot
      */
-    public boolean enter(int atMost) {
+    public boolean link(int atMost) {
         require(header != null && ended, "it has no end");
-        require(state.znodes.live(Znodes.ROOT), "it has no root");
-        return entering.go(atMost);
+        require(state.znodes.exists(ZnodeTable.ROOT), "it has no root");
+        return linker.advance(atMost);
     }
 
     /** @throws IllegalArgumentException when the records are not a whole snapshot, or its digest is another */
     public DataTree finish() {
-        enter(Integer.MAX_VALUE);
+        link(Integer.MAX_VALUE);
         SnapshotRecord.Header first = Objects.requireNonNull(header);
-        require(entering.entered == state.znodes.count(),
-                (state.znodes.count() - entering.entered) + " znodes have no parent");
+        require(linker.linked == state.znodes.count(),
+                (state.znodes.count() - linker.linked) + " znodes have no parent");
         state.znodes.releaseUnused();
         state.settle();
         require(state.digest() == first.digest(), "the digest of the snapshot is 0x" + Long.toHexString(first.digest())
@@ -85,48 +85,48 @@ public final class Loader {
     }
 
     private void place(SnapshotRecord.Znode row) {
-        Znodes znodes = state.znodes;
-        require(row.id() >= 0 && row.id() <= MAX_ID && !znodes.live(row.id()), "znode " + row.id() + " again");
-        boolean root = row.id() == Znodes.ROOT;
-        require(root == (row.parent() == Znodes.NONE) && row.parent() <= MAX_ID && row.parent() >= Znodes.NONE,
+        ZnodeTable znodes = state.znodes;
+        require(row.id() >= 0 && row.id() <= MAX_ID && !znodes.exists(row.id()), "znode " + row.id() + " again");
+        boolean root = row.id() == ZnodeTable.ROOT;
+        require(root == (row.parent() == ZnodeTable.NONE) && row.parent() <= MAX_ID && row.parent() >= ZnodeTable.NONE,
                 "znode " + row.id() + " has parent " + row.parent());
-        int acl = state.acls.number(row.acl());
+        int acl = state.acls.intern(row.acl());
         znodes.place(row.id(), row.parent(), Znode.load(row, acl));
     }
 
     /** Goes through the tree from the root and counts every znode in, and every parent's children. */
-    private final class Entering {
+    private final class Linker {
         private long[] hashes = {Hash.ROOT};
         private int depth;
-        private int id = Znodes.ROOT;
-        private long entered;
+        private int id = ZnodeTable.ROOT;
+        private long linked;
 
         /** Whether all are entered. */
-        boolean go(int atMost) {
-            for (int i = 0; i < atMost && id != Znodes.NONE; i++) {
-                enter(id, hashes[depth]);
-                entered++;
+        boolean advance(int atMost) {
+            for (int i = 0; i < atMost && id != ZnodeTable.NONE; i++) {
+                link(id, hashes[depth]);
+                linked++;
                 next();
             }
-            return id == Znodes.NONE;
+            return id == ZnodeTable.NONE;
         }
 
         private void next() {
-            Znodes znodes = state.znodes;
+            ZnodeTable znodes = state.znodes;
             int next = znodes.firstChild(id);
-            if (next != Znodes.NONE) {
+            if (next != ZnodeTable.NONE) {
                 depth++;
                 hashes = depth == hashes.length ? Arrays.copyOf(hashes, depth * 2) : hashes;
             }
-            while (next == Znodes.NONE && id != Znodes.ROOT) {
+            while (next == ZnodeTable.NONE && id != ZnodeTable.ROOT) {
                 next = znodes.nextSibling(id);
-                if (next == Znodes.NONE) {
+                if (next == ZnodeTable.NONE) {
                     id = znodes.parent(id);
                     depth--;
                 }
             }
             id = next;
-            if (id != Znodes.NONE) {
+            if (id != ZnodeTable.NONE) {
                 byte[] node = znodes.node(id);
                 int at = Znode.nameAt(node);
                 hashes[depth] = Hash.mix(hashes[depth - 1], Hash.name(node, at, at + Znode.nameLength(node)));
@@ -134,11 +134,11 @@ public final class Loader {
         }
     }
 
-    private void enter(int id, long pathHash) {
-        Znodes znodes = state.znodes;
+    private void link(int id, long pathHash) {
+        ZnodeTable znodes = state.znodes;
         int children = 0;
-        for (int child = znodes.firstChild(id); child != Znodes.NONE; child = znodes.nextSibling(child)) {
-            require(znodes.live(child), "znode " + child + " is named and missing");
+        for (int child = znodes.firstChild(id); child != ZnodeTable.NONE; child = znodes.nextSibling(child)) {
+            require(znodes.exists(child), "znode " + child + " is named and missing");
             children++;
         }
         byte[] node = znodes.node(id);

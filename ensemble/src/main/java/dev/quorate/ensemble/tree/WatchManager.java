@@ -4,7 +4,7 @@ import dev.quorate.ensemble.tree.model.Acl;
 import dev.quorate.ensemble.tree.model.AddWatchMode;
 import dev.quorate.ensemble.tree.model.Caller;
 import dev.quorate.ensemble.tree.model.EventType;
-import dev.quorate.ensemble.tree.model.Identity;
+import dev.quorate.ensemble.tree.model.AuthIdentity;
 import dev.quorate.ensemble.tree.model.ReadLimits;
 import dev.quorate.ensemble.tree.model.WatchEvent;
 import dev.quorate.ensemble.tree.model.WatchSink;
@@ -18,17 +18,17 @@ import java.util.TreeMap;
  * This member's watches, ZooKeeper's kinds: those on data (and existence), those on children; a persistent one is in
  * both, a recursive one among those on data. What an entry changes is noted, and fires when the entry is done.
  */
-final class Watches {
+final class WatchManager {
     private final WatchSink sink;
     private final WatchTable data = new WatchTable();
     private final WatchTable child = new WatchTable();
-    private final TreeMap<Long, List<Identity>> identities = new TreeMap<>();
+    private final TreeMap<Long, List<AuthIdentity>> identities = new TreeMap<>();
     private final List<Change> changes = new ArrayList<>();
 
     /** A change that watches may see; {@code parent} counts for creation and deletion. */
     private record Change(EventType type, String path, List<Acl> acl, String parent, List<Acl> parentAcl) {}
 
-    Watches(WatchSink sink) {
+    WatchManager(WatchSink sink) {
         this.sink = sink;
     }
 
@@ -37,24 +37,24 @@ final class Watches {
     }
 
     /** Whether changes need to be noted at all. */
-    boolean any() {
+    boolean hasWatches() {
         return data.size() + child.size() > 0;
     }
 
-    void created(String path, List<Acl> acl, String parent, List<Acl> parentAcl) {
+    void onCreated(String path, List<Acl> acl, String parent, List<Acl> parentAcl) {
         changes.add(new Change(EventType.CREATED, path, acl, parent, parentAcl));
     }
 
-    void deleted(String path, List<Acl> acl, String parent, List<Acl> parentAcl) {
+    void onDeleted(String path, List<Acl> acl, String parent, List<Acl> parentAcl) {
         changes.add(new Change(EventType.DELETED, path, acl, parent, parentAcl));
     }
 
-    void dataChanged(String path, List<Acl> acl) {
+    void onDataChanged(String path, List<Acl> acl) {
         changes.add(new Change(EventType.DATA_CHANGED, path, acl, "", List.of()));
     }
 
     /** The entry was undone. */
-    void forgetChanges() {
+    void discardChanges() {
         changes.clear();
     }
 
@@ -77,11 +77,11 @@ final class Watches {
 
     /** Fires one event for one session; −1 as its zxid, as ZooKeeper does for what was missed. */
     void fireMissed(long session, EventType type, String path) {
-        sink.fired(new WatchEvent(session, type, path, -1));
+        sink.onEvent(new WatchEvent(session, type, path, -1));
     }
 
     /** Whether a session may watch one more path; a path that it watches already takes nothing more. */
-    boolean hasRoom(long session, String path, long maxBytes) {
+    boolean canAdd(long session, String path, long maxBytes) {
         return data.bytes(session) + child.bytes(session) + ReadLimits.BYTES_PER_WATCH + path.length() <= maxBytes
                 || contains(session, path, WatcherType.ANY);
     }
@@ -90,7 +90,7 @@ final class Watches {
      * Whether a session may hold what it set again after a reconnect. A path that is watched for its data and for its
      * children counts twice here, and was let in as one: who was at the limit before must be let in again.
      */
-    boolean mayHold(long session, long maxBytes) {
+    boolean isWithinRestoreLimit(long session, long maxBytes) {
         return data.bytes(session) + child.bytes(session) <= 2 * maxBytes;
     }
 
@@ -140,13 +140,13 @@ final class Watches {
     }
 
     /** Clears away some of what sessions that were removed have left; it does not count any more. */
-    void clear(int atMost) {
+    void purgeRemoved(int atMost) {
         data.clear(atMost);
         child.clear(atMost);
     }
 
     /** What a session proved to be by now; noted only for sessions that watch something. */
-    void identify(Caller caller) {
+    void updateIdentities(Caller caller) {
         if (identities.containsKey(caller.sessionId())) {
             identities.put(caller.sessionId(), caller.identities());
         }
@@ -167,7 +167,7 @@ final class Watches {
             List<Acl> acl) {
         for (long session : sessions) {
             if (!except.contains(session) && mayRead(session, acl)) {
-                sink.fired(new WatchEvent(session, type, path, zxid));
+                sink.onEvent(new WatchEvent(session, type, path, zxid));
             }
         }
     }

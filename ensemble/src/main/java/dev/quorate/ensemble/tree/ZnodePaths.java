@@ -1,7 +1,7 @@
 package dev.quorate.ensemble.tree;
 
 /** The rules for paths of znodes: ZooKeeper's, and bounds on length and depth. */
-public final class Paths {
+public final class ZnodePaths {
     /** Longest path, in chars. */
     public static final int MAX_LENGTH = 65_535;
 
@@ -15,10 +15,10 @@ public final class Paths {
 
     private static final String QUOTAS = QUOTA + "/";
 
-    private Paths() {}
+    private ZnodePaths() {}
 
     /** Whether a znode may have this path. */
-    public static boolean valid(String path) {
+    public static boolean isValid(String path) {
         int length = path.length();
         if (length == 0 || length > MAX_LENGTH || path.charAt(0) != '/') {
             return false;
@@ -26,15 +26,15 @@ public final class Paths {
         if (length == 1) {
             return true;
         }
-        int nameStart = 1;
+        int segmentStart = 1;
         int depth = 0;
         for (int i = 1; i <= length; i++) {
             if (i == length || path.charAt(i) == '/') {
-                if (!validName(path, nameStart, i) || ++depth > MAX_DEPTH) {
+                if (!isValidSegment(path, segmentStart, i) || ++depth > MAX_DEPTH) {
                     return false;
                 }
-                nameStart = i + 1;
-            } else if (!validChar(path.charAt(i))) {
+                segmentStart = i + 1;
+            } else if (!isValidChar(path.charAt(i))) {
                 return false;
             }
         }
@@ -42,12 +42,12 @@ public final class Paths {
     }
 
     /** Whether the tree itself needs this znode; nobody may delete it. */
-    static boolean special(String path) {
+    static boolean isSystemPath(String path) {
         return path.equals(ROOT) || path.equals(ZOOKEEPER) || path.equals(CONFIG) || path.equals(QUOTA);
     }
 
     /** Whether a znode there would set a quota, which nothing would count. */
-    static boolean quota(String path) {
+    static boolean isQuotaPath(String path) {
         return path.startsWith(QUOTAS);
     }
 
@@ -56,7 +56,7 @@ public final class Paths {
         return lastSlash == 0 ? ROOT : path.substring(0, lastSlash);
     }
 
-    private static boolean validName(String path, int from, int to) {
+    private static boolean isValidSegment(String path, int from, int to) {
         return switch (to - from) {
             case 0 -> false;
             case 1 -> path.charAt(from) != '.';
@@ -65,7 +65,7 @@ public final class Paths {
         };
     }
 
-    private static boolean validChar(char c) {
+    private static boolean isValidChar(char c) {
         return (c > '\u001f' && c < '\u007f') || (c > '\u009f' && c < '\ud800') || (c > '\uf8ff' && c < '\ufff0');
     }
 }

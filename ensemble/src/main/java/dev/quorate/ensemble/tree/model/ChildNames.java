@@ -8,11 +8,11 @@ import java.util.List;
  * Names of children, packed: for each its length in UTF-8 as four bytes, big end first, then the bytes. A parent of a
  * million children is answered with one array instead of a million objects.
  */
-public final class PathSegments {
+public final class ChildNames {
     private final int count;
     private final Bytes packed;
 
-    public PathSegments(int count, Bytes packed) {
+    public ChildNames(int count, Bytes packed) {
         this.count = count;
         this.packed = packed;
     }

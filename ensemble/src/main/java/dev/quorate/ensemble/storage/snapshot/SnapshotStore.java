@@ -14,22 +14,22 @@ import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /** The finished snapshots of one history, and who reads them. */
-public final class Snapshots implements Closeable {
+public final class SnapshotStore implements Closeable {
     private final Disk disk;
     private final String dir;
     private final List<Long> zxids = new ArrayList<>();
     /** Those that were found intact, with the time of the entry at which each is exact. */
     private final Map<Long, Long> intact = new HashMap<>();
     private final Set<Long> damaged = new HashSet<>();
-    private final Map<Long, Reading> readings = new HashMap<>();
+    private final Map<Long, OpenRead> openReads = new HashMap<>();
 
     /** A snapshot that was read to its end, and the time of the entry at which it is exact. */
     public record Intact(long zxid, long timeMs) {}
 
     /** What a token reads. */
-    public record Reading(long zxid, SnapshotReader reader) {}
+    public record OpenRead(long zxid, SnapshotReader reader) {}
 
-    public Snapshots(Disk disk, String dir) throws IOException {
+    public SnapshotStore(Disk disk, String dir) throws IOException {
         this.disk = disk;
         this.dir = dir;
         for (String name : disk.list(dir)) {
@@ -74,7 +74,7 @@ public final class Snapshots implements Closeable {
         for (Long zxid : List.copyOf(zxids).reversed()) {
             try {
                 if (zxid >= atLeast && zxid <= atMost && isIntact(zxid)) {
-                    unreadable.forEach(this::disregard);
+                    unreadable.forEach(this::ignore);
                     return zxid;
                 }
             } catch (IOException e) {
@@ -111,28 +111,28 @@ public final class Snapshots implements Closeable {
     }
 
     /** It cannot be read: it is not offered any more. Its file stays for whoever wants to look at it. */
-    public void disregard(long zxid) {
+    public void ignore(long zxid) {
         zxids.remove((Object) zxid);
     }
 
     /** What this token reads: the newest one not below {@code atLeast} at its first call; null when there is none. */
     public @Nullable
-    Reading reading(long token, long atLeast) throws IOException {
-        Reading reading = readings.get(token);
+    OpenRead openRead(long token, long atLeast) throws IOException {
+        OpenRead reading = openReads.get(token);
         while (reading == null && !zxids.isEmpty() && zxids.getLast() >= atLeast) {
             long zxid = zxids.getLast();
             try {
-                reading = new Reading(zxid, open(zxid));
-                readings.put(token, reading);
+                reading = new OpenRead(zxid, open(zxid));
+                openReads.put(token, reading);
             } catch (SnapshotReader.Damaged e) {
-                disregard(zxid);
+                ignore(zxid);
             }
         }
         return reading;
     }
 
-    public void endReading(long token) throws IOException {
-        Reading reading = readings.remove(token);
+    public void closeRead(long token) throws IOException {
+        OpenRead reading = openReads.remove(token);
         if (reading != null) {
             reading.reader.close();
         }
@@ -166,7 +166,7 @@ public final class Snapshots implements Closeable {
     private void delete(LongPredicate unneeded) throws IOException {
         boolean deleted = false;
         for (long zxid : List.copyOf(zxids)) {
-            if (!unneeded.test(zxid) || readings.values().stream().anyMatch(each -> each.zxid == zxid)) {
+            if (!unneeded.test(zxid) || openReads.values().stream().anyMatch(each -> each.zxid == zxid)) {
                 continue;
             }
             disk.delete(path(zxid));
@@ -179,7 +179,7 @@ public final class Snapshots implements Closeable {
     }
 
     /** Deletes those beyond {@code zxid}. */
-    public void cut(long zxid) throws IOException {
+    public void deleteAfter(long zxid) throws IOException {
         while (!zxids.isEmpty() && zxids.getLast() > zxid) {
             disk.delete(path(zxids.removeLast()));
             disk.syncDir(dir);
@@ -192,9 +192,9 @@ public final class Snapshots implements Closeable {
 
     @Override
     public void close() throws IOException {
-        for (Reading each : readings.values()) {
+        for (OpenRead each : openReads.values()) {
             each.reader.close();
         }
-        readings.clear();
+        openReads.clear();
     }
 }

@@ -1,11 +1,11 @@
 package dev.quorate.ensemble.tree.model;
 
 /** A text that names members is not understood; the message says what to write instead. */
-public final class BadServerLine extends Exception {
+public final class InvalidServerLineException extends Exception {
     private static final long serialVersionUID = 1;
 
     /** @param message says what to write instead */
-    public BadServerLine(String message) {
+    public InvalidServerLineException(String message) {
         super(message);
     }
 }

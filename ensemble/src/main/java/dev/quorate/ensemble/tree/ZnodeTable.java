@@ -10,12 +10,12 @@ import java.util.List;
  * All znodes by number: their packed forms, who is whose parent, and the index of names. Numbers of removed znodes are
  * used again. Everything grows in pieces of fixed size.
  */
-final class Znodes {
+final class ZnodeTable {
     static final int NONE = -1;
     static final int ROOT = 0;
 
-    private static final int PIECE_BITS = 11;
-    private static final int PIECE = 1 << PIECE_BITS;
+    private static final int PAGE_BITS = 11;
+    private static final int PAGE_SIZE = 1 << PAGE_BITS;
     private static final int LINKS = 4;
     private static final int PARENT = 0;
     private static final int FIRST = 1;
@@ -27,7 +27,7 @@ final class Znodes {
     private int[][] links = new int[16][];
     private int limit;
     private int free = NONE;
-    private final List<Integer> gaps = new ArrayList<>();
+    private final List<Integer> unallocatedPages = new ArrayList<>();
     private int count;
     private long foundHash;
 
@@ -43,18 +43,18 @@ final class Znodes {
     /** The packed form, or null when there is no such znode (any more). */
     @SuppressWarnings("NullAway") // an empty cell of the piece is null: callers that may meet one check
     byte[] node(int id) {
-        return nodes[id >>> PIECE_BITS][id & (PIECE - 1)];
+        return nodes[id >>> PAGE_BITS][id & (PAGE_SIZE - 1)];
     }
 
-    boolean live(int id) {
-        int at = id >>> PIECE_BITS;
-        byte[][] piece = at < nodes.length ? nodes[at] : null;
-        return piece != null && piece[id & (PIECE - 1)] != null;
+    boolean exists(int id) {
+        int at = id >>> PAGE_BITS;
+        byte[][] page = at < nodes.length ? nodes[at] : null;
+        return page != null && page[id & (PAGE_SIZE - 1)] != null;
     }
 
     /** Replaces the packed form; the name stays. */
     void set(int id, byte[] node) {
-        nodes[id >>> PIECE_BITS][id & (PIECE - 1)] = node;
+        nodes[id >>> PAGE_BITS][id & (PAGE_SIZE - 1)] = node;
     }
 
     int parent(int id) {
@@ -124,8 +124,8 @@ final class Znodes {
 
     /** Adds a znode under its parent (the root's is {@link #NONE}); its number. */
     int add(int parent, byte[] node) {
-        if (free == NONE && !gaps.isEmpty()) {
-            releasePiece(gaps.removeLast());
+        if (free == NONE && !unallocatedPages.isEmpty()) {
+            releasePage(unallocatedPages.removeLast());
         }
         int id = free;
         if (id == NONE) {
@@ -179,7 +179,7 @@ final class Znodes {
         } else {
             setLink(parent, FIRST, next);
         }
-        nodes[id >>> PIECE_BITS][id & (PIECE - 1)] = null;
+        nodes[id >>> PAGE_BITS][id & (PAGE_SIZE - 1)] = null;
         count--;
         release(id);
     }
@@ -198,21 +198,21 @@ final class Znodes {
      */
     void releaseUnused() {
         free = NONE;
-        gaps.clear();
-        for (int piece = (limit - 1) >>> PIECE_BITS; piece >= 0; piece--) {
-            if (links[piece] == null) {
-                gaps.add(piece);
+        unallocatedPages.clear();
+        for (int page = (limit - 1) >>> PAGE_BITS; page >= 0; page--) {
+            if (links[page] == null) {
+                unallocatedPages.add(page);
             } else {
-                releasePiece(piece);
+                releasePage(page);
             }
         }
     }
 
-    private void releasePiece(int piece) {
-        int from = piece << PIECE_BITS;
-        for (int id = Math.min(limit, from + PIECE) - 1; id >= from; id--) {
+    private void releasePage(int page) {
+        int from = page << PAGE_BITS;
+        for (int id = Math.min(limit, from + PAGE_SIZE) - 1; id >= from; id--) {
             reserve(id);
-            if (!live(id)) {
+            if (!exists(id)) {
                 release(id);
             }
         }
@@ -221,7 +221,7 @@ final class Znodes {
     /** The path of a znode. */
     String path(int id) {
         if (id == ROOT) {
-            return Paths.ROOT;
+            return ZnodePaths.ROOT;
         }
         int length = 0;
         for (int at = id; at != ROOT; at = parent(at)) {
@@ -246,25 +246,25 @@ final class Znodes {
     }
 
     private void reserve(int id) {
-        int piece = id >>> PIECE_BITS;
-        if (piece >= links.length) {
-            int pieces = Math.max(piece + 1, links.length * 2);
-            nodes = Arrays.copyOf(nodes, pieces);
-            links = Arrays.copyOf(links, pieces);
+        int page = id >>> PAGE_BITS;
+        if (page >= links.length) {
+            int pages = Math.max(page + 1, links.length * 2);
+            nodes = Arrays.copyOf(nodes, pages);
+            links = Arrays.copyOf(links, pages);
         }
-        if (links[piece] == null) {
-            nodes[piece] = new byte[PIECE][];
-            links[piece] = new int[PIECE * LINKS];
-            Arrays.fill(links[piece], NONE);
+        if (links[page] == null) {
+            nodes[page] = new byte[PAGE_SIZE][];
+            links[page] = new int[PAGE_SIZE * LINKS];
+            Arrays.fill(links[page], NONE);
         }
         limit = Math.max(limit, id + 1);
     }
 
     private int link(int id, int which) {
-        return links[id >>> PIECE_BITS][(id & (PIECE - 1)) * LINKS + which];
+        return links[id >>> PAGE_BITS][(id & (PAGE_SIZE - 1)) * LINKS + which];
     }
 
     private void setLink(int id, int which, int to) {
-        links[id >>> PIECE_BITS][(id & (PIECE - 1)) * LINKS + which] = to;
+        links[id >>> PAGE_BITS][(id & (PAGE_SIZE - 1)) * LINKS + which] = to;
     }
 }

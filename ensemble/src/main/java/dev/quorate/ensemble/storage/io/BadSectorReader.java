@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * like all that is not what was written: from others it comes back. Where nothing of a file can be read it is not a
  * sector that fails but the disk, perhaps for a while.
  */
-public final class BadSectors {
+public final class BadSectorReader {
     /** What an operating system reads at once, at least. */
     private static final int PAGE_BYTES = 4096;
 
@@ -17,7 +17,7 @@ public final class BadSectors {
     private static final int PROBES = 8;
 
     private @Nullable IOException failure;
-    private long lastAt;
+    private long lastFailurePosition;
 
     /** Forgets what could not be read: the file is another one. */
     void clear() {
@@ -26,7 +26,7 @@ public final class BadSectors {
 
     /** @throws IOException what the disk said, when something from {@code position} on could not be read */
     void check(long position) throws IOException {
-        if (failure != null && lastAt >= position) {
+        if (failure != null && lastFailurePosition >= position) {
             throw failure;
         }
     }
@@ -42,7 +42,7 @@ public final class BadSectors {
         }
     }
 
-    private int readPages(DiskFile file, ByteBuffer target, long position, IOException why) throws IOException {
+    private int readPages(DiskFile file, ByteBuffer target, long position, IOException cause) throws IOException {
         long end = Math.min(file.size(), position + target.remaining());
         boolean any = false;
         for (long at = position; at < end;) {
@@ -51,14 +51,14 @@ public final class BadSectors {
             if (canRead(file, page, at)) {
                 any = true;
             } else {
-                failure = why;
-                lastAt = at;
+                failure = cause;
+                lastFailurePosition = at;
             }
             target.put(page.clear());
             at += length;
         }
         if (!any && !canReadAnything(file)) {
-            throw why;
+            throw cause;
         }
         return (int) Math.max(0, end - position);
     }

@@ -17,7 +17,7 @@ import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
 
 /** The sessions and the ephemerals of each. */
-final class Sessions {
+final class SessionTable {
     /** Of one session. */
     static final int MAX_EPHEMERALS = 100_000;
     private static final int PASSWORD_BYTES = 16;
@@ -87,12 +87,12 @@ final class Sessions {
         return new Bytes(Arrays.copyOf(mac.doFinal(message), PASSWORD_BYTES));
     }
 
-    boolean passwordFits(long id, Bytes password) {
+    boolean isValidPassword(long id, Bytes password) {
         return MessageDigest.isEqual(password(id).array(), password.toArray());
     }
 
     /** Whether a session may have one more ephemeral: all of them go in one entry, for which everybody waits. */
-    boolean takesEphemeral(long id) {
+    boolean canAddEphemeral(long id) {
         return ephemerals(id).size() < MAX_EPHEMERALS;
     }
 
