@@ -31,39 +31,39 @@ import org.jspecify.annotations.Nullable;
 final class DataDirRecovery {
     private final Disk disk;
     private final StorageSettings settings;
-    private final DataDirLayout folders;
+    private final DataDirLayout layout;
     private final List<Closeable> locks;
     private final EpochFile epochFile;
     private final ReadWindow window;
 
-    DataDirRecovery(Disk disk, StorageSettings settings, ReadWindow window, DataDirLayout folders, List<Closeable> locks) {
+    DataDirRecovery(Disk disk, StorageSettings settings, ReadWindow window, DataDirLayout layout, List<Closeable> locks) {
         this.window = window;
         this.disk = disk;
         this.settings = settings;
-        this.folders = folders;
+        this.layout = layout;
         this.locks = locks;
         epochFile = new EpochFile(disk, settings.dataDir());
     }
 
     RecoveredDataDir run() throws IOException {
         return switch (epochFile.read()) {
-            case EpochFile.Found.State found -> known(found.state());
-            case EpochFile.Found.Nothing nothing -> folders.histories().isEmpty() ? fresh() : promisesLost();
-            case EpochFile.Found.Lost lost -> promisesLost();
+            case EpochFile.ReadResult.State result -> recoverExisting(result.state());
+            case EpochFile.ReadResult.Nothing nothing -> layout.histories().isEmpty() ? initialize() : resetAfterEpochFileLoss();
+            case EpochFile.ReadResult.Lost lost -> resetAfterEpochFileLoss();
         };
     }
 
     /** Begins anew beside the data, whatever that looks like: others know that it is an older state. */
-    RecoveredDataDir outdated(String why) throws IOException {
-        return epochFile.read() instanceof EpochFile.Found.State found ? setAside(found.state(), why) : run();
+    RecoveredDataDir quarantineOutdated(String reason) throws IOException {
+        return epochFile.read() instanceof EpochFile.ReadResult.State result ? quarantine(result.state(), reason) : run();
     }
 
-    private RecoveredDataDir setAside(DiskState state, String why) throws IOException {
-        new QuarantinedHistory(disk, folders).keep(state);
-        return beginAnew(state, why);
+    private RecoveredDataDir quarantine(DiskState state, String reason) throws IOException {
+        new QuarantinedHistory(disk, layout).quarantine(state);
+        return reset(state, reason);
     }
 
-    private RecoveredDataDir fresh() throws IOException {
+    private RecoveredDataDir initialize() throws IOException {
         if (disk.list(settings.dataDir()).contains("version-2")) {
             throw new UnusableDataDirException(
                     settings.dataDir() + " holds the data of an Apache ZooKeeper server, which cannot be read:"
@@ -71,34 +71,34 @@ final class DataDirRecovery {
         }
         DiskState state = DiskState.empty(settings, newIncarnation());
         if (settings.ensembleBootstrapped()) {
-            return emptied(state);
+            return resetWipedDisk(state);
         }
         epochFile.write(state);
         return recover(state);
     }
 
-    private RecoveredDataDir emptied(DiskState state) throws IOException {
-        return beginAnew(state, "the disk is empty although the ensemble was founded before: what this member promised"
+    private RecoveredDataDir resetWipedDisk(DiskState state) throws IOException {
+        return reset(state, "the disk is empty although the ensemble was founded before: what this member promised"
                 + " and logged is lost");
     }
 
-    private RecoveredDataDir promisesLost() throws IOException {
-        return beginAnew(DiskState.empty(settings, 0), "both copies of the epoch file in " + settings.dataDir()
+    private RecoveredDataDir resetAfterEpochFileLoss() throws IOException {
+        return reset(DiskState.empty(settings, 0), "both copies of the epoch file in " + settings.dataDir()
                 + " are missing or damaged, and so are the promises that they held");
     }
 
     /**
      * An empty history beside what is there, under a new incarnation: nothing that this disk once said counts any more.
      */
-    private RecoveredDataDir beginAnew(DiskState before, String lost) throws IOException {
+    private RecoveredDataDir reset(DiskState before, String lost) throws IOException {
         new PeerWatermarkFile(disk, settings.dataDir()).delete(); // who has no data must not stop those that have some
-        long number = folders.histories().isEmpty() ? 1 : folders.histories().last() + 1;
-        DiskState state = before.anew(newIncarnation(), number, settings.pvcUid(), lost);
+        long number = layout.histories().isEmpty() ? 1 : layout.histories().last() + 1;
+        DiskState state = before.reset(newIncarnation(), number, settings.pvcUid(), lost);
         epochFile.write(state);
         return recover(state);
     }
 
-    private RecoveredDataDir known(DiskState state) throws IOException {
+    private RecoveredDataDir recoverExisting(DiskState state) throws IOException {
         DiskState.Owner owner = state.owner();
         if (owner.memberId() != settings.memberId()) {
             throw new UnusableDataDirException(
@@ -112,29 +112,29 @@ final class DataDirRecovery {
                     settings.dataDir() + " belongs to the ensemble " + owner.clusterId() + ", and this is "
                             + clusterId + ": correct the clusterId (QUORATE_CLUSTER_ID) or the folder (dataDir).");
         }
-        boolean otherClaim = !owner.claimUid().isEmpty() && !settings.pvcUid().isEmpty()
-                && !owner.claimUid().equals(settings.pvcUid());
-        if (otherClaim) {
-            return setAside(state, "the data was written under the claim " + owner.claimUid()
+        boolean otherPvc = !owner.pvcUid().isEmpty() && !settings.pvcUid().isEmpty()
+                && !owner.pvcUid().equals(settings.pvcUid());
+        if (otherPvc) {
+            return quarantine(state, "the data was written under the claim " + owner.pvcUid()
                     + ", and this is the claim " + settings.pvcUid() + ": it is a copy, or an older state");
         }
-        if (settings.ensembleBootstrapped() && state.isUnused() && owner.lost() == null) {
-            return emptied(state);
+        if (settings.ensembleBootstrapped() && state.isUnused() && owner.lossReason() == null) {
+            return resetWipedDisk(state);
         }
         LogFormat.SegmentHeader newest = state.newest();
-        if (newest != null && !folders.isLogInPlace(state.history())) {
-            throw new UnusableDataDirException(logIsElsewhere(state.history()));
+        if (newest != null && !layout.isLogInPlace(state.history())) {
+            throw new UnusableDataDirException(missingLogMessage(state.history()));
         }
-        if (newest != null && folders.hasStaleLog(state.history(), newest.number())) {
-            throw new UnusableDataDirException("the log in " + folders.logDir(state.history()) + " is an old one, and went on in "
-                    + folders.snapshotDir(state.history()) + ": take dataLogDir out again, or replace the old log by"
+        if (newest != null && layout.hasStaleLog(state.history(), newest.number())) {
+            throw new UnusableDataDirException("the log in " + layout.logDir(state.history()) + " is an old one, and went on in "
+                    + layout.snapshotDir(state.history()) + ": take dataLogDir out again, or replace the old log by"
                     + " the files \"" + Segment.PREFIX + "*\" from there.");
         }
         return recover(state);
     }
 
-    private String logIsElsewhere(long history) {
-        String logs = folders.logDir(history);
+    private String missingLogMessage(long history) {
+        String logs = layout.logDir(history);
         return settings.dataDir().equals(settings.dataLogDir())
                 ? "the log of this member is not in " + logs + " but where dataLogDir was before: set it again. If the"
                         + " log was moved here, delete " + logs + "/" + DataDirLayout.SEPARATE_LOG_MARKER + "."
@@ -144,56 +144,56 @@ final class DataDirRecovery {
     }
 
     private RecoveredDataDir recover(DiskState state) throws IOException {
-        SnapshotStore snapshots = new SnapshotStore(disk, folders.snapshotDir(state.history()));
-        String logDir = folders.logDir(state.history());
-        LogRecovery.Result found = new LogRecovery(disk, logDir, window, state.newest(), state.mark(),
+        SnapshotStore snapshots = new SnapshotStore(disk, layout.snapshotDir(state.history()));
+        String logDir = layout.logDir(state.history());
+        LogRecovery.Result result = new LogRecovery(disk, logDir, window, state.newest(), state.mark(),
                 snapshots.highestZxid()).run();
-        if (found.endIsLost()) {
-            return beginAnew(state, "the log in " + logDir + " ends before what was acknowledged, and how much that was"
+        if (result.endIsLost()) {
+            return reset(state, "the log in " + logDir + " ends before what was acknowledged, and how much that was"
                     + " is not known");
         }
-        RecoveredLog remains = RecoveredLog.of(found, snapshots, state.mark());
-        LogRun intact = remains.intact();
+        RecoveredLog recoveredLog = RecoveredLog.of(result, snapshots, state.mark());
+        LogRun intact = recoveredLog.intact();
         TxnLog log = new TxnLog(disk, logDir, settings, intact.segments(), intact.end());
-        FreeSpace room = new FreeSpace(disk, settings);
-        room.look();
-        if (room.isShort()) {
+        FreeSpace freeSpace = new FreeSpace(disk, settings);
+        freeSpace.refresh();
+        if (freeSpace.isLow()) {
             snapshots.purgeOlder(); // even to start takes some
         }
-        DiskState opened = takeOver(state, found, remains, log);
+        DiskState opened = activate(state, result, recoveredLog, log);
         HistoryStore store = new HistoryStore(disk, settings, window, epochFile, opened,
-                new StoredHistory(state.history(), log, snapshots), remains);
+                new StoredHistory(state.history(), log, snapshots), recoveredLog);
         DiskState.Owner owner = opened.owner();
-        String lost = owner.lost();
+        String lost = owner.lossReason();
         return new RecoveredDataDir(
                 new Storage.DiskIdentity(owner.clusterId(), owner.incarnation(), opened.boot(), store.recovered()),
-                store, locks, lost == null ? null : new QuarantinedHistory(disk, folders).describe(lost, store));
+                store, locks, lost == null ? null : new QuarantinedHistory(disk, layout).describe(lost, store));
     }
 
     /** Makes what was recovered durable, clears away what is not part of it, and raises the boot number. */
-    private DiskState takeOver(DiskState state, LogRecovery.Result found, RecoveredLog remains, TxnLog log)
+    private DiskState activate(DiskState state, LogRecovery.Result result, RecoveredLog recoveredLog, TxnLog log)
             throws IOException {
         // What was lost may still be of use to a person until a leader's history is here.
-        if (state.owner().lost() == null || state.currentEpoch() > 0) {
-            folders.deleteOthers(state.history());
+        if (state.owner().lossReason() == null || state.currentEpoch() > 0) {
+            layout.deleteOthers(state.history());
         }
-        folders.create(state.history());
-        String snapshotDir = folders.snapshotDir(state.history());
-        disk.delete(snapshotDir + "/" + SnapshotFormat.UNFINISHED);
+        layout.create(state.history());
+        String snapshotDir = layout.snapshotDir(state.history());
+        disk.delete(snapshotDir + "/" + SnapshotFormat.TEMP_FILE_NAME);
         disk.syncDir(snapshotDir);
         LogFormat.SegmentHeader newest = state.newest();
         if (newest != null) {
-            makeDurable(log.path(newest.number()), found.newestHeaderIsBad() ? newest : null);
+            makeDurable(log.path(newest.number()), result.newestHeaderIsCorrupt() ? newest : null);
         }
-        DiskState opened = state.withOwner(state.owner().adopting(settings.clusterId(), settings.pvcUid()))
+        DiskState opened = state.withOwner(state.owner().withConfigured(settings.clusterId(), settings.pvcUid()))
                 .withBoot(state.boot() + 1);
-        if (remains.isWhole()) {
-            beginSegment(log, found, remains, state.mark());
+        if (recoveredLog.isComplete()) {
+            beginSegment(log, result, recoveredLog, state.mark());
             opened = opened.withLog(state.history(), log.newestHeader(), log.end());
         }
         epochFile.write(opened);
-        if (remains.isWhole()) {
-            log.deleteOthers(remains.earlier());
+        if (recoveredLog.isComplete()) {
+            log.deleteOthers(recoveredLog.earlier());
         } else if (newest != null) {
             log.deleteAbove(newest.number());
         }
@@ -206,14 +206,14 @@ final class DataDirRecovery {
      *
      * @param mark a point up to which the log was durable once
      */
-    private void beginSegment(TxnLog log, LogRecovery.Result found, RecoveredLog remains, LogPoint mark)
+    private void beginSegment(TxnLog log, LogRecovery.Result result, RecoveredLog recoveredLog, LogPoint mark)
             throws IOException {
         long highest = log.highestNumber();
-        log.deleteOthers(remains.earlier());
-        LogPoint lastBatch = found.lastBatch();
+        log.deleteOthers(recoveredLog.earlier());
+        LogPoint lastBatch = result.lastBatch();
         if (lastBatch != null && !log.segments().isEmpty() && mark.zxid() < log.end().zxid()) {
-            log.writeAgain(lastBatch, highest, window);
-        } else if (!found.newestIsUnused() || log.segments().isEmpty()) {
+            log.rewriteTail(lastBatch, highest, window);
+        } else if (!result.newestIsUnused() || log.segments().isEmpty()) {
             log.beginSegment(highest);
         }
     }

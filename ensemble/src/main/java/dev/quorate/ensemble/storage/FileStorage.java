@@ -22,32 +22,32 @@ import org.jspecify.annotations.Nullable;
 /** The disk of a member: hands what the loop asks to the log's thread, and the answers back to the loop. */
 public final class FileStorage implements Storage {
     /** Under load the end of the log is marked once in so many ticks, about a second. */
-    private static final int TICKS_TO_A_MARK = 100;
+    private static final int TICKS_PER_MARK = 100;
 
-    private final LogExecutor exec;
+    private final LogExecutor executor;
     private final Consumer<Runnable> loop;
-    private final RecoveredDataDir opened;
+    private final RecoveredDataDir dataDir;
     private final int batchBytes;
     private final HistoryReader reader;
     private final WorkQueue work;
     private @Nullable Listener listener;
     private boolean appendedSinceTick;
-    private boolean markAsked = true;
+    private boolean markRequested = true;
     private int ticks;
     /** Set by the loop, and taken back by the log's thread. */
     private volatile boolean markIsDue;
     private @Nullable QuarantinedData setAside;
 
     private FileStorage(
-            LogExecutor exec, Consumer<Runnable> loop, StorageSettings settings, RecoveredDataDir opened,
+            LogExecutor executor, Consumer<Runnable> loop, StorageSettings settings, RecoveredDataDir dataDir,
             HistoryReader reader) {
-        this.exec = exec;
+        this.executor = executor;
         this.loop = loop;
-        this.opened = opened;
-        setAside = opened.setAside();
+        this.dataDir = dataDir;
+        setAside = dataDir.quarantined();
         batchBytes = settings.limits().batchBytes();
         this.reader = reader;
-        work = new WorkQueue(exec, this::appendBatch, this::fail);
+        work = new WorkQueue(executor, this::appendBatch, this::fail);
     }
 
     /**
@@ -58,11 +58,11 @@ public final class FileStorage implements Storage {
      * @throws UnusableDataDirException when the data is not this member's to use
      * @throws IOException when the disk fails
      */
-    public static FileStorage open(Disk disk, LogExecutor exec, Consumer<Runnable> loop, StorageSettings settings)
+    public static FileStorage open(Disk disk, LogExecutor executor, Consumer<Runnable> loop, StorageSettings settings)
             throws IOException {
         ReadWindow window = new ReadWindow();
-        RecoveredDataDir opened = RecoveredDataDir.open(disk, settings, window, null);
-        return new FileStorage(exec, loop, settings, opened, new HistoryReader(disk, window));
+        RecoveredDataDir dataDir = RecoveredDataDir.open(disk, settings, window, null);
+        return new FileStorage(executor, loop, settings, dataDir, new HistoryReader(disk, window));
     }
 
     /**
@@ -83,7 +83,7 @@ public final class FileStorage implements Storage {
      * @throws IOException when the disk fails, or somebody uses the data
      */
     public static void restoreQuarantined(Disk disk, StorageSettings settings) throws IOException {
-        RecoveredDataDir.putBackSetAside(disk, settings);
+        RecoveredDataDir.restoreQuarantined(disk, settings);
     }
 
     /** Names the listener; before any other call but {@link #identity}. */
@@ -93,7 +93,7 @@ public final class FileStorage implements Storage {
 
     @Override
     public DiskIdentity identity() {
-        return opened.identity();
+        return dataDir.identity();
     }
 
     @Override
@@ -103,24 +103,24 @@ public final class FileStorage implements Storage {
 
     @Override
     public void load() {
-        task("load", () -> {
+        submit("load", () -> {
             reader.beginLoad(store().current());
-            loadOn();
+            loadNextPiece();
         });
     }
 
     /** Reads the next piece only when the loop took the last one, so a long log never piles up in memory. */
-    private void loadOn() throws IOException {
+    private void loadNextPiece() throws IOException {
         switch (reader.nextPiece()) {
-            case HistoryReader.Piece.OfSnapshot piece -> answer(to -> {
+            case HistoryReader.Piece.OfSnapshot piece -> notifyListener(to -> {
                 to.onSnapshotChunkLoaded(piece.bytes());
-                task("load", this::loadOn);
+                submit("load", this::loadNextPiece);
             });
-            case HistoryReader.Piece.OfLog piece -> answer(to -> {
+            case HistoryReader.Piece.OfLog piece -> notifyListener(to -> {
                 to.onEntriesLoaded(piece.entries());
-                task("load", this::loadOn);
+                submit("load", this::loadNextPiece);
             });
-            case HistoryReader.Piece.End end -> answer(to -> to.onLoaded(end.lastZxid()));
+            case HistoryReader.Piece.End end -> notifyListener(to -> to.onLoaded(end.lastZxid()));
             case null -> {
             }
         }
@@ -132,7 +132,7 @@ public final class FileStorage implements Storage {
             return;
         }
         appendedSinceTick = true;
-        markAsked = false;
+        markRequested = false;
         work.add(new WorkQueue.Work.Append(generation, entries));
     }
 
@@ -146,9 +146,9 @@ public final class FileStorage implements Storage {
         }
         log.commitBatch();
         long durable = log.end().zxid();
-        answer(to -> to.onAppended(first.generation(), durable));
-        if (store().room().written(log.batchBytes())) {
-            lookForRoom();
+        notifyListener(to -> to.onAppended(first.generation(), durable));
+        if (store().freeSpace().recordWrite(log.batchBytes())) {
+            refreshFreeSpace();
         }
         if (markIsDue) {
             mark();
@@ -162,22 +162,22 @@ public final class FileStorage implements Storage {
 
     @Override
     public void checkFreeSpace() {
-        task("ask how much room is left", this::lookForRoom);
+        submit("ask how much room is left", this::refreshFreeSpace);
     }
 
-    private void lookForRoom() throws IOException {
-        FreeSpace room = store().room();
-        room.look();
-        long usableBytes = room.usableBytes();
-        boolean isShort = room.isShort();
-        answer(to -> to.onFreeSpace(usableBytes, isShort));
-        if (isShort) {
-            spare();
+    private void refreshFreeSpace() throws IOException {
+        FreeSpace freeSpace = store().freeSpace();
+        freeSpace.refresh();
+        long usableBytes = freeSpace.usableBytes();
+        boolean isLow = freeSpace.isLow();
+        notifyListener(to -> to.onFreeSpace(usableBytes, isLow));
+        if (isLow) {
+            reclaimSpace();
         }
     }
 
-    private void spare() throws IOException {
-        store().spare(reader.readFrom());
+    private void reclaimSpace() throws IOException {
+        store().reclaimSpace(reader.lowestZxidInUse());
         deletePurged();
     }
 
@@ -189,11 +189,11 @@ public final class FileStorage implements Storage {
     /** Each batch proves the one before; only the last ones may be lost together with all that proves them. */
     @Override
     public void tick() {
-        if (!appendedSinceTick && !markAsked && work.isAppended()) {
-            markAsked = true;
-            task("mark what is durable", this::mark);
+        if (!appendedSinceTick && !markRequested && work.hasNoPendingAppends()) {
+            markRequested = true;
+            submit("mark what is durable", this::mark);
         }
-        if (++ticks % TICKS_TO_A_MARK == 0) {
+        if (++ticks % TICKS_PER_MARK == 0) {
             markIsDue = true;
         }
         appendedSinceTick = false;
@@ -201,104 +201,104 @@ public final class FileStorage implements Storage {
 
     @Override
     public void saveEpochs(long generation, long acceptedEpoch, long currentEpoch) {
-        task("save the epochs", () -> {
+        submit("save the epochs", () -> {
             store().saveEpochs(acceptedEpoch, currentEpoch);
-            answer(to -> to.onEpochsSaved(generation));
+            notifyListener(to -> to.onEpochsSaved(generation));
         });
         if (setAside != null && currentEpoch != identity().recovered().currentEpoch()) {
             setAside = null;
-            task("forget what was set aside", () -> store().forgetSetAside());
+            submit("forget what was set aside", () -> store().forgetQuarantine());
         }
     }
 
     @Override
     public void truncate(long generation, long zxid) {
-        task("truncate the log", () -> {
+        submit("truncate the log", () -> {
             store().truncate(zxid);
-            answer(to -> to.onTruncated(generation, zxid));
+            notifyListener(to -> to.onTruncated(generation, zxid));
         });
     }
 
     @Override
     public void fence(long generation) {
-        task("drop what is staged", () -> {
+        submit("drop what is staged", () -> {
             store().dropStaged();
             long durable = store().log().end().zxid();
-            answer(to -> to.onFenced(generation, durable));
+            notifyListener(to -> to.onFenced(generation, durable));
         });
     }
 
     @Override
     public void beginLogResync(long generation, long afterZxid) {
-        task("refill the log", () -> store().beginRefill(afterZxid));
+        submit("refill the log", () -> store().beginResync(afterZxid));
     }
 
     @Override
     public void fillHole(long generation, List<Entry> entries) {
-        task("refill the log", () -> {
+        submit("refill the log", () -> {
             List<Hole> holes = store().fill(entries);
             Recovered whole = holes.isEmpty() ? store().recovered() : null;
-            answer(to -> to.onHoleFilled(generation, holes, whole));
+            notifyListener(to -> to.onHoleFilled(generation, holes, whole));
         });
     }
 
     @Override
     public void readRecords(long token, long afterZxid, long toZxid, int maxBytes) {
-        task("read records", () -> {
+        submit("read records", () -> {
             List<Entry> entries = reader.readRecords(store(), afterZxid, toZxid, maxBytes);
-            answer(to -> to.onRecordsRead(token, entries));
+            notifyListener(to -> to.onRecordsRead(token, entries));
         });
     }
 
     @Override
     public void saveInitialMembers(String clusterId, List<InitialMember> founding) {
-        task("save the founding set", () -> {
-            store().saveFounding(clusterId, founding);
-            answer(Listener::onInitialMembersSaved);
+        submit("save the founding set", () -> {
+            store().saveInitialMembers(clusterId, founding);
+            notifyListener(Listener::onInitialMembersSaved);
         });
     }
 
     @Override
     public void readHistory(long token, long afterZxid, long toZxid, int maxBytes) {
-        task("read the log", () -> {
+        submit("read the log", () -> {
             List<Entry> entries = reader.readHistory(store().current(), token, afterZxid, toZxid, maxBytes);
-            answer(to -> to.onHistoryRead(token, entries));
+            notifyListener(to -> to.onHistoryRead(token, entries));
         });
     }
 
     @Override
     public void readSnapshot(long token, long offset, int maxBytes) {
-        task("read a snapshot", () -> {
+        submit("read a snapshot", () -> {
             HistoryReader.SnapshotPiece piece = reader.readSnapshot(store().current(), token, offset, maxBytes);
-            answer(to -> to.onSnapshotRead(token, piece.zxid(), offset, piece.bytes(), piece.last()));
+            notifyListener(to -> to.onSnapshotRead(token, piece.zxid(), offset, piece.bytes(), piece.last()));
         });
     }
 
     @Override
     public void endRead(long token) {
-        task("end a read", () -> reader.endRead(store().current(), token));
+        submit("end a read", () -> reader.endRead(store().current(), token));
     }
 
     @Override
     public void beginSnapshot(long zxid, long timeMs) {
-        task("begin a snapshot", () -> store().beginSnapshot(zxid, timeMs));
+        submit("begin a snapshot", () -> store().beginSnapshot(zxid, timeMs));
     }
 
     @Override
     public void writeSnapshot(Payload bytes) {
-        task("write a snapshot", () -> {
+        submit("write a snapshot", () -> {
             store().writeSnapshot(bytes);
-            answer(Listener::onSnapshotChunkWritten);
+            notifyListener(Listener::onSnapshotChunkWritten);
         });
     }
 
     @Override
     public void endSnapshot() {
-        task("end a snapshot", () -> {
-            Long zxid = store().endSnapshot(reader.readFrom());
+        submit("end a snapshot", () -> {
+            Long zxid = store().endSnapshot(reader.lowestZxidInUse());
             long floor = store().current().log().floor().zxid();
             if (zxid != null) {
-                answer(to -> to.onSnapshotFinished(zxid, floor));
+                notifyListener(to -> to.onSnapshotFinished(zxid, floor));
             }
             deletePurged();
         });
@@ -307,61 +307,61 @@ public final class FileStorage implements Storage {
     /** A few files at a time: whatever else was asked for comes in between. */
     private void deletePurged() throws IOException {
         if (store().current().log().deletePurged()) {
-            task("purge the log", this::deletePurged);
+            submit("purge the log", this::deletePurged);
         }
     }
 
     @Override
     public void abandonSnapshot() {
-        task("drop a snapshot", () -> store().abandonSnapshot());
+        submit("drop a snapshot", () -> store().abandonSnapshot());
     }
 
     @Override
     public void beginStaging(long zxid) {
-        task("stage a snapshot", () -> {
-            spare(); // all of this history is about to be replaced
+        submit("stage a snapshot", () -> {
+            reclaimSpace(); // all of this history is about to be replaced
             store().beginStaging(zxid);
         });
     }
 
     @Override
     public void writeStaged(Payload bytes) {
-        task("stage a snapshot", bytes.size(), () -> store().writeStaged(bytes));
+        submit("stage a snapshot", bytes.size(), () -> store().writeStaged(bytes));
     }
 
     @Override
     public void endStaging(long generation, long lastTimeMs) {
-        task("stage a snapshot", () -> {
+        submit("stage a snapshot", () -> {
             store().endStaging(lastTimeMs);
-            answer(to -> to.onSnapshotStaged(generation));
+            notifyListener(to -> to.onSnapshotStaged(generation));
         });
     }
 
     @Override
     public void close() {
-        task("mark what is durable", this::mark);
-        exec.close();
-        opened.close();
+        submit("mark what is durable", this::mark);
+        executor.close();
+        dataDir.close();
     }
 
     private HistoryStore store() {
-        return opened.store();
+        return dataDir.store();
     }
 
-    private void task(String what, WorkQueue.DiskAction action) {
-        task(what, 0, action);
+    private void submit(String what, WorkQueue.DiskAction action) {
+        submit(what, 0, action);
     }
 
-    private void task(String what, long bytes, WorkQueue.DiskAction action) {
+    private void submit(String what, long bytes, WorkQueue.DiskAction action) {
         work.add(new WorkQueue.Work.Task(what, bytes, action));
     }
 
-    private void answer(Consumer<Listener> call) {
+    private void notifyListener(Consumer<Listener> call) {
         Listener to = Objects.requireNonNull(listener, "no listener yet");
         loop.accept(() -> call.accept(to));
     }
 
     private void fail(String what, Exception cause) {
-        answer(to -> to.onFailure(what, cause));
+        notifyListener(to -> to.onFailure(what, cause));
     }
 }

@@ -78,21 +78,21 @@ final class HistoryReader implements Closeable {
      * this log does not hold both ends of what it gives, or may belong to another branch of the history.
      */
     List<Entry> readRecords(HistoryStore store, long afterZxid, long toZxid, int maxBytes) throws IOException {
-        List<LogRun> runs = store.readable();
+        List<LogRun> runs = store.readableRuns();
         // Entries of one epoch are the same everywhere. Which ones precede an epoch is known to those who are in it.
-        boolean sameBranch = Zxid.epoch(afterZxid) == Zxid.epoch(toZxid) || holds(runs, toZxid)
-                || holds(runs, Zxid.of(Zxid.epoch(toZxid), 1));
+        boolean sameBranch = Zxid.epoch(afterZxid) == Zxid.epoch(toZxid) || contains(runs, toZxid)
+                || contains(runs, Zxid.of(Zxid.epoch(toZxid), 1));
         for (LogRun run : runs) {
-            if (sameBranch && run.end().zxid() > afterZxid && holds(List.of(run), afterZxid)) {
+            if (sameBranch && run.end().zxid() > afterZxid && contains(List.of(run), afterZxid)) {
                 return entries(run.segments(), run.end().zxid(), afterZxid, toZxid, maxBytes, Integer.MAX_VALUE);
             }
         }
         return List.of();
     }
 
-    private boolean holds(List<LogRun> runs, long zxid) throws IOException {
+    private boolean contains(List<LogRun> runs, long zxid) throws IOException {
         for (LogRun run : runs) {
-            if (run.segments().isEmpty() || !run.reachesFrom(zxid, zxid)) {
+            if (run.segments().isEmpty() || !run.covers(zxid, zxid)) {
                 continue;
             }
             try (LogCursor cursor = new LogCursor(disk, run.segments(), run.end().zxid(), zxid, window)) {
@@ -115,7 +115,7 @@ final class HistoryReader implements Closeable {
                 reads.put(token, reading.zxid());
                 Payload bytes = reading.reader().read(offset, maxBytes);
                 return new SnapshotPiece(reading.zxid(), bytes, reading.reader().atEnd());
-            } catch (SnapshotReader.Damaged e) {
+            } catch (SnapshotReader.CorruptSnapshotException e) {
                 snapshots.ignore(reading.zxid());
                 snapshots.closeRead(token);
                 if (offset > 0) {
@@ -131,7 +131,7 @@ final class HistoryReader implements Closeable {
     }
 
     /** The lowest zxid after which somebody reads the log. */
-    long readFrom() {
+    long lowestZxidInUse() {
         long lowest = load == null ? Long.MAX_VALUE : load.afterZxid;
         for (long each : reads.values()) {
             lowest = Math.min(lowest, each);

@@ -31,18 +31,18 @@ import org.jspecify.annotations.Nullable;
 final class HistoryStore implements Closeable {
     private final Disk disk;
     private final StorageSettings settings;
-    private final DataDirLayout folders;
+    private final DataDirLayout layout;
     private final EpochFile epochFile;
     private final ReadWindow window;
-    private final FreeSpace room;
+    private final FreeSpace freeSpace;
     private DiskState state;
     private StoredHistory current;
-    private RecoveredLog remains;
+    private RecoveredLog recoveredLog;
     private @Nullable Staged staged;
     /** What a leader's entries are appended to; the next epochs put it in the place of the damaged log. */
-    private @Nullable LogResync refill;
+    private @Nullable LogResync resync;
     /** What others lend to make the damaged log what it was; in its place as soon as it is complete. */
-    private @Nullable LogResync filling;
+    private @Nullable LogResync repair;
     private @Nullable SnapshotWriter snapshot;
     private long snapshotTimeMs;
     private boolean snapshotDidNotFit;
@@ -61,32 +61,32 @@ final class HistoryStore implements Closeable {
     }
 
     HistoryStore(Disk disk, StorageSettings settings, ReadWindow window, EpochFile epochFile, DiskState state,
-            StoredHistory current, RecoveredLog remains) {
+            StoredHistory current, RecoveredLog recoveredLog) {
         this.window = window;
         this.disk = disk;
         this.settings = settings;
         this.epochFile = epochFile;
         this.state = state;
         this.current = current;
-        this.remains = remains;
-        folders = new DataDirLayout(disk, settings);
-        room = new FreeSpace(disk, settings);
-        current.log().tell(this::segmentBegun);
+        this.recoveredLog = recoveredLog;
+        layout = new DataDirLayout(disk, settings);
+        freeSpace = new FreeSpace(disk, settings);
+        current.log().setSegmentListener(this::onSegmentCreated);
     }
 
     /** What this disk holds, as the protocol is told. */
     Recovered recovered() {
         LogPoint end = current.log().end();
-        List<Hole> holes = remains.holesAfter(end.zxid());
+        List<Hole> holes = recoveredLog.holesAfter(end.zxid());
         return new Recovered(state.acceptedEpoch(), state.currentEpoch(), holes.isEmpty()
                 ? end.zxid()
-                : remains.claimZxid(), current.log().floor().zxid(), List.copyOf(remains.intact().epochEnds()),
-                end.timeMs(), state.owner().founding(), holes, state.owner().lost());
+                : recoveredLog.reachedZxid(), current.log().floor().zxid(), List.copyOf(recoveredLog.intact().epochEnds()),
+                end.timeMs(), state.owner().initialMembers(), holes, state.owner().lossReason());
     }
 
     /** What is left for all this. */
-    FreeSpace room() {
-        return room;
+    FreeSpace freeSpace() {
+        return freeSpace;
     }
 
     /** The history in force. */
@@ -95,22 +95,22 @@ final class HistoryStore implements Closeable {
     }
 
     /** All that can be read of the log; the history in force is one piece unless it is damaged. */
-    List<LogRun> readable() {
-        List<LogRun> runs = new ArrayList<>(remains.earlier());
+    List<LogRun> readableRuns() {
+        List<LogRun> runs = new ArrayList<>(recoveredLog.earlier());
         runs.add(new LogRun(current.log().segments(), current.log().end(), List.of()));
-        runs.addAll(remains.later());
+        runs.addAll(recoveredLog.later());
         return runs;
     }
 
     /** The log to which entries are appended now. */
     TxnLog log() {
-        if (refill != null) {
-            return refill.log();
+        if (resync != null) {
+            return resync.log();
         }
         return staged != null && staged.history != null ? staged.history.log() : current.log();
     }
 
-    private void segmentBegun(LogFormat.SegmentHeader header, LogPoint durable) throws IOException {
+    private void onSegmentCreated(LogFormat.SegmentHeader header, LogPoint durable) throws IOException {
         save(state.withLog(current.number(), header, durable));
     }
 
@@ -125,69 +125,69 @@ final class HistoryStore implements Closeable {
      */
     void mark() throws IOException {
         LogPoint end = current.log().end();
-        if (remains.isWhole() && !state.mark().equals(end)) {
+        if (recoveredLog.isComplete() && !state.mark().equals(end)) {
             save(state.withLog(current.number(), current.log().newestHeader(), end));
         }
     }
 
-    void saveFounding(String clusterId, List<InitialMember> founding) throws IOException {
+    void saveInitialMembers(String clusterId, List<InitialMember> initialMembers) throws IOException {
         DiskState.Owner owner = state.owner();
-        save(state.withOwner(new DiskState.Owner(clusterId, List.copyOf(founding), owner.memberId(),
-                owner.incarnation(), owner.claimUid(), owner.lost())));
+        save(state.withOwner(new DiskState.Owner(clusterId, List.copyOf(initialMembers), owner.memberId(),
+                owner.incarnation(), owner.pvcUid(), owner.lossReason())));
     }
 
     /** Saves the epochs; what is staged to replace the history, or its damaged end, does so in the same moment. */
     void saveEpochs(long acceptedEpoch, long currentEpoch) throws IOException {
         boolean first = state.currentEpoch() == 0 && currentEpoch > 0;
         DiskState saved = state.withEpochs(acceptedEpoch, currentEpoch);
-        if (refill != null) {
-            refilled(saved, refill);
+        if (resync != null) {
+            commitResync(saved, resync);
         } else if (staged != null && staged.history != null) {
-            replaced(saved, staged.history);
-        } else if (remains.isWhole()) {
+            commitStaged(saved, staged.history);
+        } else if (recoveredLog.isComplete()) {
             save(saved.withLog(current.number(), current.log().newestHeader(), current.log().end()));
         } else {
             save(saved);
         }
         if (first) {
-            folders.deleteOthers(current.number());
+            layout.deleteOthers(current.number());
         }
     }
 
-    private void replaced(DiskState saved, StoredHistory next) throws IOException {
+    private void commitStaged(DiskState saved, StoredHistory next) throws IOException {
         save(saved.withLog(next.number(), next.log().newestHeader(), next.log().end()));
         abandonSnapshot();
         StoredHistory old = current;
         current = next;
         staged = null;
-        remains = RecoveredLog.whole(LogRun.empty(next.log().end()));
-        next.log().tell(this::segmentBegun);
+        recoveredLog = RecoveredLog.complete(LogRun.empty(next.log().end()));
+        next.log().setSegmentListener(this::onSegmentCreated);
         old.close();
-        folders.delete(old.number());
+        layout.delete(old.number());
     }
 
     /** The damaged log is not needed any more, nor are snapshots that could not be read. */
-    private void refilled(DiskState saved, LogResync done) throws IOException {
+    private void commitResync(DiskState saved, LogResync done) throws IOException {
         TxnLog log = done.log();
         save(saved.withLog(current.number(), log.newestHeader(), log.end()));
         current.log().close();
-        current.snapshots().deleteAfter(remains.intact().end().zxid());
+        current.snapshots().deleteAfter(recoveredLog.intact().end().zxid());
         current = new StoredHistory(current.number(), log, current.snapshots());
-        remains = RecoveredLog.whole(new LogRun(log.segments(), log.end(), done.epochEnds())).after(remains.earlier());
-        refill = null;
-        filling = null;
-        log.tell(this::segmentBegun);
-        log.deleteOthers(remains.earlier());
+        recoveredLog = RecoveredLog.complete(new LogRun(log.segments(), log.end(), done.epochEnds())).withEarlier(recoveredLog.earlier());
+        resync = null;
+        repair = null;
+        log.setSegmentListener(this::onSegmentCreated);
+        log.deleteOthers(recoveredLog.earlier());
     }
 
     /** Starts to replace the damaged log from {@code afterZxid} on: what is appended from now on goes on from there. */
-    void beginRefill(long afterZxid) throws IOException {
+    void beginResync(long afterZxid) throws IOException {
         dropStaged();
-        refill = refillFrom(afterZxid);
+        resync = branchAfter(afterZxid);
     }
 
-    private LogResync refillFrom(long afterZxid) throws IOException {
-        if (remains.isWhole()) {
+    private LogResync branchAfter(long afterZxid) throws IOException {
+        if (recoveredLog.isComplete()) {
             throw new IllegalStateException(current.log() + " is not damaged");
         }
         current.snapshots().purgeOlder(); // a copy of what follows the damage may need the room
@@ -199,7 +199,7 @@ final class HistoryStore implements Closeable {
         if (point == null) {
             throw new IllegalStateException(log + " cannot be refilled from " + Zxid.text(afterZxid));
         }
-        return new LogResync(disk, window, settings.limits().batchBytes(), remains, log, point, state.mark());
+        return new LogResync(disk, window, settings.limits().batchBytes(), recoveredLog, log, point, state.mark());
     }
 
     /**
@@ -209,27 +209,27 @@ final class HistoryStore implements Closeable {
      * @return what is still missing
      */
     List<Hole> fill(List<Entry> entries) throws IOException {
-        LogResync lent = filling == null ? refillFrom(current.log().end().zxid()) : filling;
-        filling = lent;
-        if (!lent.fill(entries)) {
+        LogResync pending = repair == null ? branchAfter(current.log().end().zxid()) : repair;
+        repair = pending;
+        if (!pending.fill(entries)) {
             dropStaged();
-            return remains.holes();
+            return recoveredLog.holes();
         }
-        List<Hole> holes = lent.holes();
+        List<Hole> holes = pending.holes();
         if (holes.isEmpty()) {
-            refilled(state, lent);
+            commitResync(state, pending);
         }
         return holes;
     }
 
     /** What was set aside once and put back is a history like any other from now on. */
-    void forgetSetAside() throws IOException {
-        new QuarantinedHistory(disk, folders).forget(current.number());
+    void forgetQuarantine() throws IOException {
+        new QuarantinedHistory(disk, layout).forget(current.number());
     }
 
     /** Drops all entries after {@code zxid}. */
     void truncate(long zxid) throws IOException {
-        if (staged != null || !remains.isWhole()) {
+        if (staged != null || !recoveredLog.isComplete()) {
             throw new IllegalStateException("a history that is staged or damaged cannot be cut");
         }
         TxnLog log = current.log();
@@ -246,25 +246,25 @@ final class HistoryStore implements Closeable {
             abandonSnapshot();
         }
         current.snapshots().deleteAfter(zxid);
-        remains = remains.after(List.of()); // they may be in files that go now
-        log.cut(point, this::segmentBegun);
+        recoveredLog = recoveredLog.withEarlier(List.of()); // they may be in files that go now
+        log.truncate(point, this::onSegmentCreated);
     }
 
     /** Drops what is staged. */
     void dropStaged() throws IOException {
-        if (refill != null) {
-            refill.drop(current.log());
-            refill = null;
+        if (resync != null) {
+            resync.drop(current.log());
+            resync = null;
         }
-        if (filling != null) {
-            filling.drop(current.log());
-            filling = null;
+        if (repair != null) {
+            repair.drop(current.log());
+            repair = null;
         }
         if (staged == null) {
             return;
         }
         closeStaged(staged);
-        folders.delete(staged.number);
+        layout.delete(staged.number);
         staged = null;
     }
 
@@ -280,9 +280,9 @@ final class HistoryStore implements Closeable {
     void beginStaging(long zxid) throws IOException {
         dropStaged();
         long number = current.number() + 1;
-        folders.delete(number);
-        folders.create(number);
-        staged = new Staged(number, new SnapshotWriter(disk, folders.snapshotDir(number), zxid));
+        layout.delete(number);
+        layout.create(number);
+        staged = new Staged(number, new SnapshotWriter(disk, layout.snapshotDir(number), zxid));
     }
 
     void writeStaged(Payload bytes) throws IOException {
@@ -299,16 +299,16 @@ final class HistoryStore implements Closeable {
         SnapshotWriter writer = staged.snapshot;
         writer.finish(lastTimeMs);
         LogPoint start = new LogPoint(writer.zxid(), lastTimeMs, 0);
-        TxnLog log = new TxnLog(disk, folders.logDir(staged.number), settings, List.of(), start);
+        TxnLog log = new TxnLog(disk, layout.logDir(staged.number), settings, List.of(), start);
         log.beginSegment(0);
-        staged.history = new StoredHistory(staged.number, log, new SnapshotStore(disk, folders.snapshotDir(staged.number)));
+        staged.history = new StoredHistory(staged.number, log, new SnapshotStore(disk, layout.snapshotDir(staged.number)));
     }
 
     /** Starts a snapshot; nothing of it is durable before {@link #endSnapshot}. */
     void beginSnapshot(long zxid, long timeMs) throws IOException {
         abandonSnapshot();
         snapshotDidNotFit = false;
-        snapshot = new SnapshotWriter(disk, folders.snapshotDir(current.number()), zxid);
+        snapshot = new SnapshotWriter(disk, layout.snapshotDir(current.number()), zxid);
         snapshotTimeMs = timeMs;
     }
 
@@ -319,7 +319,7 @@ final class HistoryStore implements Closeable {
         if (snapshot == null) {
             return;
         }
-        if (room.takesSnapshotOf(bytes.size())) {
+        if (freeSpace.canWriteSnapshotBytes(bytes.size())) {
             snapshot.write(bytes);
         } else {
             abandonSnapshot();
@@ -359,13 +359,13 @@ final class HistoryStore implements Closeable {
     /** Short of room, only what is needed to start again is kept. */
     private void purge(long readFrom) throws IOException {
         StorageSettings.Limits limits = settings.limits();
-        Long oldest = current.snapshots().purge(room.isShort() ? 1 : limits.snapshotsKept());
+        Long oldest = current.snapshots().purge(freeSpace.isLow() ? 1 : limits.snapshotsKept());
         if (oldest == null) {
             return;
         }
-        current.log().purge(Math.min(oldest, readFrom), room.isShort() ? 0 : limits.logKeptBytes());
-        if (!remains.earlier().isEmpty()) {
-            remains = remains.after(List.of());
+        current.log().purge(Math.min(oldest, readFrom), freeSpace.isLow() ? 0 : limits.logKeptBytes());
+        if (!recoveredLog.earlier().isEmpty()) {
+            recoveredLog = recoveredLog.withEarlier(List.of());
             current.log().deleteOthers(List.of());
         }
     }
@@ -376,9 +376,9 @@ final class HistoryStore implements Closeable {
      *
      * @param readFrom the lowest zxid after which somebody still reads the log
      */
-    void spare(long readFrom) throws IOException {
+    void reclaimSpace(long readFrom) throws IOException {
         Long start = current.snapshots().purgeOlder();
-        if (start != null && remains.isWhole()) {
+        if (start != null && recoveredLog.isComplete()) {
             current.log().purge(Math.min(start, readFrom), 0);
         }
     }
@@ -398,11 +398,11 @@ final class HistoryStore implements Closeable {
         if (staged != null) {
             closeStaged(staged);
         }
-        if (refill != null) {
-            refill.close();
+        if (resync != null) {
+            resync.close();
         }
-        if (filling != null) {
-            filling.close();
+        if (repair != null) {
+            repair.close();
         }
         current.close();
         epochFile.close();

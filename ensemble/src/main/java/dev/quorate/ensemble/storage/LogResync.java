@@ -22,27 +22,27 @@ final class LogResync implements Closeable {
     private final Disk disk;
     private final ReadWindow window;
     private final int batchBytes;
-    private final RecoveredLog remains;
-    private final LogPoint reached;
+    private final RecoveredLog recoveredLog;
+    private final LogPoint durableMark;
     private final TxnLog log;
     private final List<Long> epochEnds = new ArrayList<>();
-    private int runsPassed;
+    private int runsCopied;
 
     /**
      * @param damaged the log as far as it is intact
      * @param point where it goes on
-     * @param reached a point of the damaged log that is known to be right
+     * @param durableMark a point of the damaged log that is known to be right
      */
-    LogResync(Disk disk, ReadWindow window, int batchBytes, RecoveredLog remains, TxnLog damaged, LogPoint point,
-            LogPoint reached)
+    LogResync(Disk disk, ReadWindow window, int batchBytes, RecoveredLog recoveredLog, TxnLog damaged, LogPoint point,
+            LogPoint durableMark)
             throws IOException {
         this.disk = disk;
         this.window = window;
         this.batchBytes = batchBytes;
-        this.remains = remains;
-        this.reached = reached;
+        this.recoveredLog = recoveredLog;
+        this.durableMark = durableMark;
         log = damaged.branch(point);
-        for (long zxid : remains.intact().epochEnds()) {
+        for (long zxid : recoveredLog.intact().epochEnds()) {
             if (zxid < point.zxid()) {
                 LogRun.addEpochEnd(epochEnds, zxid);
             }
@@ -67,25 +67,25 @@ final class LogResync implements Closeable {
      */
     boolean fill(List<Entry> entries) throws IOException {
         append(entries);
-        if (!fits(reached)) {
+        if (!matches(durableMark)) {
             return false;
         }
-        while (runsPassed < remains.later().size()) {
-            LogRun run = remains.later().get(runsPassed);
+        while (runsCopied < recoveredLog.later().size()) {
+            LogRun run = recoveredLog.later().get(runsCopied);
             if (log.end().zxid() < run.base().zxid()) {
                 break;
             }
-            if (!fits(run.base())) {
+            if (!matches(run.base())) {
                 return false;
             }
             copy(run);
-            runsPassed++;
+            runsCopied++;
         }
         return true;
     }
 
-    private boolean fits(LogPoint known) {
-        return !remains.isChained() || log.end().zxid() != known.zxid() || log.end().crc() == known.crc();
+    private boolean matches(LogPoint known) {
+        return !recoveredLog.isChained() || log.end().zxid() != known.zxid() || log.end().crc() == known.crc();
     }
 
     private void append(List<Entry> entries) throws IOException {
@@ -119,7 +119,7 @@ final class LogResync implements Closeable {
     }
 
     List<Hole> holes() {
-        return remains.holesAfter(log.end().zxid());
+        return recoveredLog.holesAfter(log.end().zxid());
     }
 
     /** Drops it: the damaged log is still what counts. */

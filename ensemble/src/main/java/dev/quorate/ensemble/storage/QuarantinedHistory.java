@@ -17,19 +17,19 @@ import org.jspecify.annotations.Nullable;
  */
 final class QuarantinedHistory {
     private final Disk disk;
-    private final DataDirLayout folders;
+    private final DataDirLayout layout;
 
-    QuarantinedHistory(Disk disk, DataDirLayout folders) {
+    QuarantinedHistory(Disk disk, DataDirLayout layout) {
         this.disk = disk;
-        this.folders = folders;
+        this.layout = layout;
     }
 
     /** Before the epoch file says something else. An empty history is not worth it: an older one may be beside it. */
-    void keep(DiskState state) throws IOException {
+    void quarantine(DiskState state) throws IOException {
         if (state.currentEpoch() == 0) {
             return;
         }
-        folders.create(state.history());
+        layout.create(state.history());
         try (EpochFile file = epochFile(state.history())) {
             file.read();
             file.write(state);
@@ -37,14 +37,14 @@ final class QuarantinedHistory {
     }
 
     private EpochFile epochFile(long history) {
-        return new EpochFile(disk, folders.snapshotDir(history));
+        return new EpochFile(disk, layout.snapshotDir(history));
     }
 
     /** What was kept last; null when there is nothing, or it can't be read. */
-    private @Nullable DiskState kept() throws IOException {
-        for (long number : folders.histories().descendingSet()) {
+    private @Nullable DiskState saved() throws IOException {
+        for (long number : layout.histories().descendingSet()) {
             try (EpochFile file = epochFile(number)) {
-                if (file.read() instanceof EpochFile.Found.State found) {
+                if (file.read() instanceof EpochFile.ReadResult.State found) {
                     return found.state();
                 }
             }
@@ -60,22 +60,22 @@ final class QuarantinedHistory {
      */
     @Nullable
     QuarantinedData describe(String reason, HistoryStore store) throws IOException {
-        DiskState kept = kept();
-        if (kept == null) {
+        DiskState saved = saved();
+        if (saved == null) {
             return null;
         }
-        if (kept.history() == store.current().number()) {
-            return describe(reason, kept, store.recovered().lastZxid(), store.recovered().holes().isEmpty());
+        if (saved.history() == store.current().number()) {
+            return describe(reason, saved, store.recovered().lastZxid(), store.recovered().holes().isEmpty());
         }
-        SnapshotStore snapshots = new SnapshotStore(disk, folders.snapshotDir(kept.history()));
-        LogRecovery.Result found = new LogRecovery(disk, folders.logDir(kept.history()), new ReadWindow(), kept.newest(),
-                kept.mark(), snapshots.highestZxid()).run();
-        RecoveredLog remains = RecoveredLog.of(found, snapshots, kept.mark());
-        return describe(reason, kept, remains.claimZxid(), !found.endIsLost() && remains.isWhole());
+        SnapshotStore snapshots = new SnapshotStore(disk, layout.snapshotDir(saved.history()));
+        LogRecovery.Result found = new LogRecovery(disk, layout.logDir(saved.history()), new ReadWindow(), saved.newest(),
+                saved.mark(), snapshots.highestZxid()).run();
+        RecoveredLog recoveredLog = RecoveredLog.of(found, snapshots, saved.mark());
+        return describe(reason, saved, recoveredLog.reachedZxid(), !found.endIsLost() && recoveredLog.isComplete());
     }
 
-    private static QuarantinedData describe(String reason, DiskState kept, long lastZxid, boolean whole) {
-        return new QuarantinedData(reason, kept.currentEpoch(), lastZxid, whole
+    private static QuarantinedData describe(String reason, DiskState saved, long lastZxid, boolean complete) {
+        return new QuarantinedData(reason, saved.currentEpoch(), lastZxid, complete
                 ? null
                 : "the data that was set aside is damaged, entries are missing: ask another member, or put back"
                         + " another copy");
@@ -85,10 +85,10 @@ final class QuarantinedHistory {
      * Puts it back in its place. The member keeps its present incarnation, to which nobody gave a vote. Nothing happens
      * where it has a history by now: it is that one already, or a leader's.
      */
-    void putBack(EpochFile epochFile) throws IOException {
-        DiskState kept = kept();
-        if (kept != null && epochFile.read() instanceof EpochFile.Found.State now && now.state().currentEpoch() == 0) {
-            epochFile.write(now.state().goingOnWith(kept));
+    void restore(EpochFile epochFile) throws IOException {
+        DiskState saved = saved();
+        if (saved != null && epochFile.read() instanceof EpochFile.ReadResult.State now && now.state().currentEpoch() == 0) {
+            epochFile.write(now.state().restoredFrom(saved));
         }
     }
 

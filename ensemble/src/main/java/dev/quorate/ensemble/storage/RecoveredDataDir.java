@@ -19,26 +19,26 @@ import org.jspecify.annotations.Nullable;
  * @param identity what is on it
  * @param store what can be changed
  * @param locks held until the end
- * @param setAside what else is there and was set aside; null without it
+ * @param quarantined what else is there and was set aside; null without it
  */
 record RecoveredDataDir(Storage.DiskIdentity identity, HistoryStore store, List<Closeable> locks,
-        @Nullable QuarantinedData setAside)
+        @Nullable QuarantinedData quarantined)
         implements
             Closeable {
 
-    /** @param outdated null, or why the data that is there is to be set aside */
-    static RecoveredDataDir open(Disk disk, StorageSettings settings, ReadWindow window, @Nullable String outdated)
+    /** @param quarantineReason null, or why the data that is there is to be set aside */
+    static RecoveredDataDir open(Disk disk, StorageSettings settings, ReadWindow window, @Nullable String quarantineReason)
             throws IOException {
-        DataDirLayout folders = new DataDirLayout(disk, settings);
+        DataDirLayout layout = new DataDirLayout(disk, settings);
         List<Closeable> locks = new ArrayList<>();
         boolean done = false;
         try {
-            for (String root : folders.roots()) {
+            for (String root : layout.roots()) {
                 disk.createDirs(root);
                 locks.add(lock(disk, root));
             }
-            DataDirRecovery opening = new DataDirRecovery(disk, settings, window, folders, locks);
-            RecoveredDataDir opened = outdated == null ? opening.run() : opening.outdated(outdated);
+            DataDirRecovery recovery = new DataDirRecovery(disk, settings, window, layout, locks);
+            RecoveredDataDir opened = quarantineReason == null ? recovery.run() : recovery.quarantineOutdated(quarantineReason);
             done = true;
             return opened;
         } finally {
@@ -51,14 +51,14 @@ record RecoveredDataDir(Storage.DiskIdentity identity, HistoryStore store, List<
     }
 
     /** Puts what was set aside back in its place, for the next start; while nobody uses the folder. */
-    static void putBackSetAside(Disk disk, StorageSettings settings) throws IOException {
-        DataDirLayout folders = new DataDirLayout(disk, settings);
+    static void restoreQuarantined(Disk disk, StorageSettings settings) throws IOException {
+        DataDirLayout layout = new DataDirLayout(disk, settings);
         List<Closeable> locks = new ArrayList<>();
         try (EpochFile epochFile = new EpochFile(disk, settings.dataDir())) {
-            for (String root : folders.roots()) {
+            for (String root : layout.roots()) {
                 locks.add(lock(disk, root));
             }
-            new QuarantinedHistory(disk, folders).putBack(epochFile);
+            new QuarantinedHistory(disk, layout).restore(epochFile);
         } finally {
             for (Closeable each : locks) {
                 each.close();

@@ -16,16 +16,16 @@ import java.util.List;
  * @param earlier what can be read besides of what a snapshot covers: others may lack it
  * @param intact what can be loaded together with a snapshot, and is whole up to its end
  * @param later what else can be read; before each of these runs records are missing
- * @param claimZxid how far the history once reached, by its records, the marks and the snapshots: the member votes with
+ * @param reachedZxid how far the history once reached, by its records, the marks and the snapshots: the member votes with
  *     it
  */
-record RecoveredLog(List<LogRun> earlier, LogRun intact, List<LogRun> later, long claimZxid) {
+record RecoveredLog(List<LogRun> earlier, LogRun intact, List<LogRun> later, long reachedZxid) {
 
     /** Brings together what is left of the log and of the snapshots; {@code reached} was durable once. */
-    static RecoveredLog of(LogRecovery.Result found, SnapshotStore snapshots, LogPoint reached) throws IOException {
-        List<LogRun> runs = found.runs();
-        long claim = Math.max(runs.isEmpty() ? Zxid.NONE : runs.getLast().end().zxid(), reached.zxid());
-        claim = Math.max(claim, snapshots.highestZxid());
+    static RecoveredLog of(LogRecovery.Result result, SnapshotStore snapshots, LogPoint durableMark) throws IOException {
+        List<LogRun> runs = result.runs();
+        long reachedZxid = Math.max(runs.isEmpty() ? Zxid.NONE : runs.getLast().end().zxid(), durableMark.zxid());
+        reachedZxid = Math.max(reachedZxid, snapshots.highestZxid());
         SnapshotStore.Intact snapshot = snapshots.newestIntact();
         LogPoint start = snapshot == null
                 ? LogPoint.START
@@ -34,7 +34,7 @@ record RecoveredLog(List<LogRun> earlier, LogRun intact, List<LogRun> later, lon
         List<LogRun> earlier = new ArrayList<>();
         List<LogRun> later = new ArrayList<>();
         for (LogRun run : runs) {
-            if (run.reachesFrom(start.zxid(), start.zxid())) {
+            if (run.covers(start.zxid(), start.zxid())) {
                 earlier.add(intact);
                 intact = run;
             } else {
@@ -42,21 +42,21 @@ record RecoveredLog(List<LogRun> earlier, LogRun intact, List<LogRun> later, lon
             }
         }
         earlier.removeIf(run -> run.segments().isEmpty());
-        return new RecoveredLog(List.copyOf(earlier), intact, List.copyOf(later), claim);
+        return new RecoveredLog(List.copyOf(earlier), intact, List.copyOf(later), reachedZxid);
     }
 
     /** A history that lost nothing. */
-    static RecoveredLog whole(LogRun log) {
+    static RecoveredLog complete(LogRun log) {
         return new RecoveredLog(List.of(), log, List.of(), log.end().zxid());
     }
 
     /** The same with these runs before it. */
-    RecoveredLog after(List<LogRun> runs) {
-        return new RecoveredLog(runs, intact, later, claimZxid);
+    RecoveredLog withEarlier(List<LogRun> runs) {
+        return new RecoveredLog(runs, intact, later, reachedZxid);
     }
 
-    boolean isWhole() {
-        return later.isEmpty() && intact.end().zxid() >= claimZxid;
+    boolean isComplete() {
+        return later.isEmpty() && intact.end().zxid() >= reachedZxid;
     }
 
     List<Hole> holes() {
@@ -73,8 +73,8 @@ record RecoveredLog(List<LogRun> earlier, LogRun intact, List<LogRun> later, lon
             }
             end = Math.max(end, run.end().zxid());
         }
-        if (claimZxid > end) {
-            holes.add(new Hole(end, claimZxid));
+        if (reachedZxid > end) {
+            holes.add(new Hole(end, reachedZxid));
         }
         return holes;
     }

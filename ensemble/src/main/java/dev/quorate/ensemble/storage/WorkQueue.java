@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
  * disk is unknown.
  */
 final class WorkQueue {
-    private final LogExecutor exec;
-    private final BatchWork batches;
+    private final LogExecutor executor;
+    private final BatchAppender batches;
     private final BiConsumer<String, Exception> failure;
     private final Queue<Work> queue = new ConcurrentLinkedQueue<>();
     private final AtomicBoolean scheduled = new AtomicBoolean();
@@ -45,7 +45,7 @@ final class WorkQueue {
             }
         }
 
-        record Task(String what, long bytes, DiskAction action) implements Work {}
+        record Task(String operation, long bytes, DiskAction action) implements Work {}
     }
 
     /** Something done to the disk. */
@@ -54,12 +54,12 @@ final class WorkQueue {
     }
 
     /** Takes {@code first} and what it wants from the queue's head. */
-    interface BatchWork {
+    interface BatchAppender {
         void append(Work.Append first) throws IOException;
     }
 
-    WorkQueue(LogExecutor exec, BatchWork batches, BiConsumer<String, Exception> failure) {
-        this.exec = exec;
+    WorkQueue(LogExecutor executor, BatchAppender batches, BiConsumer<String, Exception> failure) {
+        this.executor = executor;
         this.batches = batches;
         this.failure = failure;
     }
@@ -69,12 +69,12 @@ final class WorkQueue {
         queuedBytes.addAndGet(work.bytes());
         queue.add(work);
         if (scheduled.compareAndSet(false, true)) {
-            exec.execute(this::step);
+            executor.execute(this::step);
         }
     }
 
     /** Whether no append waits or is at work, whatever else there is to do. Any thread may call this. */
-    boolean isAppended() {
+    boolean hasNoPendingAppends() {
         return queuedBytes.get() == 0 && !appending;
     }
 
@@ -100,16 +100,16 @@ final class WorkQueue {
             queuedBytes.addAndGet(-work.bytes());
         }
         if (work != null && !failed) {
-            carryOut(work);
+            execute(work);
         }
         appending = false;
         scheduled.set(false);
         if (!queue.isEmpty() && scheduled.compareAndSet(false, true)) {
-            exec.execute(this::step);
+            executor.execute(this::step);
         }
     }
 
-    private void carryOut(Work work) {
+    private void execute(Work work) {
         try {
             switch (work) {
                 case Work.Append append -> batches.append(append);
@@ -117,7 +117,7 @@ final class WorkQueue {
             }
         } catch (IOException | RuntimeException e) {
             failed = true;
-            failure.accept(work instanceof Work.Task task ? task.what : "append to the log", e);
+            failure.accept(work instanceof Work.Task task ? task.operation : "append to the log", e);
         }
     }
 }

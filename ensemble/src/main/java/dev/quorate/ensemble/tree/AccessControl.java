@@ -11,10 +11,10 @@ import org.jspecify.annotations.Nullable;
 /** The rules of access lists: who may do what, and which lists a znode may be given. */
 final class AccessControl {
     /** The longest list, counted before and after {@code auth} was replaced. */
-    static final int MAX_LINES = 250;
+    static final int MAX_ENTRIES = 250;
 
     /** With more pairs than this to compare, identities are looked up in a table. */
-    private static final int FEW_PAIRS = 200;
+    private static final int MAX_LINEAR_SEARCH_PAIRS = 200;
 
     private static final String DIGEST = "digest";
     private static final String IP = "ip";
@@ -23,7 +23,7 @@ final class AccessControl {
     private AccessControl() {}
 
     /** @param perms any of these will do */
-    static boolean allowed(List<Acl> acl, int perms, List<AuthIdentity> identities) {
+    static boolean isAllowed(List<Acl> acl, int perms, List<AuthIdentity> identities) {
         return (granted(acl, identities) & perms) != 0;
     }
 
@@ -37,14 +37,14 @@ final class AccessControl {
                 return Acl.ALL;
             }
         }
-        Collection<AuthIdentity> known = acl.size() * identities.size() > FEW_PAIRS
+        Collection<AuthIdentity> known = acl.size() * identities.size() > MAX_LINEAR_SEARCH_PAIRS
                 ? new HashSet<>(identities)
                 : identities;
         int granted = 0;
         for (int i = 0; i < acl.size(); i++) {
-            Acl line = acl.get(i);
-            if ((line.perms() & ~granted) != 0 && fits(line.identity(), identities, known)) {
-                granted |= line.perms();
+            Acl entry = acl.get(i);
+            if ((entry.perms() & ~granted) != 0 && matches(entry.identity(), identities, known)) {
+                granted |= entry.perms();
             }
         }
         return granted;
@@ -55,41 +55,41 @@ final class AccessControl {
      * client proved to be. Null when it is not a valid list, or too long a one: it would take the time of every request
      * that meets it.
      */
-    static @Nullable List<Acl> resolve(List<Acl> asked, List<AuthIdentity> identities) {
-        if (asked.size() == 1 && asked.getFirst().equals(Acl.OPEN.getFirst())) {
+    static @Nullable List<Acl> resolve(List<Acl> requested, List<AuthIdentity> identities) {
+        if (requested.size() == 1 && requested.getFirst().equals(Acl.OPEN.getFirst())) {
             return Acl.OPEN;
         }
-        if (asked.size() > MAX_LINES) {
+        if (requested.size() > MAX_ENTRIES) {
             return null;
         }
-        List<Acl> resolved = new ArrayList<>(asked.size());
-        for (int i = 0; i < asked.size(); i++) {
-            Acl line = asked.get(i);
-            if (asked.indexOf(line) < i) {
+        List<Acl> resolved = new ArrayList<>(requested.size());
+        for (int i = 0; i < requested.size(); i++) {
+            Acl entry = requested.get(i);
+            if (requested.indexOf(entry) < i) {
                 continue;
             }
-            if (line.identity().scheme().equals(AUTH)) {
-                if (!expand(line.perms(), identities, resolved)) {
+            if (entry.identity().scheme().equals(AUTH)) {
+                if (!expand(entry.perms(), identities, resolved)) {
                     return null;
                 }
-            } else if (valid(line.identity())) {
-                resolved.add(line);
+            } else if (isValid(entry.identity())) {
+                resolved.add(entry);
             } else {
                 return null;
             }
         }
-        return resolved.isEmpty() || resolved.size() > MAX_LINES ? null : resolved;
+        return resolved.isEmpty() || resolved.size() > MAX_ENTRIES ? null : resolved;
     }
 
     /** The list as somebody may see it who may not change it: the hashes of digests are hidden. */
     static List<Acl> masked(List<Acl> acl) {
         List<Acl> masked = new ArrayList<>(acl.size());
-        for (Acl line : acl) {
-            AuthIdentity identity = line.identity();
+        for (Acl entry : acl) {
+            AuthIdentity identity = entry.identity();
             int colon = identity.id().indexOf(':');
             masked.add(identity.scheme().equals(DIGEST) && colon >= 0
-                    ? new Acl(line.perms(), new AuthIdentity(DIGEST, identity.id().substring(0, colon) + ":x"))
-                    : line);
+                    ? new Acl(entry.perms(), new AuthIdentity(DIGEST, identity.id().substring(0, colon) + ":x"))
+                    : entry);
         }
         return masked;
     }
@@ -105,26 +105,26 @@ final class AccessControl {
         return any;
     }
 
-    private static boolean valid(AuthIdentity identity) {
+    private static boolean isValid(AuthIdentity identity) {
         return switch (identity.scheme()) {
             case "world" -> identity.equals(AuthIdentity.ANYONE);
             case DIGEST -> identity.id().split(":", -1).length == 2;
-            case IP -> IpScheme.valid(identity.id());
+            case IP -> IpScheme.isValid(identity.id());
             default -> false;
         };
     }
 
     /** @param known the same identities, to look them up */
-    private static boolean fits(AuthIdentity wanted, List<AuthIdentity> identities, Collection<AuthIdentity> known) {
+    private static boolean matches(AuthIdentity wanted, List<AuthIdentity> identities, Collection<AuthIdentity> known) {
         return switch (wanted.scheme()) {
             case "world" -> wanted.equals(AuthIdentity.ANYONE);
             case DIGEST -> known.contains(wanted);
-            case IP -> comesFrom(wanted.id(), identities);
+            case IP -> matchesAddress(wanted.id(), identities);
             default -> false;
         };
     }
 
-    private static boolean comesFrom(String addresses, List<AuthIdentity> identities) {
+    private static boolean matchesAddress(String addresses, List<AuthIdentity> identities) {
         for (int i = 0; i < identities.size(); i++) {
             AuthIdentity identity = identities.get(i);
             if (identity.scheme().equals(IP) && IpScheme.matches(identity.id(), addresses)) {

@@ -30,7 +30,7 @@ public final class DataTree {
     /** An empty tree, before the founding entry. */
     public DataTree(WatchSink watchSink, FeatureLevels levels) {
         this(new TreeState(), watchSink, levels);
-        TxnApplier.plant(state);
+        TxnApplier.createSystemZnodes(state);
     }
 
     DataTree(TreeState state, WatchSink watchSink, FeatureLevels levels) {
@@ -66,7 +66,7 @@ public final class DataTree {
             state.undo();
             watches.discardChanges();
         } else {
-            state.settle();
+            state.commit();
             watches.fireChanges(zxid);
         }
         if (outcome instanceof Outcome.SessionClosed closed) {

@@ -9,7 +9,7 @@ final class IpScheme {
 
     private IpScheme() {}
 
-    static boolean valid(String expression) {
+    static boolean isValid(String expression) {
         byte[] network = address(addressPart(expression));
         return network != null && bits(expression, network.length * 8) >= 0;
     }

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * here.
  */
 final class MembershipRules {
-    private static final int MOST_IDS_SKIPPED = 1_000_000;
+    private static final int MAX_IDS_SKIPPED = 1_000_000;
 
     private final TreeState state;
     private final WatchManager watches;
@@ -36,77 +36,77 @@ final class MembershipRules {
         this.watches = watches;
     }
 
-    Outcome found(Command.Bootstrap found) {
+    Outcome bootstrap(Command.Bootstrap bootstrap) {
         if (state.membership != null) {
             return fail(ErrorCode.BAD_ARGUMENTS);
         }
-        state.sessions.setClusterKey(found.clusterKey());
-        state.clusterId = found.clusterId();
-        show(found.configuration(state.lastZxid));
+        state.sessions.setClusterKey(bootstrap.clusterKey());
+        state.clusterId = bootstrap.clusterId();
+        install(bootstrap.configuration(state.lastZxid));
         return new Outcome.Bootstrapped();
     }
 
     /** ZooKeeper looks at what is under way first, then at the version, then at the servers. */
     Outcome reconfig(Command.Reconfig reconfig, Txn txn) {
-        Membership present = present();
-        if (present.isChanging()) {
+        Membership current = current();
+        if (current.isChanging()) {
             return fail(ErrorCode.RECONFIG_IN_PROGRESS);
         }
-        Configuration configuration = present.configuration();
+        Configuration configuration = current.configuration();
         if (reconfig.fromVersion() != Command.ANY_VERSION && reconfig.fromVersion() != configuration.version()) {
             return fail(ErrorCode.BAD_VERSION);
         }
-        List<ConfigMember> wanted = wanted(reconfig, configuration);
-        if (wanted == null) {
+        List<ConfigMember> requested = requested(reconfig, configuration);
+        if (requested == null) {
             return fail(ErrorCode.BAD_ARGUMENTS);
         }
         byte[] node = state.znodes.node(configZnode());
         if (!state.acls.allows(Znode.acl(node), Acl.WRITE, txn.caller().identities())) {
             return fail(ErrorCode.NO_AUTH);
         }
-        return accept(txn, configuration.level(), wanted);
+        return accept(txn, configuration.level(), requested);
     }
 
     /** A level is raised by one, and never goes down again. */
     Outcome raiseLevel(Command.RaiseLevel raise, Txn txn) {
-        Membership present = present();
+        Membership current = current();
         if (!txn.caller().isSuper()) {
             return fail(ErrorCode.NO_AUTH);
         }
-        if (present.isChanging()) {
+        if (current.isChanging()) {
             return fail(ErrorCode.RECONFIG_IN_PROGRESS);
         }
-        if (raise.level() != present.configuration().level() + 1) {
+        if (raise.level() != current.configuration().level() + 1) {
             return fail(ErrorCode.BAD_ARGUMENTS);
         }
-        return accept(txn, raise.level(), present.configuration().members());
+        return accept(txn, raise.level(), current.configuration().members());
     }
 
-    private Outcome accept(Txn txn, int level, List<ConfigMember> wanted) {
-        PendingChange change = new PendingChange(state.lastZxid, txn.origin(), txn.seq(), level, wanted);
-        state.membership = new Membership(present().configuration(), 0, change);
+    private Outcome accept(Txn txn, int level, List<ConfigMember> requested) {
+        PendingChange change = new PendingChange(state.lastZxid, txn.origin(), txn.seq(), level, requested);
+        state.membership = new Membership(current().configuration(), 0, change);
         return new Outcome.ChangeAccepted();
     }
 
     /** Ids are used up by what is above them, so a mistyped one must not use up all. */
     private static boolean isNew(int id, int highestId) {
-        return id > highestId && id - highestId <= MOST_IDS_SKIPPED;
+        return id > highestId && id - highestId <= MAX_IDS_SKIPPED;
     }
 
     /** The members that are asked for; null when that can't be. A new one has an id above all that were ever given. */
-    private static @Nullable List<ConfigMember> wanted(Command.Reconfig reconfig, Configuration configuration) {
-        List<ConfigMember> wanted = new ArrayList<>();
+    private static @Nullable List<ConfigMember> requested(Command.Reconfig reconfig, Configuration configuration) {
+        List<ConfigMember> requested = new ArrayList<>();
         try {
             for (ServerLine line : lines(reconfig, configuration)) {
                 if (configuration.member(line.id()) == null && !isNew(line.id(), configuration.highestId())) {
                     return null;
                 }
-                wanted.add(new ConfigMember(line.id(), 0, !line.observer(), line.text()));
+                requested.add(new ConfigMember(line.id(), 0, !line.observer(), line.text()));
             }
         } catch (InvalidServerLineException e) {
             return null;
         }
-        return wanted;
+        return requested;
     }
 
     private static List<ServerLine> lines(Command.Reconfig reconfig, Configuration configuration)
@@ -115,59 +115,59 @@ final class MembershipRules {
         if (newMembers != null) {
             return ServerLines.parseAll(newMembers);
         }
-        List<ServerLine> present = new ArrayList<>();
+        List<ServerLine> current = new ArrayList<>();
         for (ConfigMember member : configuration.members()) {
-            present.add(ServerLine.parse(Integer.toString(member.id()), member.address()));
+            current.add(ServerLine.parse(Integer.toString(member.id()), member.address()));
         }
-        return ServerLines.applyChanges(present, reconfig.joining(), reconfig.leaving());
+        return ServerLines.applyChanges(current, reconfig.joining(), reconfig.leaving());
     }
 
     Outcome joint(Command.Joint joint) {
-        state.membership = new Membership(joint.configuration(), joint.change(), present().pending());
+        state.membership = new Membership(joint.configuration(), joint.change(), current().pending());
         return new Outcome.ChangeBegun();
     }
 
     Outcome finish(Command.Final done) {
-        PendingChange change = present().pending();
+        PendingChange change = current().pending();
         boolean own = change != null && change.zxid() == done.change();
-        show(done.configuration(state.lastZxid));
+        install(done.configuration(state.lastZxid));
         if (change == null || !own) {
-            state.membership = new Membership(present().configuration(), 0, change);
+            state.membership = new Membership(current().configuration(), 0, change);
             return new Outcome.Configured();
         }
         byte[] node = state.znodes.node(configZnode());
-        Outcome told = new Outcome.Reconfigured(Bytes.utf8(ConfigText.of(present().configuration())), Znode.stat(node));
-        return new Outcome.ChangeDone(change.origin(), change.seq(), told);
+        Outcome result = new Outcome.Reconfigured(Bytes.utf8(ConfigText.of(current().configuration())), Znode.stat(node));
+        return new Outcome.ChangeDone(change.origin(), change.seq(), result);
     }
 
     Outcome abandon(Command.Abandon abandon) {
-        PendingChange change = present().pending();
+        PendingChange change = current().pending();
         if (change == null || change.zxid() != abandon.change()) {
             return fail(ErrorCode.BAD_ARGUMENTS);
         }
-        state.membership = new Membership(present().configuration(), present().jointFor(), null);
+        state.membership = new Membership(current().configuration(), current().jointFor(), null);
         return new Outcome.ChangeDone(change.origin(), change.seq(), fail(abandon.error()));
     }
 
     /** A change that was under way may name members that are lost: it is made by nobody any more. */
     Outcome recover(Command.Recover recover) {
-        PendingChange change = present().pending();
-        show(recover.configuration(state.lastZxid));
+        PendingChange change = current().pending();
+        install(recover.configuration(state.lastZxid));
         return change == null
                 ? new Outcome.Configured()
                 : new Outcome.ChangeDone(change.origin(), change.seq(), fail(ErrorCode.NEW_CONFIG_NO_QUORUM));
     }
 
-    private Membership present() {
-        Membership present = state.membership;
-        if (present == null) {
+    private Membership current() {
+        Membership current = state.membership;
+        if (current == null) {
             throw new IllegalStateException("nothing is applied before the founding entry");
         }
-        return present;
+        return current;
     }
 
     /** Puts a configuration in force, and to where clients read it. */
-    private void show(Configuration configuration) {
+    private void install(Configuration configuration) {
         state.membership = new Membership(configuration, 0, null);
         int id = configZnode();
         long pathHash = state.znodes.foundHash();

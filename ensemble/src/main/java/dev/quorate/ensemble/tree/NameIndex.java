@@ -10,7 +10,7 @@ import java.util.Arrays;
  */
 final class NameIndex {
     private static final int SHARDS = 1024;
-    private static final int FIRST_CAPACITY = 8;
+    private static final int INITIAL_CAPACITY = 8;
     /** What all shards share until something is in them: most trees are small. */
     private static final long[] EMPTY = new long[1];
 
@@ -70,12 +70,12 @@ final class NameIndex {
             }
             slot = next(table, slot);
         }
-        close(table, slot);
+        deleteSlot(table, slot);
         sizes[shard]--;
     }
 
     /** Empties a slot and moves back what was pushed behind it. */
-    private static void close(long[] table, int emptied) {
+    private static void deleteSlot(long[] table, int emptied) {
         int hole = emptied;
         int slot = next(table, hole);
         while (table[slot] != 0) {
@@ -91,7 +91,7 @@ final class NameIndex {
     }
 
     private static long[] grow(long[] table) {
-        long[] larger = new long[Math.max(FIRST_CAPACITY, table.length + table.length / 2)];
+        long[] larger = new long[Math.max(INITIAL_CAPACITY, table.length + table.length / 2)];
         for (long entry : table) {
             if (entry != 0) {
                 put(larger, entry);

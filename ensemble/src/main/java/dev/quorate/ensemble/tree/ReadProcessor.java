@@ -36,13 +36,13 @@ final class ReadProcessor {
     private static final int PATH_BYTES = 64;
 
     /** A list of at least so many children is kept until the next one is asked for. */
-    private static final int LONG_LIST = 1000;
+    private static final int MIN_CACHED_CHILDREN = 1000;
 
     private final TreeState state;
     private final WatchManager watches;
-    private ChildNames longList = new ChildNames(0, Bytes.EMPTY);
-    private int longListOf = ZnodeTable.NONE;
-    private long longListPzxid;
+    private ChildNames cachedChildren = new ChildNames(0, Bytes.EMPTY);
+    private int cachedParentId = ZnodeTable.NONE;
+    private long cachedPzxid;
 
     ReadProcessor(TreeState state, WatchManager watches) {
         this.state = state;
@@ -56,7 +56,7 @@ final class ReadProcessor {
             case Request.GetAcl get -> getAcl(get, caller);
             case Request.GetEphemerals get -> getEphemerals(get, caller);
             case Request.GetAllChildrenNumber get -> getAllChildrenNumber(get, caller);
-            case Request.WhoAmI who -> new Response.WhoAmI(caller.identities());
+            case Request.WhoAmI whoAmI -> new Response.WhoAmI(caller.identities());
             case Request.MultiRead multi -> multiRead(multi, caller, limits);
             case Request.AddWatch add -> addWatch(add, caller, limits);
             case Request.RemoveWatches remove ->
@@ -79,11 +79,11 @@ final class ReadProcessor {
             return BAD_ARGUMENTS;
         }
         int id = find(exists.path());
-        if (id != ZnodeTable.NONE && !allowed(id, Acl.READ, caller)) {
+        if (id != ZnodeTable.NONE && !isAllowed(id, Acl.READ, caller)) {
             return NO_AUTH;
         }
         if (exists.watch()) {
-            if (!hasRoom(caller, exists.path(), limits)) {
+            if (!canAddWatch(caller, exists.path(), limits)) {
                 return TOO_MANY_WATCHES;
             }
             watches.watchData(caller, exists.path());
@@ -96,11 +96,11 @@ final class ReadProcessor {
         if (id == ZnodeTable.NONE) {
             return NO_NODE;
         }
-        if (!allowed(id, Acl.READ, caller)) {
+        if (!isAllowed(id, Acl.READ, caller)) {
             return NO_AUTH;
         }
         if (get.watch()) {
-            if (!hasRoom(caller, get.path(), limits)) {
+            if (!canAddWatch(caller, get.path(), limits)) {
                 return TOO_MANY_WATCHES;
             }
             watches.watchData(caller, get.path());
@@ -114,10 +114,10 @@ final class ReadProcessor {
         if (id == ZnodeTable.NONE) {
             return NO_NODE;
         }
-        if (!allowed(id, Acl.READ, caller)) {
+        if (!isAllowed(id, Acl.READ, caller)) {
             return NO_AUTH;
         }
-        if (get.watch() && !hasRoom(caller, get.path(), limits)) {
+        if (get.watch() && !canAddWatch(caller, get.path(), limits)) {
             return TOO_MANY_WATCHES;
         }
         ChildNames names = childNames(id, limits.maxReplyBytes());
@@ -132,7 +132,7 @@ final class ReadProcessor {
                 : new Response.Children(names);
     }
 
-    private boolean hasRoom(Caller caller, String path, ReadLimits limits) {
+    private boolean canAddWatch(Caller caller, String path, ReadLimits limits) {
         return watches.canAdd(caller.sessionId(), path, limits.maxWatchBytes());
     }
 
@@ -142,19 +142,19 @@ final class ReadProcessor {
     private @Nullable ChildNames childNames(int id, int maxBytes) {
         byte[] parent = state.znodes.node(id);
         int count = Znode.children(parent);
-        if (count < LONG_LIST) {
+        if (count < MIN_CACHED_CHILDREN) {
             return packNames(id, count, maxBytes);
         }
-        if (id != longListOf || Znode.pzxid(parent) != longListPzxid) {
+        if (id != cachedParentId || Znode.pzxid(parent) != cachedPzxid) {
             ChildNames names = packNames(id, count, maxBytes);
             if (names == null) {
                 return null;
             }
-            longList = names;
-            longListOf = id;
-            longListPzxid = Znode.pzxid(parent);
+            cachedChildren = names;
+            cachedParentId = id;
+            cachedPzxid = Znode.pzxid(parent);
         }
-        return longList.packed().length() > maxBytes ? null : longList;
+        return cachedChildren.packed().length() > maxBytes ? null : cachedChildren;
     }
 
     private @Nullable ChildNames packNames(int id, int count, int maxBytes) {
@@ -225,12 +225,12 @@ final class ReadProcessor {
         if (id == ZnodeTable.NONE) {
             return NO_NODE;
         }
-        if (!allowed(id, Acl.READ | Acl.ADMIN, caller)) {
+        if (!isAllowed(id, Acl.READ | Acl.ADMIN, caller)) {
             return NO_AUTH;
         }
         byte[] node = state.znodes.node(id);
         List<Acl> acl = state.acls.acl(Znode.acl(node));
-        List<Acl> shown = allowed(id, Acl.ADMIN, caller) ? acl : AccessControl.masked(acl);
+        List<Acl> shown = isAllowed(id, Acl.ADMIN, caller) ? acl : AccessControl.masked(acl);
         return new Response.AclResult(shown, Znode.stat(node));
     }
 
@@ -251,7 +251,7 @@ final class ReadProcessor {
         if (root == ZnodeTable.NONE) {
             return NO_NODE;
         }
-        if (!allowed(root, Acl.READ, caller)) {
+        if (!isAllowed(root, Acl.READ, caller)) {
             return NO_AUTH;
         }
         if (root == ZnodeTable.ROOT) {
@@ -305,7 +305,7 @@ final class ReadProcessor {
         if (!ZnodePaths.isValid(add.path())) {
             return BAD_ARGUMENTS;
         }
-        if (!hasRoom(caller, add.path(), limits)) {
+        if (!canAddWatch(caller, add.path(), limits)) {
             return TOO_MANY_WATCHES;
         }
         watches.watchPersistently(caller, add.path(), add.mode());
@@ -319,7 +319,7 @@ final class ReadProcessor {
             int id = find(path);
             if (id == ZnodeTable.NONE) {
                 watches.fireMissed(session, EventType.DELETED, path);
-            } else if (Znode.mzxid(state.znodes.node(id)) > set.relativeZxid() && allowed(id, Acl.READ, caller)) {
+            } else if (Znode.mzxid(state.znodes.node(id)) > set.relativeZxid() && isAllowed(id, Acl.READ, caller)) {
                 watches.fireMissed(session, EventType.DATA_CHANGED, path);
             } else {
                 watches.watchData(caller, path);
@@ -327,7 +327,7 @@ final class ReadProcessor {
         }
         for (String path : set.exist()) {
             int id = find(path);
-            if (id != ZnodeTable.NONE && allowed(id, Acl.READ, caller)) {
+            if (id != ZnodeTable.NONE && isAllowed(id, Acl.READ, caller)) {
                 watches.fireMissed(session, EventType.CREATED, path);
             } else {
                 watches.watchData(caller, path);
@@ -337,7 +337,7 @@ final class ReadProcessor {
             int id = find(path);
             if (id == ZnodeTable.NONE) {
                 watches.fireMissed(session, EventType.DELETED, path);
-            } else if (Znode.pzxid(state.znodes.node(id)) > set.relativeZxid() && allowed(id, Acl.READ, caller)) {
+            } else if (Znode.pzxid(state.znodes.node(id)) > set.relativeZxid() && isAllowed(id, Acl.READ, caller)) {
                 watches.fireMissed(session, EventType.CHILDREN_CHANGED, path);
             } else {
                 watches.watchChildren(caller, path);
@@ -357,7 +357,7 @@ final class ReadProcessor {
         return state.znodes.find(bytes, bytes.length);
     }
 
-    private boolean allowed(int id, int perm, Caller caller) {
+    private boolean isAllowed(int id, int perm, Caller caller) {
         return state.acls.allows(Znode.acl(state.znodes.node(id)), perm, caller.identities());
     }
 }

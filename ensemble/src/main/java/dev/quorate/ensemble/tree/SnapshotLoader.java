@@ -66,7 +66,7 @@ public final class SnapshotLoader {
         require(linker.linked == state.znodes.count(),
                 (state.znodes.count() - linker.linked) + " znodes have no parent");
         state.znodes.releaseUnused();
-        state.settle();
+        state.commit();
         require(state.digest() == first.digest(), "the digest of the snapshot is 0x" + Long.toHexString(first.digest())
                 + " and that of its records 0x" + Long.toHexString(state.digest()));
         return new DataTree(state, watchSink, levels);
@@ -149,7 +149,7 @@ public final class SnapshotLoader {
             }
             Znode.setChildren(node, Znode.createdChildren(node), children, Znode.pzxid(node));
         }
-        state.entered(id, node, pathHash);
+        state.register(id, node, pathHash);
     }
 
     private static void require(boolean condition, String message) {

@@ -58,7 +58,7 @@ final class SnapshotWalk {
     }
 
     /** This znode is about to change or to go. */
-    void changing(int id) {
+    void beforeChange(int id) {
         if (id >= cursor && id < limit && !isDone(id)) {
             emit(id);
             setDone(id);
@@ -66,7 +66,7 @@ final class SnapshotWalk {
     }
 
     /** This znode is younger than the snapshot. */
-    void added(int id) {
+    void onAdded(int id) {
         if (id < limit) {
             setDone(id);
         }
@@ -76,7 +76,7 @@ final class SnapshotWalk {
         byte[] node = state.znodes.node(id);
         sink.record(new SnapshotRecord.Znode(id, state.znodes.parent(id), Znode.name(node), Znode.czxid(node),
                 Znode.mzxid(node), Znode.pzxid(node), Znode.ctimeMs(node), Znode.mtimeMs(node), Znode.version(node),
-                Znode.createdChildren(node), Znode.aversion(node), Znode.owner(node), Znode.container(node),
+                Znode.createdChildren(node), Znode.aversion(node), Znode.owner(node), Znode.isContainer(node),
                 state.acls.acl(Znode.acl(node)), Znode.data(node)));
     }
 

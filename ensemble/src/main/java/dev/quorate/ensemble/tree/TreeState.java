@@ -70,12 +70,12 @@ final class TreeState {
     }
 
     /** The entry is done: its changes stay. */
-    void settle() {
+    void commit() {
         journal.clear();
         acls.dropUnused();
     }
 
-    /** Takes back all changes to znodes since the last {@link #settle}. */
+    /** Takes back all changes to znodes since the last {@link #commit}. */
     void undo() {
         List<Undo> undone = new ArrayList<>(journal);
         for (int i = undone.size() - 1; i >= 0; i--) {
@@ -90,27 +90,27 @@ final class TreeState {
                         counted.pzxid(), counted.pathHash());
             }
         }
-        settle();
+        commit();
     }
 
     /** Adds a znode; the parent's counters are the caller's to change. */
     void add(int parent, byte[] node, long pathHash) {
         int id = znodes.add(parent, node);
-        entered(id, node, pathHash);
+        register(id, node, pathHash);
         journal.add(new Undo.Added(id, pathHash));
         if (snapshot != null) {
-            snapshot.added(id);
+            snapshot.onAdded(id);
         }
     }
 
     /** Puts a znode under a number of its own. */
     private void place(int id, int parent, byte[] node, long pathHash) {
         znodes.place(id, parent, node);
-        entered(id, node, pathHash);
+        register(id, node, pathHash);
     }
 
     /** A znode of a snapshot was placed and is reachable: counts it in. */
-    void entered(int id, byte[] node, long pathHash) {
+    void register(int id, byte[] node, long pathHash) {
         int acl = Znode.acl(node);
         acls.retain(acl);
         contentBytes += Znode.contentBytes(node);
@@ -118,13 +118,13 @@ final class TreeState {
         if (Znode.owner(node) != 0) {
             sessions.addEphemeral(Znode.owner(node), znodes.path(id));
         }
-        if (Znode.container(node)) {
+        if (Znode.isContainer(node)) {
             containers.add(id);
         }
     }
 
     void remove(int id, long pathHash) {
-        changing(id);
+        beforeChange(id);
         byte[] node = znodes.node(id);
         int acl = Znode.acl(node);
         contentBytes -= Znode.contentBytes(node);
@@ -133,7 +133,7 @@ final class TreeState {
         if (Znode.owner(node) != 0) {
             sessions.removeEphemeral(Znode.owner(node), znodes.path(id));
         }
-        if (Znode.container(node)) {
+        if (Znode.isContainer(node)) {
             containers.remove(id);
         }
         journal.add(new Undo.Removed(id, znodes.parent(id), node, pathHash));
@@ -142,7 +142,7 @@ final class TreeState {
 
     /** Gives a znode other data or another access list. */
     void replace(int id, byte[] node, long pathHash) {
-        changing(id);
+        beforeChange(id);
         byte[] before = znodes.node(id);
         acls.retain(Znode.acl(node));
         contentBytes += Znode.contentBytes(node) - Znode.contentBytes(before);
@@ -155,7 +155,7 @@ final class TreeState {
 
     /** Sets what a znode knows of its children. */
     void setChildren(int id, int created, int count, long pzxid, long pathHash) {
-        changing(id);
+        beforeChange(id);
         byte[] node = znodes.node(id);
         journal.add(new Undo.ChildrenCounted(id, Znode.createdChildren(node), Znode.children(node),
                 Znode.pzxid(node), pathHash));
@@ -168,9 +168,9 @@ final class TreeState {
         znodeDigest += Znode.childrenHash(node, pathHash);
     }
 
-    private void changing(int id) {
+    private void beforeChange(int id) {
         if (snapshot != null) {
-            snapshot.changing(id);
+            snapshot.beforeChange(id);
         }
     }
 }

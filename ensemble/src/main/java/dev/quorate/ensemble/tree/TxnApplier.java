@@ -34,17 +34,17 @@ final class TxnApplier {
     }
 
     /** The znodes that every tree begins with. */
-    static void plant(TreeState state) {
-        Bytes nothing = Bytes.EMPTY;
-        state.add(ZnodeTable.NONE, Znode.create(0, 0, nothing, nothing, AclTable.OPEN, 0, false), Hash.ROOT);
+    static void createSystemZnodes(TreeState state) {
+        Bytes empty = Bytes.EMPTY;
+        state.add(ZnodeTable.NONE, Znode.create(0, 0, empty, empty, AclTable.OPEN, 0, false), Hash.ROOT);
         int readOnly = state.acls.intern(Acl.READ_ONLY);
-        plant(state, ZnodePaths.ZOOKEEPER, readOnly);
-        plant(state, ZnodePaths.CONFIG, readOnly);
-        plant(state, ZnodePaths.QUOTA, AclTable.OPEN);
-        state.settle();
+        createSystemZnodes(state, ZnodePaths.ZOOKEEPER, readOnly);
+        createSystemZnodes(state, ZnodePaths.CONFIG, readOnly);
+        createSystemZnodes(state, ZnodePaths.QUOTA, AclTable.OPEN);
+        state.commit();
     }
 
-    private static void plant(TreeState state, String path, int acl) {
+    private static void createSystemZnodes(TreeState state, String path, int acl) {
         byte[] bytes = path.getBytes(StandardCharsets.UTF_8);
         int nameAt = path.lastIndexOf('/') + 1;
         int parent = state.znodes.find(bytes, Math.max(1, nameAt - 1));
@@ -61,7 +61,7 @@ final class TxnApplier {
             return fail(ErrorCode.SYSTEM_ERROR);
         }
         return switch (txn.command()) {
-            case Command.Bootstrap found -> membership.found(found);
+            case Command.Bootstrap found -> membership.bootstrap(found);
             case Command.CreateSession create -> createSession(create, txn.origin());
             case Command.AttachSession attach -> attachSession(attach, txn.origin());
             case Command.CloseSession close -> closeSession(close, txn.origin());
@@ -85,7 +85,7 @@ final class TxnApplier {
             }
             case Command.Op op -> {
                 ErrorCode error = sessionError(txn.origin());
-                yield error != null ? fail(error) : operate(op);
+                yield error != null ? fail(error) : applyOp(op);
             }
             case Command.SetAcl set -> {
                 ErrorCode error = sessionError(txn.origin());
@@ -158,7 +158,7 @@ final class TxnApplier {
         if (Znode.children(node) > 0) {
             return fail(ErrorCode.NOT_EMPTY);
         }
-        if (!Znode.container(node)) {
+        if (!Znode.isContainer(node)) {
             return fail(ErrorCode.BAD_VERSION);
         }
         remove(path, slash, target);
@@ -168,7 +168,7 @@ final class TxnApplier {
     private Outcome multi(Command.Multi multi) {
         List<Outcome> results = new ArrayList<>(multi.ops().size());
         for (int i = 0; i < multi.ops().size(); i++) {
-            Outcome result = operate(multi.ops().get(i));
+            Outcome result = applyOp(multi.ops().get(i));
             if (result instanceof Outcome.Failed failed) {
                 return multiFailed(multi.ops().size(), i, failed.error());
             }
@@ -185,7 +185,7 @@ final class TxnApplier {
         return new Outcome.MultiFailed(errors);
     }
 
-    private Outcome operate(Command.Op op) {
+    private Outcome applyOp(Command.Op op) {
         return switch (op) {
             case Command.Create create -> create(create);
             case Command.Delete delete -> delete(delete);
@@ -196,31 +196,31 @@ final class TxnApplier {
 
     private Outcome create(Command.Create create) {
         CreateMode mode = create.mode();
-        String asked = create.path();
-        if (mode.hasTtl() || ZnodePaths.isQuotaPath(asked)) {
+        String requested = create.path();
+        if (mode.hasTtl() || ZnodePaths.isQuotaPath(requested)) {
             return fail(ErrorCode.UNIMPLEMENTED);
         }
-        int slash = asked.lastIndexOf('/');
-        if (slash < 0 || asked.length() > ZnodePaths.MAX_LENGTH || asked.indexOf('\0') >= 0) {
+        int slash = requested.lastIndexOf('/');
+        if (slash < 0 || requested.length() > ZnodePaths.MAX_LENGTH || requested.indexOf('\0') >= 0) {
             return fail(ErrorCode.BAD_ARGUMENTS);
         }
         List<Acl> acl = AccessControl.resolve(create.acl(), caller.identities());
         if (acl == null) {
             return fail(ErrorCode.INVALID_ACL);
         }
-        byte[] bytes = asked.getBytes(StandardCharsets.UTF_8);
+        byte[] bytes = requested.getBytes(StandardCharsets.UTF_8);
         int parent = state.znodes.find(bytes, lastSlash(bytes));
         long parentHash = state.znodes.foundHash();
         if (parent == ZnodeTable.NONE) {
             return fail(ErrorCode.NO_NODE);
         }
         byte[] parentNode = state.znodes.node(parent);
-        if (!allowed(parentNode, Acl.CREATE)) {
+        if (!isAllowed(parentNode, Acl.CREATE)) {
             return fail(ErrorCode.NO_AUTH);
         }
-        String path = asked;
+        String path = requested;
         if (mode.isSequential()) {
-            path = asked + sequence(Znode.createdChildren(parentNode));
+            path = requested + sequence(Znode.createdChildren(parentNode));
             bytes = path.getBytes(StandardCharsets.UTF_8);
         }
         if (!ZnodePaths.isValid(path)) {
@@ -259,7 +259,7 @@ final class TxnApplier {
         if (target == null) {
             return fail(ErrorCode.NO_NODE);
         }
-        if (!allowed(state.znodes.node(target.parent()), Acl.DELETE)) {
+        if (!isAllowed(state.znodes.node(target.parent()), Acl.DELETE)) {
             return fail(ErrorCode.NO_AUTH);
         }
         if (target.id() == ZnodeTable.NONE) {
@@ -283,7 +283,7 @@ final class TxnApplier {
         }
         long pathHash = state.znodes.foundHash();
         byte[] node = state.znodes.node(id);
-        if (!allowed(node, Acl.WRITE)) {
+        if (!isAllowed(node, Acl.WRITE)) {
             return fail(ErrorCode.NO_AUTH);
         }
         if (set.version() != Command.ANY_VERSION && set.version() != Znode.version(node)) {
@@ -311,7 +311,7 @@ final class TxnApplier {
         }
         long pathHash = state.znodes.foundHash();
         byte[] node = state.znodes.node(id);
-        if (!allowed(node, Acl.ADMIN)) {
+        if (!isAllowed(node, Acl.ADMIN)) {
             return fail(ErrorCode.NO_AUTH);
         }
         if (set.version() != Command.ANY_VERSION && set.version() != Znode.aversion(node)) {
@@ -328,7 +328,7 @@ final class TxnApplier {
             return fail(ZnodePaths.isValid(check.path()) ? ErrorCode.NO_NODE : ErrorCode.BAD_ARGUMENTS);
         }
         byte[] node = state.znodes.node(id);
-        if (!allowed(node, Acl.READ)) {
+        if (!isAllowed(node, Acl.READ)) {
             return fail(ErrorCode.NO_AUTH);
         }
         if (check.version() != Command.ANY_VERSION && check.version() != Znode.version(node)) {
@@ -372,7 +372,7 @@ final class TxnApplier {
         return bytes.length == 0 ? ZnodeTable.NONE : state.znodes.find(bytes, bytes.length);
     }
 
-    private boolean allowed(byte[] node, int perm) {
+    private boolean isAllowed(byte[] node, int perm) {
         return state.acls.allows(Znode.acl(node), perm, caller.identities());
     }
 

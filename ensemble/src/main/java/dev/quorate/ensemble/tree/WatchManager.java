@@ -141,8 +141,8 @@ final class WatchManager {
 
     /** Clears away some of what sessions that were removed have left; it does not count any more. */
     void purgeRemoved(int atMost) {
-        data.clear(atMost);
-        child.clear(atMost);
+        data.purgeRemoved(atMost);
+        child.purgeRemoved(atMost);
     }
 
     /** What a session proved to be by now; noted only for sessions that watch something. */
@@ -174,6 +174,6 @@ final class WatchManager {
 
     private boolean mayRead(long session, List<Acl> acl) {
         return acl.equals(Acl.OPEN)
-                || AccessControl.allowed(acl, Acl.READ, identities.getOrDefault(session, List.of()));
+                || AccessControl.isAllowed(acl, Acl.READ, identities.getOrDefault(session, List.of()));
     }
 }

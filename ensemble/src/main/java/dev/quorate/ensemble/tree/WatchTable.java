@@ -28,7 +28,7 @@ final class WatchTable {
     private final List<Map<String, Map<Watcher, Integer>>> byPath = new ArrayList<>(SHARDS);
     private final TreeMap<Long, Watcher> bySession = new TreeMap<>();
     /** Those whose watches are still in the table of paths, and count no more. */
-    private final ArrayDeque<Watcher> gone = new ArrayDeque<>();
+    private final ArrayDeque<Watcher> removed = new ArrayDeque<>();
     /** The hashes of paths that somebody watches recursively, and how often. */
     private final Map<Integer, Integer> recursive = new HashMap<>();
     private int size;
@@ -38,7 +38,7 @@ final class WatchTable {
         final long session;
         final TreeMap<String, Integer> paths = new TreeMap<>();
         long bytes;
-        boolean isGone;
+        boolean isRemoved;
 
         Watcher(long session) {
             this.session = session;
@@ -87,23 +87,23 @@ final class WatchTable {
         return ReadLimits.BYTES_PER_WATCH + path.length();
     }
 
-    /** From now on none of its watches counts; {@link #clear} takes them away. */
+    /** From now on none of its watches counts; {@link #purgeRemoved} takes them away. */
     void removeSession(long session) {
         Watcher watcher = bySession.remove(session);
         if (watcher != null) {
-            watcher.isGone = true;
+            watcher.isRemoved = true;
             size -= watcher.paths.size();
-            gone.add(watcher);
+            removed.add(watcher);
         }
     }
 
     /** Clears away up to so many watches of sessions that were removed: a session may have a hundred thousand. */
-    void clear(int atMost) {
-        for (int left = atMost; left > 0 && !gone.isEmpty(); left--) {
-            Watcher watcher = gone.getFirst();
+    void purgeRemoved(int atMost) {
+        for (int left = atMost; left > 0 && !removed.isEmpty(); left--) {
+            Watcher watcher = removed.getFirst();
             Map.Entry<String, Integer> first = watcher.paths.pollFirstEntry();
             if (first == null) {
-                gone.removeFirst();
+                removed.removeFirst();
             } else {
                 countRecursive(first.getKey(), first.getValue(), 0);
                 removeFromPath(watcher, first.getKey());
@@ -125,7 +125,7 @@ final class WatchTable {
         Set<Long> fired = new LinkedHashSet<>();
         if (watchers != null) {
             for (Watcher watcher : List.copyOf(watchers.keySet())) {
-                if (!watcher.isGone) {
+                if (!watcher.isRemoved) {
                     fired.add(watcher.session);
                     remove(watcher.session, path, ONE_SHOT);
                 }
@@ -154,7 +154,7 @@ final class WatchTable {
         Map<Watcher, Integer> watchers = shard(path).get(path);
         if (watchers != null) {
             watchers.forEach((watcher, modes) -> {
-                if (!watcher.isGone && (modes & RECURSIVE) != 0) {
+                if (!watcher.isRemoved && (modes & RECURSIVE) != 0) {
                     fired.add(watcher.session);
                 }
             });

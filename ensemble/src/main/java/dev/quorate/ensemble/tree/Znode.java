@@ -179,7 +179,7 @@ final class Znode {
         return (node[0] & EPHEMERAL) == 0 ? 0 : (long) LONG.get(node, at(node, EPHEMERAL));
     }
 
-    static boolean container(byte[] node) {
+    static boolean isContainer(byte[] node) {
         return (node[0] & CONTAINER) != 0;
     }
 
@@ -205,7 +205,7 @@ final class Znode {
                 : (low & 0x7F) | ((middle & 0x7F) << 7) | (node[at + 2] << 14);
     }
 
-    static boolean named(byte[] node, byte[] path, int from, int to) {
+    static boolean hasName(byte[] node, byte[] path, int from, int to) {
         int length = nameLength(node);
         if (length != to - from) {
             return false;

@@ -115,7 +115,7 @@ final class ZnodeTable {
             if (id == -2) {
                 return NONE;
             }
-            if (id >= 0 && link(id, PARENT) == parent && Znode.named(node(id), path, from, to)) {
+            if (id >= 0 && link(id, PARENT) == parent && Znode.hasName(node(id), path, from, to)) {
                 return id;
             }
             slot = NameIndex.next(table, slot);

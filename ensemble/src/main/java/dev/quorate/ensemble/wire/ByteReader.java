@@ -31,7 +31,7 @@ final class ByteReader {
     }
 
     byte readByte() throws MalformedPacketException {
-        need(1, "a byte");
+        require(1, "a byte");
         return array[at++];
     }
 
@@ -41,14 +41,14 @@ final class ByteReader {
     }
 
     int readInt() throws MalformedPacketException {
-        need(4, "an int");
+        require(4, "an int");
         int value = (int) INT.get(array, at);
         at += 4;
         return value;
     }
 
     long readLong() throws MalformedPacketException {
-        need(8, "a long");
+        require(8, "a long");
         long value = (long) LONG.get(array, at);
         at += 8;
         return value;
@@ -66,14 +66,14 @@ final class ByteReader {
     }
 
     private Bytes slice(int length) throws MalformedPacketException {
-        need(length, "bytes");
+        require(length, "bytes");
         at += length;
         return new Bytes(array, at - length, length);
     }
 
     String readString() throws MalformedPacketException {
         int length = readInt();
-        need(length, "a text");
+        require(length, "a text");
         at += length;
         return new String(array, at - length, length, StandardCharsets.UTF_8);
     }
@@ -87,11 +87,11 @@ final class ByteReader {
     /** A list of texts; a missing one is empty. */
     List<String> readStrings() throws MalformedPacketException {
         int count = readCountOrNone(4);
-        List<String> texts = new ArrayList<>(count);
+        List<String> strings = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
-            texts.add(readString());
+            strings.add(readString());
         }
-        return texts;
+        return strings;
     }
 
     /** ZooKeeper takes {@code auth} without an id: it means whoever asks, so none is looked at. */
@@ -103,11 +103,11 @@ final class ByteReader {
     /**
      * The number of elements of a list.
      *
-     * @param leastBytes what each of them takes at least
+     * @param minElementBytes what each of them takes at least
      */
-    int readCount(int leastBytes) throws MalformedPacketException {
+    int readCount(int minElementBytes) throws MalformedPacketException {
         int count = readInt();
-        if (count < 0 || count > remaining() / leastBytes) {
+        if (count < 0 || count > remaining() / minElementBytes) {
             throw new MalformedPacketException(count + " elements can't be in the " + remaining() + " bytes left");
         }
         return count;
@@ -122,12 +122,12 @@ final class ByteReader {
         return readAcl(readCountOrNone(12));
     }
 
-    private int readCountOrNone(int leastBytes) throws MalformedPacketException {
+    private int readCountOrNone(int minElementBytes) throws MalformedPacketException {
         if (remaining() >= 4 && (int) INT.get(array, at) == -1) {
             at += 4;
             return 0;
         }
-        return readCount(leastBytes);
+        return readCount(minElementBytes);
     }
 
     private List<Acl> readAcl(int count) throws MalformedPacketException {
@@ -138,7 +138,7 @@ final class ByteReader {
         return acl;
     }
 
-    private void need(int length, String what) throws MalformedPacketException {
+    private void require(int length, String what) throws MalformedPacketException {
         if (length < 0 || length > end - at) {
             throw new MalformedPacketException(what + " of " + length + " bytes at byte " + at + " of " + end);
         }

@@ -14,13 +14,13 @@ import java.util.function.ToIntFunction;
  * Length and checksum of a frame belong to the transport.
  */
 public final class PeerCodec {
-    private static final int FOUNDING_MEMBER_BYTES = 12;
+    private static final int INITIAL_MEMBER_BYTES = 12;
     private static final int ENTRY_HEADER_BYTES = 20;
 
     /** What a message is; the code, which is also its place here, is its first byte. */
     private enum Kind {
-        FOUNDING_PROPOSAL(0),
-        FOUNDING_SET(1),
+        BOOTSTRAP_PROPOSAL(0),
+        INITIAL_MEMBERS(1),
         BALLOT(2),
         LOYAL(3),
         LEAD(4),
@@ -80,8 +80,8 @@ public final class PeerCodec {
             case Message.Forward m -> 16 + sum(m.payloads(), p -> Integer.BYTES + p.size());
             case Message.Touch m -> 16 + m.sessions().length * Long.BYTES;
             case Message.SnapshotChunk m -> 32 + m.bytes().size();
-            case Message.BootstrapProposal m -> 16 + m.members().size() * FOUNDING_MEMBER_BYTES;
-            case Message.InitialMembers m -> 16 + m.members().size() * FOUNDING_MEMBER_BYTES;
+            case Message.BootstrapProposal m -> 16 + m.members().size() * INITIAL_MEMBER_BYTES;
+            case Message.InitialMembers m -> 16 + m.members().size() * INITIAL_MEMBER_BYTES;
             case Message.Ballot m -> 32 + m.heard().size() * Integer.BYTES;
             case Message.Protocol unused -> 48;
             case Message.Shell unused -> 32;
@@ -98,8 +98,8 @@ public final class PeerCodec {
 
     private static void encodeProtocol(Message.Protocol message, ByteBuf out) {
         switch (message) {
-            case Message.BootstrapProposal m -> writeMembers(Kind.FOUNDING_PROPOSAL, m.members(), out);
-            case Message.InitialMembers m -> writeMembers(Kind.FOUNDING_SET, m.members(), out);
+            case Message.BootstrapProposal m -> writeMembers(Kind.BOOTSTRAP_PROPOSAL, m.members(), out);
+            case Message.InitialMembers m -> writeMembers(Kind.INITIAL_MEMBERS, m.members(), out);
             case Message.Ballot m -> writeBallot(m, out);
             case Message.HasLeader m -> begin(Kind.LOYAL, out).writeInt(m.leader()).writeLong(m.epoch());
             case Message.Lead m ->
@@ -208,8 +208,8 @@ public final class PeerCodec {
 
     private static Message decode(Kind kind, PeerReader in) throws MalformedPacketException {
         return switch (kind) {
-            case FOUNDING_PROPOSAL -> new Message.BootstrapProposal(members(in));
-            case FOUNDING_SET -> new Message.InitialMembers(members(in));
+            case BOOTSTRAP_PROPOSAL -> new Message.BootstrapProposal(members(in));
+            case INITIAL_MEMBERS -> new Message.InitialMembers(members(in));
             case BALLOT ->
                 new Message.Ballot(in.i64(), in.i64(), in.bool(), in.i32(), in.list(Integer.BYTES, PeerReader::i32));
             case LOYAL -> new Message.HasLeader(in.i32(), in.i64());
@@ -244,7 +244,7 @@ public final class PeerCodec {
     }
 
     private static List<InitialMember> members(PeerReader in) throws MalformedPacketException {
-        return in.list(FOUNDING_MEMBER_BYTES, r -> new InitialMember(r.i32(), r.i64()));
+        return in.list(INITIAL_MEMBER_BYTES, r -> new InitialMember(r.i32(), r.i64()));
     }
 
     private static Entry entry(PeerReader in) throws MalformedPacketException {

@@ -20,7 +20,7 @@ final class PeerReader {
     }
 
     int u8() throws MalformedPacketException {
-        need(1);
+        require(1);
         return in.readUnsignedByte();
     }
 
@@ -33,12 +33,12 @@ final class PeerReader {
     }
 
     int i32() throws MalformedPacketException {
-        need(Integer.BYTES);
+        require(Integer.BYTES);
         return in.readInt();
     }
 
     long i64() throws MalformedPacketException {
-        need(Long.BYTES);
+        require(Long.BYTES);
         return in.readLong();
     }
 
@@ -81,7 +81,7 @@ final class PeerReader {
         return count;
     }
 
-    private void need(int bytes) throws MalformedPacketException {
+    private void require(int bytes) throws MalformedPacketException {
         if (in.readableBytes() < bytes) {
             throw new MalformedPacketException("a peer's message ends too early: " + bytes + " more bytes were expected, "
                     + in.readableBytes() + " are there");

@@ -40,7 +40,7 @@ public final class TxnCodec {
     private static final int SESSION_AT = 29;
     private static final int HEADER_BYTES = 37;
 
-    private static final int FOUND = 1;
+    private static final int BOOTSTRAP = 1;
     private static final int CREATE = 2;
     private static final int DELETE = 3;
     private static final int SET_DATA = 4;
@@ -130,7 +130,7 @@ public final class TxnCodec {
         }
         try {
             return switch (decode(entry.payload()).command()) {
-                case Command.Bootstrap found -> found.configuration(entry.zxid());
+                case Command.Bootstrap bootstrap -> bootstrap.configuration(entry.zxid());
                 case Command.Joint joint -> joint.configuration();
                 case Command.Final done -> done.configuration(entry.zxid());
                 case Command.Recover recover -> recover.configuration(entry.zxid());
@@ -234,12 +234,12 @@ public final class TxnCodec {
                 out.writeInt(recover.highestId());
                 ConfigurationCodec.writeMembers(recover.members(), out);
             }
-            case Command.Bootstrap found -> {
-                out.writeByte(FOUND);
-                out.writeInt(found.level());
-                out.writeString(found.clusterId());
-                out.writeBytes(found.clusterKey());
-                ConfigurationCodec.writeMembers(found.members(), out);
+            case Command.Bootstrap bootstrap -> {
+                out.writeByte(BOOTSTRAP);
+                out.writeInt(bootstrap.level());
+                out.writeString(bootstrap.clusterId());
+                out.writeBytes(bootstrap.clusterKey());
+                ConfigurationCodec.writeMembers(bootstrap.members(), out);
             }
         }
     }
@@ -284,7 +284,7 @@ public final class TxnCodec {
     private static Command readCommand(ByteReader in) throws MalformedPacketException {
         int type = in.readByte();
         return switch (type) {
-            case FOUND -> new Command.Bootstrap(in.readInt(), in.readString(), in.readBytes(),
+            case BOOTSTRAP -> new Command.Bootstrap(in.readInt(), in.readString(), in.readBytes(),
                     ConfigurationCodec.readMembers(in));
             case SET_ACL -> new Command.SetAcl(in.readString(), in.readAcl(), in.readInt());
             case CREATE_SESSION -> new Command.CreateSession(in.readInt());

@@ -37,7 +37,7 @@ class BadSectorTest {
         assertThat(segments).hasSizeGreaterThan(1);
         for (String path : segments.subList(0, segments.size() - 1)) {
             FakeDisk bad = disk.copy();
-            bad.spoil(path, 5000);
+            bad.makeUnreadable(path, 5000);
             StorageRig rig = open(bad);
             assertThat(rig.lost()).isNull();
             assertThat(rig.holes()).as(path).isNotEmpty();
@@ -54,8 +54,8 @@ class BadSectorTest {
     void theFirstAndTheLastPageOfAFileAreNotTheWholeDisk() {
         open(disk).appendEach(WRITTEN).idle();
         String path = files("/log-0").getFirst();
-        disk.spoil(path, 0);
-        disk.spoil(path, 12_288);
+        disk.makeUnreadable(path, 0);
+        disk.makeUnreadable(path, 12_288);
         StorageRig rig = open(disk);
         assertThat(rig.lost()).isNull();
         assertThat(rig.holes()).isNotEmpty();
@@ -64,17 +64,17 @@ class BadSectorTest {
     @Test
     void atTheEndOfTheLogSomethingAcknowledgedMayBeThere() {
         open(disk).appendEach(WRITTEN).idle();
-        disk.spoil(files("/log-0").getLast(), 600);
+        disk.makeUnreadable(files("/log-0").getLast(), 600);
         assertThatThrownBy(() -> open(disk)).hasMessageContaining("Input/output error");
     }
 
     @Test
     void behindTheEndOfTheLogNothingWas() {
-        var roomy = StorageRig.settings("cluster", "", false,
+        var largeSegments = StorageRig.settings("cluster", "", false,
                 new StorageSettings.Limits(1 << 20, 1 << 18, 4096, 64 << 10, 3, 0, 0));
-        new StorageRig(disk, roomy).appendEach(WRITTEN).idle();
-        disk.spoil(files("/log-0").getLast(), (1 << 18) - 1);
-        StorageRig again = new StorageRig(disk, roomy).load();
+        new StorageRig(disk, largeSegments).appendEach(WRITTEN).idle();
+        disk.makeUnreadable(files("/log-0").getLast(), (1 << 18) - 1);
+        StorageRig again = new StorageRig(disk, largeSegments).load();
         assertThat(again.holes()).isEmpty();
         assertThat(again.loaded).isEqualTo(WRITTEN);
     }
@@ -84,12 +84,12 @@ class BadSectorTest {
         open(disk).appendEach(WRITTEN).takeSnapshot(Zxid.of(1, 10), "first").takeSnapshot(Zxid.of(1, 30), "second")
                 .idle();
         List<String> snapshots = files("/snapshot-");
-        disk.spoil(snapshots.getLast(), 0);
+        disk.makeUnreadable(snapshots.getLast(), 0);
         StorageRig again = open(disk).load();
         assertThat(again.snapshot()).startsWith("first");
         assertThat(again.loadedZxid).isEqualTo(Zxid.of(1, 60));
         disk.restart();
-        disk.spoil(snapshots.getFirst(), 0);
+        disk.makeUnreadable(snapshots.getFirst(), 0);
         assertThatThrownBy(() -> open(disk)).as("the disk may be well again later")
                 .hasMessageContaining("Input/output error");
     }
@@ -98,7 +98,7 @@ class BadSectorTest {
     void anOlderSnapshotTakesThePlaceOfABadOne() {
         open(disk).appendEach(WRITTEN).takeSnapshot(Zxid.of(1, 10), "first" + LARGE)
                 .takeSnapshot(Zxid.of(1, 30), "second" + LARGE).idle();
-        disk.spoil(files("/snapshot-").getLast(), 5000);
+        disk.makeUnreadable(files("/snapshot-").getLast(), 5000);
         StorageRig again = open(disk).load();
         assertThat(again.snapshot()).startsWith("first");
         assertThat(again.loadedZxid).isEqualTo(Zxid.of(1, 60));
@@ -110,12 +110,12 @@ class BadSectorTest {
         open(disk).appendEach(WRITTEN).idle();
         for (String path : files("data/epoch")) {
             FakeDisk bad = disk.copy();
-            bad.spoil(path, 0);
+            bad.makeUnreadable(path, 0);
             for (int start = 0; start < 2; start++) {
                 assertThat(open(bad).load().loaded).isEqualTo(WRITTEN);
                 bad.restart();
             }
-            files("data/epoch").forEach(each -> bad.spoil(each, 0));
+            files("data/epoch").forEach(each -> bad.makeUnreadable(each, 0));
             assertThatThrownBy(() -> open(bad)).as("the disk may be well again later")
                     .hasMessageContaining("Input/output error");
         }

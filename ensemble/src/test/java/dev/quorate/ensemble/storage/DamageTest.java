@@ -43,8 +43,8 @@ class DamageTest {
 
     /** How a member came out of a damaged disk. */
     private enum Outcome {
-        WHOLE,
-        REFILLED,
+        INTACT,
+        REPAIRED,
         LOST
     }
 
@@ -65,7 +65,7 @@ class DamageTest {
         }
         if (rig.holes().isEmpty()) {
             assertThat(rig.loaded).as(what).hasSize(ENTRIES);
-            return Outcome.WHOLE;
+            return Outcome.INTACT;
         }
         List<Hole> holes = rig.holes();
         while (!holes.isEmpty()) {
@@ -83,7 +83,7 @@ class DamageTest {
         assertThat(again.recovered()).as(what).isEqualTo(whole);
         assertThat(again.loaded).as(what).isEqualTo(rig.loaded);
         assertThat(again.append(StorageRig.entries(2, 1, 1)).failures).as(what).isEmpty();
-        return Outcome.REFILLED;
+        return Outcome.REPAIRED;
     }
 
     static List<Entry> between(long afterZxid, long toZxid) {
@@ -98,7 +98,7 @@ class DamageTest {
     void everyFlippedBitIsHarmlessOrLeavesAHoleThatOthersCanFill() {
         FakeDisk disk = written();
         assertThat(segments(disk)).hasSizeGreaterThan(2);
-        int refilled = 0;
+        int repaired = 0;
         for (String path : segments(disk)) {
             byte[] bytes = disk.bytes(path);
             for (int bit = 0; bit < 8 * bytes.length; bit += bytes[bit / 8] == 0 ? 53 : FULL ? 1 : 5) {
@@ -108,11 +108,11 @@ class DamageTest {
                 damaged.damage(path, flipped);
                 Outcome outcome = recovered(damaged, path + " flipped at bit " + bit);
                 // Who still has the rest of the log, and the epoch file, keeps its vote.
-                assertThat(outcome).as(path + " flipped at bit " + bit).isIn(Outcome.WHOLE, Outcome.REFILLED);
-                refilled += outcome == Outcome.REFILLED ? 1 : 0;
+                assertThat(outcome).as(path + " flipped at bit " + bit).isIn(Outcome.INTACT, Outcome.REPAIRED);
+                repaired += outcome == Outcome.REPAIRED ? 1 : 0;
             }
         }
-        assertThat(refilled).isGreaterThan(ENTRIES * 30);
+        assertThat(repaired).isGreaterThan(ENTRIES * 30);
     }
 
     @Test
@@ -141,7 +141,7 @@ class DamageTest {
             FakeDisk damaged = disk.copy();
             damaged.lose(path);
             boolean newest = path.equals(segments(disk).getLast());
-            assertThat(recovered(damaged, path + " lost")).isEqualTo(newest ? Outcome.LOST : Outcome.REFILLED);
+            assertThat(recovered(damaged, path + " lost")).isEqualTo(newest ? Outcome.LOST : Outcome.REPAIRED);
         }
     }
 
@@ -177,7 +177,7 @@ class DamageTest {
                 damaged.damage(path, disk.bytes(other));
                 boolean newest = path.equals(segments.getLast());
                 assertThat(recovered(damaged, other + " instead of " + path)).isEqualTo(
-                        path.equals(other) ? Outcome.WHOLE : newest ? Outcome.LOST : Outcome.REFILLED);
+                        path.equals(other) ? Outcome.INTACT : newest ? Outcome.LOST : Outcome.REPAIRED);
             }
         }
     }
@@ -278,7 +278,7 @@ class DamageTest {
                 crashed = true;
             }
             disk.loseVolatile(random);
-            assertThat(recovered(disk, "crash after " + crashAt)).isIn(Outcome.WHOLE, Outcome.REFILLED);
+            assertThat(recovered(disk, "crash after " + crashAt)).isIn(Outcome.INTACT, Outcome.REPAIRED);
             disk.restart();
             assertThat(StorageRig.open(disk).load().loaded.subList(0, ENTRIES)).isEqualTo(WRITTEN);
         }
@@ -300,7 +300,7 @@ class DamageTest {
             assertThat(segments(disk)).hasSizeGreaterThan(before);
             disk.restart();
         }
-        assertThat(recovered(disk, "after all that")).isEqualTo(Outcome.REFILLED);
+        assertThat(recovered(disk, "after all that")).isEqualTo(Outcome.REPAIRED);
     }
 
     /** Flips a bit in the payload of this entry. */

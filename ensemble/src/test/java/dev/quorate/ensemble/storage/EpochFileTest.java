@@ -13,25 +13,25 @@ import org.junit.jupiter.api.Test;
 
 class EpochFileTest {
     private static final List<String> COPIES = List.of("data/epoch.0", "data/epoch.1");
-    private static final List<InitialMember> FOUNDING = List.of(new InitialMember(1, 11), new InitialMember(2, 22));
+    private static final List<InitialMember> INITIAL_MEMBERS = List.of(new InitialMember(1, 11), new InitialMember(2, 22));
 
     private static FakeDisk written() {
         FakeDisk disk = new FakeDisk();
         StorageRig rig = StorageRig.open(disk);
-        rig.storage.saveInitialMembers("cluster", FOUNDING);
+        rig.storage.saveInitialMembers("cluster", INITIAL_MEMBERS);
         rig.append(StorageRig.entries(1, 1, 2));
         rig.storage.saveEpochs(1, 6, 5);
         rig.run();
-        assertThat(rig.answers).containsExactly("foundingSaved", "appended 1", "epochsSaved 1");
+        assertThat(rig.callbacks).containsExactly("foundingSaved", "appended 1", "epochsSaved 1");
         disk.restart();
         return disk;
     }
 
-    private static void assertWhole(StorageRig rig, String what) {
+    private static void assertIntact(StorageRig rig, String what) {
         assertThat(rig.lost()).as(what).isNull();
         assertThat(rig.recovered().acceptedEpoch()).as(what).isEqualTo(6);
         assertThat(rig.recovered().currentEpoch()).as(what).isEqualTo(5);
-        assertThat(rig.recovered().initialMembers()).as(what).isEqualTo(FOUNDING);
+        assertThat(rig.recovered().initialMembers()).as(what).isEqualTo(INITIAL_MEMBERS);
         assertThat(rig.storage.identity().clusterId()).isEqualTo("cluster");
     }
 
@@ -40,7 +40,7 @@ class EpochFileTest {
         FakeDisk disk = written();
         long incarnation = StorageRig.open(disk.copy()).storage.identity().incarnation();
         StorageRig rig = StorageRig.open(disk);
-        assertWhole(rig, "reopened");
+        assertIntact(rig, "reopened");
         assertThat(rig.storage.identity().incarnation()).isEqualTo(incarnation).isNotZero();
         assertThat(rig.storage.identity().boot()).isEqualTo(2);
     }
@@ -55,18 +55,18 @@ class EpochFileTest {
                 byte[] changed = bytes.clone();
                 changed[at] ^= 4;
                 flipped.damage(path, changed);
-                assertWhole(StorageRig.open(flipped), path + " flipped at " + at);
+                assertIntact(StorageRig.open(flipped), path + " flipped at " + at);
                 // It was mended: the other one may go now.
                 flipped.restart();
                 flipped.damage(COPIES.get(1 - COPIES.indexOf(path)), new byte[0]);
-                assertWhole(StorageRig.open(flipped), path + " flipped at " + at + ", then the other one lost");
+                assertIntact(StorageRig.open(flipped), path + " flipped at " + at + ", then the other one lost");
             }
             FakeDisk zeroed = disk.copy();
             zeroed.damage(path, new byte[bytes.length]);
-            assertWhole(StorageRig.open(zeroed), path + " zeroed");
+            assertIntact(StorageRig.open(zeroed), path + " zeroed");
             FakeDisk lost = disk.copy();
             lost.lose(path);
-            assertWhole(StorageRig.open(lost), path + " lost");
+            assertIntact(StorageRig.open(lost), path + " lost");
         }
     }
 
@@ -81,23 +81,23 @@ class EpochFileTest {
             lost.lose(path);
         }
         for (FakeDisk each : List.of(zeroed, lost)) {
-            assertBeginsAnew(each, otherRandom(""), incarnation, "epoch file");
+            assertIsReset(each, otherRandom(""), incarnation, "epoch file");
         }
     }
 
-    private static StorageSettings otherRandom(String claimUid) {
-        return new StorageSettings("data", "log", 1, "cluster", claimUid, false, StorageRig.SMALL,
+    private static StorageSettings otherRandom(String pvcUid) {
+        return new StorageSettings("data", "log", 1, "cluster", pvcUid, false, StorageRig.SMALL,
                 new Random(99)::nextLong);
     }
 
     /** What it had stays until a leader's history is there; what it had promised is not its own any more. */
-    private static void assertBeginsAnew(FakeDisk disk, StorageSettings settings, long incarnation, String why) {
+    private static void assertIsReset(FakeDisk disk, StorageSettings settings, long incarnation, String reason) {
         List<String> old = disk.files().stream().filter(each -> each.contains("/history-1/")).toList();
         assertThat(old).isNotEmpty();
         long another = 0;
         for (int start = 1; start <= 2; start++) {
             StorageRig rig = new StorageRig(disk, settings).load();
-            assertThat(rig.lost()).contains(why);
+            assertThat(rig.lost()).contains(reason);
             assertThat(rig.recovered().initialMembers()).isEmpty();
             assertThat(rig.recovered().lastZxid()).isZero();
             assertThat(rig.loaded).isEmpty();
@@ -183,7 +183,7 @@ class EpochFileTest {
                         // it was on its way
                     }
                     disk.loseVolatile(new Random(round));
-                    assertWhole(StorageRig.open(disk), torn + ", killed at " + killAt + ", round " + round);
+                    assertIntact(StorageRig.open(disk), torn + ", killed at " + killAt + ", round " + round);
                 }
             }
         }
@@ -249,7 +249,7 @@ class EpochFileTest {
         StorageSettings second = new StorageSettings("data", "log", 2, "cluster", "", false, StorageRig.SMALL, () -> 1);
         assertThatThrownBy(() -> new StorageRig(disk, second)).isInstanceOf(UnusableDataDirException.class)
                 .hasMessageContaining("member 1");
-        assertWhole(StorageRig.open(disk), "the right one, afterwards");
+        assertIntact(StorageRig.open(disk), "the right one, afterwards");
     }
 
     @Test
@@ -273,7 +273,7 @@ class EpochFileTest {
                 () -> 1);
         assertThatThrownBy(() -> new StorageRig(disk, without)).isInstanceOf(UnusableDataDirException.class)
                 .hasMessageContaining("where dataLogDir was before");
-        assertWhole(StorageRig.open(disk), "configured again");
+        assertIntact(StorageRig.open(disk), "configured again");
     }
 
     /** The log was moved beside the other data once, and the old one stayed where it was. */
@@ -299,7 +299,7 @@ class EpochFileTest {
         assertThatThrownBy(() -> StorageRig.open(disk)).isInstanceOf(UnusableDataDirException.class)
                 .hasMessageContaining("Another process");
         rig.close();
-        assertWhole(StorageRig.open(disk), "after the first one ended");
+        assertIntact(StorageRig.open(disk), "after the first one ended");
     }
 
     @Test
@@ -309,7 +309,7 @@ class EpochFileTest {
         StorageRig rig = new StorageRig(disk, first).append(StorageRig.entries(1, 1, 2));
         disk.restart();
         FakeDisk copy = disk.copy();
-        assertBeginsAnew(copy, otherRandom("claim-2"), rig.storage.identity().incarnation(), "claim-1");
+        assertIsReset(copy, otherRandom("claim-2"), rig.storage.identity().incarnation(), "claim-1");
         assertThat(new StorageRig(disk, first).lost()).isNull();
     }
 
@@ -327,7 +327,7 @@ class EpochFileTest {
         unused.restart();
         assertThat(new StorageRig(unused, StorageRig.settings("cluster", "", true, StorageRig.SMALL)).lost())
                 .contains("empty");
-        FakeDisk founded = written();
-        assertWhole(new StorageRig(founded, StorageRig.settings("cluster", "", true, StorageRig.SMALL)), "founded");
+        FakeDisk bootstrapped = written();
+        assertIntact(new StorageRig(bootstrapped, StorageRig.settings("cluster", "", true, StorageRig.SMALL)), "founded");
     }
 }

@@ -183,7 +183,7 @@ final class FakeDisk implements Disk {
     }
 
     /** A page can't be read any more. */
-    void spoil(String path, long position) {
+    void makeUnreadable(String path, long position) {
         content(path).bad.set((int) position / PAGE_BYTES);
     }
 
@@ -294,7 +294,7 @@ final class FakeDisk implements Disk {
             int end = (int) position + source.remaining();
             content.bad.clear(((int) position + PAGE_BYTES - 1) / PAGE_BYTES, Math.max(
                     ((int) position + PAGE_BYTES - 1) / PAGE_BYTES, end / PAGE_BYTES));
-            checkGood(position, end);
+            checkReadable(position, end);
             grow(end);
             content.written.set((int) position / SECTOR_BYTES, (end + SECTOR_BYTES - 1) / SECTOR_BYTES);
             source.get(content.cached, (int) position, source.remaining());
@@ -303,14 +303,14 @@ final class FakeDisk implements Disk {
         @Override
         public int read(ByteBuffer target, long position) throws IOException {
             int length = (int) Math.max(0, Math.min(target.remaining(), content.cached.length - position));
-            checkGood(position, position + length);
+            checkReadable(position, position + length);
             if (length > 0) {
                 target.put(content.cached, (int) position, length);
             }
             return length;
         }
 
-        private void checkGood(long from, long to) throws IOException {
+        private void checkReadable(long from, long to) throws IOException {
             int bad = content.bad.nextSetBit((int) from / PAGE_BYTES);
             if (bad >= 0 && (long) bad * PAGE_BYTES < to) {
                 throw new IOException("Input/output error");

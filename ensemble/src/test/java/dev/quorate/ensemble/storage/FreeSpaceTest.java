@@ -16,28 +16,28 @@ class FreeSpaceTest {
     private final FakeDisk disk = new FakeDisk();
     private final StorageRig rig = new StorageRig(disk, StorageRig.settings("cluster", "", false, LIMITS));
 
-    private String look(long usableBytes) {
+    private String checkFreeSpace(long usableBytes) {
         disk.usableBytes(usableBytes);
         rig.storage.checkFreeSpace();
         rig.run();
-        return rig.answers.getLast();
+        return rig.callbacks.getLast();
     }
 
     @Test
     void shortIsBelowTheReserveAndNotShortIsClearlyAbove() {
-        assertThat(look(RESERVE_BYTES)).isEqualTo("room: " + RESERVE_BYTES);
-        assertThat(look(RESERVE_BYTES - 1)).startsWith("short: ");
-        assertThat(look(RESERVE_BYTES * 5 / 4 - 1)).startsWith("short: ");
-        assertThat(look(RESERVE_BYTES * 5 / 4)).startsWith("room: ");
+        assertThat(checkFreeSpace(RESERVE_BYTES)).isEqualTo("room: " + RESERVE_BYTES);
+        assertThat(checkFreeSpace(RESERVE_BYTES - 1)).startsWith("short: ");
+        assertThat(checkFreeSpace(RESERVE_BYTES * 5 / 4 - 1)).startsWith("short: ");
+        assertThat(checkFreeSpace(RESERVE_BYTES * 5 / 4)).startsWith("room: ");
     }
 
     @Test
     void itIsToldUnaskedWhenMuchWasWritten() {
         disk.usableBytes(RESERVE_BYTES - 1);
         rig.append(entries(1, 1, 5));
-        assertThat(rig.answers).noneMatch(answer -> answer.startsWith("short"));
+        assertThat(rig.callbacks).noneMatch(answer -> answer.startsWith("short"));
         rig.append(entries(1, 6, 60));
-        assertThat(rig.answers).anyMatch(answer -> answer.startsWith("short"));
+        assertThat(rig.callbacks).anyMatch(answer -> answer.startsWith("short"));
     }
 
     @Test
@@ -45,7 +45,7 @@ class FreeSpaceTest {
         rig.appendEach(entries(1, 1, 30)).takeSnapshot(Zxid.of(1, 10), "first").takeSnapshot(Zxid.of(1, 25), "second");
         long kept = snapshots();
         long segments = segments();
-        look(RESERVE_BYTES / 4);
+        checkFreeSpace(RESERVE_BYTES / 4);
         rig.takeSnapshot(Zxid.of(1, 30), "third");
         assertThat(rig.failures).isEmpty();
         assertThat(rig.snapshotsTaken).containsExactly(Zxid.of(1, 10), Zxid.of(1, 25), Zxid.NONE);
@@ -61,7 +61,7 @@ class FreeSpaceTest {
     void whoCatchesUpAndTakesNoSnapshotsGivesUpWhatCanBeSpared() {
         rig.appendEach(entries(1, 1, 30)).takeSnapshot(Zxid.of(1, 10), "first").takeSnapshot(Zxid.of(1, 25), "second");
         long segments = segments();
-        look(RESERVE_BYTES - 1);
+        checkFreeSpace(RESERVE_BYTES - 1);
         assertThat(snapshots()).isOne();
         assertThat(segments()).isLessThan(segments);
         disk.restart();
@@ -121,9 +121,9 @@ class FreeSpaceTest {
     @Test
     void withRoomAgainSnapshotsAreTakenAsBefore() {
         rig.appendEach(entries(1, 1, 30));
-        look(RESERVE_BYTES / 4);
+        checkFreeSpace(RESERVE_BYTES / 4);
         rig.takeSnapshot(Zxid.of(1, 10), "first");
-        look(RESERVE_BYTES * 2);
+        checkFreeSpace(RESERVE_BYTES * 2);
         rig.takeSnapshot(Zxid.of(1, 20), "second").takeSnapshot(Zxid.of(1, 30), "third");
         assertThat(rig.snapshotsTaken).containsExactly(Zxid.NONE, Zxid.of(1, 20), Zxid.of(1, 30));
         assertThat(snapshots()).isEqualTo(2);

@@ -41,7 +41,7 @@ class LogTest {
         }
         rig.run();
         assertThat(rig.appendedZxid).isEqualTo(Zxid.of(1, 50));
-        assertThat(rig.answers).containsExactly("appended 3");
+        assertThat(rig.callbacks).containsExactly("appended 3");
         assertThat(rig.disk.steps() - before).as("preallocate, write, force").isEqualTo(3);
     }
 
@@ -54,7 +54,7 @@ class LogTest {
             rig.storage.tick();
         }
         rig.run();
-        assertThat(rig.answers).containsExactly("appended 3");
+        assertThat(rig.callbacks).containsExactly("appended 3");
         long before = rig.disk.steps();
         rig.idle();
         assertThat(rig.disk.steps()).as("once there is nothing else to do").isGreaterThan(before);
@@ -66,7 +66,7 @@ class LogTest {
         rig.storage.append(3, List.of(StorageRig.entry(1, 1)));
         rig.storage.append(4, List.of(StorageRig.entry(1, 2)));
         rig.run();
-        assertThat(rig.answers).containsExactly("appended 3", "appended 4");
+        assertThat(rig.callbacks).containsExactly("appended 3", "appended 4");
     }
 
     @Test
@@ -112,7 +112,7 @@ class LogTest {
         rig.run();
         assertThat(rig.failures).containsExactly("append to the log: the disk fails");
         assertThat(rig.appendedZxid).isEqualTo(Zxid.of(1, 3));
-        assertThat(rig.answers).containsExactly("appended 1");
+        assertThat(rig.callbacks).containsExactly("appended 1");
     }
 
     @Test
@@ -229,7 +229,7 @@ class LogTest {
         rig.storage.append(1, StorageRig.entries(1, 1, 5));
         rig.storage.fence(1);
         rig.run();
-        assertThat(rig.answers).containsExactly("appended 1", "fenced 1");
+        assertThat(rig.callbacks).containsExactly("appended 1", "fenced 1");
         assertThat(rig.fencedZxid).isEqualTo(Zxid.of(1, 5));
     }
 

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 
 /** Data under another claim is set aside at the start; people may have it put back. */
 class QuarantineTest {
-    private static final List<InitialMember> FOUNDING = List.of(new InitialMember(1, 11), new InitialMember(2, 22));
+    private static final List<InitialMember> INITIAL_MEMBERS = List.of(new InitialMember(1, 11), new InitialMember(2, 22));
     private static final long LAST = Zxid.of(3, 4);
 
     @Test
@@ -27,21 +27,21 @@ class QuarantineTest {
         long voted = open(disk, "claim-1").storage.identity().incarnation();
         disk.restart();
         for (int start = 0; start < 2; start++) {
-            StorageRig anew = open(disk, "claim-2");
-            assertThat(anew.recovered().lastZxid()).isZero();
-            QuarantinedData told = setAside(anew);
-            assertThat(told.reason()).contains("claim-1", "claim-2");
-            assertThat(told).isEqualTo(new QuarantinedData(told.reason(), 3, LAST, null));
+            StorageRig afterReset = open(disk, "claim-2");
+            assertThat(afterReset.recovered().lastZxid()).isZero();
+            QuarantinedData reported = quarantined(afterReset);
+            assertThat(reported.reason()).contains("claim-1", "claim-2");
+            assertThat(reported).isEqualTo(new QuarantinedData(reported.reason(), 3, LAST, null));
             disk.restart();
         }
-        putBack(disk);
-        StorageRig back = open(disk, "claim-2");
-        assertWhole(back);
-        assertThat(back.storage.identity().incarnation()).isNotEqualTo(voted);
-        assertThat(back.lost()).contains("claim-1");
-        assertThat(setAside(back).lastZxid()).as("so that people see whom to ask again").isEqualTo(LAST);
-        back.append(StorageRig.entries(4, 1, 1)).storage.saveEpochs(1, 4, 4);
-        assertThat(back.run().storage.quarantinedData()).isNull();
+        restore(disk);
+        StorageRig restored = open(disk, "claim-2");
+        assertComplete(restored);
+        assertThat(restored.storage.identity().incarnation()).isNotEqualTo(voted);
+        assertThat(restored.lost()).contains("claim-1");
+        assertThat(quarantined(restored).lastZxid()).as("so that people see whom to ask again").isEqualTo(LAST);
+        restored.append(StorageRig.entries(4, 1, 1)).storage.saveEpochs(1, 4, 4);
+        assertThat(restored.run().storage.quarantinedData()).isNull();
         disk.restart();
         StorageRig later = open(disk, "claim-2");
         assertThat(later.storage.quarantinedData()).isNull();
@@ -57,31 +57,31 @@ class QuarantineTest {
             disk.crashAfter(crashAt);
             try {
                 open(disk, "claim-2").close();
-                putBack(disk);
+                restore(disk);
                 crashed = false;
             } catch (FakeDisk.Crash e) {
                 crashed = true;
             }
             disk.loseVolatile(random);
             StorageRig next = open(disk, "claim-2");
-            assertThat(setAside(next)).as("crash at step " + crashAt)
-                    .isEqualTo(new QuarantinedData(setAside(next).reason(), 3, LAST, null));
+            assertThat(quarantined(next)).as("crash at step " + crashAt)
+                    .isEqualTo(new QuarantinedData(quarantined(next).reason(), 3, LAST, null));
             disk.restart();
-            putBack(disk);
-            assertWhole(open(disk, "claim-2"));
+            restore(disk);
+            assertComplete(open(disk, "claim-2"));
         }
     }
 
     @Test
     void whatOthersKnowToBeOldIsSetAsideAltogetherOrNotAtAll() throws IOException {
         Random random = new Random(9);
-        var sameClaim = new StorageSettings("data", "log", 1, "cluster", "claim-1", true, StorageRig.SMALL, () -> 77);
+        var samePvc = new StorageSettings("data", "log", 1, "cluster", "claim-1", true, StorageRig.SMALL, () -> 77);
         boolean crashed = true;
         for (long crashAt = 0; crashed; crashAt++) {
             FakeDisk disk = written();
             disk.crashAfter(crashAt);
             try {
-                FileStorage.quarantineOutdated(disk, sameClaim, "it is old");
+                FileStorage.quarantineOutdated(disk, samePvc, "it is old");
                 crashed = false;
             } catch (FakeDisk.Crash e) {
                 crashed = true;
@@ -90,10 +90,10 @@ class QuarantineTest {
             StorageRig next = open(disk, "claim-1");
             if (next.storage.identity().incarnation() == 77) {
                 assertThat(next.recovered().lastZxid()).isZero();
-                assertThat(setAside(next)).isEqualTo(new QuarantinedData("it is old", 3, LAST, null));
+                assertThat(quarantined(next)).isEqualTo(new QuarantinedData("it is old", 3, LAST, null));
             } else {
                 assertThat(crashed).isTrue();
-                assertWhole(next);
+                assertComplete(next);
             }
         }
     }
@@ -101,22 +101,22 @@ class QuarantineTest {
     @Test
     void whoBeginsAnewHoldsNothingAgainstTheOthers() throws IOException {
         FakeDisk disk = written();
-        PeerWatermarkFile lives = new PeerWatermarkFile(disk, "data");
-        lives.write(List.of(new DiskWatermark(2, 22, 1, 1, LAST)));
+        PeerWatermarkFile watermarks = new PeerWatermarkFile(disk, "data");
+        watermarks.write(List.of(new DiskWatermark(2, 22, 1, 1, LAST)));
         open(disk, "claim-1").close();
-        assertThat(lives.read()).hasSize(1);
+        assertThat(watermarks.read()).hasSize(1);
         open(disk, "claim-2");
-        assertThat(lives.read()).isEmpty();
+        assertThat(watermarks.read()).isEmpty();
     }
 
     @Test
     void whoHasALeadersHistoryKeepsThat() {
         FakeDisk disk = written();
-        StorageRig anew = open(disk, "claim-2").append(StorageRig.entries(5, 1, 2));
-        anew.storage.saveEpochs(1, 5, 5);
-        assertThat(anew.run().storage.quarantinedData()).isNull();
+        StorageRig afterReset = open(disk, "claim-2").append(StorageRig.entries(5, 1, 2));
+        afterReset.storage.saveEpochs(1, 5, 5);
+        assertThat(afterReset.run().storage.quarantinedData()).isNull();
         disk.restart();
-        putBack(disk);
+        restore(disk);
         StorageRig next = open(disk, "claim-2");
         assertThat(next.recovered().lastZxid()).isEqualTo(Zxid.of(5, 2));
         assertThat(next.storage.quarantinedData()).isNull();
@@ -128,20 +128,20 @@ class QuarantineTest {
         FakeDisk disk = written();
         open(disk, "claim-2");
         disk.restart();
-        assertThat(setAside(open(disk, "claim-3")).lastZxid()).isEqualTo(LAST);
+        assertThat(quarantined(open(disk, "claim-3")).lastZxid()).isEqualTo(LAST);
         disk.restart();
-        putBack(disk);
-        assertWhole(open(disk, "claim-3"));
+        restore(disk);
+        assertComplete(open(disk, "claim-3"));
     }
 
     @Test
     void promisesThatWereMadeSinceAreKept() {
         FakeDisk disk = written();
-        StorageRig anew = open(disk, "claim-2");
-        anew.storage.saveEpochs(1, 9, 0);
-        anew.run();
+        StorageRig afterReset = open(disk, "claim-2");
+        afterReset.storage.saveEpochs(1, 9, 0);
+        afterReset.run();
         disk.restart();
-        putBack(disk);
+        restore(disk);
         assertThat(open(disk, "claim-2").recovered().acceptedEpoch()).isEqualTo(9);
     }
 
@@ -152,7 +152,7 @@ class QuarantineTest {
             disk.delete("log/history-1/" + name);
         }
         disk.syncDir("log/history-1");
-        assertThat(setAside(open(disk, "claim-2")).damage()).contains("damaged");
+        assertThat(quarantined(open(disk, "claim-2")).damage()).contains("damaged");
     }
 
     @Test
@@ -167,7 +167,7 @@ class QuarantineTest {
     private static FakeDisk written() {
         FakeDisk disk = new FakeDisk();
         StorageRig rig = open(disk, "claim-1");
-        rig.storage.saveInitialMembers("cluster", FOUNDING);
+        rig.storage.saveInitialMembers("cluster", INITIAL_MEMBERS);
         rig.appendEach(StorageRig.entries(2, 1, 3)).appendEach(StorageRig.entries(3, 1, 4));
         rig.storage.saveEpochs(1, 3, 3);
         rig.idle();
@@ -175,17 +175,17 @@ class QuarantineTest {
         return disk;
     }
 
-    private static StorageRig open(FakeDisk disk, String claim) {
-        return new StorageRig(disk, settings(claim));
+    private static StorageRig open(FakeDisk disk, String pvcUid) {
+        return new StorageRig(disk, settings(pvcUid));
     }
 
     /** Each claim's first start draws other random numbers; the first one is that which founds. */
-    private static StorageSettings settings(String claim) {
-        return new StorageSettings("data", "log", 1, "cluster", claim, !claim.equals("claim-1"), StorageRig.SMALL,
-                new Random(claim.hashCode())::nextLong);
+    private static StorageSettings settings(String pvcUid) {
+        return new StorageSettings("data", "log", 1, "cluster", pvcUid, !pvcUid.equals("claim-1"), StorageRig.SMALL,
+                new Random(pvcUid.hashCode())::nextLong);
     }
 
-    private static void putBack(FakeDisk disk) {
+    private static void restore(FakeDisk disk) {
         try {
             FileStorage.restoreQuarantined(disk, settings("claim-2"));
         } catch (IOException e) {
@@ -193,17 +193,17 @@ class QuarantineTest {
         }
     }
 
-    private static QuarantinedData setAside(StorageRig rig) {
+    private static QuarantinedData quarantined(StorageRig rig) {
         @Nullable
-        QuarantinedData told = rig.storage.quarantinedData();
-        assertThat(told).isNotNull();
-        return told;
+        QuarantinedData reported = rig.storage.quarantinedData();
+        assertThat(reported).isNotNull();
+        return reported;
     }
 
-    private static void assertWhole(StorageRig rig) {
+    private static void assertComplete(StorageRig rig) {
         assertThat(rig.recovered().lastZxid()).isEqualTo(LAST);
         assertThat(rig.recovered().currentEpoch()).isEqualTo(3);
-        assertThat(rig.recovered().initialMembers()).isEqualTo(FOUNDING);
+        assertThat(rig.recovered().initialMembers()).isEqualTo(INITIAL_MEMBERS);
         assertThat(rig.holes()).isEmpty();
         assertThat(rig.load().loaded).hasSize(7);
     }

@@ -43,7 +43,7 @@ class StagingTest {
         rig.storage.saveEpochs(1, 4, 4);
         rig.run();
         assertThat(rig.failures).isEmpty();
-        assertThat(rig.answers).endsWith("epochsSaved 1");
+        assertThat(rig.callbacks).endsWith("epochsSaved 1");
         assertThat(rig.disk.files()).noneMatch(each -> each.contains("history-1"));
         rig.load();
         assertThat(rig.snapshot()).isEqualTo("new");
@@ -127,7 +127,7 @@ class StagingTest {
             } catch (FakeDisk.Crash e) {
                 crashed = true;
             }
-            saved = rig.answers.stream().filter("epochsSaved 1"::equals).count() == 2;
+            saved = rig.callbacks.stream().filter("epochsSaved 1"::equals).count() == 2;
             disk.loseVolatile(random);
             StorageRig again = StorageRig.open(disk).load();
             if (!saved && again.recovered().currentEpoch() == 1) {

@@ -32,7 +32,7 @@ final class StorageRig implements Storage.Listener {
     final Map<Long, List<Entry>> histories = new HashMap<>();
     final List<Long> snapshotsTaken = new ArrayList<>();
     final List<String> failures = new ArrayList<>();
-    final List<String> answers = new ArrayList<>();
+    final List<String> callbacks = new ArrayList<>();
     List<Hole> holes = List.of();
     @Nullable
     Recovered whole;
@@ -46,7 +46,7 @@ final class StorageRig implements Storage.Listener {
     Boolean lastPiece;
     long snapshotReadZxid = -1;
 
-    Runnable whenAppended = () -> {};
+    Runnable onAppended = () -> {};
 
     StorageRig(FakeDisk disk, StorageSettings settings) {
         this.disk = disk;
@@ -63,8 +63,8 @@ final class StorageRig implements Storage.Listener {
     }
 
     static StorageSettings settings(
-            String clusterId, String claimUid, boolean mustBeFounded, StorageSettings.Limits limits) {
-        return new StorageSettings("data", "log", 1, clusterId, claimUid, mustBeFounded, limits,
+            String clusterId, String pvcUid, boolean ensembleBootstrapped, StorageSettings.Limits limits) {
+        return new StorageSettings("data", "log", 1, clusterId, pvcUid, ensembleBootstrapped, limits,
                 new Random(7)::nextLong);
     }
 
@@ -216,30 +216,30 @@ final class StorageRig implements Storage.Listener {
 
     @Override
     public void onAppended(long generation, long zxid) {
-        whenAppended.run();
-        answers.add("appended " + generation);
+        onAppended.run();
+        callbacks.add("appended " + generation);
         appendedZxid = zxid;
     }
 
     @Override
     public void onEpochsSaved(long generation) {
-        answers.add("epochsSaved " + generation);
+        callbacks.add("epochsSaved " + generation);
     }
 
     @Override
     public void onTruncated(long generation, long zxid) {
-        answers.add("truncated " + generation);
+        callbacks.add("truncated " + generation);
     }
 
     @Override
     public void onFenced(long generation, long zxid) {
-        answers.add("fenced " + generation);
+        callbacks.add("fenced " + generation);
         fencedZxid = zxid;
     }
 
     @Override
     public void onInitialMembersSaved() {
-        answers.add("foundingSaved");
+        callbacks.add("foundingSaved");
     }
 
     @Override
@@ -271,7 +271,7 @@ final class StorageRig implements Storage.Listener {
 
     @Override
     public void onSnapshotChunkWritten() {
-        answers.add("snapshotBytesWritten");
+        callbacks.add("snapshotBytesWritten");
     }
 
     @Override
@@ -281,12 +281,12 @@ final class StorageRig implements Storage.Listener {
 
     @Override
     public void onFreeSpace(long usableBytes, boolean isShort) {
-        answers.add((isShort ? "short: " : "room: ") + usableBytes);
+        callbacks.add((isShort ? "short: " : "room: ") + usableBytes);
     }
 
     @Override
     public void onSnapshotStaged(long generation) {
-        answers.add("staged " + generation);
+        callbacks.add("staged " + generation);
     }
 
     @Override

@@ -73,15 +73,15 @@ class AccessRulesTest {
     @Test
     void setAclCountsAversionAndRepetitionsGo() {
         tree.create("/p");
-        Acl line = new Acl(Acl.ALL, AuthIdentity.ANYONE);
+        Acl entry = new Acl(Acl.ALL, AuthIdentity.ANYONE);
         Acl other = new Acl(Acl.READ, ME);
-        assertThat(tree.apply(new Command.SetAcl("/p", List.of(line, other, line), 0)))
+        assertThat(tree.apply(new Command.SetAcl("/p", List.of(entry, other, entry), 0)))
                 .isInstanceOfSatisfying(Outcome.StatResult.class, r -> {
                     assertThat(r.stat().aversion()).isOne();
                     assertThat(r.stat().version()).isZero();
                 });
         assertThat(tree.read(new Request.GetAcl("/p"))).isInstanceOfSatisfying(Response.AclResult.class,
-                result -> assertThat(result.acl()).containsExactly(line, other));
+                result -> assertThat(result.acl()).containsExactly(entry, other));
         assertFailed(tree.apply(new Command.SetAcl("/p", Acl.OPEN, 0)), ErrorCode.BAD_VERSION);
         assertFailed(tree.apply(new Command.SetAcl("/p", List.of(), -1)), ErrorCode.INVALID_ACL);
     }
@@ -90,9 +90,9 @@ class AccessRulesTest {
     @CsvSource({"10.1.2.3, true", "10.0.0.0/8, true", "10.1.2.0/24, true", "10.1.3.0/24, false", "0.0.0.0/0, true",
             "10.1.2.2/31, true", "10.1.2.4/30, false", "::1, false"})
     void anAddressOrANetworkOfItMayBeNamed(String expression, boolean allowed) {
-        assertThat(IpScheme.valid(expression)).isTrue();
+        assertThat(IpScheme.isValid(expression)).isTrue();
         assertThat(IpScheme.matches("10.1.2.3", expression)).isEqualTo(allowed);
-        assertThat(AccessControl.allowed(List.of(new Acl(Acl.READ, new AuthIdentity("ip", expression))), Acl.READ,
+        assertThat(AccessControl.isAllowed(List.of(new Acl(Acl.READ, new AuthIdentity("ip", expression))), Acl.READ,
                 List.of(new AuthIdentity("ip", "10.1.2.3")))).isEqualTo(allowed);
     }
 
@@ -106,49 +106,49 @@ class AccessRulesTest {
     @ValueSource(strings = {"", "10", "10.0.0", "10.0.0.256", "10.0.0.1/33", "10.0.0.1/x", "1.2.3.4.5", "a.b.c.d",
             "1:2:3", "1::2::3", "12345::", ":::", "1:2:3:4:5:6:7:8:9"})
     void whatIsNoAddressIsNoAccessList(String expression) {
-        assertThat(IpScheme.valid(expression)).isFalse();
+        assertThat(IpScheme.isValid(expression)).isFalse();
         assertFailed(tree.create(tree.caller, "/p", "", CreateMode.PERSISTENT,
                 List.of(new Acl(Acl.READ, new AuthIdentity("ip", expression)))), ErrorCode.INVALID_ACL);
     }
 
     @Test
     void aListIsNotLongerThanEveryRequestCanBear() {
-        List<Acl> longest = lines(AccessControl.MAX_LINES, "digest", "u:h");
+        List<Acl> longest = entries(AccessControl.MAX_ENTRIES, "digest", "u:h");
         assertThat(tree.create(owner, "/p", "", CreateMode.PERSISTENT, longest)).isInstanceOf(Outcome.Created.class);
         assertFailed(
                 tree.create(owner, "/q", "", CreateMode.PERSISTENT,
-                        lines(AccessControl.MAX_LINES + 1, "digest", "u:h")),
+                        entries(AccessControl.MAX_ENTRIES + 1, "digest", "u:h")),
                 ErrorCode.INVALID_ACL);
         Caller many = owner;
         for (int i = 0; i < 10; i++) {
             many = TestTree.with(many, new AuthIdentity("digest", i + ":hash"));
         }
         assertFailed(
-                tree.create(many, "/q", "", CreateMode.PERSISTENT, lines(AccessControl.MAX_LINES / 10, "auth", "")),
+                tree.create(many, "/q", "", CreateMode.PERSISTENT, entries(AccessControl.MAX_ENTRIES / 10, "auth", "")),
                 ErrorCode.INVALID_ACL);
     }
 
-    private static List<Acl> lines(int count, String scheme, String id) {
+    private static List<Acl> entries(int count, String scheme, String id) {
         return IntStream.range(0, count).mapToObj(i -> new Acl(Acl.ALL | (i << 5), new AuthIdentity(scheme, id))).toList();
     }
 
     @Test
     void whoIsManyIsFoundInALongList() {
         List<AuthIdentity> many = IntStream.range(0, 100).mapToObj(i -> new AuthIdentity("digest", i + ":h")).toList();
-        List<Acl> list = new ArrayList<>(lines(AccessControl.MAX_LINES - 1, "digest", "u:h"));
-        assertThat(AccessControl.allowed(list, Acl.READ, many)).isFalse();
+        List<Acl> list = new ArrayList<>(entries(AccessControl.MAX_ENTRIES - 1, "digest", "u:h"));
+        assertThat(AccessControl.isAllowed(list, Acl.READ, many)).isFalse();
         list.add(new Acl(Acl.READ, new AuthIdentity("digest", "99:h")));
-        assertThat(AccessControl.allowed(list, Acl.READ, many)).isTrue();
-        assertThat(AccessControl.allowed(list, Acl.WRITE, many)).isFalse();
+        assertThat(AccessControl.isAllowed(list, Acl.READ, many)).isTrue();
+        assertThat(AccessControl.isAllowed(list, Acl.WRITE, many)).isFalse();
     }
 
     /** Each line names a network, so that a look at the whole list takes a while. */
     @Test
     void aLongListIsLookedThroughOnceForACaller() {
         AclTable acls = new AclTable();
-        List<Acl> lines = IntStream.range(0, AccessControl.MAX_LINES)
+        List<Acl> entries = IntStream.range(0, AccessControl.MAX_ENTRIES)
                 .mapToObj(i -> new Acl(Acl.READ, new AuthIdentity("ip", "10.0." + i + ".0/24"))).toList();
-        int number = acls.intern(lines);
+        int number = acls.intern(entries);
         List<AuthIdentity> within = List.of(new AuthIdentity("ip", "10.0.249.7"));
         List<AuthIdentity> outside = List.of(new AuthIdentity("ip", "10.1.0.7"));
         boolean allowed = true;

@@ -47,7 +47,7 @@ class ManyZnodesTest {
         List<SnapshotRecord> records = new ArrayList<>();
         tree.tree.startSnapshot(records::add);
         tree.tree.continueSnapshot(Integer.MAX_VALUE);
-        assertThat(SnapshotTest.load(records).digest()).isEqualTo(tree.tree.digest());
+        assertThat(TreeSnapshotTest.load(records).digest()).isEqualTo(tree.tree.digest());
     }
 
     @Test
@@ -63,7 +63,7 @@ class ManyZnodesTest {
         List<SnapshotRecord> records = new ArrayList<>();
         tree.tree.startSnapshot(records::add);
         tree.tree.continueSnapshot(Integer.MAX_VALUE);
-        assertThat(SnapshotTest.load(records).digest()).isEqualTo(tree.tree.digest());
+        assertThat(TreeSnapshotTest.load(records).digest()).isEqualTo(tree.tree.digest());
     }
 
     @Test

@@ -142,7 +142,7 @@ class MembershipRulesTest {
             assertThat(change.origin()).isEqualTo(TestTree.ORIGIN);
             assertThat(change.seq()).isEqualTo(seq);
             assertThat(change.result()).isInstanceOfSatisfying(Outcome.Reconfigured.class,
-                    told -> assertThat(told.text().text()).isEqualTo(configText()));
+                    reconfigured -> assertThat(reconfigured.text().text()).isEqualTo(configText()));
         });
         assertThat(membership().pending()).isNull();
         assertThat(configText()).isEqualTo("server.1=a:2888:3888:participant;0.0.0.0:2181\n"

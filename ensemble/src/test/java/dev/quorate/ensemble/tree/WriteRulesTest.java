@@ -231,14 +231,14 @@ class WriteRulesTest {
         }
     }
 
-    private static final List<ConfigMember> FOUNDERS = List.of(new ConfigMember(1, 11, true, "a:1:2"));
+    private static final List<ConfigMember> INITIAL_MEMBERS = List.of(new ConfigMember(1, 11, true, "a:1:2"));
 
     @Test
     void nothingHappensBeforeTheFoundingEntryNorASecondTime() {
         DataTree empty = new DataTree(event -> {}, FeatureLevels.SUPPORTED);
         assertFailed(empty.apply(1, 1, new Txn(TestTree.ORIGIN, 1, Caller.ENSEMBLE, new Command.CreateSession(1))),
                 ErrorCode.SYSTEM_ERROR);
-        assertFailed(tree.apply(Caller.ENSEMBLE, new Command.Bootstrap(1, "other", Bytes.EMPTY, FOUNDERS)),
+        assertFailed(tree.apply(Caller.ENSEMBLE, new Command.Bootstrap(1, "other", Bytes.EMPTY, INITIAL_MEMBERS)),
                 ErrorCode.BAD_ARGUMENTS);
         assertThat(tree.tree.clusterId()).isEqualTo("cluster");
         assertThat(tree.tree.level()).isOne();
@@ -247,7 +247,7 @@ class WriteRulesTest {
     @Test
     void aLevelThatIsNotKnownStopsTheMember() {
         DataTree empty = new DataTree(event -> {}, FeatureLevels.SUPPORTED);
-        Txn txn = new Txn(TestTree.ORIGIN, 1, Caller.ENSEMBLE, new Command.Bootstrap(2, "c", Bytes.EMPTY, FOUNDERS));
+        Txn txn = new Txn(TestTree.ORIGIN, 1, Caller.ENSEMBLE, new Command.Bootstrap(2, "c", Bytes.EMPTY, INITIAL_MEMBERS));
         assertThatThrownBy(() -> empty.apply(1, 1, txn)).isInstanceOf(IllegalStateException.class)
                 .hasMessageContaining("level 2");
     }

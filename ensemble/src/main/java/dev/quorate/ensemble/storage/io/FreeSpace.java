@@ -8,14 +8,14 @@ import java.io.IOException;
  */
 public final class FreeSpace {
     /** A look costs a system call: after so many parts of the reserve were written one is worth it. */
-    private static final int LOOKS_PER_RESERVE = 16;
+    private static final int REFRESHES_PER_RESERVE = 16;
 
     private final Disk disk;
     private final StorageSettings settings;
     private final long reserveBytes;
     private long usableBytes = Long.MAX_VALUE;
-    private long writtenSinceBytes;
-    private boolean isShort;
+    private long bytesSinceRefresh;
+    private boolean isLow;
 
     public FreeSpace(Disk disk, StorageSettings settings) {
         this.disk = disk;
@@ -24,32 +24,32 @@ public final class FreeSpace {
     }
 
     /** Asks the disk. */
-    public void look() throws IOException {
+    public void refresh() throws IOException {
         usableBytes = Math.min(disk.usableBytes(settings.dataDir()), disk.usableBytes(settings.dataLogDir()));
-        writtenSinceBytes = 0;
-        isShort = usableBytes < (isShort ? reserveBytes + reserveBytes / 4 : reserveBytes);
+        bytesSinceRefresh = 0;
+        isLow = usableBytes < (isLow ? reserveBytes + reserveBytes / 4 : reserveBytes);
     }
 
-    /** So much was written; whether it was so much that it is time to {@link #look}. */
-    public boolean written(long bytes) {
-        writtenSinceBytes += bytes;
-        return reserveBytes > 0 && writtenSinceBytes > reserveBytes / LOOKS_PER_RESERVE;
+    /** So much was written; whether it was so much that it is time to {@link #refresh}. */
+    public boolean recordWrite(long bytes) {
+        bytesSinceRefresh += bytes;
+        return reserveBytes > 0 && bytesSinceRefresh > reserveBytes / REFRESHES_PER_RESERVE;
     }
 
     public long usableBytes() {
         return usableBytes;
     }
 
-    public boolean isShort() {
-        return isShort;
+    public boolean isLow() {
+        return isLow;
     }
 
     /**
      * Whether a snapshot may take so much more: the last quarter of the reserve is left to the log. Where that has a disk
      * of its own it does not matter how full that is; a snapshot is what makes room there.
      */
-    public boolean takesSnapshotOf(long bytes) throws IOException {
-        look();
+    public boolean canWriteSnapshotBytes(long bytes) throws IOException {
+        refresh();
         return disk.usableBytes(settings.dataDir()) - bytes >= reserveBytes / 4;
     }
 }

@@ -23,19 +23,19 @@ import org.slf4j.LoggerFactory;
 public final class NioDisk implements Disk {
     private static final Logger LOG = LoggerFactory.getLogger(NioDisk.class);
     private static final int ZEROS_BYTES = 256 << 10;
-    private static final long LARGE_BYTES = 64 << 20;
+    private static final long LARGE_FILE_BYTES = 64 << 20;
 
-    private final LongConsumer forceNs;
+    private final LongConsumer fsyncListener;
 
     public NioDisk() {
         this(ns -> {});
     }
 
     /**
-     * @param forceNs told how long each {@link DiskFile#force} took, in nanoseconds, on the thread that asked for it
+     * @param fsyncListener told how long each {@link DiskFile#force} took, in nanoseconds, on the thread that asked for it
      */
-    public NioDisk(LongConsumer forceNs) {
-        this.forceNs = forceNs;
+    public NioDisk(LongConsumer fsyncListener) {
+        this.fsyncListener = fsyncListener;
     }
 
     @Override
@@ -68,12 +68,12 @@ public final class NioDisk implements Disk {
     @Override
     public DiskFile create(String path) throws IOException {
         return new NioFile(FileChannel.open(Path.of(path), StandardOpenOption.CREATE_NEW, StandardOpenOption.READ,
-                StandardOpenOption.WRITE), forceNs);
+                StandardOpenOption.WRITE), fsyncListener);
     }
 
     @Override
     public DiskFile open(String path) throws IOException {
-        return new NioFile(FileChannel.open(Path.of(path), StandardOpenOption.READ, StandardOpenOption.WRITE), forceNs);
+        return new NioFile(FileChannel.open(Path.of(path), StandardOpenOption.READ, StandardOpenOption.WRITE), fsyncListener);
     }
 
     @Override
@@ -85,16 +85,16 @@ public final class NioDisk implements Disk {
     @Override
     public void delete(String path) throws IOException {
         File file = new File(path);
-        if (file.length() < LARGE_BYTES) {
+        if (file.length() < LARGE_FILE_BYTES) {
             Files.deleteIfExists(file.toPath());
             return;
         }
         FileChannel content = FileChannel.open(file.toPath(), StandardOpenOption.READ);
-        Thread giver = Thread.ofPlatform().name("free-space").daemon().unstarted(() -> closeQuietly(content));
+        Thread releaser = Thread.ofPlatform().name("free-space").daemon().unstarted(() -> closeQuietly(content));
         try {
             Files.delete(file.toPath());
         } finally {
-            giver.start();
+            releaser.start();
         }
     }
 
@@ -132,7 +132,7 @@ public final class NioDisk implements Disk {
         return null;
     }
 
-    private record NioFile(FileChannel channel, LongConsumer forceNs) implements DiskFile {
+    private record NioFile(FileChannel channel, LongConsumer fsyncListener) implements DiskFile {
         private static final ByteBuffer ZEROS = ByteBuffer.allocateDirect(ZEROS_BYTES);
 
         @Override
@@ -174,7 +174,7 @@ public final class NioDisk implements Disk {
         public void force() throws IOException {
             long startNs = System.nanoTime();
             channel.force(false);
-            forceNs.accept(System.nanoTime() - startNs);
+            fsyncListener.accept(System.nanoTime() - startNs);
         }
 
         @Override

@@ -9,10 +9,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Gathers entries into the bytes of one batch, in a buffer that is used again and again. */
 public final class BatchEncoder {
-    private static final int FIRST_BYTES = 8 << 10;
+    private static final int INITIAL_CAPACITY_BYTES = 8 << 10;
     private static final byte[] ZEROS = new byte[4 << 10];
 
-    private final int largestKeptBytes;
+    private final int maxRetainedBytes;
     private final Checksum checksum = new Checksum();
     private ByteBuffer buffer;
     private LogPoint start = LogPoint.START;
@@ -22,14 +22,14 @@ public final class BatchEncoder {
     private int crc;
 
     public BatchEncoder(int batchBytes) {
-        largestKeptBytes = 4 * batchBytes;
-        buffer = ByteBuffer.allocateDirect(FIRST_BYTES);
+        maxRetainedBytes = 4 * batchBytes;
+        buffer = ByteBuffer.allocateDirect(INITIAL_CAPACITY_BYTES);
     }
 
     /** Starts a batch that follows {@code point}, at the end of {@code to}. */
     public void begin(LogPoint point, Segment to) {
-        if (buffer.capacity() > Math.max(FIRST_BYTES, largestKeptBytes)) {
-            buffer = ByteBuffer.allocateDirect(FIRST_BYTES);
+        if (buffer.capacity() > Math.max(INITIAL_CAPACITY_BYTES, maxRetainedBytes)) {
+            buffer = ByteBuffer.allocateDirect(INITIAL_CAPACITY_BYTES);
         }
         buffer.clear().position(LogFormat.BATCH_HEADER_BYTES);
         start = point;
@@ -43,7 +43,7 @@ public final class BatchEncoder {
         if (!Zxid.follows(zxid, entry.zxid())) {
             throw new IllegalStateException("entry " + Zxid.text(entry.zxid()) + " cannot follow " + Zxid.text(zxid));
         }
-        makeRoom(LogFormat.RECORD_HEADER_BYTES + entry.payload().size());
+        ensureCapacity(LogFormat.RECORD_HEADER_BYTES + entry.payload().size());
         crc = LogFormat.putRecord(buffer, entry, crc, seed(buffer.position()), checksum);
         zxid = entry.zxid();
         timeMs = entry.timeMs();
@@ -75,7 +75,7 @@ public final class BatchEncoder {
     public ByteBuffer finish() {
         int bytes = buffer.position();
         int padding = (int) LogFormat.roundUp(bytes, segment().header.sectorBytes()) - bytes;
-        makeRoom(padding);
+        ensureCapacity(padding);
         for (int left = padding; left > 0; left -= ZEROS.length) {
             buffer.put(ZEROS, 0, Math.min(left, ZEROS.length));
         }
@@ -83,7 +83,7 @@ public final class BatchEncoder {
         return buffer.flip();
     }
 
-    private void makeRoom(int bytes) {
+    private void ensureCapacity(int bytes) {
         if (buffer.remaining() >= bytes) {
             return;
         }

@@ -131,7 +131,7 @@ public final class LogFormat {
     }
 
     /** Whether all of the record is good that {@link #recordEnd} found. */
-    static boolean isGood(ByteBuffer buffer, int at, int recordEnd, Checksum checksum) {
+    static boolean isRecordValid(ByteBuffer buffer, int at, int recordEnd, Checksum checksum) {
         return checksum.matches(buffer, at + LENGTH, recordEnd - at - LENGTH, at + RECORD_CRC, 0);
     }
 

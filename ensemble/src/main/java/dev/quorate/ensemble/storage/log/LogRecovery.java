@@ -27,30 +27,30 @@ public final class LogRecovery {
     private final Checksum checksum = new Checksum();
 
     private final LogFormat.@Nullable SegmentHeader newest;
-    private final LogPoint reached;
+    private final LogPoint durableMark;
     private final long provenZxid;
     /** Segments whose content is not what was written under their numbers here. */
     private final Set<Long> foreign = new HashSet<>();
     private List<LogRun> runs = new ArrayList<>();
     private boolean newestIsUnused;
-    private boolean newestHeaderIsBad;
+    private boolean newestHeaderIsCorrupt;
     private boolean endsBlank;
     private boolean contradicted;
     private @Nullable LogPoint lastBatch;
 
     /**
      * @param newest header of the segment that must be there; null: the log is empty
-     * @param reached a point up to which the log was durable once
+     * @param durableMark a point up to which the log was durable once
      * @param snapshotZxid the highest zxid of a snapshot, which shows that the log reached there
      */
-    public LogRecovery(Disk disk, String dir, ReadWindow window, LogFormat.@Nullable SegmentHeader newest, LogPoint reached,
+    public LogRecovery(Disk disk, String dir, ReadWindow window, LogFormat.@Nullable SegmentHeader newest, LogPoint durableMark,
             long snapshotZxid) {
         this.disk = disk;
         this.dir = dir;
         this.window = window;
         this.newest = newest;
-        this.reached = reached;
-        provenZxid = Math.max(reached.zxid(), snapshotZxid);
+        this.durableMark = durableMark;
+        provenZxid = Math.max(durableMark.zxid(), snapshotZxid);
     }
 
     /**
@@ -58,13 +58,13 @@ public final class LogRecovery {
      *
      * @param runs in the order of the log; between two of them records are missing
      * @param newestIsUnused whether nothing was ever written to the newest segment, so that the log can go on in it
-     * @param newestHeaderIsBad whether the newest segment could be read only because the epoch file has a copy of its
+     * @param newestHeaderIsCorrupt whether the newest segment could be read only because the epoch file has a copy of its
      *     header
      * @param lastBatch where the last batch of the newest segment begins, when nothing shows that it was durable
      * @param endIsLost whether the log certainly reached further and not even something damaged is left there: nobody
      *     knows how much was acknowledged
      */
-    public record Result(List<LogRun> runs, boolean newestIsUnused, boolean newestHeaderIsBad, @Nullable LogPoint lastBatch,
+    public record Result(List<LogRun> runs, boolean newestIsUnused, boolean newestHeaderIsCorrupt, @Nullable LogPoint lastBatch,
             boolean endIsLost) {}
 
     public Result run() throws IOException {
@@ -77,41 +77,41 @@ public final class LogRecovery {
             runs = new ArrayList<>();
             lastBatch = null;
             again = false;
-            for (Link link : gather(header)) {
-                again = again || !scan(link.segment, link.goesOnAt);
+            for (Link link : findChain(header)) {
+                again = again || !scan(link.segment, link.nextBase);
             }
         }
         boolean lost = runs.stream().flatMap(run -> run.segments().stream())
                 .noneMatch(segment -> segment.header.number() == header.number());
-        return new Result(joined(), newestIsUnused && !newestHeaderIsBad, newestHeaderIsBad, lastBatch,
+        return new Result(joined(), newestIsUnused && !newestHeaderIsCorrupt, newestHeaderIsCorrupt, lastBatch,
                 lost || endsBlank);
     }
 
     /**
      * A segment that can be read.
      *
-     * @param goesOnAt where the next one goes on, whether it can be read or not; null for the newest one
+     * @param nextBase where the next one goes on, whether it can be read or not; null for the newest one
      */
-    private record Link(Segment segment, @Nullable LogPoint goesOnAt) {}
+    private record Link(Segment segment, @Nullable LogPoint nextBase) {}
 
     /** The segments that can be read, newest first; one that can't is passed over. */
-    private List<Link> gather(LogFormat.SegmentHeader newestHeader) throws IOException {
+    private List<Link> findChain(LogFormat.SegmentHeader newestHeader) throws IOException {
         List<String> names = disk.list(dir);
         List<Link> chain = new ArrayList<>();
         LogFormat.SegmentHeader copy = newestHeader;
         long number = copy.number();
-        LogPoint goesOnAt = null;
+        LogPoint nextBase = null;
         while (number != 0) {
             LogFormat.FirstSector first = names.contains(Segment.name(number)) ? firstSector(number, copy) : null;
             LogFormat.SegmentHeader header = first == null ? null : first.own();
             if (header != null && !foreign.contains(number)
-                    && (goesOnAt == null || header.base().zxid() <= goesOnAt.zxid())) {
-                chain.add(new Link(new Segment(dir, header), goesOnAt));
+                    && (nextBase == null || header.base().zxid() <= nextBase.zxid())) {
+                chain.add(new Link(new Segment(dir, header), nextBase));
             } else {
                 header = copy;
             }
             if (header != null) {
-                goesOnAt = header.base();
+                nextBase = header.base();
             }
             number = header == null ? highestBelow(names, number) : header.previous();
             copy = first == null || header == null ? null : first.before();
@@ -141,7 +141,7 @@ public final class LogRecovery {
             new BadSectorReader().read(file, buffer, 0);
             LogFormat.FirstSector first = LogFormat.decode(buffer.flip(), checksum);
             if (newest != null && newest.number() == number) {
-                newestHeaderIsBad = first == null;
+                newestHeaderIsCorrupt = first == null;
             }
             if (copy == null) {
                 return first != null && first.own().number() == number ? first : null;
@@ -157,11 +157,11 @@ public final class LogRecovery {
     /**
      * Reads what is readable of a segment.
      *
-     * @param goesOnAt where the next segment goes on; null for the newest one
+     * @param nextBase where the next segment goes on; null for the newest one
      * @return false when its content is not what was written here: then it is noted as foreign
      */
-    private boolean scan(Segment segment, @Nullable LogPoint goesOnAt) throws IOException {
-        long limit = goesOnAt == null ? Long.MAX_VALUE : goesOnAt.zxid();
+    private boolean scan(Segment segment, @Nullable LogPoint nextBase) throws IOException {
+        long limit = nextBase == null ? Long.MAX_VALUE : nextBase.zxid();
         List<LogRun> found = new ArrayList<>();
         contradicted = false;
         try (SegmentReader reader = new SegmentReader(disk, segment, window)) {
@@ -170,16 +170,16 @@ public final class LogRecovery {
                 if (part.readBatch(reader, limit)) {
                     continue;
                 }
-                LogPoint good = reader.good();
-                if (!reader.resume(limit, goesOnAt == null ? reached : goesOnAt)) {
+                LogPoint good = reader.lastValid();
+                if (!reader.resume(limit, nextBase == null ? durableMark : nextBase)) {
                     break;
                 }
                 found.add(part.end(good));
                 part = new Part(segment.from(reader.start(), reader.point()));
             }
-            boolean proven = goesOnAt != null || provenZxid > reader.point().zxid();
-            found.add(part.end(proven ? reader.good() : reader.point()));
-            if (goesOnAt == null) {
+            boolean proven = nextBase != null || provenZxid > reader.point().zxid();
+            found.add(part.end(proven ? reader.lastValid() : reader.point()));
+            if (nextBase == null) {
                 if (proven || !reader.nothingFollows()) {
                     window.checkReadable(reader.position()); // it may have been acknowledged, and nothing says so
                 }
@@ -187,7 +187,7 @@ public final class LogRecovery {
                 newestIsUnused = reader.fileBytes() <= segment.header.sectorBytes();
                 endsBlank = proven && reader.isBlank();
             }
-            if (contradicted || (goesOnAt != null && differs(goesOnAt, found.getLast().end()))) {
+            if (contradicted || (nextBase != null && differs(nextBase, found.getLast().end()))) {
                 foreign.add(segment.header.number());
                 return false;
             }
@@ -221,8 +221,8 @@ public final class LogRecovery {
             LogPoint before = reader.point();
             long zxid = before.zxid();
             boolean good = reader.nextBatch(limitZxid);
-            if (good || reader.good().zxid() > zxid) {
-                segment.batchStarts(zxid, position);
+            if (good || reader.lastValid().zxid() > zxid) {
+                segment.indexBatch(zxid, position);
             }
             // What a batch begins with was written when all before it was durable.
             lastBatch = good ? null : lastBatch;
@@ -233,7 +233,7 @@ public final class LogRecovery {
                 } else {
                     partial.add(reader.zxid());
                 }
-                contradicted |= differs(reached, reader.recordPoint());
+                contradicted |= differs(durableMark, reader.recordPoint());
             }
             segment.endPosition = reader.position();
             return good;

@@ -21,7 +21,7 @@ public record LogRun(List<Segment> segments, LogPoint end, List<Long> epochEnds)
         return segments.isEmpty() ? end : segments.getFirst().base();
     }
 
-    public boolean reachesFrom(long lowZxid, long highZxid) {
+    public boolean covers(long lowZxid, long highZxid) {
         return base().zxid() <= lowZxid && highZxid <= end.zxid();
     }
 

@@ -94,7 +94,7 @@ public final class Segment {
     }
 
     /** A batch that follows {@code zxid} starts at {@code position}; told in ascending order. */
-    void batchStarts(long zxid, long position) {
+    void indexBatch(long zxid, long position) {
         if (indexed > 0 && position - indexPositions[indexed - 1] < INDEX_BYTES) {
             return;
         }

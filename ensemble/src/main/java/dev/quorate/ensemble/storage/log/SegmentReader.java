@@ -82,7 +82,7 @@ final class SegmentReader implements Closeable {
      * The log's point after the last good record. It may be in a batch that is not good as a whole: after the failed
      * {@link #nextBatch}, {@link #nextRecord} gives that batch's records up to there.
      */
-    LogPoint good() {
+    LogPoint lastValid() {
         return good;
     }
 
@@ -123,7 +123,7 @@ final class SegmentReader implements Closeable {
         nextRecordAt = recordsEnd = record;
         while (record < end && good.zxid() < limitZxid) {
             int recordEnd = LogFormat.recordEnd(window.buffer(), record, end, seed(record - batch), checksum);
-            if (recordEnd < 0 || !follows(record) || !LogFormat.isGood(window.buffer(), record, recordEnd, checksum)) {
+            if (recordEnd < 0 || !follows(record) || !LogFormat.isRecordValid(window.buffer(), record, recordEnd, checksum)) {
                 badRecord = record - batch;
                 return false;
             }
@@ -235,7 +235,7 @@ final class SegmentReader implements Closeable {
 
     /** What a record follows; null if it is not good, or is the first of an epoch and follows something unknown. */
     private @Nullable LogPoint base(int record, int recordEnd) {
-        if (!LogFormat.isGood(window.buffer(), record, recordEnd, checksum)) {
+        if (!LogFormat.isRecordValid(window.buffer(), record, recordEnd, checksum)) {
             return null;
         }
         if (follows(record)) {

@@ -24,21 +24,21 @@ import org.jspecify.annotations.Nullable;
  */
 public final class TxnLog implements Closeable {
     /** Told of a new segment before anything in it is acknowledged. */
-    public interface NewestSegment {
-        void is(LogFormat.SegmentHeader header, LogPoint durable) throws IOException;
+    public interface SegmentListener {
+        void onSegmentCreated(LogFormat.SegmentHeader header, LogPoint durable) throws IOException;
     }
 
-    private static final int MOST_DELETIONS = 8;
+    private static final int MAX_DELETIONS_PER_TASK = 8;
 
     private final Disk disk;
     private final String dir;
     private final StorageSettings settings;
     private final List<Segment> segments;
     /** Purged, oldest first, and not deleted yet. */
-    private final Queue<Segment> doomed = new ArrayDeque<>();
+    private final Queue<Segment> pendingDeletion = new ArrayDeque<>();
     private final Checksum checksum = new Checksum();
     private final BatchEncoder encoder;
-    private NewestSegment newest;
+    private SegmentListener segmentListener;
     private @Nullable DiskFile file;
     private LogPoint end;
     private long allocatedBytes;
@@ -54,12 +54,12 @@ public final class TxnLog implements Closeable {
         this.settings = settings;
         this.segments = new ArrayList<>(segments);
         this.end = end;
-        newest = (header, durable) -> {};
+        segmentListener = (header, durable) -> {};
         encoder = new BatchEncoder(settings.limits().batchBytes());
     }
 
-    public void tell(NewestSegment listener) {
-        newest = listener;
+    public void setSegmentListener(SegmentListener listener) {
+        segmentListener = listener;
     }
 
     /** The end of the log; all before it is durable. */
@@ -97,7 +97,7 @@ public final class TxnLog implements Closeable {
     public void beginBatch() throws IOException {
         if (segments.getLast().endPosition >= settings.limits().segmentBytes()) {
             Segment segment = create(newestNumber() + 1, end);
-            newest.is(segment.header, end);
+            segmentListener.onSegmentCreated(segment.header, end);
         }
         encoder.begin(end, segments.getLast());
     }
@@ -130,7 +130,7 @@ public final class TxnLog implements Closeable {
         allocate(open, position + length);
         open.write(bytes, position);
         open.force();
-        segment.batchStarts(end.zxid(), position);
+        segment.indexBatch(end.zxid(), position);
         segment.endPosition = position + length;
         end = encoder.end();
     }
@@ -150,7 +150,7 @@ public final class TxnLog implements Closeable {
      *
      * @param after the highest number that any file has
      */
-    public void writeAgain(LogPoint point, long after, ReadWindow window) throws IOException {
+    public void rewriteTail(LogPoint point, long after, ReadWindow window) throws IOException {
         List<Entry> entries = new ArrayList<>();
         try (LogCursor cursor = new LogCursor(disk, List.copyOf(segments), end.zxid(), point.zxid(), window)) {
             for (Entry next = cursor.next(); next != null; next = cursor.next()) {
@@ -183,16 +183,16 @@ public final class TxnLog implements Closeable {
      *
      * @param committed told of the segment that makes the cut; the cut is done when it returns
      */
-    public void cut(LogPoint point, NewestSegment committed) throws IOException {
+    public void truncate(LogPoint point, SegmentListener committed) throws IOException {
         long number = newestNumber() + 1;
-        List<Segment> dead = new ArrayList<>();
+        List<Segment> obsolete = new ArrayList<>();
         while (!segments.isEmpty() && segments.getLast().base().zxid() >= point.zxid()) {
-            dead.add(segments.removeLast());
+            obsolete.add(segments.removeLast());
         }
         Segment segment = create(number, point);
         end = point;
-        committed.is(segment.header, point);
-        delete(dead);
+        committed.onSegmentCreated(segment.header, point);
+        delete(obsolete);
     }
 
     /**
@@ -207,9 +207,9 @@ public final class TxnLog implements Closeable {
             kept += segments.get(first).endPosition;
             first--;
         }
-        List<Segment> dead = segments.subList(0, Math.max(0, first));
-        doomed.addAll(dead);
-        dead.clear();
+        List<Segment> obsolete = segments.subList(0, Math.max(0, first));
+        pendingDeletion.addAll(obsolete);
+        obsolete.clear();
     }
 
     /**
@@ -217,17 +217,17 @@ public final class TxnLog implements Closeable {
      * everybody else.
      */
     public boolean deletePurged() throws IOException {
-        List<Segment> some = new ArrayList<>();
-        while (some.size() < MOST_DELETIONS && !doomed.isEmpty()) {
-            some.add(doomed.remove());
+        List<Segment> batch = new ArrayList<>();
+        while (batch.size() < MAX_DELETIONS_PER_TASK && !pendingDeletion.isEmpty()) {
+            batch.add(pendingDeletion.remove());
         }
-        delete(some);
-        return !doomed.isEmpty();
+        delete(batch);
+        return !pendingDeletion.isEmpty();
     }
 
     /** Deletes files in this order, each durably before the next; of a damaged one another part may still be in use. */
-    private void delete(List<Segment> dead) throws IOException {
-        for (Segment each : dead) {
+    private void delete(List<Segment> obsolete) throws IOException {
+        for (Segment each : obsolete) {
             if (segments.stream().anyMatch(kept -> kept.path.equals(each.path))) {
                 continue;
             }

@@ -32,20 +32,20 @@ public record DiskState(
      * Whose disk this is.
      *
      * @param clusterId empty while neither given nor founded
-     * @param founding the founding set; empty while not founded
+     * @param initialMembers the founding set; empty while not founded
      * @param memberId the member's id
      * @param incarnation random number of this disk
-     * @param claimUid uid of the claim that holds the data; empty when there is none
-     * @param lost null unless this member held data under an earlier incarnation that is lost; then what happened, as a
+     * @param pvcUid uid of the claim that holds the data; empty when there is none
+     * @param lossReason null unless this member held data under an earlier incarnation that is lost; then what happened, as a
      *     sentence. Such a disk founds nothing
      */
-    public record Owner(String clusterId, List<InitialMember> founding, int memberId, long incarnation, String claimUid,
-            @Nullable String lost) {
+    public record Owner(String clusterId, List<InitialMember> initialMembers, int memberId, long incarnation, String pvcUid,
+            @Nullable String lossReason) {
 
         /** Takes on what is given from outside, where it is. */
-        public Owner adopting(String givenClusterId, String givenClaimUid) {
-            return new Owner(givenClusterId.isEmpty() ? clusterId : givenClusterId, founding, memberId, incarnation,
-                    givenClaimUid.isEmpty() ? claimUid : givenClaimUid, lost);
+        public Owner withConfigured(String givenClusterId, String givenPvcUid) {
+            return new Owner(givenClusterId.isEmpty() ? clusterId : givenClusterId, initialMembers, memberId, incarnation,
+                    givenPvcUid.isEmpty() ? pvcUid : givenPvcUid, lossReason);
         }
     }
 
@@ -57,8 +57,8 @@ public record DiskState(
     }
 
     /** The state of a disk whose member lost what it had, and begins with an empty history under this number. */
-    public DiskState anew(long incarnation, long historyNumber, String claimUid, String lost) {
-        Owner next = new Owner(owner.clusterId(), List.of(), owner.memberId(), incarnation, claimUid, lost);
+    public DiskState reset(long incarnation, long historyNumber, String pvcUid, String lossReason) {
+        Owner next = new Owner(owner.clusterId(), List.of(), owner.memberId(), incarnation, pvcUid, lossReason);
         return new DiskState(next, 0, 0, 0, historyNumber, null, LogPoint.START);
     }
 
@@ -66,11 +66,11 @@ public record DiskState(
      * The state of a disk that holds nothing, and goes on with a history that was set aside. Promises are kept; so is
      * the incarnation, which has no vote.
      */
-    public DiskState goingOnWith(DiskState setAside) {
-        Owner next = new Owner(setAside.owner.clusterId(), setAside.owner.founding(), owner.memberId(),
-                owner.incarnation(), owner.claimUid(), owner.lost());
-        return new DiskState(next, boot, Math.max(acceptedEpoch, setAside.acceptedEpoch), setAside.currentEpoch,
-                setAside.history, setAside.newest, setAside.mark);
+    public DiskState restoredFrom(DiskState quarantined) {
+        Owner next = new Owner(quarantined.owner.clusterId(), quarantined.owner.initialMembers(), owner.memberId(),
+                owner.incarnation(), owner.pvcUid(), owner.lossReason());
+        return new DiskState(next, boot, Math.max(acceptedEpoch, quarantined.acceptedEpoch), quarantined.currentEpoch,
+                quarantined.history, quarantined.newest, quarantined.mark);
     }
 
     public DiskState withOwner(Owner next) {
@@ -91,6 +91,6 @@ public record DiskState(
 
     /** Whether this disk holds nothing that anybody relies on. */
     public boolean isUnused() {
-        return owner.founding().isEmpty() && acceptedEpoch == 0 && mark.equals(LogPoint.START);
+        return owner.initialMembers().isEmpty() && acceptedEpoch == 0 && mark.equals(LogPoint.START);
     }
 }

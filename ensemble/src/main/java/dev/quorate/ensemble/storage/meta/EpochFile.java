@@ -39,19 +39,19 @@ public final class EpochFile implements Closeable {
     }
 
     /** What {@link #read} found. */
-    public sealed interface Found {
+    public sealed interface ReadResult {
         /** At least one copy is good; both are durable and equal now. */
-        record State(DiskState state) implements Found {}
+        record State(DiskState state) implements ReadResult {}
 
         /** No copy was ever completely written. */
-        record Nothing() implements Found {}
+        record Nothing() implements ReadResult {}
 
         /** There were copies once, and none is readable. */
-        record Lost() implements Found {}
+        record Lost() implements ReadResult {}
     }
 
     /** Reads both copies and makes them durable and equal, before anything else is written. */
-    public Found read() throws IOException {
+    public ReadResult read() throws IOException {
         List<String> names = disk.list(dir);
         if (names.contains(NAMES.get(0))) {
             disk.syncDir(dir); // the names that a killed process made may be in memory only, too
@@ -76,7 +76,7 @@ public final class EpochFile implements Closeable {
         }
         if (best == null) {
             // The second copy is made only after the first is durable.
-            return names.contains(NAMES.get(1)) ? new Found.Lost() : new Found.Nothing();
+            return names.contains(NAMES.get(1)) ? new ReadResult.Lost() : new ReadResult.Nothing();
         }
         for (int i = 0; unreadable != null && i < 2; i++) {
             if (files[i] == null) {
@@ -89,7 +89,7 @@ public final class EpochFile implements Closeable {
         } else {
             write(best.state); // as a new generation: were both the same, the first would pass for durable
         }
-        return new Found.State(best.state);
+        return new ReadResult.State(best.state);
     }
 
     /**
@@ -131,20 +131,20 @@ public final class EpochFile implements Closeable {
     private ByteBuffer encode(Copy copy) {
         DiskState state = copy.state;
         byte[] clusterId = state.owner().clusterId().getBytes(StandardCharsets.UTF_8);
-        byte[] claimUid = state.owner().claimUid().getBytes(StandardCharsets.UTF_8);
-        String why = state.owner().lost();
-        byte[] lost = why == null ? new byte[0] : why.getBytes(StandardCharsets.UTF_8);
-        int foundingBytes = state.owner().founding().size() * (Integer.BYTES + Long.BYTES);
+        byte[] pvcUid = state.owner().pvcUid().getBytes(StandardCharsets.UTF_8);
+        String lossReason = state.owner().lossReason();
+        byte[] lost = lossReason == null ? new byte[0] : lossReason.getBytes(StandardCharsets.UTF_8);
+        int initialMembersBytes = state.owner().initialMembers().size() * (Integer.BYTES + Long.BYTES);
         ByteBuffer buffer = ByteBuffer
-                .allocate(FIXED_BYTES + clusterId.length + claimUid.length + lost.length + foundingBytes);
+                .allocate(FIXED_BYTES + clusterId.length + pvcUid.length + lost.length + initialMembersBytes);
         buffer.putInt(MAGIC).putInt(0).putInt(0).putLong(copy.generation);
         buffer.putInt(clusterId.length).put(clusterId);
-        buffer.putInt(state.owner().founding().size());
-        for (InitialMember each : state.owner().founding()) {
+        buffer.putInt(state.owner().initialMembers().size());
+        for (InitialMember each : state.owner().initialMembers()) {
             buffer.putInt(each.id()).putLong(each.incarnation());
         }
         buffer.putInt(state.owner().memberId()).putLong(state.owner().incarnation());
-        buffer.putInt(claimUid.length).put(claimUid);
+        buffer.putInt(pvcUid.length).put(pvcUid);
         buffer.putInt(lost.length).put(lost);
         buffer.putLong(state.boot()).putLong(state.acceptedEpoch()).putLong(state.currentEpoch());
         buffer.putLong(state.history());
@@ -178,15 +178,15 @@ public final class EpochFile implements Closeable {
     private static DiskState decode(ByteBuffer buffer) {
         String clusterId = text(buffer);
         int count = buffer.getInt();
-        List<InitialMember> founding = new ArrayList<>(count);
+        List<InitialMember> initialMembers = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
-            founding.add(new InitialMember(buffer.getInt(), buffer.getLong()));
+            initialMembers.add(new InitialMember(buffer.getInt(), buffer.getLong()));
         }
         int memberId = buffer.getInt();
         long incarnation = buffer.getLong();
-        String claimUid = text(buffer);
+        String pvcUid = text(buffer);
         String lost = text(buffer);
-        DiskState.Owner owner = new DiskState.Owner(clusterId, List.copyOf(founding), memberId, incarnation, claimUid,
+        DiskState.Owner owner = new DiskState.Owner(clusterId, List.copyOf(initialMembers), memberId, incarnation, pvcUid,
                 lost.isEmpty() ? null : lost);
         long boot = buffer.getLong();
         long acceptedEpoch = buffer.getLong();

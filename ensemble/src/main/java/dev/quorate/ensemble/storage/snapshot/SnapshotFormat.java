@@ -24,7 +24,7 @@ public final class SnapshotFormat {
     static final int TRAILER_LENGTH = -1;
     static final int MAX_CHUNK_BYTES = 256 << 10;
 
-    public static final String UNFINISHED = "snapshot.tmp";
+    public static final String TEMP_FILE_NAME = "snapshot.tmp";
     private static final String PREFIX = "snapshot-";
     private static final Pattern NAME = Pattern.compile(PREFIX + "[0-9a-f]{16}");
 

@@ -24,10 +24,10 @@ public final class SnapshotReader implements Closeable {
     private boolean atEnd;
 
     /** Some of a snapshot is not what was written. */
-    public static final class Damaged extends IOException {
+    public static final class CorruptSnapshotException extends IOException {
         private static final long serialVersionUID = 1;
 
-        Damaged(String path, long position) {
+        CorruptSnapshotException(String path, long position) {
             super("the snapshot " + path + " is damaged at byte " + position);
         }
     }
@@ -50,7 +50,7 @@ public final class SnapshotReader implements Closeable {
         fill(0, SnapshotFormat.HEADER_BYTES);
         if (chunk.getLong(0) != SnapshotFormat.MAGIC || chunk.getLong(8) != zxid
                 || !checksum.matches(chunk, 0, SnapshotFormat.HEADER_BYTES, SnapshotFormat.HEADER_CRC_SLOT, 0)) {
-            throw new Damaged(path, 0);
+            throw new CorruptSnapshotException(path, 0);
         }
         crc = chunk.getInt(SnapshotFormat.HEADER_CRC_SLOT);
         position = SnapshotFormat.HEADER_BYTES;
@@ -94,7 +94,7 @@ public final class SnapshotReader implements Closeable {
     }
 
     /** Reads all of it. */
-    void check() throws IOException {
+    void verify() throws IOException {
         while (!atEnd) {
             offset += chunk.remaining();
             readChunk();
@@ -109,11 +109,11 @@ public final class SnapshotReader implements Closeable {
         int length = trailer ? SnapshotFormat.TRAILER_BYTES : SnapshotFormat.CHUNK_HEADER_BYTES + content;
         boolean sane = trailer || (content > 0 && content <= SnapshotFormat.MAX_CHUNK_BYTES);
         if (!sane || length > available) {
-            throw new Damaged(path, position);
+            throw new CorruptSnapshotException(path, position);
         }
         fill(position, length);
         if (!checksum.matches(chunk, 0, length, SnapshotFormat.CHUNK_CRC_SLOT, crc)) {
-            throw new Damaged(path, position);
+            throw new CorruptSnapshotException(path, position);
         }
         crc = chunk.getInt(SnapshotFormat.CHUNK_CRC_SLOT);
         position += length;
@@ -122,14 +122,14 @@ public final class SnapshotReader implements Closeable {
             atEnd = true;
             timeMs = chunk.getLong(8);
             if (chunk.getLong(16) != offset) {
-                throw new Damaged(path, position);
+                throw new CorruptSnapshotException(path, position);
             }
         }
     }
 
     private void fill(long at, int length) throws IOException {
         if (badSectors.read(file, chunk.clear().limit(length), at) < length) {
-            throw new Damaged(path, at);
+            throw new CorruptSnapshotException(path, at);
         }
         chunk.flip();
     }

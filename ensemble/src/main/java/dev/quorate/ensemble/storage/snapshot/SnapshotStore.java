@@ -93,10 +93,10 @@ public final class SnapshotStore implements Closeable {
             return true;
         }
         try (SnapshotReader reader = open(zxid)) {
-            reader.check();
+            reader.verify();
             intact.put(zxid, reader.timeMs());
             return true;
-        } catch (SnapshotReader.Damaged e) {
+        } catch (SnapshotReader.CorruptSnapshotException e) {
             damaged.add(zxid);
             return false;
         }
@@ -124,7 +124,7 @@ public final class SnapshotStore implements Closeable {
             try {
                 reading = new OpenRead(zxid, open(zxid));
                 openReads.put(token, reading);
-            } catch (SnapshotReader.Damaged e) {
+            } catch (SnapshotReader.CorruptSnapshotException e) {
                 ignore(zxid);
             }
         }

@@ -11,16 +11,16 @@ import java.nio.ByteBuffer;
 /** Writes a snapshot to an unfinished file, which gets its name only when all of it is durable. */
 public final class SnapshotWriter implements Closeable {
     /** Made durable this often, so that the log, which shares the thread and the disk, never waits for much. */
-    private static final int FORCE_BYTES = 1 << 20;
-    private static final int FIRST_BYTES = 8 << 10;
-    private static final int MOST_BYTES = SnapshotFormat.CHUNK_HEADER_BYTES + SnapshotFormat.MAX_CHUNK_BYTES;
+    private static final int FSYNC_INTERVAL_BYTES = 1 << 20;
+    private static final int INITIAL_CAPACITY_BYTES = 8 << 10;
+    private static final int MAX_CAPACITY_BYTES = SnapshotFormat.CHUNK_HEADER_BYTES + SnapshotFormat.MAX_CHUNK_BYTES;
 
     private final Disk disk;
     private final String dir;
     private final long zxid;
     private final DiskFile file;
     private final Checksum checksum = new Checksum();
-    private ByteBuffer chunk = ByteBuffer.allocateDirect(FIRST_BYTES);
+    private ByteBuffer chunk = ByteBuffer.allocateDirect(INITIAL_CAPACITY_BYTES);
     private int crc;
     private long position;
     private long forced;
@@ -44,26 +44,26 @@ public final class SnapshotWriter implements Closeable {
     public void write(Payload bytes) throws IOException {
         int from = 0;
         while (from < bytes.size()) {
-            makeRoom(bytes.size() - from);
+            ensureCapacity(bytes.size() - from);
             int length = Math.min(bytes.size() - from, chunk.remaining());
             chunk.put(bytes.bytes(), from, length);
             from += length;
-            if (chunk.position() == MOST_BYTES) {
+            if (chunk.position() == MAX_CAPACITY_BYTES) {
                 putChunk();
             }
         }
         contentBytes += bytes.size();
-        if (position - forced >= FORCE_BYTES) {
+        if (position - forced >= FSYNC_INTERVAL_BYTES) {
             file.force();
             forced = position;
         }
     }
 
     /** Chunks are as large as they may be, but a small snapshot needs no large buffer. */
-    private void makeRoom(int bytes) {
-        int wanted = Math.min(MOST_BYTES, chunk.position() + bytes);
+    private void ensureCapacity(int bytes) {
+        int wanted = Math.min(MAX_CAPACITY_BYTES, chunk.position() + bytes);
         if (wanted > chunk.capacity()) {
-            chunk = ByteBuffer.allocateDirect(Math.min(MOST_BYTES, Math.max(wanted, 2 * chunk.capacity())))
+            chunk = ByteBuffer.allocateDirect(Math.min(MAX_CAPACITY_BYTES, Math.max(wanted, 2 * chunk.capacity())))
                     .put(chunk.flip());
         }
     }
@@ -100,7 +100,7 @@ public final class SnapshotWriter implements Closeable {
     }
 
     private String path() {
-        return dir + "/" + SnapshotFormat.UNFINISHED;
+        return dir + "/" + SnapshotFormat.TEMP_FILE_NAME;
     }
 
     /** Drops what is not finished. */

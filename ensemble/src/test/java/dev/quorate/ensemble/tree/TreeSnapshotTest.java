@@ -22,7 +22,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Snapshots are exact at the zxid at which they were begun, whatever happens while they are taken. */
-class SnapshotTest {
+class TreeSnapshotTest {
     private static final int WARM_UP = 400;
 
     @ParameterizedTest

@@ -20,7 +20,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** The rules follow the level in the log, whichever build a member runs. */
-class LevelsTest {
+class FeatureLevelsTest {
     private static final List<ConfigMember> MEMBERS = List.of(new ConfigMember(1, 11, true, "a:2888:3888"));
     private static final Origin LEADER = new Origin(0, 0, 0);
     /** A build of a later day, in which a znode can't be deleted at level 2. */

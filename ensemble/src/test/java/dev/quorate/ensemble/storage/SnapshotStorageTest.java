@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-class SnapshotTest {
+class SnapshotStorageTest {
     private static List<String> files(FakeDisk disk, String prefix) {
         return disk.files().stream().filter(each -> each.contains("/" + prefix)).toList();
     }
@@ -88,7 +88,7 @@ class SnapshotTest {
     void whatIsAskedForWhileMuchIsPurgedComesInBetween() {
         StorageRig rig = StorageRig.open(new FakeDisk()).appendEach(StorageRig.entries(1, 1, 200));
         List<Integer> left = new ArrayList<>();
-        rig.whenAppended = () -> left.add(files(rig.disk, "log-").size());
+        rig.onAppended = () -> left.add(files(rig.disk, "log-").size());
         rig.storage.beginSnapshot(Zxid.of(1, 200), 1);
         rig.storage.writeSnapshot(StorageRig.payload("two hundred"));
         rig.storage.endSnapshot();
