@@ -7,17 +7,16 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * What is taken away from that which a seed draws; the rest of it stays as it is.
+ * Limits on the options that a seed selects. All other options stay unchanged.
  *
- * @param without faults that are off
- * @param voters at most so many voters
- * @param observers at most so many observers
- * @param clients at most so many clients
+ * @param without faults that are disabled
+ * @param voters maximum number of voters
+ * @param observers maximum number of observers
+ * @param clients maximum number of clients
  */
 public record Restriction(Set<Fault> without, int voters, int observers, int clients) {
     private static final int ANY = Integer.MAX_VALUE;
 
-    /** Nothing is taken away. */
     public static final Restriction NONE = new Restriction(Set.of(), ANY, ANY, ANY);
 
     public Restriction {
@@ -32,7 +31,7 @@ public record Restriction(Set<Fault> without, int voters, int observers, int cli
         return new Restriction(more, voters, observers, clients);
     }
 
-    /** What both take away. */
+    /** Combines the limits of both restrictions. */
     Restriction and(Restriction other) {
         EnumSet<Fault> both = EnumSet.noneOf(Fault.class);
         both.addAll(without);
@@ -41,19 +40,19 @@ public record Restriction(Set<Fault> without, int voters, int observers, int cli
                 Math.min(clients, other.clients));
     }
 
-    Restriction withVoters(int most) {
-        return new Restriction(without, most, observers, clients);
+    Restriction withVoters(int max) {
+        return new Restriction(without, max, observers, clients);
     }
 
-    Restriction withObservers(int most) {
-        return new Restriction(without, voters, most, clients);
+    Restriction withObservers(int max) {
+        return new Restriction(without, voters, max, clients);
     }
 
-    Restriction withClients(int most) {
-        return new Restriction(without, voters, observers, most);
+    Restriction withClients(int max) {
+        return new Restriction(without, voters, observers, max);
     }
 
-    /** As options of {@code bin/simulate}, each with a space before it. */
+    /** Formats the limits as options of {@code bin/simulate}, each with a leading space. */
     String commandLine() {
         String off = without.stream().map(Fault::flag).collect(Collectors.joining(","));
         return (off.isEmpty() ? "" : " --without " + off) + option(" --voters ", voters)

@@ -1,26 +1,26 @@
 package dev.quorate.sim;
 
 /**
- * All that a run follows from.
+ * The inputs that fully determine a run.
  *
- * @param seconds virtual seconds of faults and peace before the last check
+ * @param seconds virtual seconds of fault and quiet phases before the final check
  */
 public record Schedule(long seed, int seconds, Restriction restriction) {
 
-    /** What the seed draws, all of it. */
+    /** Returns the unrestricted schedule of a seed. */
     public static Schedule of(long seed, int seconds) {
         return new Schedule(seed, seconds, Restriction.NONE);
     }
 
-    Schedule withSeconds(int others) {
-        return new Schedule(seed, others, restriction);
+    Schedule withSeconds(int newSeconds) {
+        return new Schedule(seed, newSeconds, restriction);
     }
 
     Schedule with(Restriction other) {
         return new Schedule(seed, seconds, other);
     }
 
-    /** The command that shows this run again. */
+    /** Returns the command that replays this run. */
     public String commandLine() {
         return "bin/simulate --seeds " + seed + " --seconds " + seconds + restriction.commandLine();
     }

@@ -16,11 +16,11 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Option;
 
-/** {@code bin/simulate}: runs seeds, stops at the first that fails, and shrinks it. */
+/** Entry point of {@code bin/simulate}. Runs seeds until one fails, then shrinks that one. */
 @Command(name = "simulate", mixinStandardHelpOptions = true,
-        description = "Runs whole ensembles in virtual time, each from a seed, with faults, and checks them.")
+        description = "Runs complete ensembles in virtual time, injects faults and checks invariants.")
 public final class Simulate implements Callable<Integer> {
-    private static final int MOST_SHRINKING_RUNS = 100;
+    private static final int MAX_SHRINKING_RUNS = 100;
 
     private final PrintStream out;
 
@@ -33,41 +33,41 @@ public final class Simulate implements Callable<Integer> {
     private int seconds;
 
     @Option(names = "--threads", paramLabel = "N", defaultValue = "1",
-            description = "runs so many seeds at a time (default: ${DEFAULT-VALUE}); each seed is one thread's")
+            description = "number of seeds to run in parallel (default: ${DEFAULT-VALUE})")
     private int threads;
 
-    @Option(names = "--without", paramLabel = "FAULT", split = ",", description = "kinds of faults that are off")
+    @Option(names = "--without", paramLabel = "FAULT", split = ",", description = "faults to disable")
     private Set<String> without = new HashSet<>();
 
-    @Option(names = "--voters", paramLabel = "N", description = "at most so many voters")
+    @Option(names = "--voters", paramLabel = "N", description = "maximum number of voters")
     private int voters = Restriction.NONE.voters();
 
-    @Option(names = "--observers", paramLabel = "N", description = "at most so many observers")
+    @Option(names = "--observers", paramLabel = "N", description = "maximum number of observers")
     private int observers = Restriction.NONE.observers();
 
-    @Option(names = "--clients", paramLabel = "N", description = "at most so many clients")
+    @Option(names = "--clients", paramLabel = "N", description = "maximum number of clients")
     private int clients = Restriction.NONE.clients();
 
     @Option(names = "--trace", description = "print every event")
     private boolean trace;
 
-    @Option(names = "--keep-going", description = "run the other seeds too when one fails")
+    @Option(names = "--keep-going", description = "continue after a seed fails")
     private boolean keepGoing;
 
-    @Option(names = "--no-shrink", description = "leave a failing seed as it is")
+    @Option(names = "--no-shrink", description = "do not shrink a failing seed")
     private boolean noShrink;
 
     @Option(names = "--twice", description = "run each seed twice and compare the traces")
     private boolean twice;
 
-    @Option(names = "--report", description = "print how much was run and which faults there were")
+    @Option(names = "--report", description = "print totals and fault counts")
     private boolean report;
 
     private Simulate(PrintStream out) {
         this.out = out;
     }
 
-    /** Seeds, both ends included. */
+    /** An inclusive range of seeds. */
     record Range(long from, long to) {
         private static final Pattern TEXT = Pattern.compile("(-?\\d+)(?:\\.\\.(-?\\d+))?");
 
@@ -90,7 +90,7 @@ public final class Simulate implements Callable<Integer> {
         System.exit(run(System.out, arguments));
     }
 
-    /** Does what the program does, and returns its exit code. */
+    /** Runs the command and returns its exit code. */
     public static int run(PrintStream out, String... arguments) {
         return new CommandLine(new Simulate(out))
                 .setExecutionExceptionHandler((thrown, command, parsed) -> {
@@ -108,17 +108,17 @@ public final class Simulate implements Callable<Integer> {
         if (trace) {
             return traced(new Schedule(seeds.from(), seconds, restriction));
         }
-        Progress progress = new Progress(out);
+        RunStatistics progress = new RunStatistics(out);
         AtomicLong next = new AtomicLong(seeds.from());
-        AtomicBoolean over = new AtomicBoolean();
+        AtomicBoolean stopped = new AtomicBoolean();
         List<Thread> running = new ArrayList<>();
         for (int i = 0; i < Math.max(1, threads); i++) {
             running.add(Thread.ofPlatform().name("seeds-" + i).start(() -> {
-                while (!over.get()) {
+                while (!stopped.get()) {
                     long seed = next.getAndIncrement();
                     boolean done = seed > seeds.to();
-                    if (done || (!holds(progress, new Schedule(seed, seconds, restriction)) && !keepGoing)) {
-                        over.set(true);
+                    if (done || (!passes(progress, new Schedule(seed, seconds, restriction)) && !keepGoing)) {
+                        stopped.set(true);
                     }
                 }
             }));
@@ -141,11 +141,11 @@ public final class Simulate implements Callable<Integer> {
     private int traced(Schedule schedule) {
         Simulation.Result result = Simulation.run(schedule, out::println);
         Failure failure = result.failure();
-        out.println(failure == null ? "seed " + schedule.seed() + " holds" : failure.text(schedule, result.options()));
+        out.println(failure == null ? "seed " + schedule.seed() + " passed" : failure.text(schedule, result.options()));
         return failure == null ? 0 : 1;
     }
 
-    private boolean holds(Progress progress, Schedule schedule) {
+    private boolean passes(RunStatistics progress, Schedule schedule) {
         Simulation.Result result = progress.run(schedule);
         if (twice && result.traceHash() != Simulation.run(schedule, null).traceHash()) {
             progress.failed(schedule.seed() + " is not deterministic: two runs had different traces");
@@ -155,13 +155,13 @@ public final class Simulate implements Callable<Integer> {
         if (failure == null) {
             return true;
         }
-        Simulation.Result smallest = noShrink ? result : Shrink.of(result, MOST_SHRINKING_RUNS);
+        Simulation.Result smallest = noShrink ? result : ScheduleShrinker.shrink(result, MAX_SHRINKING_RUNS);
         Failure shrunk = smallest.failure();
         synchronized (out) {
             if (shrunk != null) {
                 out.println(shrunk.text(smallest.schedule(), smallest.options()));
             }
-            out.println("seed " + schedule.seed() + " as it was drawn: " + failure.what());
+            out.println("seed " + schedule.seed() + " before shrinking: " + failure.what());
             out.println("replay: " + schedule.commandLine() + " --trace");
         }
         return false;

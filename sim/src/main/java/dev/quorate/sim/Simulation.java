@@ -1,5 +1,7 @@
 package dev.quorate.sim;
 
+import dev.quorate.sim.inject.FaultInjector;
+import dev.quorate.sim.inject.DiskFaults;
 import dev.quorate.ensemble.member.Status;
 import dev.quorate.ensemble.tree.model.Outcome;
 import dev.quorate.ensemble.wire.MalformedPacketException;
@@ -9,21 +11,21 @@ import dev.quorate.ensemble.zab.Entry;
 import dev.quorate.ensemble.zab.ForcedRecoveryResult;
 import dev.quorate.ensemble.zab.PeerView;
 import dev.quorate.ensemble.zab.Zxid;
-import dev.quorate.sim.check.Broken;
+import dev.quorate.sim.check.InvariantViolation;
 import dev.quorate.sim.check.Invariants;
 import dev.quorate.sim.check.SessionCheck;
-import dev.quorate.sim.client.History;
+import dev.quorate.sim.client.ClientHistory;
 import dev.quorate.sim.client.SimClient;
 import dev.quorate.sim.fault.Fault;
-import dev.quorate.sim.fault.Tally;
+import dev.quorate.sim.fault.FaultCounts;
 import dev.quorate.sim.history.Call;
-import dev.quorate.sim.kernel.Dice;
+import dev.quorate.sim.kernel.SimRandom;
 import dev.quorate.sim.kernel.Scheduler;
 import dev.quorate.sim.kernel.Trace;
-import dev.quorate.sim.member.Builds;
+import dev.quorate.sim.member.SimBuilds;
 import dev.quorate.sim.member.SimMember;
 import dev.quorate.sim.member.SimProcess;
-import dev.quorate.sim.member.World;
+import dev.quorate.sim.member.SimContext;
 import dev.quorate.sim.network.SimNetwork;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -35,60 +37,63 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** One run from one seed: times of faults and times of peace by turns, and at the end the check of the history. */
+/**
+ * Runs one schedule. Fault phases alternate with quiet phases in which the ensemble must converge, and the client
+ * history is checked at the end.
+ */
 public final class Simulation {
     private static final long SECOND_NS = 1_000_000_000L;
-    /** In peace a leader is there within this time. */
+    /** In a quiet phase, a leader must be established within this time. */
     private static final long LEADER_LIMIT_NS = 20 * SECOND_NS;
-    /** And within this time all clients are answered and all members equal. */
-    private static final long CALM_LIMIT_NS = 60 * SECOND_NS;
-    /** A change of the members that was asked for is begun or abandoned within this time. */
+    /** In a quiet phase, all clients must be answered and all members must converge within this time. */
+    private static final long QUIET_LIMIT_NS = 60 * SECOND_NS;
+    /** A requested reconfiguration starts or is abandoned within this time. */
     private static final long CHANGE_LIMIT_NS = 5 * SECOND_NS;
-    /** When there is a leader and no fault any more, no member goes through more elections than this. */
-    private static final int MOST_ELECTIONS = 6;
-    /** How long a ruined ensemble may show that it serves nothing wrong. */
+    /** Limit on the elections of one member once a leader exists and faults have stopped. */
+    private static final int MAX_ELECTIONS = 6;
+    /** How long the invariants are checked after {@link Fault#RUIN}. */
     private static final long RUINED_NS = 20 * SECOND_NS;
 
     private final Schedule schedule;
     private final long durationNs;
-    private final Options options;
+    private final SimulationOptions options;
     private final Scheduler scheduler = new Scheduler();
     private final Trace trace;
-    private final Tally tally = new Tally();
+    private final FaultCounts faultCounts = new FaultCounts();
     private final Invariants invariants;
     private final SessionCheck sessions = new SessionCheck();
-    private final History history = new History();
+    private final ClientHistory history = new ClientHistory();
     private static final int RESERVE = 6;
 
-    /** Who is a member, was one or wants to be one. */
+    /** Current, removed and joining members. */
     private final List<SimMember> members = new ArrayList<>();
     private final List<SimClient> clients = new ArrayList<>();
     private final SimNetwork network;
-    private final Faults faults;
-    private final Dice phases;
+    private final FaultInjector faults;
+    private final SimRandom phases;
 
     /**
-     * How a run ended.
+     * The outcome of a run.
      *
-     * @param virtualNs how long it was in virtual time
-     * @param traceHash equal for equal runs
-     * @param faults that happened
-     * @param voters how many there were, in each configuration that was committed
-     * @param failure null when everything held
+     * @param virtualNs duration in virtual time
+     * @param traceHash equal for identical runs
+     * @param faults the injected faults
+     * @param voters the voter counts of all committed configurations
+     * @param failure null if the run passed
      */
     public record Result(
             Schedule schedule,
-            Options options,
+            SimulationOptions options,
             long virtualNs,
             long events,
             int operations,
             int commits,
             long traceHash,
-            Tally faults,
+            FaultCounts faults,
             Set<Integer> voters,
             @Nullable Failure failure) {}
 
-    /** An entry as people read it, decoded only when somebody does. */
+    /** Decodes a log entry lazily for the trace. */
     private record Committed(Entry entry) {
         @Override
         public String toString() {
@@ -100,48 +105,47 @@ public final class Simulation {
         }
     }
 
-    /** @param live gets every event as it happens; null for none */
     private Simulation(Schedule schedule, @Nullable Consumer<String> live) {
         this.schedule = schedule;
         this.durationNs = schedule.seconds() * SECOND_NS;
         this.trace = new Trace(live);
-        Dice root = new Dice(schedule.seed());
-        options = Options.draw(root.split(), schedule.restriction());
-        Dice networkDice = root.split();
-        Dice memberDice = root.split();
-        Dice clientDice = root.split();
-        Dice faultDice = root.split();
+        SimRandom root = new SimRandom(schedule.seed());
+        options = SimulationOptions.draw(root.split(), schedule.restriction());
+        SimRandom networkRandom = root.split();
+        SimRandom memberRandom = root.split();
+        SimRandom clientRandom = root.split();
+        SimRandom faultRandom = root.split();
         phases = root.split();
         int size = options.ensemble().members();
-        int most = options.faults().changesMembers() ? size + RESERVE : size;
-        invariants = new Invariants(most, this::committed);
-        network = new SimNetwork(scheduler, networkDice, options.network(), most);
-        World world = new World(scheduler, trace, network, invariants, sessions, options.ensemble(), tally);
+        int maxMembers = options.faults().changesMembers() ? size + RESERVE : size;
+        invariants = new Invariants(maxMembers, this::committed);
+        network = new SimNetwork(scheduler, networkRandom, options.network(), maxMembers);
+        SimContext context = new SimContext(scheduler, trace, network, invariants, sessions, options.ensemble(), faultCounts);
         for (int id = 1; id <= size; id++) {
-            members.add(new SimMember(world, id, memberDice.split(), options.disk()));
+            members.add(new SimMember(context, id, memberRandom.split(), options.disk()));
         }
         List<SimMember> reserve = new ArrayList<>();
-        for (int id = size + 1; id <= most; id++) {
-            reserve.add(new SimMember(world, id, memberDice.split(), options.disk()));
+        for (int id = size + 1; id <= maxMembers; id++) {
+            reserve.add(new SimMember(context, id, memberRandom.split(), options.disk()));
         }
         for (int number = 1; number <= options.clients().clients(); number++) {
-            clients.add(new SimClient(world, members, clientDice.split(), options.clients(), number, history));
+            clients.add(new SimClient(context, members, clientRandom.split(), options.clients(), number, history));
         }
-        faults = new Faults(world, members, reserve, clients, options.faults(), faultDice);
+        faults = new FaultInjector(context, members, reserve, clients, options.faults(), faultRandom);
     }
 
     /**
      * Runs a schedule.
      *
-     * @param live gets every event as it happens; null for none
+     * @param live receives every trace event as it happens; may be null
      */
     public static Result run(Schedule schedule, @Nullable Consumer<String> live) {
         Simulation simulation = new Simulation(schedule, live);
         Failure failure = null;
         try {
             simulation.run();
-        } catch (RuntimeException | Error broken) {
-            failure = new Failure(describe(broken), simulation.scheduler.nowNs(), simulation.describeMembers(),
+        } catch (RuntimeException | Error thrown) {
+            failure = new Failure(describe(thrown), simulation.scheduler.nowNs(), simulation.describeMembers(),
                     simulation.trace.last());
         }
         return simulation.result(failure);
@@ -149,18 +153,18 @@ public final class Simulation {
 
     private Result result(@Nullable Failure failure) {
         return new Result(schedule, options, scheduler.nowNs(), trace.count(), history.size(),
-                invariants.committed().size(), trace.hash(), tally, invariants.voterCounts(), failure);
+                invariants.committed().size(), trace.hash(), faultCounts, invariants.voterCounts(), failure);
     }
 
-    private static String describe(Throwable broken) {
-        StringBuilder text = new StringBuilder(broken.toString());
-        int frames = broken instanceof Broken ? 0 : 12;
-        for (StackTraceElement frame : broken.getStackTrace()) {
+    private static String describe(Throwable thrown) {
+        StringBuilder text = new StringBuilder(thrown.toString());
+        int frames = thrown instanceof InvariantViolation ? 0 : 12;
+        for (StackTraceElement frame : thrown.getStackTrace()) {
             if (frames-- > 0) {
                 text.append("\n    at ").append(frame);
             }
         }
-        for (Throwable cause = broken.getCause(); cause != null; cause = cause.getCause()) {
+        for (Throwable cause = thrown.getCause(); cause != null; cause = cause.getCause()) {
             text.append("\n  caused by ").append(describe(cause));
             break;
         }
@@ -175,10 +179,10 @@ public final class Simulation {
             client.start();
         }
         while (scheduler.nowNs() < durationNs) {
-            faults.on();
+            faults.beginFaultPhase();
             scheduler.runUntil(scheduler.nowNs() + phases.between(SECOND_NS, 40 * SECOND_NS));
-            faults.off();
-            calm();
+            faults.endFaultPhase();
+            runQuietPhase();
         }
         if (options.faults().has(Fault.RUIN)) {
             faults.disks().ruin();
@@ -187,198 +191,196 @@ public final class Simulation {
         if (!options.faults().has(Fault.RUIN) || recoverFromRuin()) {
             verify();
         } else {
-            clients.forEach(SimClient::end);
+            clients.forEach(SimClient::stop);
         }
         history.check(invariants.committed());
     }
 
     private void committed(Entry entry) {
         trace.event(scheduler.nowNs(), 0, "committed", entry.zxid(), new Committed(entry));
-        sessions.committed(entry, scheduler.nowNs());
-        faults.upgrades().committed(entry);
+        sessions.onCommit(entry, scheduler.nowNs());
+        faults.upgrades().onCommit(entry);
     }
 
-    /** After the faults: a leader, everything answered, everybody equal. Then the clients go on. */
-    private void calm() {
-        trace.event(scheduler.nowNs(), 0, "calm", 0, null);
-        if (faults.isQuorumBare()) {
-            goOnWithABareQuorum();
+    /** Runs a quiet phase: a leader must emerge, all requests must be answered and all members must converge. */
+    private void runQuietPhase() {
+        trace.event(scheduler.nowNs(), 0, "quiet phase", 0, null);
+        if (faults.isMinimalQuorum()) {
+            serveWithMinimalQuorum();
         }
-        long fromNs = scheduler.nowNs() + mendingNs();
+        long fromNs = scheduler.nowNs() + repairNs();
         await("an established leader", fromNs + LEADER_LIMIT_NS, this::hasLeader);
         Map<SimProcess, Long> elections = elections();
-        clients.forEach(client -> client.quiet(true));
-        await("an answer to every client", fromNs + CALM_LIMIT_NS, () -> clients.stream().allMatch(SimClient::idle));
+        clients.forEach(client -> client.paused(true));
+        await("an answer to every client", fromNs + QUIET_LIMIT_NS, () -> clients.stream().allMatch(SimClient::isIdle));
         boolean changes = options.faults().changesMembers() || options.faults().has(Fault.UPGRADE);
         do {
             if (changes) {
                 scheduler.runUntil(scheduler.nowNs() + CHANGE_LIMIT_NS);
             }
-            await("equal members", fromNs + CALM_LIMIT_NS, this::allEqual);
-        } while (changes && scheduler.nowNs() < faults.changes().lastAskedNs() + CHANGE_LIMIT_NS);
-        elections().forEach((process, now) -> Broken.unless(now - elections.getOrDefault(process, 0L) <= MOST_ELECTIONS,
-                () -> "member %d went through %d elections, without a fault".formatted(process.id(), now)));
-        faults.peace();
+            await("members to converge", fromNs + QUIET_LIMIT_NS, this::hasConverged);
+        } while (changes && scheduler.nowNs() < faults.reconfigs().lastRequestNs() + CHANGE_LIMIT_NS);
+        elections().forEach((process, now) -> InvariantViolation.unless(now - elections.getOrDefault(process, 0L) <= MAX_ELECTIONS,
+                () -> "Member %d went through %d elections without a fault".formatted(process.id(), now)));
+        faults.onConverged();
         if (faults.upgrades().isRaising()) {
-            raiseLevelInPeace();
+            checkFeatureLevelRaise();
         }
         if (options.faults().has(Fault.HAND_OVER)) {
-            handOverInPeace();
+            checkHandOver();
         }
-        if (faults.disks().anyInPeace() || options.faults().has(Fault.RUIN)) {
-            rest();
+        if (faults.disks().damagesWhenQuiet() || options.faults().has(Fault.RUIN)) {
+            settle();
             if (faults.disks().scatter()) {
                 do {
-                    await("members that mend each other's logs", scheduler.nowNs() + CALM_LIMIT_NS + mendingNs(),
-                            () -> allEqual() && members.stream().noneMatch(each -> each.isMember() && each.staysOut()));
+                    await("members to repair each other's logs", scheduler.nowNs() + QUIET_LIMIT_NS + repairNs(),
+                            () -> hasConverged() && members.stream().noneMatch(each -> each.isMember() && each.isExcluded()));
                 } while (faults.disks().restartUnaware());
-                rest();
+                settle();
             }
-            faults.disks().inPeace();
+            faults.disks().damageAtRest();
         }
-        clients.forEach(client -> client.quiet(false));
+        clients.forEach(client -> client.paused(false));
     }
 
-    /** After so long without a change everything that is acknowledged is marked on disk, in both copies. */
-    private long restNs() {
-        return Math.max(DiskFaults.REST_NS, SECOND_NS + 10 * options.disk().forceMeanNs());
+    /** After this much idle time, every acknowledged transaction is marked in both copies on disk. */
+    private long settleNs() {
+        return Math.max(DiskFaults.SETTLE_NS, SECOND_NS + 10 * options.disk().forceMeanNs());
     }
 
-    /** How much longer it may take until members serve that mend scattered damage, record by record. */
-    private long mendingNs() {
+    /** Extra time that members need to repair scattered damage record by record. */
+    private long repairNs() {
         return options.faults().has(Fault.SCATTERED_DAMAGE)
-                ? 2 * DiskFaults.MOST_SCATTERED * options.disk().forceMeanNs()
+                ? 2 * DiskFaults.MAX_SCATTERED * options.disk().forceMeanNs()
                 : 0;
     }
 
-    /** Until all that was committed is marked on every disk: clients that come back may still change something. */
-    private void rest() {
+    /** Waits until every commit is marked on every disk. Reconnecting clients may still cause commits. */
+    private void settle() {
         int committed;
-        await("members that are awake", scheduler.nowNs() + CALM_LIMIT_NS,
+        await("paused members to resume", scheduler.nowNs() + QUIET_LIMIT_NS,
                 () -> members.stream().noneMatch(member -> member.isPaused() || member.isLogStalled()));
         do {
             committed = invariants.committed().size();
-            scheduler.runUntil(scheduler.nowNs() + restNs());
+            scheduler.runUntil(scheduler.nowNs() + settleNs());
         } while (invariants.committed().size() > committed);
     }
 
-    /** Those that are left serve everybody, however long the others stay away. */
-    private void goOnWithABareQuorum() {
-        await("an established leader of a bare quorum", scheduler.nowNs() + LEADER_LIMIT_NS, this::hasLeader);
-        clients.forEach(client -> client.quiet(true));
+    /** Checks that a minimal quorum serves all clients while the other members stay down. */
+    private void serveWithMinimalQuorum() {
+        await("an established leader of a minimal quorum", scheduler.nowNs() + LEADER_LIMIT_NS, this::hasLeader);
+        clients.forEach(client -> client.paused(true));
         clients.forEach(client -> client.ask(List.of(new Call.Sync("/"))));
-        await("an answer to every client of a bare quorum", scheduler.nowNs() + CALM_LIMIT_NS,
-                () -> clients.stream().allMatch(SimClient::idle));
-        clients.forEach(client -> client.quiet(false));
-        faults.everybodyBack();
+        await("an answer to every client of a minimal quorum", scheduler.nowNs() + QUIET_LIMIT_NS,
+                () -> clients.stream().allMatch(SimClient::isIdle));
+        clients.forEach(client -> client.paused(false));
+        faults.restartAll();
     }
 
-    /** How many elections each process went through so far. */
+    /** Returns the number of elections of each running process. */
     private Map<SimProcess, Long> elections() {
         Map<SimProcess, Long> elections = new LinkedHashMap<>();
         for (SimMember member : members) {
             SimProcess process = member.process();
-            if (process != null && process.loaded()) {
+            if (process != null && process.isLoaded()) {
                 elections.put(process, process.status().peer().elections());
             }
         }
         return elections;
     }
 
-    /** Whether the next level is refused follows from who knows it. */
-    private void raiseLevelInPeace() {
+    /** Requests the second feature level, which must succeed if and only if all members support it. */
+    private void checkFeatureLevelRaise() {
         SimMember leader = leader();
         Configuration before = invariants.configuration();
-        if (leader == null || before == null || members.stream().anyMatch(SimMember::staysOut)) {
+        if (leader == null || before == null || members.stream().anyMatch(SimMember::isExcluded)) {
             return;
         }
         List<Outcome> answers = new ArrayList<>();
-        leader.raiseLevel(Builds.NEWER, answers::add);
-        await("an answer to who asks for a level", scheduler.nowNs() + CALM_LIMIT_NS, () -> !answers.isEmpty());
+        leader.raiseLevel(SimBuilds.NEWER, answers::add);
+        await("the answer to a feature level request", scheduler.nowNs() + QUIET_LIMIT_NS, () -> !answers.isEmpty());
         faults.upgrades().checkAnswer(before, answers.getFirst());
-        await("equal members", scheduler.nowNs() + CALM_LIMIT_NS, this::allEqual);
+        await("members to converge", scheduler.nowNs() + QUIET_LIMIT_NS, this::hasConverged);
     }
 
-    /**
-     * Under load the leader hands over: soon there is another one, or it leads again, and no client loses its
-     * connection.
-     */
-    private void handOverInPeace() {
-        // What clients went through before must not be taken for what comes now: whoever still stands still wakes up,
-        // what is late arrives, a leader whose disk is slow may hand over by itself, and members report their sessions.
-        await("nobody to be paused, and no direction clogged", scheduler.nowNs() + CALM_LIMIT_NS,
+    /** Hands leadership over under load. A new epoch must begin soon, and no client may lose its connection. */
+    private void checkHandOver() {
+        // Let earlier faults play out first, so that their disconnects are not blamed on the hand-over: pauses end,
+        // delayed messages arrive, a leader with a slow disk may hand over by itself, and members report their
+        // sessions.
+        await("pauses and network delays to end", scheduler.nowNs() + QUIET_LIMIT_NS,
                 () -> members.stream().noneMatch(SimMember::isPaused) && !network.isClogged());
         awaitASecondInSync();
         SimMember leader = leader();
         if (leader == null || !hasSuccessor(leader)) {
             return;
         }
-        clients.forEach(client -> client.quiet(false));
+        clients.forEach(client -> client.paused(false));
         long fromNs = scheduler.nowNs();
         int dropped = clients.stream().mapToInt(SimClient::dropped).sum();
         long epoch = epoch(leader);
         leader.handOver();
-        // With a very slow disk no successor may have everything within the limit: then there is an election.
+        // With very slow disks no successor may catch up in time, and an election follows instead.
         await("a new epoch after a hand-over", fromNs + LEADER_LIMIT_NS, () -> {
             SimMember now = leader();
             return now != null && epoch(now) > epoch;
         });
-        tally.count(Fault.HAND_OVER);
-        // With very slow disks or messages it may take so long that a member can't be sure of its clients' sessions.
+        faultCounts.count(Fault.HAND_OVER);
+        // A slow hand-over may outlast the members' session leases, so disconnects are allowed then.
         boolean soon = scheduler.nowNs() - fromNs < options.clients().timeoutMs() * 1_000_000L / 3;
         int droppedSince = clients.stream().mapToInt(SimClient::dropped).sum() - dropped;
         if (soon && droppedSince > 0) {
-            throw new Broken("a hand-over in peace cost %d clients their connection".formatted(droppedSince));
+            throw new InvariantViolation("A hand-over without faults disconnected %d clients".formatted(droppedSince));
         }
-        clients.forEach(client -> client.quiet(true));
-        await("an answer to every client", scheduler.nowNs() + CALM_LIMIT_NS,
-                () -> clients.stream().allMatch(SimClient::idle));
-        await("equal members", scheduler.nowNs() + CALM_LIMIT_NS, this::allEqual);
+        clients.forEach(client -> client.paused(true));
+        await("an answer to every client", scheduler.nowNs() + QUIET_LIMIT_NS,
+                () -> clients.stream().allMatch(SimClient::isIdle));
+        await("members to converge", scheduler.nowNs() + QUIET_LIMIT_NS, this::hasConverged);
     }
 
-    /** All members are in sync, and still are after a second under the same leader: members report sessions to it. */
+    /** Waits until all members have been in sync with one leader for a second, so they have reported their sessions. */
     private void awaitASecondInSync() {
-        long untilNs = scheduler.nowNs() + CALM_LIMIT_NS;
+        long untilNs = scheduler.nowNs() + QUIET_LIMIT_NS;
         SimMember before;
         long epoch;
         do {
-            await("members in sync", untilNs, this::allEqual);
+            await("members in sync", untilNs, this::hasConverged);
             before = leader();
             epoch = before == null ? 0 : epoch(before);
             scheduler.runUntil(scheduler.nowNs() + SECOND_NS);
-        } while (!allEqual() || !Objects.equals(before, leader()) || (before != null && epoch(before) != epoch));
+        } while (!hasConverged() || !Objects.equals(before, leader()) || (before != null && epoch(before) != epoch));
     }
 
     /**
-     * Somebody consents that one goes on alone, and asks all that are left: then one does which has all that was
-     * committed, and the others that have their data vote again. False when there is no such member, or a quorum goes on
-     * by itself.
+     * Requests forced recovery from all remaining members. One that has all committed transactions must proceed, and
+     * the others with intact data are promoted to voters again. Returns false if there is no such member or a quorum
+     * still exists.
      */
     private boolean recoverFromRuin() {
         if (!faults.disks().hasSurvivor() || hasLeader()) {
             return false;
         }
-        List<SimMember> lost = members.stream().filter(member -> member.isMember() && !member.disk().isWhole())
+        List<SimMember> lost = members.stream().filter(member -> member.isMember() && !member.disk().isIntact())
                 .toList();
-        lost.forEach(faults::end);
+        lost.forEach(faults::retire);
         scheduler.runUntil(scheduler.nowNs() + 5 * SECOND_NS);
         List<ForcedRecoveryResult> answers = new ArrayList<>();
         List<SimMember> asked = members.stream().filter(member -> member.isMember() && !lost.contains(member)).toList();
         asked.forEach(member -> member.recover(lost.stream().map(SimMember::id).toList(), answers::add));
-        await("an answer to who lets a member go on alone", scheduler.nowNs() + CALM_LIMIT_NS,
+        await("the answer to a forced recovery", scheduler.nowNs() + QUIET_LIMIT_NS,
                 () -> answers.stream().anyMatch(Simulation::isDecided));
         if (answers.stream().noneMatch(ForcedRecoveryResult.Done.class::isInstance)) {
-            // Some of the struck had their holes filled before, and those that are left only looked for a leader.
-            await("a leader of the quorum that is left", scheduler.nowNs() + LEADER_LIMIT_NS, this::hasLeader);
+            // Some damaged members were repaired earlier, so a quorum exists and only needs to elect a leader.
+            await("a leader of the remaining quorum", scheduler.nowNs() + LEADER_LIMIT_NS, this::hasLeader);
             return false;
         }
-        await("observers in sync", scheduler.nowNs() + CALM_LIMIT_NS, this::allEqual);
+        await("observers in sync", scheduler.nowNs() + QUIET_LIMIT_NS, this::hasConverged);
         SimMember leader = leader();
         SimProcess alone = leader == null ? null : leader.process();
-        if (alone != null && faults.changes().promoteObservers(alone)) {
-            await("observers that vote again", scheduler.nowNs() + CALM_LIMIT_NS, () -> {
-                Configuration present = invariants.configuration();
-                return present != null && present.observers().isEmpty() && allEqual();
+        if (alone != null && faults.reconfigs().promoteObservers(alone)) {
+            await("observers to be promoted", scheduler.nowNs() + QUIET_LIMIT_NS, () -> {
+                Configuration current = invariants.configuration();
+                return current != null && current.observers().isEmpty() && hasConverged();
             });
         }
         return true;
@@ -391,8 +393,8 @@ public final class Simulation {
     }
 
     /**
-     * In the end every client reads everything, each at whatever member it is; and of all sessions those are left that a
-     * client has, or ephemeral znodes would stay for ever.
+     * Makes every client read all keys. Then checks that every session without a client expires, since its ephemeral
+     * znodes would otherwise remain forever.
      */
     private void verify() {
         List<Call> reads = new ArrayList<>();
@@ -404,18 +406,18 @@ public final class Simulation {
             reads.add(new Call.GetData("/r/" + key, false));
             reads.add(new Call.GetData("/e/" + key, false));
         }
-        clients.forEach(client -> client.quiet(true));
+        clients.forEach(client -> client.paused(true));
         clients.forEach(client -> client.ask(reads));
-        await("an answer to every last read", scheduler.nowNs() + 2 * CALM_LIMIT_NS,
-                () -> clients.stream().allMatch(SimClient::idle));
-        await("the end of sessions that nobody has", scheduler.nowNs() + CALM_LIMIT_NS,
+        await("the answers to the final reads", scheduler.nowNs() + 2 * QUIET_LIMIT_NS,
+                () -> clients.stream().allMatch(SimClient::isIdle));
+        await("abandoned sessions to expire", scheduler.nowNs() + QUIET_LIMIT_NS,
                 () -> clients.stream().map(SimClient::session).toList().containsAll(sessions.open()));
     }
 
     private void await(String what, long untilNs, BooleanSupplier condition) {
         while (!condition.getAsBoolean()) {
             if (scheduler.nowNs() >= untilNs) {
-                throw new Broken("no faults any more, and yet not in time: " + what + "; " + describeMembers());
+                throw new InvariantViolation("Timed out without faults while waiting for " + what + "; " + describeMembers());
             }
             scheduler.runUntil(scheduler.nowNs() + 100_000_000);
         }
@@ -425,11 +427,11 @@ public final class Simulation {
         return leader() != null;
     }
 
-    /** The member that leads and is sure of it; null when there is none. */
+    /** Returns the established leader, or null if there is none. */
     private @Nullable SimMember leader() {
         for (SimMember member : members) {
             SimProcess process = member.process();
-            if (process != null && process.loaded() && process.status().peer().inSync()
+            if (process != null && process.isLoaded() && process.status().peer().inSync()
                     && process.status().peer().role() == PeerView.RoleName.LEADING) {
                 return member;
             }
@@ -448,14 +450,14 @@ public final class Simulation {
                 .anyMatch(learner -> learner.voter() && learner.inSync());
     }
 
-    private boolean allEqual() {
+    private boolean hasConverged() {
         Status.Tree first = null;
         for (SimMember member : members) {
-            if (member.staysOut() || !member.isMember()) {
+            if (member.isExcluded() || !member.isMember()) {
                 continue;
             }
             SimProcess process = member.process();
-            if (process == null || !process.loaded() || !process.status().peer().inSync()
+            if (process == null || !process.isLoaded() || !process.status().peer().inSync()
                     || process.status().peer().configuration().isJoint()
                     || process.status().membership().wanted() != null) {
                 return false;
@@ -474,7 +476,7 @@ public final class Simulation {
         for (SimMember member : members) {
             SimProcess process = member.process();
             text.append("\n    member ").append(member.id()).append(": ");
-            if (process == null || !process.loaded()) {
+            if (process == null || !process.isLoaded()) {
                 text.append(process == null ? "down" : "starting");
             } else {
                 Status status = process.status();

@@ -1,6 +1,6 @@
 /**
- * Whole ensembles in one thread, from a seed: the server's own members over a simulated network, disk and clock, with
- * faults, clients, invariants after every step, and a history check.
+ * A deterministic simulator. It runs the server's own members in one thread over a simulated network, disk and clock,
+ * injects faults, checks invariants after every step and checks the client history at the end.
  */
 @org.jspecify.annotations.NullMarked
 package dev.quorate.sim;

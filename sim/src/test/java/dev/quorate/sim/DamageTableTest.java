@@ -10,20 +10,20 @@ import dev.quorate.ensemble.zab.Entry;
 import dev.quorate.sim.check.Invariants;
 import dev.quorate.sim.check.SessionCheck;
 import dev.quorate.sim.client.ClientOptions;
-import dev.quorate.sim.client.History;
+import dev.quorate.sim.client.ClientHistory;
 import dev.quorate.sim.client.SimClient;
-import dev.quorate.sim.disk.Damage;
+import dev.quorate.sim.disk.FileCorruption;
 import dev.quorate.sim.disk.DiskOptions;
 import dev.quorate.sim.disk.SimDisk;
-import dev.quorate.sim.fault.Tally;
+import dev.quorate.sim.fault.FaultCounts;
 import dev.quorate.sim.history.Call;
-import dev.quorate.sim.kernel.Dice;
+import dev.quorate.sim.kernel.SimRandom;
 import dev.quorate.sim.kernel.Scheduler;
 import dev.quorate.sim.kernel.Trace;
 import dev.quorate.sim.member.EnsembleSettings;
 import dev.quorate.sim.member.SimMember;
 import dev.quorate.sim.member.SimProcess;
-import dev.quorate.sim.member.World;
+import dev.quorate.sim.member.SimContext;
 import dev.quorate.sim.network.NetworkOptions;
 import dev.quorate.sim.network.SimNetwork;
 import java.io.IOException;
@@ -40,45 +40,43 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /**
- * Damage to the disk of one member of three, or to different records of two while the third is down, case by case, with
- * whole members: all that was acknowledged is there in the end, and the struck member has it too, or says why it does
- * not. Nothing wrong is ever shown: members that are in sync at the same zxid have the same tree.
+ * Enumerates disk corruptions in a simulated ensemble of three. In each case the damaged members must recover every
+ * acknowledged write or report why they cannot, and members at the same zxid must have the same tree.
  */
 class DamageTableTest {
     private static final boolean FULL = Boolean.getBoolean("quorate.full");
     private static final long SECOND_NS = 1_000_000_000L;
-    private static final int STRUCK = 2;
+    private static final int VICTIM = 2;
     private static final int LAST = 4;
     private static final long EARLIER_EPOCHS = 1_000;
     private static final StorageSettings.Limits LIMITS = new StorageSettings.Limits(4096, 1024, 512, 16 << 10, 2,
             64 << 10, 0);
     private static final EnsembleSettings ENSEMBLE = new EnsembleSettings(3, 0, "given", 500, 20, 100_000, 12,
-            EnsembleSettings.FAR_COUNTER, 1_000, 0, LIMITS);
+            EnsembleSettings.DEFAULT_MAX_COUNTER, 1_000, 0, LIMITS);
 
     private static final List<TreeMap<String, byte[]>> DISKS = new ArrayList<>();
     private static final List<Entry> COMMITTED = new ArrayList<>();
     private static long acknowledgedZxid;
 
-    /** An ensemble in virtual time. */
     private static final class Ensemble {
         final Scheduler scheduler = new Scheduler();
         final List<SimMember> members = new ArrayList<>();
-        final World world;
+        final SimContext context;
 
         Ensemble(long seed) {
-            Dice dice = new Dice(seed);
-            SimNetwork network = new SimNetwork(scheduler, dice.split(),
+            SimRandom random = new SimRandom(seed);
+            SimNetwork network = new SimNetwork(scheduler, random.split(),
                     new NetworkOptions(20_000, 50_000, 20_000_000), 3);
-            world = new World(scheduler, new Trace(null), network, new Invariants(3, entry -> {}),
-                    new SessionCheck(), ENSEMBLE, new Tally());
+            context = new SimContext(scheduler, new Trace(null), network, new Invariants(3, entry -> {}),
+                    new SessionCheck(), ENSEMBLE, new FaultCounts());
             for (int id = 1; id <= 3; id++) {
-                members.add(new SimMember(world, id, dice.split(),
+                members.add(new SimMember(context, id, random.split(),
                         new DiskOptions(100_000, 1_000, 0, false, false, false)));
             }
         }
 
-        SimMember struck() {
-            return members.get(STRUCK - 1);
+        SimMember victim() {
+            return members.get(VICTIM - 1);
         }
 
         void start() {
@@ -93,16 +91,16 @@ class DamageTableTest {
             }
         }
 
-        boolean allEqual() {
+        boolean hasConverged() {
             return equal(members);
         }
 
-        /** They are in sync and have the same tree. */
+        /** Whether the members are in sync and have the same tree. */
         static boolean equal(List<SimMember> members) {
             Status.Tree first = null;
             for (SimMember member : members) {
                 SimProcess process = member.process();
-                if (process == null || !process.loaded() || !process.status().peer().inSync()) {
+                if (process == null || !process.isLoaded() || !process.status().peer().inSync()) {
                     return false;
                 }
                 Status.Tree tree = process.status().tree();
@@ -129,36 +127,36 @@ class DamageTableTest {
     static void write() throws IOException {
         Ensemble ensemble = new Ensemble(1);
         ensemble.start();
-        SimClient client = new SimClient(ensemble.world, ensemble.members, new Dice(2),
-                new ClientOptions(1, 200_000, 8, 30_000, 3, 0, 0, 0, 0), 1, new History());
+        SimClient client = new SimClient(ensemble.context, ensemble.members, new SimRandom(2),
+                new ClientOptions(1, 200_000, 8, 30_000, 3, 0, 0, 0, 0), 1, new ClientHistory());
         client.start();
-        ensemble.await("twenty records", 30, () -> ensemble.allEqual() && applied(ensemble) >= 20);
-        client.quiet(true);
-        ensemble.await("an answer", 10, () -> client.idle() && ensemble.allEqual());
-        // These are in no snapshot.
+        ensemble.await("twenty records", 30, () -> ensemble.hasConverged() && applied(ensemble) >= 20);
+        client.paused(true);
+        ensemble.await("an answer", 10, () -> client.isIdle() && ensemble.hasConverged());
+        // These records are in no snapshot.
         client.ask(Collections.nCopies(LAST, new Call.Create("/last", "", false, true)));
-        ensemble.await("the last records", 10, () -> client.idle() && ensemble.allEqual());
-        acknowledgedZxid = tree(ensemble.struck()).appliedZxid();
+        ensemble.await("the last records", 10, () -> client.isIdle() && ensemble.hasConverged());
+        acknowledgedZxid = tree(ensemble.victim()).appliedZxid();
         ensemble.scheduler.runUntil(ensemble.scheduler.nowNs() + SECOND_NS);
-        COMMITTED.addAll(ensemble.world.invariants().committed());
+        COMMITTED.addAll(ensemble.context.invariants().committed());
         for (SimMember member : ensemble.members) {
             TreeMap<String, byte[]> files = new TreeMap<>();
             read(member.disk(), "data", files);
             read(member.disk(), "log", files);
             DISKS.add(files);
         }
-        assertThat(DISKS.get(STRUCK - 1).keySet()).anyMatch(path -> path.contains("/snapshot-"))
+        assertThat(DISKS.get(VICTIM - 1).keySet()).anyMatch(path -> path.contains("/snapshot-"))
                 .anyMatch(path -> path.contains("/log-"));
     }
 
     private static long applied(Ensemble ensemble) {
-        return tree(ensemble.struck()).appliedZxid() & 0xFFFFFFFFL;
+        return tree(ensemble.victim()).appliedZxid() & 0xFFFFFFFFL;
     }
 
     private static Status.Tree tree(SimMember member) {
         SimProcess process = member.process();
         if (process == null) {
-            throw new IllegalStateException("member " + member.id() + " is down");
+            throw new IllegalStateException("Member " + member.id() + " is down");
         }
         return process.status().tree();
     }
@@ -178,7 +176,7 @@ class DamageTableTest {
         }
     }
 
-    /** The three disks as they were, but for one file of one member. */
+    /** Checks recovery from the saved disks with one file of one member replaced. */
     private static void recovers(String path, byte @Nullable [] content, String what) throws IOException {
         TreeMap<String, byte @Nullable []> changed = new TreeMap<>();
         changed.put(path, content);
@@ -188,17 +186,17 @@ class DamageTableTest {
     private static void recovers(SortedMap<String, byte @Nullable []> changed, String what) throws IOException {
         Ensemble ensemble = asWritten();
         for (var file : changed.entrySet()) {
-            Damage.replace(ensemble.struck().disk(), file.getKey(), file.getValue());
+            FileCorruption.replace(ensemble.victim().disk(), file.getKey(), file.getValue());
         }
         ensemble.start();
-        ensemble.await(what, 20, ensemble::allEqual);
-        assertThat(tree(ensemble.struck()).appliedZxid()).as(what).isGreaterThanOrEqualTo(acknowledgedZxid);
+        ensemble.await(what, 20, ensemble::hasConverged);
+        assertThat(tree(ensemble.victim()).appliedZxid()).as(what).isGreaterThanOrEqualTo(acknowledgedZxid);
     }
 
-    /** New members on the three disks. */
+    /** Creates an ensemble on copies of the saved disks. */
     private static Ensemble asWritten() throws IOException {
         Ensemble ensemble = new Ensemble(3);
-        ensemble.world.invariants().beginsWith(COMMITTED);
+        ensemble.context.invariants().setInitialHistory(COMMITTED);
         for (SimMember member : ensemble.members) {
             SimDisk disk = member.disk();
             for (var file : DISKS.get(member.id() - 1).entrySet()) {
@@ -208,19 +206,19 @@ class DamageTableTest {
                 }
             }
             disk.takeBusyNs();
-            // The epochs that an earlier process asked for.
-            ensemble.world.invariants().ledger(member.id()).saveEpochs(EARLIER_EPOCHS, EARLIER_EPOCHS);
+            // Allow the epochs that the original run wrote.
+            ensemble.context.invariants().ledger(member.id()).saveEpochs(EARLIER_EPOCHS, EARLIER_EPOCHS);
         }
         return ensemble;
     }
 
-    /** Flips a bit in each of these records, as far as the log still has them. */
+    /** Flips a bit in each of these records that is still in the log. */
     private static void flip(SimMember member, List<Entry> entries) throws IOException {
         for (var file : DISKS.get(member.id() - 1).entrySet()) {
             if (file.getKey().contains("/log-")) {
                 byte[] flipped = file.getValue().clone();
                 entries.forEach(entry -> flip(flipped, entry));
-                Damage.replace(member.disk(), file.getKey(), flipped);
+                FileCorruption.replace(member.disk(), file.getKey(), flipped);
             }
         }
     }
@@ -237,7 +235,7 @@ class DamageTableTest {
     }
 
     @Test
-    void differentRecordsOnTwoMembersWhileTheThirdIsDown() throws IOException {
+    void twoMembersRepairEachOtherWhileTheThirdIsDown() throws IOException {
         List<Entry> entries = COMMITTED.subList(COMMITTED.size() - 20, COMMITTED.size());
         for (Entry one : entries) {
             for (Entry other : entries) {
@@ -255,11 +253,11 @@ class DamageTableTest {
     }
 
     /**
-     * Every set of the last four records on each of the three disks is bad, 4096 in all (Alagappan et al., FAST 2018):
-     * as long as one copy of each record is good, everybody has all; else nobody serves, and members say why.
+     * Corrupts each of the 4096 combinations of the last four records on three disks (Alagappan et al., FAST 2018). If
+     * one copy of each record is intact, all members recover. Otherwise all members report that they are excluded.
      */
     @Test
-    void everyCombinationOfBadRecordsOnThreeDisks() throws IOException {
+    void ensembleRecoversIfOneCopyOfEachRecordIsIntact() throws IOException {
         List<Entry> last = COMMITTED.subList(COMMITTED.size() - LAST, COMMITTED.size());
         assertThat(last.getFirst().zxid()).as("in no snapshot").isGreaterThan(newestSnapshot());
         for (int bad = 0; bad < 1 << 12; bad += FULL ? 1 : 37) {
@@ -271,10 +269,10 @@ class DamageTableTest {
             ensemble.start();
             String what = "bad records " + Integer.toHexString(bad);
             if ((bad & (bad >> 4) & (bad >> 8) & 15) == 0) {
-                ensemble.await(what, 20, ensemble::allEqual);
-                assertThat(tree(ensemble.struck()).appliedZxid()).as(what).isGreaterThanOrEqualTo(acknowledgedZxid);
+                ensemble.await(what, 20, ensemble::hasConverged);
+                assertThat(tree(ensemble.victim()).appliedZxid()).as(what).isGreaterThanOrEqualTo(acknowledgedZxid);
             } else {
-                ensemble.await(what, 20, () -> ensemble.members.stream().allMatch(SimMember::staysOut));
+                ensemble.await(what, 20, () -> ensemble.members.stream().allMatch(SimMember::isExcluded));
             }
         }
     }
@@ -285,7 +283,7 @@ class DamageTableTest {
     }
 
     private static SortedMap<String, byte[]> files() {
-        return DISKS.get(STRUCK - 1);
+        return DISKS.get(VICTIM - 1);
     }
 
     /** One past the last byte of the sector at {@code at} that is in use. */
@@ -298,7 +296,7 @@ class DamageTableTest {
     }
 
     @Test
-    void everyFlippedBit() throws IOException {
+    void recoversFromAFlippedBit() throws IOException {
         int cases = 0;
         for (var file : files().entrySet()) {
             byte[] bytes = file.getValue();
@@ -316,7 +314,7 @@ class DamageTableTest {
     }
 
     @Test
-    void everyCut() throws IOException {
+    void recoversFromATruncatedFile() throws IOException {
         for (var file : files().entrySet()) {
             byte[] bytes = file.getValue();
             for (int sector = 0; sector < bytes.length; sector += 512) {
@@ -329,14 +327,14 @@ class DamageTableTest {
     }
 
     @Test
-    void everyLostFile() throws IOException {
+    void recoversFromALostFile() throws IOException {
         for (String path : files().keySet()) {
             recovers(path, null, path + " lost");
         }
     }
 
     @Test
-    void everySectorInThePlaceOfAnother() throws IOException {
+    void recoversFromAMisdirectedSector() throws IOException {
         for (var file : files().entrySet()) {
             for (var other : files().entrySet()) {
                 byte[] bytes = file.getValue();
@@ -355,7 +353,7 @@ class DamageTableTest {
     }
 
     @Test
-    void filesThatAreLostTogether() throws IOException {
+    void recoversFromLosingAllFilesOfOneKind() throws IOException {
         for (String kind : List.of("/snapshot-", "/log-", "/epoch.")) {
             TreeMap<String, byte @Nullable []> lost = new TreeMap<>();
             files().keySet().stream().filter(path -> path.contains(kind)).forEach(path -> lost.put(path, null));
@@ -368,7 +366,7 @@ class DamageTableTest {
     }
 
     @Test
-    void segmentsThatChangedPlaces() throws IOException {
+    void recoversFromSwappedSegments() throws IOException {
         List<String> segments = files().keySet().stream().filter(path -> path.contains("/log-")).toList();
         assertThat(segments).hasSizeGreaterThan(1);
         for (int i = 1; i < segments.size(); i++) {
@@ -380,7 +378,7 @@ class DamageTableTest {
     }
 
     @Test
-    void theDiskOfAnotherMember() {
+    void refusesTheDiskOfAnotherMember() {
         TreeMap<String, byte @Nullable []> changed = new TreeMap<>();
         files().keySet().forEach(path -> changed.put(path, null));
         changed.putAll(DISKS.getFirst());

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.ensemble.zab.Zxid;
 import dev.quorate.sim.fault.Fault;
-import dev.quorate.sim.kernel.Dice;
+import dev.quorate.sim.kernel.SimRandom;
 import dev.quorate.sim.member.EnsembleSettings;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
@@ -32,9 +32,9 @@ class SimulationTest {
 
     @Test
     @Timeout(600)
-    void everySeedHolds() throws InterruptedException {
+    void allSeedsPass() throws InterruptedException {
         long deadlineNs = System.nanoTime() + BUDGET.toNanos();
-        Progress progress = new Progress(System.out);
+        RunStatistics progress = new RunStatistics(System.out);
         AtomicLong next = new AtomicLong(FIRST_SEED);
         List<String> failed = new CopyOnWriteArrayList<>();
         List<Thread> threads = new ArrayList<>();
@@ -62,7 +62,7 @@ class SimulationTest {
     }
 
     @Test
-    void aSeedIsARun() {
+    void sameSeedProducesTheSameRun() {
         for (long seed = 1; seed <= 3; seed++) {
             Simulation.Result one = Simulation.run(Schedule.of(seed, 20), null);
             Simulation.Result other = Simulation.run(Schedule.of(seed, 20), null);
@@ -74,8 +74,8 @@ class SimulationTest {
     }
 
     @Test
-    void aRestrictionTakesAwayWhatItNamesAndNothingElse() {
-        Options drawn = Simulation.run(Schedule.of(7, 5), null).options();
+    void restrictionChangesOnlyWhatItNames() {
+        SimulationOptions drawn = Simulation.run(Schedule.of(7, 5), null).options();
         Restriction less = Restriction.NONE.withVoters(1).withObservers(0).withClients(1);
         for (Fault fault : drawn.faults().meanMs().keySet()) {
             less = less.without(fault);
@@ -93,13 +93,12 @@ class SimulationTest {
         assertThat(named.without()).isEqualTo(Set.of(Fault.KILL, Fault.ONE_WAY));
     }
 
-    /** With disks that fill up as the only fault. */
     @Test
-    void writesAreRefusedWhileNoQuorumHasRoomAndTakenAgainAfterwards() {
+    void writesAreRefusedOnlyWhileNoQuorumHasFreeSpace() {
         Restriction others = only(Fault.FILLING_DISK);
         int refusedAndTaken = 0;
         for (long seed = 1; seed <= 200 && refusedAndTaken == 0; seed++) {
-            if (!Options.draw(new Dice(seed).split(), others).faults().has(Fault.FILLING_DISK)) {
+            if (!SimulationOptions.draw(new SimRandom(seed).split(), others).faults().has(Fault.FILLING_DISK)) {
                 continue;
             }
             List<Boolean> refused = new ArrayList<>();
@@ -114,60 +113,58 @@ class SimulationTest {
         assertThat(refusedAndTaken).isPositive();
     }
 
-    /** With nothing but the ruin of most disks: where one is left that has everything, nothing is lost. */
     @Test
-    void whoeverIsLeftAfterARuinGoesOnAloneWithAllThatWasCommitted() {
+    void forcedRecoveryOnAnIntactSurvivorKeepsAllCommittedWrites() {
         Restriction others = only(Fault.RUIN);
         int recovered = 0;
         for (long seed = 1; seed <= 300 && recovered < 3; seed++) {
-            if (!Options.draw(new Dice(seed).split(), others).faults().has(Fault.RUIN)) {
+            if (!SimulationOptions.draw(new SimRandom(seed).split(), others).faults().has(Fault.RUIN)) {
                 continue;
             }
-            List<String> told = new ArrayList<>();
+            List<String> recoveries = new ArrayList<>();
             Simulation.Result result = Simulation.run(new Schedule(seed, 10, others), line -> {
-                if (line.contains("admin is told") && line.contains("Done[")) {
-                    told.add(line);
+                if (line.contains("admin reply") && line.contains("Done[")) {
+                    recoveries.add(line);
                 }
             });
             assertThat(result.failure()).as("seed " + seed).isNull();
-            recovered += told.size();
+            recovered += recoveries.size();
         }
         assertThat(recovered).isGreaterThanOrEqualTo(3);
     }
 
-    /** With nothing but counters that end: a leader goes on in a new epoch, and every client keeps its connection. */
     @Test
-    void noClientNoticesTheEndOfACounter() {
+    void counterRolloverStartsANewEpochWithoutDisconnectingClients() {
         Restriction others = only(Fault.COUNTER_END);
-        int ended = 0;
-        for (long seed = 1; seed <= 200 && ended < 5; seed++) {
-            long last = Options.draw(new Dice(seed).split(), others).ensemble().maxCounter();
-            if (last == EnsembleSettings.FAR_COUNTER) {
+        int rollovers = 0;
+        for (long seed = 1; seed <= 200 && rollovers < 5; seed++) {
+            long last = SimulationOptions.draw(new SimRandom(seed).split(), others).ensemble().maxCounter();
+            if (last == EnsembleSettings.DEFAULT_MAX_COUNTER) {
                 continue;
             }
-            List<String> letGo = new ArrayList<>();
+            List<String> disconnects = new ArrayList<>();
             List<Long> counters = new ArrayList<>();
             Simulation.Result result = Simulation.run(new Schedule(seed, 30, others), line -> {
                 Matcher committed = COMMITTED.matcher(line);
                 if (committed.find()) {
                     counters.add(Zxid.counter(Long.parseLong(committed.group(1), 16)));
-                } else if (line.contains("  let go") || line.contains("session gone")) {
-                    letGo.add(line);
+                } else if (line.contains("  disconnected by member") || line.contains("session expired")) {
+                    disconnects.add(line);
                 }
             });
             assertThat(result.failure()).isNull();
-            assertThat(letGo).isEmpty();
+            assertThat(disconnects).isEmpty();
             assertThat(counters).isNotEmpty().allMatch(counter -> counter <= last);
             for (int i = 1; i < counters.size(); i++) {
                 boolean began = counters.get(i) == 1;
-                ended += began && counters.get(i - 1) > last * 3 / 4 ? 1 : 0;
+                rollovers += began && counters.get(i - 1) > last * 3 / 4 ? 1 : 0;
             }
         }
-        assertThat(ended).isGreaterThanOrEqualTo(5);
+        assertThat(rollovers).isGreaterThanOrEqualTo(5);
     }
 
     @Test
-    void theProgramRunsSeedsAndRefusesWhatIsNone() {
+    void commandRunsSeedsAndRejectsInvalidArguments() {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         PrintStream out = new PrintStream(bytes, true, StandardCharsets.UTF_8);
         assertThat(Simulate.run(out, "--seeds", "1..2", "--seconds", "5", "--twice")).isZero();

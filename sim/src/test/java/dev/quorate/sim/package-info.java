@@ -1,3 +1,3 @@
-/** Seeds under a clock, and the guard that a seed is a run. */
+/** Tests that run complete simulations. */
 @org.jspecify.annotations.NullMarked
 package dev.quorate.sim;

@@ -1,7 +1,7 @@
 package dev.quorate.e2e.chaos;
 
 import dev.quorate.sim.history.Call;
-import dev.quorate.sim.history.Fired;
+import dev.quorate.sim.history.FiredWatch;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -16,14 +16,14 @@ import org.apache.zookeeper.proto.WatcherEvent;
  */
 final class DataWatches {
     private final Set<String> paths = new TreeSet<>();
-    private final List<Fired> fired = new ArrayList<>();
+    private final List<FiredWatch> fired = new ArrayList<>();
 
     boolean has(String path) {
         return paths.contains(path);
     }
 
     /** All events, in their order. */
-    List<Fired> fired() {
+    List<FiredWatch> fired() {
         return fired;
     }
 
@@ -37,7 +37,7 @@ final class DataWatches {
     void fired(long session, long order, WatcherEvent event, long zxid) {
         paths.remove(event.getPath());
         boolean deleted = event.getType() == EventType.NodeDeleted.getIntValue();
-        fired.add(new Fired(session, order, event.getPath(), deleted ? Fired.Kind.DELETED : Fired.Kind.NODE, zxid));
+        fired.add(new FiredWatch(session, order, event.getPath(), deleted ? FiredWatch.Kind.DELETED : FiredWatch.Kind.NODE, zxid));
     }
 
     /** @param seenZxid the last one that the session was answered with: what changed since fires at once */

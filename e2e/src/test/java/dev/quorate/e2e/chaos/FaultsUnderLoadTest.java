@@ -9,8 +9,8 @@ import dev.quorate.e2e.process.EnsembleProcesses;
 import dev.quorate.e2e.process.MemberProcess;
 import dev.quorate.e2e.process.ServerKind;
 import dev.quorate.ensemble.zab.Entry;
-import dev.quorate.sim.client.Settlement;
-import dev.quorate.sim.history.Fired;
+import dev.quorate.sim.client.UnknownWriteResolver;
+import dev.quorate.sim.history.FiredWatch;
 import dev.quorate.sim.history.HistoryChecker;
 import dev.quorate.sim.history.Op;
 import java.io.IOException;
@@ -120,14 +120,14 @@ class FaultsUnderLoadTest {
             awaitWrites(what);
         }
         List<Op> ops = new ArrayList<>();
-        List<Fired> fired = new ArrayList<>();
+        List<FiredWatch> fired = new ArrayList<>();
         for (Load client : clients) {
             ops.addAll(client.finish());
             fired.addAll(client.fired());
         }
         awaitEqual();
         Files.write(folder.resolve("history.txt"), ops.stream().map(Op::toString).toList());
-        HistoryChecker.check(ops, fired, List.of(), Settlement.settle(ops, committed()), Map.of());
+        HistoryChecker.check(ops, fired, List.of(), UnknownWriteResolver.resolve(ops, committed()), Map.of());
         System.out.printf("seed %d: %d operations, %d of unknown outcome, %d sessions lost, faults %s%n", seed,
                 ops.size(),
                 ops.stream().filter(op -> op.done() == null).count(), clients.stream().mapToInt(Load::expired).sum(),

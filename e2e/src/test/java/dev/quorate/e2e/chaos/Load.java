@@ -1,7 +1,7 @@
 package dev.quorate.e2e.chaos;
 
 import dev.quorate.sim.history.Call;
-import dev.quorate.sim.history.Fired;
+import dev.quorate.sim.history.FiredWatch;
 import dev.quorate.sim.history.Op;
 import dev.quorate.sim.history.Result;
 import java.io.IOException;
@@ -107,7 +107,7 @@ final class Load implements AutoCloseable {
     }
 
     /** What its watches told it. */
-    List<Fired> fired() {
+    List<FiredWatch> fired() {
         return watches.fired();
     }
 

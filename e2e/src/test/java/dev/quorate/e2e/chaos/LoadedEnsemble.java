@@ -10,10 +10,10 @@ import dev.quorate.crds.Ensemble;
 import dev.quorate.crds.EnsembleStatus;
 import dev.quorate.e2e.Clusters;
 import dev.quorate.localcluster.Cluster;
-import dev.quorate.sim.history.Fired;
+import dev.quorate.sim.history.FiredWatch;
 import dev.quorate.sim.history.HistoryChecker;
 import dev.quorate.sim.history.Op;
-import dev.quorate.sim.history.Violation;
+import dev.quorate.sim.history.HistoryViolation;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.dsl.PodResource;
@@ -129,7 +129,7 @@ final class LoadedEnsemble implements AutoCloseable {
     void finish() throws InterruptedException {
         awaitWrites();
         List<Op> ops = new ArrayList<>();
-        List<Fired> fired = new ArrayList<>();
+        List<FiredWatch> fired = new ArrayList<>();
         for (Load load : clients) {
             ops.addAll(load.finish());
             fired.addAll(load.fired());
@@ -150,10 +150,10 @@ final class LoadedEnsemble implements AutoCloseable {
     }
 
     /** A history that can't have happened is kept, for whoever looks for the reason. */
-    private void check(List<Op> ops, List<Fired> fired) {
+    private void check(List<Op> ops, List<FiredWatch> fired) {
         try {
             HistoryChecker.check(ops, fired);
-        } catch (Violation violation) {
+        } catch (HistoryViolation violation) {
             var kept = Path.of("target", name + "-" + System.currentTimeMillis() + ".history");
             try {
                 Files.write(kept, Stream.concat(ops.stream(), fired.stream()).map(Object::toString).toList());

@@ -19,26 +19,26 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** What must hold after every step. All checks are incremental. */
+/** Checks the safety invariants of replication incrementally after every step. */
 public final class Invariants {
     private final Consumer<Entry> onCommit;
-    private final Ledger[] ledgers;
-    private final Seen[] seen;
-    private final @Nullable DiskWatermark[] witnessed;
-    /** With which history each established epoch began. */
-    private final Map<Long, Long> beginnings = new HashMap<>();
+    private final DurabilityLedger[] ledgers;
+    private final ProcessState[] processes;
+    private final @Nullable DiskWatermark[] watermarks;
+    /** For each established epoch, the last zxid of the history with which it began. */
+    private final Map<Long, Long> epochStartZxids = new HashMap<>();
     private final Map<Long, String> leaderOfEpoch = new HashMap<>();
     private final Map<Long, Integer> committedAt = new HashMap<>();
     private final List<Entry> committed = new ArrayList<>();
-    /** Writes that clients were told of in the batch under way. */
+    /** Zxids that clients were shown in the current batch. */
     private final List<Long> answered = new ArrayList<>();
     private final Map<Long, Long> digestAt = new HashMap<>();
-    /** All that were ever committed, with their places. */
+    /** All committed configurations, in order. */
     private final List<ConfigurationAt> configurations = new ArrayList<>();
     private long starts;
 
-    /** How far a running process was checked. */
-    private static final class Seen {
+    /** How far a running process has been checked. */
+    private static final class ProcessState {
         long incarnation;
         long boot;
         long nonce;
@@ -50,73 +50,74 @@ public final class Invariants {
         long ledEpoch;
     }
 
-    /** @param members as many as there may ever be */
+    /** @param members the highest member id that the run can use */
     public Invariants(int members, Consumer<Entry> onCommit) {
         this.onCommit = onCommit;
-        this.ledgers = new Ledger[members + 1];
-        this.seen = new Seen[members + 1];
-        this.witnessed = new DiskWatermark[members + 1];
-        Proposals proposals = new Proposals();
+        this.ledgers = new DurabilityLedger[members + 1];
+        this.processes = new ProcessState[members + 1];
+        this.watermarks = new DiskWatermark[members + 1];
+        LogMatchingCheck proposals = new LogMatchingCheck();
         for (int id = 1; id <= members; id++) {
-            ledgers[id] = new Ledger(id, proposals);
-            seen[id] = new Seen();
+            ledgers[id] = new DurabilityLedger(id, proposals);
+            processes[id] = new ProcessState();
         }
     }
 
-    /** The ensemble's history from before this run, in order: its disks come from an earlier one. */
-    public void beginsWith(List<Entry> history) {
+    /** Sets the committed history for a run that starts on the disks of an earlier run. */
+    public void setInitialHistory(List<Entry> history) {
         for (Entry entry : history) {
             committedAt.put(entry.zxid(), committed.size());
             committed.add(entry);
         }
     }
 
-    public Ledger ledger(int member) {
+    public DurabilityLedger ledger(int member) {
         return ledgers[member];
     }
 
     /**
-     * A process has started and recovered its disk: whoever is in an epoch has the history that the epoch began with.
+     * Checks the disk that a starting process has recovered. A member in an epoch must have the history with which that
+     * epoch began, and its disk must not look rolled back.
      */
-    public void started(int member, long incarnation, long boot, Recovered found) {
+    public void onStart(int member, long incarnation, long boot, Recovered found) {
         DiskWatermark start = new DiskWatermark(member, incarnation, boot, ++starts, found.lastZxid());
-        seen[member] = new Seen();
-        seen[member].incarnation = incarnation;
-        seen[member].boot = boot;
-        seen[member].nonce = starts;
+        processes[member] = new ProcessState();
+        processes[member].incarnation = incarnation;
+        processes[member].boot = boot;
+        processes[member].nonce = starts;
         ledgers[member].recovered(found);
-        long began = beginnings.getOrDefault(found.currentEpoch(), Zxid.NONE);
-        Broken.unless(found.lastZxid() >= began,
-                () -> "the disk of member %d is in epoch %d, which began with history up to %s, and ends at %s"
+        long began = epochStartZxids.getOrDefault(found.currentEpoch(), Zxid.NONE);
+        InvariantViolation.unless(found.lastZxid() >= began,
+                () -> "The disk of member %d is in epoch %d, which began with history up to %s, and ends at %s"
                         .formatted(member, found.currentEpoch(), Zxid.text(began), Zxid.text(found.lastZxid())));
         if (boot == 1) {
-            witnessed[member] = null; // an empty disk is judged by what it does, under whichever incarnation
+            watermarks[member] = null; // a wiped disk owes nothing, whatever its incarnation
         }
-        DiskWatermark before = witnessed[member];
+        DiskWatermark before = watermarks[member];
         String evidence = before == null ? null : before.forgottenBy(start);
-        Broken.unless(evidence == null, () -> "member %d would pass for put back: %s".formatted(member, evidence));
+        InvariantViolation.unless(evidence == null, () -> "Member %d would be detected as rolled back: %s".formatted(member, evidence));
     }
 
-    /** Others may meet this process from now on. Of one that ends while it opens its disk nobody ever knows. */
-    public void reachable(int member) {
-        seen[member].reachable = true;
+    /** Peers can see this process from now on. They never see one that crashes while opening its disk. */
+    public void onReachable(int member) {
+        processes[member].reachable = true;
     }
 
-    /** As another member that hears of everything at once, and forgets nothing. */
-    private void witness(DiskWatermark now) {
-        DiskWatermark before = witnessed[now.id()];
-        witnessed[now.id()] = before != null && before.isOnDiskOf(now) && before.zxid() > now.zxid()
+    /** Models an ideal peer that receives every watermark immediately and never forgets one. */
+    private void recordWatermark(DiskWatermark now) {
+        DiskWatermark before = watermarks[now.id()];
+        watermarks[now.id()] = before != null && before.isOnDiskOf(now) && before.zxid() > now.zxid()
                 ? now.at(before.zxid())
                 : now;
     }
 
-    /** A loop has finished a batch. */
+    /** Checks a member after each batch of its loop. */
     public void afterBatch(int member, Status status) {
         PeerView view = status.peer();
-        Seen process = seen[member];
+        ProcessState process = processes[member];
         checkLeader(member, process, view);
         if (process.reachable) {
-            witness(new DiskWatermark(member, process.incarnation, process.boot, process.nonce, view.durableCommittedZxid()));
+            recordWatermark(new DiskWatermark(member, process.incarnation, process.boot, process.nonce, view.durableCommittedZxid()));
         }
         if (view.committedZxid() != process.committedZxid) {
             checkCommitted(member, process, view.committedZxid());
@@ -125,30 +126,30 @@ public final class Invariants {
             checkApplied(member, process, status.tree());
         }
         for (long zxid : answered) {
-            Broken.unless(zxid <= lastCommitted(), () -> "member %d answered from %s, committed is no more than %s"
+            InvariantViolation.unless(zxid <= lastCommitted(), () -> "Member %d replied with zxid %s, but the last committed zxid is %s"
                     .formatted(member, Zxid.text(zxid), Zxid.text(lastCommitted())));
         }
         answered.clear();
     }
 
-    private void checkLeader(int member, Seen process, PeerView view) {
+    private void checkLeader(int member, ProcessState process, PeerView view) {
         if (view.role() == PeerView.RoleName.LEADING && view.inSync() && view.epoch() != process.ledEpoch) {
             process.ledEpoch = view.epoch();
-            String leader = member + " in its start " + process.boot;
+            String leader = member + " in boot " + process.boot;
             String other = leaderOfEpoch.putIfAbsent(view.epoch(), leader);
-            Broken.unless(other == null || other.equals(leader),
-                    () -> "epoch %d has two leaders: %s and %s".formatted(view.epoch(), other, leader));
-            beginnings.putIfAbsent(view.epoch(), endBefore(view.epoch(), ledgers[member].log()));
-            Broken.unless(mayLead(member, process.incarnation, view.configuration(), configurations),
-                    () -> "member %d leads and is no voter of %s".formatted(member, view.configuration()));
+            InvariantViolation.unless(other == null || other.equals(leader),
+                    () -> "Epoch %d has two leaders: %s and %s".formatted(view.epoch(), other, leader));
+            epochStartZxids.putIfAbsent(view.epoch(), endBefore(view.epoch(), ledgers[member].log()));
+            InvariantViolation.unless(mayLead(member, process.incarnation, view.configuration(), configurations),
+                    () -> "Member %d leads but is not a voter of %s".formatted(member, view.configuration()));
         }
     }
 
     /**
-     * Whether a disk may lead with this configuration in force: it votes there, or its removal is the last change,
-     * which it may be the only one to know of.
+     * Whether an incarnation may lead with this configuration in force. It must be a voter, or have been removed by the
+     * last change, which it may be the only member to know of.
      *
-     * @param committed all of them, in order; a leader knows each that was committed before it
+     * @param committed all committed configurations in order; a leader knows each one that was committed before it
      */
     static boolean mayLead(int member, long incarnation, Configuration inForce, List<ConfigurationAt> committed) {
         Configuration former = null;
@@ -161,7 +162,7 @@ public final class Invariants {
         return inForce.isVoter(member, incarnation) || (former != null && former.isVoter(member, incarnation));
     }
 
-    /** The last entry of earlier epochs in a log. */
+    /** Returns the last zxid in the log that belongs to an earlier epoch. */
     private static long endBefore(long epoch, List<Entry> log) {
         for (Entry entry : log.reversed()) {
             if (Zxid.epoch(entry.zxid()) < epoch) {
@@ -171,14 +172,14 @@ public final class Invariants {
         return Zxid.NONE;
     }
 
-    /** Histories of committed entries are prefixes of each other. */
-    private void checkCommitted(int member, Seen process, long committedZxid) {
-        Broken.unless(committedZxid >= process.committedZxid, () -> "the committed zxid of member %d fell from %s to %s"
+    /** Checks that the committed histories of all members are prefixes of each other. */
+    private void checkCommitted(int member, ProcessState process, long committedZxid) {
+        InvariantViolation.unless(committedZxid >= process.committedZxid, () -> "The committed zxid of member %d fell from %s to %s"
                 .formatted(member, Zxid.text(process.committedZxid), Zxid.text(committedZxid)));
         process.committedZxid = committedZxid;
         List<Entry> log = ledgers[member].log();
-        if (process.log != ledgers[member].logs()) {
-            process.log = ledgers[member].logs();
+        if (process.log != ledgers[member].logVersion()) {
+            process.log = ledgers[member].logVersion();
             process.checked = 0;
         }
         int at = Math.min(process.checked, log.size());
@@ -193,23 +194,23 @@ public final class Invariants {
 
     private void checkEntry(int member, @Nullable Entry before, Entry entry) {
         int place = committedAt.computeIfAbsent(entry.zxid(), zxid -> commit(member, entry));
-        Broken.unless(committed.get(place).equals(entry),
-                () -> "member %d has another entry committed at %s: %s instead of %s"
+        InvariantViolation.unless(committed.get(place).equals(entry),
+                () -> "Member %d has a different log entry committed at %s: %s instead of %s"
                         .formatted(member, Zxid.text(entry.zxid()), entry, committed.get(place)));
         if (before != null) {
             Integer previous = committedAt.get(before.zxid());
-            Broken.unless(previous != null && previous == place - 1,
-                    () -> "member %d has %s directly before the committed %s".formatted(member,
+            InvariantViolation.unless(previous != null && previous == place - 1,
+                    () -> "Member %d has %s directly before the committed %s".formatted(member,
                             Zxid.text(before.zxid()),
                             Zxid.text(entry.zxid())));
         }
     }
 
-    /** Nobody has known this entry to be committed before; returns its place. */
+    /** Records a transaction that no member has committed before, and returns its index. */
     private int commit(int member, Entry entry) {
         long last = lastCommitted();
-        Broken.unless(Zxid.follows(last, entry.zxid()),
-                () -> "member %d committed %s, the ensemble's history ends at %s"
+        InvariantViolation.unless(Zxid.follows(last, entry.zxid()),
+                () -> "Member %d committed %s, the ensemble's history ends at %s"
                         .formatted(member, Zxid.text(entry.zxid()), Zxid.text(last)));
         committed.add(entry);
         Configuration configuration = TxnCodec.configuration(entry);
@@ -224,35 +225,35 @@ public final class Invariants {
         return committed.isEmpty() ? Zxid.NONE : committed.getLast().zxid();
     }
 
-    /** Trees at the same zxid are equal, and hold only what is committed. */
-    private void checkApplied(int member, Seen process, Status.Tree tree) {
+    /** Checks that trees at the same committed zxid are equal. */
+    private void checkApplied(int member, ProcessState process, Status.Tree tree) {
         process.appliedZxid = tree.appliedZxid();
         if (tree.appliedZxid() > process.committedZxid) {
-            return; // recovery applies the whole log; what is not committed of it may still be truncated
+            return; // recovery applies the whole log, and its uncommitted tail may still be truncated
         }
         Long other = digestAt.putIfAbsent(tree.appliedZxid(), tree.digest());
-        Broken.unless(other == null || other == tree.digest(),
-                () -> "member %d has another tree at %s: digest %x instead of %x".formatted(member,
+        InvariantViolation.unless(other == null || other == tree.digest(),
+                () -> "Member %d has a different tree at %s: digest %x instead of %x".formatted(member,
                         Zxid.text(tree.appliedZxid()), tree.digest(), other));
     }
 
-    /** How many voters there were, in each configuration that is known to be committed and is no joint one. */
+    /** The voter counts of all committed configurations that are not joint. */
     public Set<Integer> voterCounts() {
         return configurations.stream().map(ConfigurationAt::configuration).filter(each -> !each.isJoint())
                 .map(each -> each.voters().size())
                 .collect(Collectors.toUnmodifiableSet());
     }
 
-    /** The last configuration that is known to be committed; null before the founding entry. */
+    /** The last configuration known to be committed; null before the bootstrap transaction. */
     public @Nullable Configuration configuration() {
         return configurations.isEmpty() ? null : configurations.getLast().configuration();
     }
 
     /**
-     * A client is about to be told of a write: it is on the disks of a quorum, of the configuration that was in force
-     * with it or of one that came into force at the leader before it was committed.
+     * Checks that a write that is about to be acknowledged is durable on a quorum. The quorum may be of the
+     * configuration in force at its zxid, or of one that took effect at the leader before the write committed.
      */
-    public void acknowledged(int member, long zxid) {
+    public void onAcknowledge(int member, long zxid) {
         Configuration inForce = null;
         for (ConfigurationAt each : configurations) {
             boolean before = each.zxid() <= zxid;
@@ -272,12 +273,12 @@ public final class Invariants {
             inForce = uncommitted == null ? inForce : uncommitted;
         }
         Configuration last = inForce;
-        Broken.unless(last == null || isDurable(last, zxid),
-                () -> "member %d acknowledges %s, which is not on a quorum of %s"
+        InvariantViolation.unless(last == null || isDurable(last, zxid),
+                () -> "Member %d acknowledges %s, which is not on a quorum of %s"
                         .formatted(member, Zxid.text(zxid), last));
     }
 
-    /** What leaders have in their logs and nobody knows to be committed. */
+    /** Returns the configuration entries after this zxid in all logs. */
     private List<Entry> newerThan(long zxid) {
         List<Entry> entries = new ArrayList<>();
         for (int id = 1; id < ledgers.length; id++) {
@@ -292,22 +293,22 @@ public final class Invariants {
     }
 
     private boolean isDurable(Configuration configuration, long zxid) {
-        return configuration.isQuorum((id, incarnation) -> seen[id].incarnation == incarnation
+        return configuration.isQuorum((id, incarnation) -> processes[id].incarnation == incarnation
                 ? ledgers[id].durableEnd() >= zxid || ledgers[id].formerEnd() >= zxid
                 : ledgers[id].formerEnd() >= zxid);
     }
 
     /** The incarnation of a member's last start. */
     public long incarnation(int member) {
-        return seen[member].incarnation;
+        return processes[member].incarnation;
     }
 
-    /** A client is about to be shown the tree at this zxid: it is committed. */
-    public void shown(long zxid) {
+    /** Records that a client is shown the tree at this zxid, which must be committed by the end of the batch. */
+    public void onReply(long zxid) {
         answered.add(zxid);
     }
 
-    /** The ensemble's history as far as anybody knows it to be committed. */
+    /** The transactions that any member has committed, in order. */
     public List<Entry> committed() {
         return Collections.unmodifiableList(committed);
     }

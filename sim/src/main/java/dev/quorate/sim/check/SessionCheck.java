@@ -15,76 +15,76 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * No session expires too early, none is believed in too long, and none has two connections. A leader gives each its full
- * timeout since it last heard of it. A member answers a ping only within two thirds of the session's timeout since it
- * sent the last report that the leader took note of; so between that answer and the entry that expires the session there
- * is at least a third of the timeout. All that is but for the drift of clocks.
+ * Checks that no session expires early, is served after it expired, or is served on two connections.
+ *
+ * <p>A leader must wait the full timeout after it last heard of a session. A member may answer a ping only within two
+ * thirds of the timeout after sending the last report that the leader confirmed. At least a third of the timeout
+ * therefore lies between an answered ping and the expiry. Both bounds allow for clock drift.
  */
 public final class SessionCheck {
-    /** Of a timeout, what must lie between an answered ping and the session's expiry: a third, less the drift. */
-    private static final double LEAST_SHARE = 0.3;
+    /** Minimum share of the timeout between an answered ping and the expiry: a third, less clock drift. */
+    private static final double MIN_SHARE_AFTER_PING = 0.3;
 
-    /** Of a timeout, what must lie between a leader's last word of a session and its end: all, less the drift. */
-    private static final double WHOLE = 0.98;
+    /** Minimum share of the timeout between the leader's last touch and the expiry: all of it, less clock drift. */
+    private static final double MIN_SHARE_AFTER_TOUCH = 0.98;
 
     private final Map<Long, Integer> timeoutMs = new HashMap<>();
     private final Map<Long, Long> pingedNs = new HashMap<>();
     private final Set<Long> expired = new HashSet<>();
     private final Map<Long, Touch> touched = new HashMap<>();
-    /** By session, the zxids at which a client came with it, ascending. */
+    /** For each session, the zxids at which a client reattached it, ascending. */
     private final Map<Long, List<Long>> attached = new HashMap<>();
-    private final List<Said> said = new ArrayList<>();
+    private final List<SentMessage> sent = new ArrayList<>();
 
-    /** A leader heard of a session. */
     private record Touch(int leader, long atNs) {}
 
-    /** A member told a session's client something, over the connection that began at a zxid. */
-    private record Said(int member, long session, long beganZxid, long zxid) {}
+    /** A reply or event at {@code zxid}, on a connection that was established at {@code beganZxid}. */
+    private record SentMessage(int member, long session, long beganZxid, long zxid) {}
 
-    /** A leader hears that clients of another member live. */
-    public void touched(int leader, long[] sessions, long nowNs) {
+    /** Records that a leader received session touches from another member. */
+    public void onTouch(int leader, long[] sessions, long nowNs) {
         for (long session : sessions) {
             touched.put(session, new Touch(leader, nowNs));
         }
     }
 
-    /** A leader orders an entry that nobody had before. */
-    public void proposed(int leader, Entry entry, long nowNs) {
+    /** Checks a new proposal of a leader. */
+    public void onPropose(int leader, Entry entry, long nowNs) {
         if (decode(entry).command() instanceof Command.CloseSession close && close.expired()) {
             Touch last = touched.get(close.sessionId());
             Integer timeout = timeoutMs.get(close.sessionId());
             if (last != null && last.leader == leader && timeout != null) {
-                Broken.unless(nowNs - last.atNs >= WHOLE * timeout * 1e6,
-                        () -> "member %d ends a session of %d ms, 0x%x, %.0f ms after it heard of it".formatted(leader,
+                InvariantViolation.unless(nowNs - last.atNs >= MIN_SHARE_AFTER_TOUCH * timeout * 1e6,
+                        () -> "Member %d expired a session (timeout %d ms, id 0x%x) %.0f ms after its last touch".formatted(leader,
                                 timeout, close.sessionId(), (nowNs - last.atNs) / 1e6));
             }
         }
     }
 
     /**
-     * A member tells a client something.
+     * Records a reply or event that a member sends to a client.
      *
-     * @param beganZxid where the member was when the client came
-     * @param zxid where it is now
+     * @param beganZxid the member's applied zxid when the client connected
+     * @param zxid the zxid of the message
      */
-    public void said(int member, long session, long beganZxid, long zxid) {
-        said.add(new Said(member, session, beganZxid, zxid));
+    public void sent(int member, long session, long beganZxid, long zxid) {
+        sent.add(new SentMessage(member, session, beganZxid, zxid));
     }
 
-    /** What was said in a batch went to the session's present connection, as far as the member could know. */
+    /** Checks that no message of this batch went to a connection whose session had already moved. */
     public void afterBatch() {
-        for (Said each : said) {
+        for (SentMessage each : sent) {
             for (long zxid : attached.getOrDefault(each.session, List.of())) {
-                Broken.unless(zxid <= each.beganZxid || zxid > each.zxid,
-                        () -> "member %d speaks to a client, at %s, whose session 0x%x has moved on at %s".formatted(
+                InvariantViolation.unless(zxid <= each.beganZxid || zxid > each.zxid,
+                        () -> "Member %d served a client at %s although its session 0x%x had moved at %s".formatted(
                                 each.member, Zxid.text(each.zxid), each.session, Zxid.text(zxid)));
             }
         }
-        said.clear();
+        sent.clear();
     }
 
-    /** An entry is known to be committed from now on; called once for each, in order. */
-    public void committed(Entry entry, long nowNs) {
+    /** Called once for each committed transaction, in order. */
+    public void onCommit(Entry entry, long nowNs) {
         Command command = decode(entry).command();
         if (command instanceof Command.CreateSession create) {
             timeoutMs.put(entry.zxid(), create.timeoutMs());
@@ -101,8 +101,8 @@ public final class SessionCheck {
 
     private void checkNotEarly(long session, int timeout, long nowNs) {
         long pinged = pingedNs.getOrDefault(session, Long.MIN_VALUE / 2);
-        Broken.unless(nowNs - pinged >= LEAST_SHARE * timeout * 1e6,
-                () -> "a session of %d ms, 0x%x, expired %.0f ms after a ping of it was answered".formatted(timeout,
+        InvariantViolation.unless(nowNs - pinged >= MIN_SHARE_AFTER_PING * timeout * 1e6,
+                () -> "A session (timeout %d ms, id 0x%x) expired %.0f ms after an answered ping".formatted(timeout,
                         session, (nowNs - pinged) / 1e6));
     }
 
@@ -110,19 +110,19 @@ public final class SessionCheck {
         try {
             return TxnCodec.decode(entry.payload());
         } catch (MalformedPacketException malformed) {
-            throw new IllegalStateException("a committed entry can not be read", malformed);
+            throw new IllegalStateException("Cannot decode a committed transaction", malformed);
         }
     }
 
-    /** The sessions that were begun and have not ended. */
+    /** The ids of the open sessions. */
     public Set<Long> open() {
         return Collections.unmodifiableSet(timeoutMs.keySet());
     }
 
-    /** A member answers a ping. */
-    public void pinged(int member, long session, long nowNs) {
-        Broken.unless(!expired.contains(session),
-                () -> "member %d answers a ping of a session that has expired, 0x%x".formatted(member, session));
+    /** Records an answered ping. */
+    public void onPing(int member, long session, long nowNs) {
+        InvariantViolation.unless(!expired.contains(session),
+                () -> "Member %d answered a ping of the expired session 0x%x".formatted(member, session));
         pingedNs.put(session, nowNs);
     }
 }

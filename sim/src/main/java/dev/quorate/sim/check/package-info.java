@@ -1,3 +1,3 @@
-/** What must hold at every moment of a run. */
+/** Invariants that are checked at every step of a run. */
 @org.jspecify.annotations.NullMarked
 package dev.quorate.sim.check;

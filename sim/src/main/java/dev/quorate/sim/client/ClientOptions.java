@@ -1,17 +1,17 @@
 package dev.quorate.sim.client;
 
 /**
- * How clients behave.
+ * The workload of the simulated clients.
  *
- * @param clients how many there are
- * @param thinkMeanNs mean pause between two operations of a client, exponentially distributed
- * @param inFlight how many requests of a client may wait for their answers
- * @param timeoutMs the session timeout that they ask for
- * @param keys how many znodes they write to
+ * @param clients number of clients
+ * @param thinkMeanNs mean of the exponentially distributed pause between two operations of a client
+ * @param inFlight maximum outstanding requests per client
+ * @param timeoutMs the requested session timeout
+ * @param keys number of znodes that the clients write to
  * @param readShare share of reads among the operations
  * @param syncShare share of syncs among the reads
- * @param closeShare share of ends of sessions among the writes
- * @param aclShare share of changes of access lists among the writes; with any, every client proves who it is
+ * @param closeShare share of session closes among the writes
+ * @param aclShare share of ACL changes among the writes; if positive, every client authenticates
  */
 public record ClientOptions(
         int clients,

@@ -6,15 +6,15 @@ import dev.quorate.ensemble.tree.model.Response;
 import dev.quorate.ensemble.tree.model.WatchEvent;
 import dev.quorate.sim.history.Call;
 import dev.quorate.sim.history.Errors;
-import dev.quorate.sim.history.Fired;
-import dev.quorate.sim.history.Grant;
+import dev.quorate.sim.history.FiredWatch;
+import dev.quorate.sim.history.AclEntry;
 import dev.quorate.sim.history.Op;
 import dev.quorate.sim.history.Result;
-import dev.quorate.sim.history.Watching;
-import dev.quorate.sim.kernel.Dice;
+import dev.quorate.sim.history.WatchRegistration;
+import dev.quorate.sim.kernel.SimRandom;
 import dev.quorate.sim.member.SimMember;
 import dev.quorate.sim.member.SimProcess;
-import dev.quorate.sim.member.World;
+import dev.quorate.sim.member.SimContext;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -24,21 +24,21 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client as ZooKeeper's libraries are: one session, one connection at a time, pings, gives a silent connection up at
- * two thirds of its timeout, goes to another member and takes its session along, sets its watches again; begins anew
- * when it is told that its session is gone.
+ * A client that behaves like the ZooKeeper libraries. It has one session and one connection, sends pings, and abandons
+ * a connection that is silent for two thirds of the timeout. After a reconnect it re-registers its watches, and it
+ * opens a new session if the old one has expired.
  */
-public final class SimClient implements SimConnection.Inbound {
+public final class SimClient implements SimClientConnection.Inbound {
     private static final int AUTH_XID = -4;
     private static final int SET_WATCHES_XID = -8;
     private static final long RETRY_NS = 100_000_000;
 
-    private final World world;
+    private final SimContext context;
     private final List<SimMember> members;
-    private final Dice dice;
+    private final SimRandom random;
     private final ClientOptions options;
     private final Workload workload;
-    private final History history;
+    private final ClientHistory history;
     private final String user;
     private final Deque<Waiting> waiting = new ArrayDeque<>();
     private final TreeSet<String> dataWatches = new TreeSet<>();
@@ -46,9 +46,9 @@ public final class SimClient implements SimConnection.Inbound {
     private final TreeSet<String> childWatches = new TreeSet<>();
     private final TreeSet<String> persistentWatches = new TreeSet<>();
     private final TreeSet<String> recursiveWatches = new TreeSet<>();
-    private @Nullable SimConnection connection;
+    private @Nullable SimClientConnection connection;
     private boolean established;
-    private boolean quiet;
+    private boolean paused;
     private int dropped;
     private long sessionId;
     private byte[] password = new byte[16];
@@ -60,150 +60,150 @@ public final class SimClient implements SimConnection.Inbound {
 
     private record Waiting(int xid, long invokedNs, Call call) {}
 
-    public SimClient(World world, List<SimMember> members, Dice dice, ClientOptions options, int number,
-            History history) {
-        this.world = world;
+    public SimClient(SimContext context, List<SimMember> members, SimRandom random, ClientOptions options, int number,
+            ClientHistory history) {
+        this.context = context;
         this.members = members;
-        this.dice = dice;
+        this.random = random;
         this.options = options;
-        this.workload = new Workload(dice.split(), options, number);
+        this.workload = new Workload(random.split(), options, number);
         this.history = history;
-        this.user = options.aclShare() > 0 ? Workload.user(number) : Grant.ANYONE;
+        this.user = options.aclShare() > 0 ? Workload.user(number) : AclEntry.ANYONE;
         this.timeoutMs = options.timeoutMs();
     }
 
     public void start() {
         soon(0, this::connect);
-        think();
-        beat();
+        scheduleRequest();
+        schedulePing();
     }
 
-    /** From now on it asks nothing new, or works again. */
-    public void quiet(boolean now) {
-        quiet = now;
+    /** Pauses or resumes the random workload. */
+    public void paused(boolean now) {
+        paused = now;
     }
 
-    /** Has these asked one after the other, even while it is quiet. */
+    /** Queues calls that are sent in order, even while the workload is paused. */
     public void ask(List<Call> calls) {
         script.addAll(calls);
     }
 
-    /** Whether it has a session, and everything it asked was answered. */
-    public boolean idle() {
+    /** Whether it has a session and no outstanding requests. */
+    public boolean isIdle() {
         return established && waiting.isEmpty() && script.isEmpty();
     }
 
-    /** It breaks its connection and goes to some member, unless it is quiet; false when it does not. */
+    /** Reconnects to a random member. Returns false if the workload is paused or there is no connection. */
     public boolean leave() {
-        boolean leaves = !quiet && connection != null;
+        boolean leaves = !paused && connection != null;
         if (leaves) {
             cut();
         }
         return leaves;
     }
 
-    /** The id of its session; 0 when it has none. */
+    /** The session id; 0 if there is no session. */
     public long session() {
         return sessionId;
     }
 
-    /** It is over: what was not answered never will be. */
-    public void end() {
-        SimConnection last = connection;
+    /** Stops the client and records the outcome of its outstanding writes as unknown. */
+    public void stop() {
+        SimClientConnection last = connection;
         if (last != null) {
             closed(last);
         }
     }
 
     /**
-     * How often a member that lives closed its connection, and it had not asked for that. Nobody waits for those outside
-     * of the configuration to be in sync, so what they do does not count.
+     * How often a running member closed the connection unasked. Members outside the configuration are not counted,
+     * because the simulation does not wait for them to be in sync.
      */
     public int dropped() {
         return dropped;
     }
 
     private void cut() {
-        SimConnection broken = connection;
+        SimClientConnection broken = connection;
         if (broken != null) {
             broken.hangUp();
             leave(broken);
         }
     }
 
-    /** The connection, when it is to this process, breaks: the process is gone. */
-    public void processEnded(SimProcess process) {
-        SimConnection broken = connection;
+    /** Breaks the connection if it leads to this process. */
+    public void onProcessExit(SimProcess process) {
+        SimClientConnection broken = connection;
         if (broken != null && broken.process().equals(process)) {
             soon(1_000_000, broken::breakNow);
         }
     }
 
     private void soon(long meanNs, Runnable action) {
-        world.scheduler().after(dice.exponential(meanNs + 1_000), action);
+        context.scheduler().after(random.exponential(meanNs + 1_000), action);
     }
 
     private void connect() {
-        SimProcess process = dice.pick(members).process();
+        SimProcess process = random.pick(members).process();
         if (connection != null) {
             return;
         }
-        if (process == null || !process.running()) {
+        if (process == null || !process.isRunning()) {
             soon(RETRY_NS, this::connect);
             return;
         }
-        heardNs = world.scheduler().nowNs();
-        SimConnection made = new SimConnection(world, dice, process, this);
+        heardNs = context.scheduler().nowNs();
+        SimClientConnection made = new SimClientConnection(context, random, process, this);
         connection = made;
         made.open(lastZxid, options.timeoutMs(), sessionId, password);
     }
 
-    private void think() {
+    private void scheduleRequest() {
         soon(options.thinkMeanNs(), () -> {
-            if (established && waiting.size() < options.inFlight() && !closing()) {
+            if (established && waiting.size() < options.inFlight() && !isClosing()) {
                 Call scripted = script.poll();
                 if (scripted != null) {
                     send(scripted);
-                } else if (!quiet) {
+                } else if (!paused) {
                     send(workload.next());
                 }
             }
-            think();
+            scheduleRequest();
         });
     }
 
-    /** Nothing is asked behind the end of a session. */
-    private boolean closing() {
+    /** No request may follow a closeSession. */
+    private boolean isClosing() {
         Waiting last = waiting.peekLast();
         return last != null && last.call instanceof Call.CloseSession;
     }
 
     private void send(Call call) {
         if (connection != null) {
-            waiting.add(new Waiting(++nextXid, world.scheduler().nowNs(), call));
-            connection.send(nextXid, Translation.request(call));
+            waiting.add(new Waiting(++nextXid, context.scheduler().nowNs(), call));
+            connection.send(nextXid, CallTranslator.request(call));
         }
     }
 
-    /** Pings, and gives up a connection that has been silent too long. */
-    private void beat() {
-        world.scheduler().after(timeoutMs * 1_000_000L / 6, () -> {
-            SimConnection current = connection;
+    /** Sends pings, and abandons a connection that has been silent for too long. */
+    private void schedulePing() {
+        context.scheduler().after(timeoutMs * 1_000_000L / 6, () -> {
+            SimClientConnection current = connection;
             long limitNs = timeoutMs * 1_000_000L * 2 / 3;
-            if (current != null && world.scheduler().nowNs() - heardNs > limitNs) {
+            if (current != null && context.scheduler().nowNs() - heardNs > limitNs) {
                 cut();
             } else if (current != null && established) {
-                current.send(SimConnection.PING_XID, new Request.Ping());
+                current.send(SimClientConnection.PING_XID, new Request.Ping());
             }
-            beat();
+            schedulePing();
         });
     }
 
     @Override
-    public void connected(SimConnection from, int negotiatedMs, long id, byte[] newPassword) {
-        heardNs = world.scheduler().nowNs();
+    public void connected(SimClientConnection from, int negotiatedMs, long id, byte[] newPassword) {
+        heardNs = context.scheduler().nowNs();
         if (negotiatedMs == 0) {
-            world.trace().event(heardNs, from.process().id(), "client told: session gone", sessionId, null);
+            context.trace().event(heardNs, from.process().id(), "session expired", sessionId, null);
             forgetSession();
             return;
         }
@@ -211,10 +211,10 @@ public final class SimClient implements SimConnection.Inbound {
         password = newPassword.clone();
         timeoutMs = negotiatedMs;
         established = true;
-        world.trace().event(heardNs, from.process().id(), "connected", sessionId, "0x" + Long.toHexString(lastZxid));
-        if (!user.equals(Grant.ANYONE)) {
-            history.belongs(id, user);
-            from.send(AUTH_XID, Users.proof(user));
+        context.trace().event(heardNs, from.process().id(), "connected", sessionId, "0x" + Long.toHexString(lastZxid));
+        if (!user.equals(AclEntry.ANYONE)) {
+            history.setUser(id, user);
+            from.send(AUTH_XID, DigestUsers.authRequest(user));
         }
         if (!dataWatches.isEmpty() || !existWatches.isEmpty() || !childWatches.isEmpty() || watchesPersistently()) {
             from.send(SET_WATCHES_XID,
@@ -238,27 +238,27 @@ public final class SimClient implements SimConnection.Inbound {
     }
 
     @Override
-    public void reply(SimConnection from, int xid, long zxid, Response response) {
-        heardNs = world.scheduler().nowNs();
-        if (xid != SimConnection.PING_XID) {
+    public void reply(SimClientConnection from, int xid, long zxid, Response response) {
+        heardNs = context.scheduler().nowNs();
+        if (xid != SimClientConnection.PING_XID) {
             lastZxid = Math.max(lastZxid, zxid);
         }
         if (xid == SET_WATCHES_XID && watchesPersistently()) {
-            history.add(new Watching(sessionId, history.nextOrder(), zxid));
+            history.add(new WatchRegistration(sessionId, history.nextOrder(), zxid));
         }
         if (xid < 0) {
             return;
         }
         Waiting first = waiting.remove();
         if (first.xid != xid) {
-            throw new IllegalStateException("answer " + xid + " came before answer " + first.xid);
+            throw new IllegalStateException("Reply " + xid + " came before reply " + first.xid);
         }
-        int error = Translation.error(response);
-        Result result = error == 0 ? Translation.result(response) : Result.NONE;
+        int error = CallTranslator.error(response);
+        Result result = error == 0 ? CallTranslator.result(response) : Result.NONE;
         Op op = new Op(sessionId, history.nextOrder(), first.invokedNs, first.call,
                 new Op.Done(heardNs, zxid, error, result));
         history.add(op);
-        world.trace().event(heardNs, from.process().id(), "answered", zxid, op);
+        context.trace().event(heardNs, from.process().id(), "answered", zxid, op);
         learn(first.call, error, result);
         if (first.call instanceof Call.CloseSession) {
             forgetSession();
@@ -273,11 +273,11 @@ public final class SimClient implements SimConnection.Inbound {
             (watch.recursive() ? recursiveWatches : persistentWatches).add(watch.path());
         }
         if (call instanceof Call.GetData get && result instanceof Result.Data data) {
-            workload.saw(get.path(), data.stat().version());
+            workload.onVersion(get.path(), data.stat().version());
         } else if (call instanceof Call.SetData set && result instanceof Result.Stated stated) {
-            workload.saw(set.path(), stated.stat().version());
+            workload.onVersion(set.path(), stated.stat().version());
         } else if (result instanceof Result.Created created) {
-            workload.created(created.path());
+            workload.onCreated(created.path());
         }
     }
 
@@ -299,44 +299,44 @@ public final class SimClient implements SimConnection.Inbound {
     }
 
     @Override
-    public void event(SimConnection from, WatchEvent event) {
-        heardNs = world.scheduler().nowNs();
+    public void event(SimClientConnection from, WatchEvent event) {
+        heardNs = context.scheduler().nowNs();
         String path = event.path();
-        Fired.Kind kind = event.type() == EventType.CHILDREN_CHANGED
-                ? Fired.Kind.CHILDREN
-                : event.type() == EventType.DELETED ? Fired.Kind.DELETED : Fired.Kind.NODE;
-        if (kind != Fired.Kind.CHILDREN) {
+        FiredWatch.Kind kind = event.type() == EventType.CHILDREN_CHANGED
+                ? FiredWatch.Kind.CHILDREN
+                : event.type() == EventType.DELETED ? FiredWatch.Kind.DELETED : FiredWatch.Kind.NODE;
+        if (kind != FiredWatch.Kind.CHILDREN) {
             dataWatches.remove(path);
             existWatches.remove(path);
         }
-        if (kind != Fired.Kind.NODE) {
+        if (kind != FiredWatch.Kind.NODE) {
             childWatches.remove(path);
         }
-        history.add(new Fired(sessionId, history.nextOrder(), path, kind, event.zxid()));
-        world.trace().event(heardNs, from.process().id(), "fired", event.zxid(), event);
+        history.add(new FiredWatch(sessionId, history.nextOrder(), path, kind, event.zxid()));
+        context.trace().event(heardNs, from.process().id(), "fired", event.zxid(), event);
     }
 
     @Override
-    public void closed(SimConnection from) {
+    public void closed(SimClientConnection from) {
         if (connection == from) {
             if (from.closedByMember() && sessionId != 0) {
                 dropped += members.stream().anyMatch(member -> member.process() == from.process() && member.isMember())
                         ? 1
                         : 0;
-                world.trace().event(world.scheduler().nowNs(), from.process().id(), "let go", sessionId, null);
+                context.trace().event(context.scheduler().nowNs(), from.process().id(), "disconnected by member", sessionId, null);
             }
             leave(from);
         }
     }
 
-    private void leave(SimConnection from) {
+    private void leave(SimClientConnection from) {
         if (connection != from) {
             return;
         }
         connection = null;
         established = false;
         if (watchesPersistently()) {
-            history.add(new Watching(sessionId, history.nextOrder(), Watching.GONE));
+            history.add(new WatchRegistration(sessionId, history.nextOrder(), WatchRegistration.GONE));
         }
         for (Waiting lost : new ArrayList<>(waiting)) {
             if (lost.call instanceof Call.Write) {

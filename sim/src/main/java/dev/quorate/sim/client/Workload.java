@@ -1,8 +1,8 @@
 package dev.quorate.sim.client;
 
 import dev.quorate.sim.history.Call;
-import dev.quorate.sim.history.Grant;
-import dev.quorate.sim.kernel.Dice;
+import dev.quorate.sim.history.AclEntry;
+import dev.quorate.sim.kernel.SimRandom;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
@@ -15,9 +15,9 @@ import java.util.Map;
  */
 final class Workload {
     static final List<String> ROOTS = List.of("/r", "/q", "/e");
-    private static final int MOST_QUEUED = 5;
+    private static final int MAX_QUEUED = 5;
 
-    private final Dice dice;
+    private final SimRandom random;
     private final ClientOptions options;
     private final int client;
     private final Map<String, Integer> versions = new HashMap<>();
@@ -25,8 +25,8 @@ final class Workload {
     private int values;
     private int rootsAsked;
 
-    Workload(Dice dice, ClientOptions options, int client) {
-        this.dice = dice;
+    Workload(SimRandom random, ClientOptions options, int client) {
+        this.random = random;
         this.options = options;
         this.client = client;
     }
@@ -35,28 +35,28 @@ final class Workload {
         if (rootsAsked < ROOTS.size()) {
             return new Call.Create(ROOTS.get(rootsAsked++), "", false, false);
         }
-        if (dice.chance(options.readShare())) {
+        if (random.chance(options.readShare())) {
             return read();
         }
-        if (options.aclShare() > 0 && dice.chance(options.aclShare())) {
+        if (options.aclShare() > 0 && random.chance(options.aclShare())) {
             return setAcl();
         }
-        if (dice.chance(options.closeShare())) {
+        if (random.chance(options.closeShare())) {
             return new Call.CloseSession();
         }
-        return dice.chance(0.15) ? multi() : write();
+        return random.chance(0.15) ? multi() : write();
     }
 
     private Call read() {
-        if (dice.chance(options.syncShare())) {
+        if (random.chance(options.syncShare())) {
             return new Call.Sync("/r");
         }
-        if (dice.chance(0.02)) {
-            return new Call.Watch(dice.chance(0.5) ? dice.pick(ROOTS) : key(), dice.chance(0.5));
+        if (random.chance(0.02)) {
+            return new Call.Watch(random.chance(0.5) ? random.pick(ROOTS) : key(), random.chance(0.5));
         }
-        boolean watch = dice.chance(0.3);
-        return switch (dice.below(7)) {
-            case 1 -> new Call.GetChildren(dice.pick(ROOTS), watch);
+        boolean watch = random.chance(0.3);
+        return switch (random.below(7)) {
+            case 1 -> new Call.GetChildren(random.pick(ROOTS), watch);
             case 2, 3 -> new Call.Exists(key(), watch);
             case 4 -> new Call.GetData(ephemeral(), watch);
             default -> new Call.GetData(key(), watch);
@@ -65,7 +65,7 @@ final class Workload {
 
     private Call.Step write() {
         String key = key();
-        return switch (dice.below(12)) {
+        return switch (random.below(12)) {
             case 0, 1 -> new Call.Create(key, value(), false, false);
             case 2 -> new Call.Delete(key, version(key));
             case 3, 4 -> queue();
@@ -77,28 +77,28 @@ final class Workload {
     }
 
     private Call.Step queue() {
-        if (queued.size() >= MOST_QUEUED) {
+        if (queued.size() >= MAX_QUEUED) {
             return new Call.Delete(queued.remove(), -1);
         }
         return new Call.Create("/q/n-", value(), false, true);
     }
 
-    /** Somebody always may set the next one: of a root anybody, of a register one of the clients. */
+    /** Every ACL keeps the admin permission for some client: for all on a root, and for one on a register. */
     private Call setAcl() {
-        if (dice.chance(0.05)) {
-            return new Call.SetAcl(dice.pick(ROOTS),
-                    List.of(new Grant(Grant.ANYONE, Grant.ADMIN | dice.below(Grant.ALL + 1))));
+        if (random.chance(0.05)) {
+            return new Call.SetAcl(random.pick(ROOTS),
+                    List.of(new AclEntry(AclEntry.ANYONE, AclEntry.ADMIN | random.below(AclEntry.ALL + 1))));
         }
-        Grant owner = new Grant(user(1 + dice.below(options.clients())), Grant.ALL);
-        return new Call.SetAcl(key(), switch (dice.below(4)) {
-            case 0 -> Grant.OPEN;
-            case 1 -> List.of(new Grant(Grant.ANYONE, Grant.READ), owner);
-            case 2 -> List.of(new Grant(Grant.ANYONE, 1 + dice.below(Grant.ALL)), owner);
+        AclEntry owner = new AclEntry(user(1 + random.below(options.clients())), AclEntry.ALL);
+        return new Call.SetAcl(key(), switch (random.below(4)) {
+            case 0 -> AclEntry.OPEN;
+            case 1 -> List.of(new AclEntry(AclEntry.ANYONE, AclEntry.READ), owner);
+            case 2 -> List.of(new AclEntry(AclEntry.ANYONE, 1 + random.below(AclEntry.ALL)), owner);
             default -> List.of(owner);
         });
     }
 
-    /** As whom a client shows itself. */
+    /** The user name with which a client authenticates. */
     static String user(int client) {
         return "u" + client;
     }
@@ -106,17 +106,17 @@ final class Workload {
     private Call.Multi multi() {
         String key = key();
         Call.Step check = new Call.Check(key, version(key));
-        return dice.chance(0.5)
+        return random.chance(0.5)
                 ? new Call.Multi(List.of(check, write(), write()))
                 : new Call.Multi(List.of(write(), check));
     }
 
     private String key() {
-        return "/r/" + dice.below(options.keys());
+        return "/r/" + random.below(options.keys());
     }
 
     private String ephemeral() {
-        return "/e/" + dice.below(options.keys());
+        return "/e/" + random.below(options.keys());
     }
 
     private String value() {
@@ -124,16 +124,16 @@ final class Workload {
     }
 
     private int version(String path) {
-        return dice.chance(0.3) ? -1 : versions.getOrDefault(path, 0);
+        return random.chance(0.3) ? -1 : versions.getOrDefault(path, 0);
     }
 
-    /** The client saw this version. */
-    void saw(String path, int version) {
+    /** Records a version that the client has seen. */
+    void onVersion(String path, int version) {
         versions.put(path, version);
     }
 
-    /** The client created this sequential znode. */
-    void created(String path) {
+    /** Records a created znode, so that queue entries can be deleted later. */
+    void onCreated(String path) {
         if (path.startsWith("/q/")) {
             queued.add(path);
         }

@@ -1,3 +1,3 @@
-/** Clients in virtual time, and what they saw. */
+/** Simulated clients, their workload and their recorded history. */
 @org.jspecify.annotations.NullMarked
 package dev.quorate.sim.client;

@@ -1,6 +1,6 @@
 package dev.quorate.sim.disk;
 
-import dev.quorate.sim.kernel.Dice;
+import dev.quorate.sim.kernel.SimRandom;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
@@ -11,10 +11,10 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.TreeSet;
 
-/** The content of one file: what a running process sees, what is durable, and the changes between the two, in order. */
+/** The content of one file: the page cache, the durable image, and the ordered changes between them. */
 final class Inode {
     static final int SECTOR_BYTES = 512;
-    /** What an operating system reads at once. */
+    /** The unit in which the operating system reads. */
     static final int PAGE_BYTES = 4096;
     private static final long NEVER = Long.MAX_VALUE;
 
@@ -22,7 +22,7 @@ final class Inode {
     private Image durable = new Image();
     private final Deque<Change> changes = new ArrayDeque<>();
     private final List<long[]> damaged = new ArrayList<>();
-    /** Pages that can't be read, nor written in part. */
+    /** Pages that cannot be read or partially written. */
     private final TreeSet<Long> bad = new TreeSet<>();
 
     /** A write of {@code bytes} at {@code position}; without bytes the file only grows. */
@@ -31,8 +31,8 @@ final class Inode {
         final long position;
         final byte[] bytes;
         final long size;
-        /** Damage that is gone once it is on the disk. */
-        final List<long[]> mended = new ArrayList<>();
+        /** Damaged ranges that this write repairs once it is durable. */
+        final List<long[]> repaired = new ArrayList<>();
         long durableNs = NEVER;
 
         Change(long startNs, long position, byte[] bytes, long size) {
@@ -82,10 +82,10 @@ final class Inode {
         changes.add(change);
         for (long[] range : damaged) {
             if (range[0] >= position && range[1] <= position + bytes.length) {
-                change.mended.add(range);
+                change.repaired.add(range);
             }
         }
-        damaged.removeAll(change.mended);
+        damaged.removeAll(change.repaired);
     }
 
     void grow(long nowNs, long size) {
@@ -111,7 +111,7 @@ final class Inode {
         return length;
     }
 
-    /** All changes so far will be durable at {@code durableNs}. */
+    /** Marks all changes so far as durable from {@code durableNs} on. */
     void force(long nowNs, long durableNs) {
         settle(nowNs);
         for (Change change : changes) {
@@ -124,12 +124,12 @@ final class Inode {
         return durable.size;
     }
 
-    /** As it was when that was last asked with a time. */
+    /** The durable size as of the last call that passed a time. */
     long durableSize() {
         return durable.size;
     }
 
-    /** How much of it there is before the zeros that it ends with. */
+    /** The durable size without trailing zeros. */
     long writtenSize() {
         int size = durable.size;
         while (size > 0 && durable.bytes[size - 1] == 0) {
@@ -138,12 +138,11 @@ final class Inode {
         return size;
     }
 
-    /** Whether everything is as it was written. */
-    boolean isWhole() {
+    boolean isIntact() {
         return damaged.isEmpty();
     }
 
-    /** What lies on the disk here is something else from now on. */
+    /** Corrupts both the durable image and the cache. */
     void damage(byte[] bytes, long position) {
         int length = (int) Math.min(bytes.length, durable.size - position);
         System.arraycopy(bytes, 0, durable.bytes, (int) position, length);
@@ -151,13 +150,12 @@ final class Inode {
         damaged.add(new long[]{position, position + length});
     }
 
-    /** Whether a page can be read that is not this one. */
-    boolean canSpare(long page) {
+    /** Whether some other page is still readable. */
+    boolean hasOtherReadablePage(long page) {
         return bad.size() + (bad.contains(page) ? 0 : 1) < (size() + PAGE_BYTES - 1) / PAGE_BYTES;
     }
 
-    /** A page can't be read any more. */
-    void spoil(long page) {
+    void makeUnreadable(long page) {
         bad.add(page);
         damaged.add(new long[]{page * PAGE_BYTES, (page + 1) * PAGE_BYTES});
     }
@@ -167,11 +165,11 @@ final class Inode {
                 (int) Math.min(durable.size, position + length));
     }
 
-    /** Making it durable fails: what was under way counts as written, and is still in the cache or gone from there. */
+    /** Handles a failed fsync. Pending changes are never written, and stay in the cache only if {@code kept} is set. */
     void forceFailed(long nowNs, boolean kept) {
         settle(nowNs);
         for (Change change : changes) {
-            damaged.addAll(change.mended);
+            damaged.addAll(change.repaired);
             durable.grow(change.size);
         }
         changes.clear();
@@ -180,7 +178,7 @@ final class Inode {
         }
     }
 
-    /** What is durable by now can not be lost any more. */
+    /** Applies the changes that are durable by now. */
     private void settle(long nowNs) {
         for (Change next = changes.peek(); next != null && next.durableNs <= nowNs; next = changes.peek()) {
             changes.remove();
@@ -193,7 +191,7 @@ final class Inode {
         image.grow(change.size);
     }
 
-    /** The process ended now: what it would have written later was never written; the rest is still in the cache. */
+    /** Discards the changes that a process killed now would have made later. Earlier ones stay in the cache. */
     void cutAt(long nowNs) {
         settle(nowNs);
         if (changes.isEmpty() || changes.getLast().startNs <= nowNs) {
@@ -203,7 +201,7 @@ final class Inode {
         for (Iterator<Change> all = changes.iterator(); all.hasNext();) {
             Change change = all.next();
             if (change.startNs > nowNs) {
-                damaged.addAll(change.mended);
+                damaged.addAll(change.repaired);
                 all.remove();
             } else {
                 apply(cache, change);
@@ -214,34 +212,33 @@ final class Inode {
         }
     }
 
-    /** The power went off now. */
-    void losePower(long nowNs, Dice dice, DiskOptions options) {
+    void losePower(long nowNs, SimRandom random, DiskOptions options) {
         cutAt(nowNs);
         for (Change change : changes) {
-            damaged.addAll(change.mended); // it may be there still
-            lose(change, dice, options);
+            damaged.addAll(change.repaired); // the repair may be lost
+            lose(change, random, options);
         }
         changes.clear();
         cache = durable.copy();
     }
 
-    /** Each sector of the change comes back old, new, as zeros, or as garbage; the size may have grown without data. */
-    private void lose(Change change, Dice dice, DiskOptions options) {
-        if (dice.chance(0.5)) {
+    /** Leaves each sector of the change old, new, zeroed or garbage. The file may have grown without its data. */
+    private void lose(Change change, SimRandom random, DiskOptions options) {
+        if (random.chance(0.5)) {
             durable.grow(change.size);
         }
         int written = 0;
         while (written < change.bytes.length) {
             long at = change.position + written;
             int length = (int) Math.min(change.bytes.length - written, SECTOR_BYTES - at % SECTOR_BYTES);
-            int fate = dice.below(options.tornSectors() ? 6 : 4);
+            int fate = random.below(options.tornSectors() ? 6 : 4);
             if (fate >= 2) {
                 durable.put(change.bytes, written, at, length);
             }
             if (fate >= 4) {
                 byte[] sector = new byte[SECTOR_BYTES];
                 if (fate == 5) {
-                    dice.nextBytes(sector);
+                    random.nextBytes(sector);
                 }
                 durable.put(sector, 0, at - at % SECTOR_BYTES, SECTOR_BYTES);
             }

@@ -2,7 +2,7 @@ package dev.quorate.sim.disk;
 
 import dev.quorate.ensemble.storage.io.Disk;
 import dev.quorate.ensemble.storage.io.DiskFile;
-import dev.quorate.sim.kernel.Dice;
+import dev.quorate.sim.kernel.SimRandom;
 import dev.quorate.sim.kernel.Scheduler;
 import java.io.Closeable;
 import java.io.IOException;
@@ -16,58 +16,57 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One member's disk. A call returns at once, yet takes virtual time: the disk adds up how long the running task has
- * been busy, and what the task does next is done that much later. A crash in between cuts the task there. What is not
- * durable at a power loss is lost in part: see {@link DiskOptions}.
+ * A member's simulated disk. Calls return immediately but consume virtual time: the disk adds up the busy time of the
+ * running task, and later operations of that task take effect correspondingly later. A crash cuts the task off at that
+ * point. A power loss drops part of the data that is not durable; see {@link DiskOptions}.
  */
 public final class SimDisk implements Disk {
-    private static final long MOST_FORCE_NS = 500_000_000L;
+    private static final long MAX_FORCE_NS = 500_000_000L;
 
     private final Scheduler scheduler;
-    private final Dice dice;
+    private final SimRandom random;
     private final DiskOptions options;
-    private final TreeMap<String, Names> dirs = new TreeMap<>();
-    /** Directories that were deleted, and may be there again after a crash. */
-    private final TreeMap<String, Names> deleted = new TreeMap<>();
+    private final TreeMap<String, SimDirectory> dirs = new TreeMap<>();
+    /** Deleted directories that may reappear after a crash. */
+    private final TreeMap<String, SimDirectory> deleted = new TreeMap<>();
     private final Set<String> locked = new HashSet<>();
     private long busyNs;
     private double slowdown = 1;
     private @Nullable Runnable atNextForce;
-    private final Troubles troubles = new Troubles();
+    private final DiskFaultState faults = new DiskFaultState();
 
-    public SimDisk(Scheduler scheduler, Dice dice, DiskOptions options) {
+    public SimDisk(Scheduler scheduler, SimRandom random, DiskOptions options) {
         this.scheduler = scheduler;
-        this.dice = dice;
+        this.random = random;
         this.options = options;
     }
 
-    /** The time at which the running task is: its beginning plus what its operations took. */
+    /** The virtual time that the running task has reached, including its disk operations. */
     public long taskNowNs() {
         return scheduler.nowNs() + busyNs;
     }
 
-    /** Ends a task: returns how long it took. */
+    /** Ends a task and returns its duration. */
     public long takeBusyNs() {
         long taken = busyNs;
         busyNs = 0;
         return taken;
     }
 
-    /** What is wrong with it at times. */
-    public Troubles troubles() {
-        return troubles;
+    public DiskFaultState faults() {
+        return faults;
     }
 
-    /** Whether all files are there and as they were written. */
-    public boolean isWhole() {
-        return !troubles.lostFiles()
-                && dirs.values().stream().allMatch(names -> names.seen().values().stream().allMatch(Inode::isWhole));
+    /** Whether no file is missing or corrupt. */
+    public boolean isIntact() {
+        return !faults.hasLostFiles()
+                && dirs.values().stream().allMatch(directory -> directory.entries().values().stream().allMatch(Inode::isIntact));
     }
 
-    /** All files that have content, in the order of their paths. */
+    /** Returns all files with durable content, by path. */
     SortedMap<String, Inode> files() {
         SortedMap<String, Inode> files = new TreeMap<>();
-        dirs.forEach((path, names) -> names.seen().forEach((name, inode) -> {
+        dirs.forEach((path, directory) -> directory.entries().forEach((name, inode) -> {
             if (inode.durableSize(scheduler.nowNs()) > 0) {
                 files.put(path + "/" + name, inode);
             }
@@ -75,37 +74,36 @@ public final class SimDisk implements Disk {
         return files;
     }
 
-    /** A file is gone. */
     void lose(String path) {
-        Names names = dirs.get(parent(path));
-        if (names != null) {
-            names.lose(nameOf(path));
+        SimDirectory directory = dirs.get(parent(path));
+        if (directory != null) {
+            directory.lose(nameOf(path));
         }
     }
 
-    /** Everything is gone: another disk. */
+    /** Replaces the disk with an empty one. */
     public void wipe() {
         dirs.clear();
         deleted.clear();
-        troubles.loseFiles();
+        faults.loseFiles();
     }
 
-    /** Until then only so much more can be written than is there now. */
+    /** Limits the free space to {@code leftBytes} until the given time. */
     public void fill(long leftBytes, long untilNs) {
-        troubles.boundedUntil(untilNs, usedBytes() + leftBytes);
+        faults.boundedUntil(untilNs, usedBytes() + leftBytes);
     }
 
     private long usedBytes() {
-        return dirs.values().stream().flatMap(names -> names.seen().values().stream()).mapToLong(Inode::size).sum();
+        return dirs.values().stream().flatMap(directory -> directory.entries().values().stream()).mapToLong(Inode::size).sum();
     }
 
     private long usableBytes() {
-        long capacityBytes = troubles.capacityBytes(taskNowNs());
+        long capacityBytes = faults.capacityBytes(taskNowNs());
         return capacityBytes == Long.MAX_VALUE ? capacityBytes : Math.max(0, capacityBytes - usedBytes());
     }
 
     private void checkSpace(long moreBytes) throws IOException {
-        troubles.checkSpace(taskNowNs());
+        faults.checkSpace(taskNowNs());
         if (moreBytes > usableBytes()) {
             throw new IOException("No space left on device");
         }
@@ -116,47 +114,46 @@ public final class SimDisk implements Disk {
         slowdown = factor;
     }
 
-    /** Runs this while the next file or directory is being made durable: a crash finds most to lose there. */
+    /** Runs the action during the next fsync, when a crash has the most to lose. */
     public void atNextForce(Runnable trap) {
         atNextForce = trap;
     }
 
-    /** The process was killed now; the operating system lives and keeps its cache. */
-    public void processEnded() {
+    /** Handles a killed process. The page cache survives. */
+    public void onProcessExit() {
         busyNs = 0;
         atNextForce = null;
         locked.clear();
         cutDirs(false);
-        for (Names names : dirs.values()) {
-            names.cutAt(scheduler.nowNs());
-            for (Inode inode : names.seen().values()) {
+        for (SimDirectory directory : dirs.values()) {
+            directory.cutAt(scheduler.nowNs());
+            for (Inode inode : directory.entries().values()) {
                 inode.cutAt(scheduler.nowNs());
             }
         }
     }
 
-    /** Directories that would have been made or deleted later were not; a deletion may be lost with the power. */
+    /** Undoes directory creations and deletions that lie after the crash. A power loss may also undo a deletion. */
     private void cutDirs(boolean power) {
         long nowNs = scheduler.nowNs();
-        dirs.values().removeIf(names -> names.createdNs() > nowNs);
-        deleted.forEach((path, names) -> {
-            if (names.mayBeThereAgain(nowNs, power && dice.chance(0.5))) {
-                dirs.putIfAbsent(path, names);
+        dirs.values().removeIf(directory -> directory.createdNs() > nowNs);
+        deleted.forEach((path, directory) -> {
+            if (directory.survivesCrash(nowNs, power && random.chance(0.5))) {
+                dirs.putIfAbsent(path, directory);
             }
         });
         deleted.clear();
     }
 
-    /** The power went off now. */
     public void losePower() {
         busyNs = 0;
         atNextForce = null;
         locked.clear();
         cutDirs(true);
-        for (Names names : dirs.values()) {
-            names.losePower(scheduler.nowNs(), dice, options);
-            for (Inode inode : names.seen().values()) {
-                inode.losePower(scheduler.nowNs(), dice, options);
+        for (SimDirectory directory : dirs.values()) {
+            directory.losePower(scheduler.nowNs(), random, options);
+            for (Inode inode : directory.entries().values()) {
+                inode.losePower(scheduler.nowNs(), random, options);
             }
         }
     }
@@ -169,9 +166,9 @@ public final class SimDisk implements Disk {
                 found.add(nameOf(path));
             }
         }
-        Names names = dirs.get(dir);
-        if (names != null) {
-            found.addAll(names.seen().keySet());
+        SimDirectory directory = dirs.get(dir);
+        if (directory != null) {
+            found.addAll(directory.entries().keySet());
         }
         return List.copyOf(found);
     }
@@ -180,7 +177,7 @@ public final class SimDisk implements Disk {
     public void createDirs(String dir) {
         if (!dirs.containsKey(dir)) {
             spendForce();
-            dirs.put(dir, new Names(taskNowNs()));
+            dirs.put(dir, new SimDirectory(taskNowNs()));
         }
     }
 
@@ -188,12 +185,12 @@ public final class SimDisk implements Disk {
     public DiskFile create(String path) throws IOException {
         spend(options.writeNs());
         checkSpace(0);
-        Names names = dirOf(path);
-        if (names.seen().containsKey(nameOf(path))) {
-            throw new IOException("the name is taken: " + path);
+        SimDirectory directory = dirOf(path);
+        if (directory.entries().containsKey(nameOf(path))) {
+            throw new IOException("File exists: " + path);
         }
         Inode inode = new Inode();
-        names.change(taskNowNs(), null, nameOf(path), inode);
+        directory.change(taskNowNs(), null, nameOf(path), inode);
         return new OpenFile(inode);
     }
 
@@ -206,7 +203,7 @@ public final class SimDisk implements Disk {
     public void rename(String from, String to) throws IOException {
         spend(options.writeNs());
         if (!parent(from).equals(parent(to))) {
-            throw new IOException("a rename within one directory was expected: " + from + " to " + to);
+            throw new IOException("Cannot rename across directories: " + from + " to " + to);
         }
         Inode inode = inodeAt(from);
         dirOf(from).change(taskNowNs(), nameOf(from), nameOf(to), inode);
@@ -217,14 +214,14 @@ public final class SimDisk implements Disk {
         spend(options.writeNs());
         if (dirs.containsKey(path)) {
             if (!list(path).isEmpty()) {
-                throw new IOException("the directory is not empty: " + path);
+                throw new IOException("The directory is not empty: " + path);
             }
-            Names names = dirs.remove(path);
-            names.delete(taskNowNs());
-            deleted.put(path, names);
+            SimDirectory directory = dirs.remove(path);
+            directory.delete(taskNowNs());
+            deleted.put(path, directory);
             return;
         }
-        Inode inode = dirOf(path).seen().get(nameOf(path));
+        Inode inode = dirOf(path).entries().get(nameOf(path));
         if (inode != null) {
             dirOf(path).change(taskNowNs(), nameOf(path), null, inode);
         }
@@ -237,18 +234,18 @@ public final class SimDisk implements Disk {
 
     @Override
     public void syncDir(String dir) throws IOException {
-        Names names = dirs.get(dir);
-        if (names == null) {
-            throw new IOException("no such directory: " + dir);
+        SimDirectory directory = dirs.get(dir);
+        if (directory == null) {
+            throw new IOException("No such directory: " + dir);
         }
         spendForce();
-        if (troubles.forceFails(taskNowNs())) {
+        if (faults.forceFails(taskNowNs())) {
             throw new IOException("Input/output error");
         }
-        names.sync(scheduler.nowNs(), taskNowNs());
+        directory.sync(scheduler.nowNs(), taskNowNs());
         deleted.forEach((path, gone) -> {
             if (parent(path).equals(dir)) {
-                gone.deletionIsDurable(taskNowNs());
+                gone.markDeletionDurable(taskNowNs());
             }
         });
     }
@@ -258,9 +255,9 @@ public final class SimDisk implements Disk {
         if (!locked.add(path)) {
             return null;
         }
-        Names names = dirOf(path);
-        if (!names.seen().containsKey(nameOf(path))) {
-            names.change(taskNowNs(), null, nameOf(path), new Inode());
+        SimDirectory directory = dirOf(path);
+        if (!directory.entries().containsKey(nameOf(path))) {
+            directory.change(taskNowNs(), null, nameOf(path), new Inode());
         }
         return () -> locked.remove(path);
     }
@@ -271,28 +268,28 @@ public final class SimDisk implements Disk {
 
     private void spendForce() {
         long fromNs = taskNowNs();
-        long ns = dice.exponential(options.forceMeanNs()) + options.writeNs();
-        long slow = dice.chance(options.slowChance()) ? ns * dice.between(2, 100) : ns;
-        spend(Math.min(slow, Math.round(MOST_FORCE_NS / slowdown)));
+        long ns = random.exponential(options.forceMeanNs()) + options.writeNs();
+        long slow = random.chance(options.slowChance()) ? ns * random.between(2, 100) : ns;
+        spend(Math.min(slow, Math.round(MAX_FORCE_NS / slowdown)));
         Runnable trap = atNextForce;
         if (trap != null) {
             atNextForce = null;
-            scheduler.at(dice.between(fromNs, taskNowNs()), trap);
+            scheduler.at(random.between(fromNs, taskNowNs()), trap);
         }
     }
 
-    private Names dirOf(String path) throws IOException {
-        Names names = dirs.get(parent(path));
-        if (names == null) {
-            throw new IOException("no such directory: " + parent(path));
+    private SimDirectory dirOf(String path) throws IOException {
+        SimDirectory directory = dirs.get(parent(path));
+        if (directory == null) {
+            throw new IOException("No such directory: " + parent(path));
         }
-        return names;
+        return directory;
     }
 
     private Inode inodeAt(String path) throws IOException {
-        Inode inode = dirOf(path).seen().get(nameOf(path));
+        Inode inode = dirOf(path).entries().get(nameOf(path));
         if (inode == null) {
-            throw new IOException("no such file: " + path);
+            throw new IOException("No such file: " + path);
         }
         return inode;
     }
@@ -306,7 +303,7 @@ public final class SimDisk implements Disk {
         return path.substring(path.lastIndexOf('/') + 1);
     }
 
-    /** An open file, which lives on while it is open when its name goes. */
+    /** An open file, which stays usable after it is unlinked. */
     private final class OpenFile implements DiskFile {
         private final Inode inode;
         private boolean closed;
@@ -332,7 +329,7 @@ public final class SimDisk implements Disk {
 
         @Override
         public int read(ByteBuffer target, long position) throws IOException {
-            troubles.checkReadable(taskNowNs());
+            faults.checkReadable(taskNowNs());
             return checked().read(target, position);
         }
 
@@ -346,7 +343,7 @@ public final class SimDisk implements Disk {
         @Override
         public void force() throws IOException {
             spendForce();
-            if (troubles.forceFails(taskNowNs())) {
+            if (faults.forceFails(taskNowNs())) {
                 checked().forceFailed(scheduler.nowNs(), options.keepsFailed());
                 throw new IOException("Input/output error");
             }
@@ -360,7 +357,7 @@ public final class SimDisk implements Disk {
 
         private Inode checked() throws IOException {
             if (closed) {
-                throw new IOException("the file is closed");
+                throw new IOException("The file is closed");
             }
             return inode;
         }

@@ -1,6 +1,3 @@
-/**
- * A disk that forgets what was not made durable, and the log's thread on it in virtual time. The server's own storage
- * code runs over both.
- */
+/** A simulated disk that loses unsynced data, and a simulated log thread. The server's storage code runs on both. */
 @org.jspecify.annotations.NullMarked
 package dev.quorate.sim.disk;

@@ -1,33 +1,33 @@
 package dev.quorate.sim.fault;
 
-import dev.quorate.sim.kernel.Dice;
+import dev.quorate.sim.kernel.SimRandom;
 import java.util.Collections;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.Set;
 
 /**
- * Which faults there are.
+ * The faults that are enabled in a run.
  *
- * @param meanMs mean time between two faults of a kind, in virtual milliseconds; a kind that is not in it is off
+ * @param meanMs for each enabled kind, the mean interval in virtual milliseconds; 0 if it is not periodic
  */
 public record FaultOptions(Map<Fault, Long> meanMs) {
 
-    /** Each kind draws from its own dice. How many there are differs from seed to seed. */
-    public static FaultOptions draw(Dice dice) {
-        double share = dice.between(2, 9) / 10.0;
+    /** Selects the faults. Each kind uses its own random stream, and the share of enabled kinds varies by seed. */
+    public static FaultOptions draw(SimRandom random) {
+        double share = random.between(2, 9) / 10.0;
         Map<Fault, Long> drawn = new EnumMap<>(Fault.class);
         for (Fault fault : Fault.values()) {
-            Dice own = dice.split();
-            if (own.chance(share * commonness(fault))) {
+            SimRandom own = random.split();
+            if (own.chance(share * weight(fault))) {
                 drawn.put(fault, meanMs(fault, own));
             }
         }
         return new FaultOptions(Collections.unmodifiableMap(drawn));
     }
 
-    /** What takes a member away for good leaves less to see of the rest. */
-    private static double commonness(Fault fault) {
+    /** Faults that take a member out for long are rarer, because they reduce the coverage of the others. */
+    private static double weight(Fault fault) {
         return switch (fault) {
             case FORCE_ERROR, READ_ERROR, FULL_DISK, FILLING_DISK, FLIP, MISDIRECTED_WRITE, LOST_FILE,
                     SCATTERED_DAMAGE, LOST_END, BAD_SECTOR ->
@@ -39,18 +39,18 @@ public record FaultOptions(Map<Fault, Long> meanMs) {
         };
     }
 
-    private static long meanMs(Fault fault, Dice dice) {
+    private static long meanMs(Fault fault, SimRandom random) {
         return switch (fault) {
-            case FORCE_ERROR, READ_ERROR, FULL_DISK, EMPTIED_DISK, FILLING_DISK -> dice.scaled(5_000, 60_000);
-            case BLACKOUT -> dice.scaled(5_000, 60_000);
-            case CLIENT_MOVES -> dice.scaled(200, 10_000);
-            case TURNOVER -> dice.scaled(1_000, 10_000);
-            default -> fault.nature() != Fault.Nature.NOW_AND_THEN ? 0 : dice.scaled(1_000, 30_000);
+            case FORCE_ERROR, READ_ERROR, FULL_DISK, EMPTIED_DISK, FILLING_DISK -> random.logUniform(5_000, 60_000);
+            case BLACKOUT -> random.logUniform(5_000, 60_000);
+            case CLIENT_MOVES -> random.logUniform(200, 10_000);
+            case TURNOVER -> random.logUniform(1_000, 10_000);
+            default -> fault.timing() != Fault.Timing.PERIODIC ? 0 : random.logUniform(1_000, 30_000);
         };
     }
 
-    /** A kind's mean time between two, in virtual milliseconds; 0 when it is off. */
-    public long every(Fault fault) {
+    /** The mean interval of a fault in virtual milliseconds; 0 if it is disabled or not periodic. */
+    public long intervalMs(Fault fault) {
         return meanMs.getOrDefault(fault, 0L);
     }
 
@@ -58,7 +58,7 @@ public record FaultOptions(Map<Fault, Long> meanMs) {
         return meanMs.containsKey(fault);
     }
 
-    /** Whether there are others than the members that found the ensemble. */
+    /** Whether members can join or leave. */
     public boolean changesMembers() {
         return has(Fault.RECONFIG) || has(Fault.TURNOVER);
     }

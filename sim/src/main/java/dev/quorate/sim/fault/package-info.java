@@ -1,3 +1,3 @@
-/** Which faults there are, how often they come in a run, and how often they came. */
+/** The kinds of faults, their frequency in a run, and counts of those that were injected. */
 @org.jspecify.annotations.NullMarked
 package dev.quorate.sim.fault;

@@ -2,10 +2,10 @@ package dev.quorate.sim.history;
 
 import java.util.List;
 
-/** What a client asked for. Values written should be unique in a history: a read then names the write that it saw. */
+/** A client request. Written values should be unique in a history, so that a read identifies the write it saw. */
 public sealed interface Call {
 
-    /** A call that takes a place in the order of zxids. */
+    /** A call that is assigned a zxid. */
     sealed interface Write extends Call {}
 
     /** A call that is answered from one member's tree. */
@@ -15,7 +15,7 @@ public sealed interface Call {
         boolean watch();
     }
 
-    /** A write that may stand in a {@link Multi}. */
+    /** A write that can be part of a {@link Multi}. */
     sealed interface Step extends Write {
         String path();
     }
@@ -29,16 +29,16 @@ public sealed interface Call {
     /** @param version -1 for any */
     record Delete(String path, int version) implements Step {}
 
-    /** Succeeds when the znode has this version (-1: when it exists). Stands in a {@link Multi} only. */
+    /** Succeeds if the znode has this version, or exists if the version is -1. Only valid in a {@link Multi}. */
     record Check(String path, int version) implements Step {}
 
     /** All steps or none. */
     record Multi(List<Step> steps) implements Write {}
 
-    /** Whatever the znode's list was before, this is it now. */
-    record SetAcl(String path, List<Grant> acl) implements Write {}
+    /** Replaces the ACL unconditionally. */
+    record SetAcl(String path, List<AclEntry> acl) implements Write {}
 
-    /** Ends the session of the operation: its ephemeral znodes go. */
+    /** Closes the operation's session and deletes its ephemeral znodes. */
     record CloseSession() implements Write {}
 
     record GetData(String path, boolean watch) implements Read {}
@@ -47,7 +47,7 @@ public sealed interface Call {
 
     record GetChildren(String path, boolean watch) implements Read {}
 
-    /** A persistent watch; a recursive one sees all znodes below, too, but no lists of children. */
+    /** Adds a persistent watch. A recursive watch also covers descendants, but reports no child-list changes. */
     record Watch(String path, boolean recursive) implements Call {}
 
     /** The session's later reads must show every write that was answered before this was sent. */

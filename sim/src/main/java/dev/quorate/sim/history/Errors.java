@@ -1,9 +1,9 @@
 package dev.quorate.sim.history;
 
-/** ZooKeeper's error codes that the outcome of a write on the tree decides. */
+/** The ZooKeeper error codes that the history checker interprets. */
 public final class Errors {
     public static final int OK = 0;
-    /** No quorum has room on its disks: the write was never ordered. */
+    /** No quorum has free disk space, so the write was never assigned a zxid. */
     public static final int SYSTEM_ERROR = -1;
     public static final int NO_NODE = -101;
     public static final int NO_AUTH = -102;
@@ -14,9 +14,7 @@ public final class Errors {
 
     private Errors() {}
 
-    /**
-     * Whether the model can tell that a call ends so; any other error means that nothing happened, for another reason.
-     */
+    /** Whether the model can predict this code. Any other error means that the call had no effect. */
     static boolean decidedByTree(int error) {
         return switch (error) {
             case OK, NO_NODE, NO_AUTH, BAD_VERSION, NO_CHILDREN_FOR_EPHEMERALS, NODE_EXISTS, NOT_EMPTY -> true;

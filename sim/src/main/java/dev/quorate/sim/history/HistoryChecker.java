@@ -11,20 +11,23 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Says whether a history can have happened. The reply's zxid gives the order of writes, so no search for an order is
- * needed: acknowledged writes are replayed in zxid order on a model and each result is compared; a read must equal the
- * model at its reply's zxid. Besides: real time (what was answered before a write was sent has a lower zxid), each
- * session's order, {@code sync}, and watch events before the replies that show the change. A write of unknown outcome
- * may have taken place at one zxid or nowhere; {@link Replay} looks for a place only where the answers demand one.
+ * Checks that a client history is consistent with ZooKeeper's guarantees.
+ *
+ * <p>Reply zxids give the order of writes, so no search is needed for it. Acknowledged writes are replayed on a model
+ * in zxid order, and each read must match the model at its reply's zxid. The checker also verifies real-time order,
+ * session order, {@code sync}, and that a watch event precedes any reply that shows its change.
+ *
+ * <p>A write of unknown outcome took effect once or not at all. {@link HistoryReplay} searches for its position only if
+ * the replies require it.
  */
 public final class HistoryChecker {
     private final List<Op> ops;
-    private final List<Fired> fired;
-    private final List<Watching> watching;
+    private final List<FiredWatch> fired;
+    private final List<WatchRegistration> watching;
     private final @Nullable SortedMap<Long, Op> settled;
     private final Map<Long, String> users;
 
-    private HistoryChecker(List<Op> ops, List<Fired> fired, List<Watching> watching,
+    private HistoryChecker(List<Op> ops, List<FiredWatch> fired, List<WatchRegistration> watching,
             @Nullable SortedMap<Long, Op> settled, Map<Long, String> users) {
         this.ops = ops;
         this.fired = fired;
@@ -34,24 +37,24 @@ public final class HistoryChecker {
     }
 
     /**
-     * Checks a whole history, from an empty ensemble on.
+     * Checks a complete history that starts with an empty ensemble.
      *
-     * @throws Violation when it cannot have happened
+     * @throws HistoryViolation if the history is inconsistent
      */
-    public static void check(List<Op> ops, List<Fired> fired) {
+    public static void check(List<Op> ops, List<FiredWatch> fired) {
         new HistoryChecker(ops, fired, List.of(), null, Map.of()).run();
     }
 
     /**
-     * Checks a whole history of which the ensemble's own log is known.
+     * Checks a complete history for which the committed log is known.
      *
-     * @param watching when persistent watches were set again, and when they were not any more
-     * @param settled by zxid, the writes of unknown outcome that took place, whether they succeeded or not, and the
-     *     ends of sessions that no client asked for; the other writes of unknown outcome took place nowhere
-     * @param users whose sessions are whose, for access lists; sessions that are not in it belong to nobody
-     * @throws Violation when it cannot have happened
+     * @param watching when persistent watches were re-registered or lost
+     * @param settled by zxid, the writes of unknown outcome that were committed, successfully or not, and the session
+     *     expirations; all other writes of unknown outcome had no effect
+     * @param users the user of each session, for ACLs; other sessions are anonymous
+     * @throws HistoryViolation if the history is inconsistent
      */
-    public static void check(List<Op> ops, List<Fired> fired, List<Watching> watching, SortedMap<Long, Op> settled,
+    public static void check(List<Op> ops, List<FiredWatch> fired, List<WatchRegistration> watching, SortedMap<Long, Op> settled,
             Map<Long, String> users) {
         new HistoryChecker(ops, fired, watching, settled, users).run();
     }
@@ -59,7 +62,7 @@ public final class HistoryChecker {
     private void run() {
         checkSessions();
         IdentityHashMap<Op, Long> floors = checkRealTime();
-        List<Timeline.Placed> placed = new Replay(new Timeline(ops, floors, settled), new Concerns(ops),
+        List<Timeline.Placed> placed = new HistoryReplay(new Timeline(ops, floors, settled), new OpDependencies(ops),
                 new TreeModel(users)).run();
         TreeChanges changes = new TreeChanges(placed, users);
         new WatchCheck(changes, ops, fired, settled != null).run();
@@ -68,7 +71,7 @@ public final class HistoryChecker {
         }
     }
 
-    /** Within a session zxids never fall, and each write comes after the one before. */
+    /** Checks that zxids never decrease within a session and that its writes commit in order. */
     private void checkSessions() {
         Map<Long, Op> lastReply = new HashMap<>();
         Map<Long, Op> lastWrite = new HashMap<>();
@@ -81,18 +84,20 @@ public final class HistoryChecker {
             }
             Op before = lastReply.put(op.session(), op);
             if (before != null && before.done() != null && before.done().zxid() > done.zxid()) {
-                throw new Violation("the zxid of a session fell:\n  " + before + "\n  " + op);
+                throw new HistoryViolation("The zxid of a session decreased:\n  " + before + "\n  " + op);
             }
             if (isOrdered(op)) {
                 Op write = lastWrite.put(op.session(), op);
                 if (write != null && write.done() != null && write.done().zxid() >= done.zxid()) {
-                    throw new Violation("writes of a session took place in another order:\n  " + write + "\n  " + op);
+                    throw new HistoryViolation("Writes of a session committed out of order:\n  " + write + "\n  " + op);
                 }
             }
         }
     }
 
-    /** Returns for each operation the highest zxid that was known to anybody when it was sent. */
+    /**
+     * Checks real-time order. Returns for each operation the highest zxid that any client had seen when it was sent.
+     */
     private IdentityHashMap<Op, Long> checkRealTime() {
         TreeMap<Long, Op> highest = new TreeMap<>();
         List<Op> completed = new ArrayList<>(ops.stream().filter(op -> op.done() != null).toList());
@@ -115,13 +120,13 @@ public final class HistoryChecker {
             floors.put(op, floor);
             Op.Done done = op.done();
             if (done != null && isOrdered(op) && done.zxid() <= floor) {
-                throw new Violation(
-                        "a write took place before what was answered before it was sent:\n  " + before.getValue()
+                throw new HistoryViolation(
+                        "A write was ordered before an operation that completed before it was sent:\n  " + before.getValue()
                                 + "\n  "
                                 + op);
             }
             if (op.succeeded() && done != null && op.call() instanceof Call.Sync && done.zxid() < floor) {
-                throw new Violation("a sync was answered from the past:\n  " + before.getValue() + "\n  " + op);
+                throw new HistoryViolation("A sync returned a stale zxid:\n  " + before.getValue() + "\n  " + op);
             }
         }
         return floors;

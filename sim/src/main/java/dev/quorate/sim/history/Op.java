@@ -3,21 +3,20 @@ package dev.quorate.sim.history;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One operation of a client.
+ * One client operation.
  *
- * @param session the session it was sent in
- * @param order its place among the operations and events of its session, as the client saw them complete; requests of a
- *     session are also sent in this order
+ * @param session the session in which it was sent
+ * @param order its position among the operations and events of its session, in order of completion; a session also
+ *     sends its requests in this order
  * @param invokedNs when it was sent, on a clock that all clients share
- * @param done null when its outcome is unknown: it may have taken place, once, or not at all
+ * @param done null if the outcome is unknown, in which case it took effect once or not at all
  */
 public record Op(long session, long order, long invokedNs, Call call, @Nullable Done done) {
 
     /**
-     * How it ended.
+     * The reply.
      *
-     * @param zxid the zxid in the header of the reply: the write's own zxid for a write, the last zxid applied at the
-     *     member for a read
+     * @param zxid the zxid in the reply header: a write's own zxid, or the member's last applied zxid for a read
      * @param error ZooKeeper's error code, 0 for success
      */
     public record Done(long completedNs, long zxid, int error, Result result) {}

@@ -10,14 +10,14 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * As long as its connection lasts, a persistent watch fires for every change, and before the session is answered with a
- * zxid at or after it. Every event that names a zxid names one at which that znode changed, and these never fall on a
- * connection.
+ * Checks persistent watches. While its connection lasts, a watch must fire for every change before the session receives
+ * a reply at or after that zxid. An event's zxid must be that of a change to its znode, and event zxids must not
+ * decrease on a connection.
  */
 final class PersistentWatchCheck {
     private final TreeChanges changes;
     private final List<Object> observations = new ArrayList<>();
-    /** Of the session that is being looked at: where each persistent watch is, and what it has shown. */
+    /** The persistent watches of the current session, by path. */
     private final Map<String, Watch> watches = new TreeMap<>();
     private final Set<Event> seen = new HashSet<>();
     private boolean connected = true;
@@ -27,7 +27,7 @@ final class PersistentWatchCheck {
 
     private record Event(String path, boolean children, long zxid) {}
 
-    PersistentWatchCheck(TreeChanges changes, List<Op> ops, List<Fired> fired, List<Watching> watching) {
+    PersistentWatchCheck(TreeChanges changes, List<Op> ops, List<FiredWatch> fired, List<WatchRegistration> watching) {
         this.changes = changes;
         observations.addAll(ops.stream().filter(op -> op.done() != null).toList());
         observations.addAll(fired);
@@ -47,41 +47,41 @@ final class PersistentWatchCheck {
                 lastEvent = 0;
             }
             switch (observation) {
-                case Fired event -> fired(event);
-                case Watching change -> {
-                    connected = change.zxid() != Watching.GONE;
+                case FiredWatch event -> onEvent(event);
+                case WatchRegistration change -> {
+                    connected = change.zxid() != WatchRegistration.GONE;
                     lastEvent = 0;
                     watches.replaceAll((path, watch) -> new Watch(watch.recursive, change.zxid()));
                 }
-                case Op op -> answered(op);
-                default -> throw new IllegalStateException("not an observation: " + observation);
+                case Op op -> onReply(op);
+                default -> throw new IllegalStateException("Not an observation: " + observation);
             }
         }
     }
 
-    private void fired(Fired event) {
+    private void onEvent(FiredWatch event) {
         if (event.zxid() <= 0) {
             return;
         }
-        boolean children = event.kind() == Fired.Kind.CHILDREN;
+        boolean children = event.kind() == FiredWatch.Kind.CHILDREN;
         NavigableMap<Long, Boolean> of = children ? changes.ofChildren(event.path()) : changes.ofNode(event.path());
         if (!of.containsKey(event.zxid()) || event.zxid() < lastEvent) {
-            throw new Violation("an event that is out of order, or of no change: " + event);
+            throw new HistoryViolation("A watch event is out of order or matches no change: " + event);
         }
-        if (!mayHear(event.session(), new Event(event.path(), children, event.zxid()))) {
-            throw new Violation("an event of what the session may not read: " + event);
+        if (!mayBeNotified(event.session(), new Event(event.path(), children, event.zxid()))) {
+            throw new HistoryViolation("A session received an event for a znode that it may not read: " + event);
         }
         lastEvent = event.zxid();
         seen.add(new Event(event.path(), children, event.zxid()));
     }
 
-    private void answered(Op op) {
+    private void onReply(Op op) {
         Op.Done done = op.done();
         if (done == null || op.call() instanceof Call.CloseSession) {
             return;
         }
         if (connected) {
-            watches.forEach((path, watch) -> demand(path, watch, op, done.zxid()));
+            watches.forEach((path, watch) -> requireEvents(path, watch, op, done.zxid()));
             watches.replaceAll((path, watch) -> new Watch(watch.recursive, Math.max(watch.checkedTo, done.zxid())));
         }
         if (op.call() instanceof Call.Watch watch && op.succeeded()) {
@@ -90,51 +90,51 @@ final class PersistentWatchCheck {
         }
     }
 
-    private void demand(String path, Watch watch, Op op, long zxid) {
+    private void requireEvents(String path, Watch watch, Op op, long zxid) {
         if (zxid <= watch.checkedTo) {
             return;
         }
         if (!watch.recursive) {
             changes.ofNode(path).subMap(watch.checkedTo, false, zxid, true).keySet()
-                    .forEach(at -> demand(new Event(path, false, at), op));
+                    .forEach(at -> requireEvents(new Event(path, false, at), op));
             changes.ofChildren(path).subMap(watch.checkedTo, false, zxid, true).keySet()
-                    .forEach(at -> demand(new Event(path, true, at), op));
+                    .forEach(at -> requireEvents(new Event(path, true, at), op));
             return;
         }
         changes.paths().subMap(watch.checkedTo, false, zxid, true).forEach((at, changed) -> changed.stream()
-                .filter(each -> below(each).startsWith(path)).forEach(each -> demand(new Event(each, false, at), op)));
+                .filter(each -> below(each).startsWith(path)).forEach(each -> requireEvents(new Event(each, false, at), op)));
     }
 
-    private boolean mayHear(long session, Event event) {
+    private boolean mayBeNotified(long session, Event event) {
         boolean gone = !event.children && Boolean.FALSE.equals(changes.ofNode(event.path).get(event.zxid));
-        return changes.access().mayHear(session, event.path, event.zxid, gone);
+        return changes.access().mayBeNotified(session, event.path, event.zxid, gone);
     }
 
     private static String below(String path) {
         return path.endsWith("/") ? path : path + "/";
     }
 
-    private void demand(Event event, Op op) {
-        if (!seen.contains(event) && mayHear(op.session(), event)) {
-            throw new Violation("a persistent watch had not fired for " + event + " when this was answered:\n  " + op);
+    private void requireEvents(Event event, Op op) {
+        if (!seen.contains(event) && mayBeNotified(op.session(), event)) {
+            throw new HistoryViolation("A persistent watch had not fired for " + event + " when this was answered:\n  " + op);
         }
     }
 
     private static long session(Object observation) {
         return switch (observation) {
             case Op op -> op.session();
-            case Fired event -> event.session();
-            case Watching change -> change.session();
-            default -> throw new IllegalStateException("not an observation: " + observation);
+            case FiredWatch event -> event.session();
+            case WatchRegistration change -> change.session();
+            default -> throw new IllegalStateException("Not an observation: " + observation);
         };
     }
 
     private static long order(Object observation) {
         return switch (observation) {
             case Op op -> op.order();
-            case Fired event -> event.order();
-            case Watching change -> change.order();
-            default -> throw new IllegalStateException("not an observation: " + observation);
+            case FiredWatch event -> event.order();
+            case WatchRegistration change -> change.order();
+            default -> throw new IllegalStateException("Not an observation: " + observation);
         };
     }
 }

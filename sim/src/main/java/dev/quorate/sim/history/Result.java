@@ -2,11 +2,11 @@ package dev.quorate.sim.history;
 
 import java.util.List;
 
-/** What a call answered with, besides its error. */
+/** The payload of a successful reply. */
 public sealed interface Result {
     Result NONE = new None();
 
-    /** Nothing, or nothing that is to be checked. */
+    /** No payload, or one that is not checked. */
     record None() implements Result {}
 
     /** The path that was created. */
@@ -16,12 +16,12 @@ public sealed interface Result {
 
     record Data(String data, NodeStat stat) implements Result {}
 
-    /** Names, in any order. */
+    /** Child names, in any order. */
     record Children(List<String> names) implements Result {}
 
     /** The result of each step of a multi that succeeded. */
     record Steps(List<Result> results) implements Result {}
 
-    /** The fields of a stat that the model knows. */
+    /** The stat fields that the model tracks. */
     record NodeStat(long czxid, long mzxid, int version, long ephemeralOwner, int children) {}
 }

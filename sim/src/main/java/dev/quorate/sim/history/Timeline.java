@@ -10,23 +10,23 @@ import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Puts a history in the order of zxids. Values are unique, so a read that saw a write of unknown outcome names it, and
- * its place is known; the others remain {@link #pending()}.
+ * Sorts a history by zxid. Values are unique, so a read that saw a write of unknown outcome fixes the position of that
+ * write. The other writes of unknown outcome remain {@link #pending()}.
  */
 final class Timeline {
     private final List<Placed> items = new ArrayList<>();
-    private final List<Pending> pending = new ArrayList<>();
-    private final Map<String, Long> witnesses;
+    private final List<PendingWrite> pending = new ArrayList<>();
+    private final Map<String, Long> zxidByValue;
     private final IdentityHashMap<Op, Long> floors;
     private final IdentityHashMap<Op, Long> settledAt = new IdentityHashMap<>();
     private final boolean allSettled;
 
-    /** An operation and the zxid at which it stands; {@link TreeModel#UNKNOWN_ZXID} when only its order is known. */
+    /** An operation and its zxid, which is {@link TreeModel#UNKNOWN_ZXID} if only its order is known. */
     record Placed(long zxid, Op op) {}
 
     /**
-     * @param floors for each operation the highest zxid that was known when it was sent, when there is one
-     * @param settled where all writes of unknown outcome took place, when that is known
+     * @param floors for each operation the highest zxid that was known when it was sent, if any
+     * @param settled the committed writes of unknown outcome by zxid; null if the log is not known
      */
     Timeline(List<Op> ops, IdentityHashMap<Op, Long> floors, @Nullable SortedMap<Long, Op> settled) {
         this.floors = floors;
@@ -39,7 +39,7 @@ final class Timeline {
             });
         }
         this.allSettled = settled != null;
-        this.witnesses = witnesses(ops);
+        this.zxidByValue = zxidByValue(ops);
         Map<Long, List<Op>> sessions = new HashMap<>();
         for (Op op : ops) {
             sessions.computeIfAbsent(op.session(), key -> new ArrayList<>()).add(op);
@@ -51,17 +51,17 @@ final class Timeline {
         items.sort(Comparator.comparingLong(Placed::zxid)
                 .thenComparingInt(item -> item.op().call() instanceof Call.Write ? 0 : 1)
                 .thenComparingLong(item -> item.op().session()).thenComparingLong(item -> item.op().order()));
-        pending.sort(Comparator.comparingLong(Pending::after).reversed());
+        pending.sort(Comparator.comparingLong(PendingWrite::after).reversed());
         checkDistinct();
     }
 
-    /** What has a place, in order; a write comes before the reads at its zxid. */
+    /** The operations with a known position, in order. A write precedes the reads at its zxid. */
     List<Placed> items() {
         return items;
     }
 
-    /** Writes whose place, if any, is to be found, the latest first. */
-    List<Pending> pending() {
+    /** The writes whose position is unknown, latest first. */
+    List<PendingWrite> pending() {
         return pending;
     }
 
@@ -70,19 +70,19 @@ final class Timeline {
             Placed one = items.get(i - 1);
             Placed other = items.get(i);
             if (one.zxid == other.zxid && other.op.call() instanceof Call.Write) {
-                throw new Violation("two writes have the same zxid:\n  " + one.op + "\n  " + other.op);
+                throw new HistoryViolation("Two writes have the same zxid:\n  " + one.op + "\n  " + other.op);
             }
         }
     }
 
-    /** The zxid at which each value was seen to be written. */
-    private static Map<String, Long> witnesses(List<Op> ops) {
+    /** Returns the mzxid that reads reported for each value. */
+    private static Map<String, Long> zxidByValue(List<Op> ops) {
         Map<String, Long> seen = new HashMap<>();
         for (Op op : ops) {
             if (op.done() != null && op.done().result() instanceof Result.Data read && !read.data().isEmpty()) {
                 Long other = seen.put(read.data(), read.stat().mzxid());
                 if (other != null && other != read.stat().mzxid()) {
-                    throw new Violation("one write was seen at two zxids: 0x" + Long.toHexString(other) + "\n  " + op);
+                    throw new HistoryViolation("One write was seen at two zxids: 0x" + Long.toHexString(other) + "\n  " + op);
                 }
             }
         }
@@ -104,27 +104,27 @@ final class Timeline {
             if (ordered || op.call() instanceof Call.Read) {
                 items.add(new Placed(done.zxid(), op));
             }
-            // Who comes back with a session has a zxid for that: what was under way stands before it, or nowhere.
+            // Reattaching a session takes a zxid, so an earlier write committed before this reply or never.
             before = Math.min(before, done.zxid());
             closed |= ordered && op.call() instanceof Call.CloseSession;
         }
         if (!closed && !allSettled) {
             Op expiry = new Op(session.getFirst().session(), Long.MAX_VALUE, 0, new Call.CloseSession(), null);
-            pending.add(new Pending(expiry, new Call.CloseSession(), last, Long.MAX_VALUE));
+            pending.add(new PendingWrite(expiry, new Call.CloseSession(), last, Long.MAX_VALUE));
         }
     }
 
     private void addUnknown(Op op, long before) {
         if (op.call() instanceof Call.Write write) {
             long after = floors.getOrDefault(op, 0L);
-            Long seen = allSettled ? settledAt.get(op) : witness(write);
+            Long seen = allSettled ? settledAt.get(op) : observedZxid(write);
             if (seen == null && allSettled) {
                 return;
             }
             if (seen == null) {
-                pending.add(new Pending(op, write, after, before));
+                pending.add(new PendingWrite(op, write, after, before));
             } else if (seen <= after || seen >= before) {
-                throw new Violation("a write took place at 0x" + Long.toHexString(seen) + ", outside of (0x"
+                throw new HistoryViolation("A write committed at 0x" + Long.toHexString(seen) + ", outside of (0x"
                         + Long.toHexString(after) + ", 0x" + Long.toHexString(before) + "):\n  " + op);
             } else {
                 items.add(new Placed(seen, op));
@@ -132,13 +132,13 @@ final class Timeline {
         }
     }
 
-    private @Nullable Long witness(Call.Write write) {
+    private @Nullable Long observedZxid(Call.Write write) {
         return switch (write) {
-            case Call.Create create -> witnesses.get(create.data());
-            case Call.SetData set -> witnesses.get(set.data());
+            case Call.Create create -> zxidByValue.get(create.data());
+            case Call.SetData set -> zxidByValue.get(set.data());
             case Call.Multi multi -> {
                 for (Call.Step step : multi.steps()) {
-                    Long seen = witness(step);
+                    Long seen = observedZxid(step);
                     if (seen != null) {
                         yield seen;
                     }

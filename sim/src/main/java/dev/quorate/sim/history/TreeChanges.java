@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 
-/** What each write of a history changed, as watches see it, by path and zxid. */
+/** Indexes by path and zxid the changes in a history that trigger watches. */
 final class TreeChanges {
     private static final NavigableMap<Long, Boolean> NONE = new TreeMap<>();
 
@@ -15,12 +15,12 @@ final class TreeChanges {
     private final Map<String, NavigableMap<Long, Boolean>> ofChildren = new HashMap<>();
     private final NavigableMap<Long, List<String>> paths = new TreeMap<>();
 
-    private final AccessLists access;
+    private final AclHistory access;
 
-    /** @param users whose sessions are whose */
+    /** @param users the user of each session */
     TreeChanges(List<Timeline.Placed> placed, Map<Long, String> users) {
         TreeModel model = new TreeModel(users);
-        access = new AccessLists(users);
+        access = new AclHistory(users);
         for (Timeline.Placed item : placed) {
             if (item.op().call() instanceof Call.Write write) {
                 change(model, item, write);
@@ -28,11 +28,11 @@ final class TreeChanges {
         }
     }
 
-    AccessLists access() {
+    AclHistory access() {
         return access;
     }
 
-    /** Changes of a znode itself: whether it is there from then on. */
+    /** The changes of a znode by zxid. The value tells whether it exists afterwards. */
     NavigableMap<Long, Boolean> ofNode(String path) {
         return ofNodes.getOrDefault(path, NONE);
     }
@@ -86,7 +86,7 @@ final class TreeChanges {
         ofNodes.computeIfAbsent(path, key -> new TreeMap<>()).put(zxid, exists);
         paths.computeIfAbsent(zxid, key -> new ArrayList<>()).add(path);
         if (membership) {
-            access.set(path, zxid, Grant.OPEN);
+            access.set(path, zxid, AclEntry.OPEN);
             ofChildren.computeIfAbsent(TreeModel.parentOf(path), key -> new TreeMap<>()).put(zxid, true);
         }
     }

@@ -9,9 +9,8 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** The simplest tree that answers as ZooKeeper does, with undo: the checker tries where unknown writes took place. */
+/** A minimal model of the ZooKeeper tree. It supports undo, so that the checker can backtrack. */
 final class TreeModel {
-    /** In place of a zxid that is not known. */
     static final long UNKNOWN_ZXID = -1;
 
     private final Map<Long, String> users;
@@ -20,20 +19,19 @@ final class TreeModel {
     private final Map<Long, Set<String>> ephemerals = new HashMap<>();
     private final List<Runnable> undo = new ArrayList<>();
 
-    /** @param creates how many children were ever created under it: the next sequence number */
-    record Node(String data, int version, long czxid, long mzxid, long owner, int creates, List<Grant> acl) {}
+    /** @param creates the number of children ever created, which is the next sequence number */
+    record Node(String data, int version, long czxid, long mzxid, long owner, int creates, List<AclEntry> acl) {}
 
-    /** How a write ended. */
     record Outcome(int error, Result result) {
         static Outcome failed(int error) {
             return new Outcome(error, Result.NONE);
         }
     }
 
-    /** @param users whose sessions are whose; those that are not in it belong to nobody */
+    /** @param users the user of each session; other sessions are anonymous */
     TreeModel(Map<Long, String> users) {
         this.users = users;
-        nodes.put("/", new Node("", 0, 0, 0, 0, 0, Grant.OPEN));
+        nodes.put("/", new Node("", 0, 0, 0, 0, 0, AclEntry.OPEN));
         children.put("/", new TreeSet<>());
     }
 
@@ -60,7 +58,7 @@ final class TreeModel {
     }
 
     boolean isAllowed(long session, Node node, int perm) {
-        return Grant.allows(node.acl, users.getOrDefault(session, Grant.ANYONE), perm);
+        return AclEntry.allows(node.acl, users.getOrDefault(session, AclEntry.ANYONE), perm);
     }
 
     /** A mark for {@link #undoTo}. */
@@ -74,12 +72,12 @@ final class TreeModel {
         }
     }
 
-    /** No earlier mark will be returned to. */
+    /** Discards the undo log, which invalidates all marks. */
     void forgetUndo() {
         undo.clear();
     }
 
-    /** Applies a write; nothing has changed when its outcome is an error. */
+    /** Applies a write. A failed write changes nothing. */
     Outcome apply(Call.Write write, long session, long zxid) {
         return switch (write) {
             case Call.Step step -> applyStep(step, session, zxid);
@@ -114,7 +112,7 @@ final class TreeModel {
             case Call.SetData set -> set(set, session, zxid);
             case Call.Delete delete -> delete(delete, session);
             case Call.Check check ->
-                new Outcome(error(check.path(), check.version(), session, Grant.READ), Result.NONE);
+                new Outcome(error(check.path(), check.version(), session, AclEntry.READ), Result.NONE);
         };
     }
 
@@ -124,7 +122,7 @@ final class TreeModel {
         if (parent == null) {
             return Outcome.failed(Errors.NO_NODE);
         }
-        if (!isAllowed(session, parent, Grant.CREATE)) {
+        if (!isAllowed(session, parent, AclEntry.CREATE)) {
             return Outcome.failed(Errors.NO_AUTH);
         }
         String path = create.sequential() ? create.path() + "%010d".formatted(parent.creates) : create.path();
@@ -137,7 +135,7 @@ final class TreeModel {
         put(parentPath, new Node(parent.data, parent.version, parent.czxid, parent.mzxid, parent.owner,
                 parent.creates + 1, parent.acl));
         long owner = create.ephemeral() ? session : 0;
-        put(path, new Node(create.data(), 0, zxid, zxid, owner, 0, Grant.OPEN));
+        put(path, new Node(create.data(), 0, zxid, zxid, owner, 0, AclEntry.OPEN));
         addTo(children, parentPath, path.substring(path.lastIndexOf('/') + 1));
         if (owner != 0) {
             addTo(ephemerals, owner, path);
@@ -146,7 +144,7 @@ final class TreeModel {
     }
 
     private Outcome set(Call.SetData set, long session, long zxid) {
-        int error = error(set.path(), set.version(), session, Grant.WRITE);
+        int error = error(set.path(), set.version(), session, AclEntry.WRITE);
         Node node = nodes.get(set.path());
         if (error != Errors.OK || node == null) {
             return Outcome.failed(error);
@@ -157,7 +155,7 @@ final class TreeModel {
     }
 
     private Outcome setAcl(Call.SetAcl set, long session) {
-        int error = error(set.path(), -1, session, Grant.ADMIN);
+        int error = error(set.path(), -1, session, AclEntry.ADMIN);
         Node node = nodes.get(set.path());
         if (error != Errors.OK || node == null) {
             return Outcome.failed(error);
@@ -173,7 +171,7 @@ final class TreeModel {
 
     private Outcome delete(Call.Delete delete, long session) {
         Node parent = nodes.get(parentOf(delete.path()));
-        if (parent != null && !isAllowed(session, parent, Grant.DELETE)) {
+        if (parent != null && !isAllowed(session, parent, AclEntry.DELETE)) {
             return Outcome.failed(Errors.NO_AUTH);
         }
         int error = error(delete.path(), delete.version(), session, 0);
@@ -186,7 +184,7 @@ final class TreeModel {
         return new Outcome(error, Result.NONE);
     }
 
-    /** @param perm what it takes; 0 for nothing */
+    /** @param perm the required permission; 0 for none */
     private int error(String path, int version, long session, int perm) {
         Node node = nodes.get(path);
         if (node == null) {

@@ -11,34 +11,34 @@ import java.util.Set;
 import java.util.function.Function;
 
 /**
- * A one-shot watch fires before the session is answered with a zxid at or after the first change, also across a
- * reconnection. Only a znode that came and went while the client was away is missed: ZooKeeper cannot tell either. And
- * it fires once.
+ * Checks one-shot watches. A watch must fire once, before the session receives a reply at or after the first change,
+ * even across a reconnect. As in ZooKeeper, a znode that was created and deleted while the client was disconnected may
+ * be missed.
  */
 final class WatchCheck {
     private final TreeChanges changes;
-    private final boolean isOneTable;
+    private final boolean firesOncePerChange;
     private final List<Object> observations = new ArrayList<>();
-    /** Of the session that is being looked at: at which zxid each watch was set. */
+    /** The zxid at which the current session set each watch. */
     private final Map<String, Long> nodeWatches = new HashMap<>();
     private final Map<String, Long> childWatches = new HashMap<>();
     private final Map<String, Long> absentWatches = new HashMap<>();
     /**
-     * Where one on an absent znode was set, when after a reconnection another one told of the znode first: an older one
-     * that it is gone, or one on a znode that went while its client might not read it, and so was not told.
+     * Paths whose exists watch may still be set although an event arrived. After a reconnect, that event may belong to
+     * an older watch, including one that missed a deletion because the session could not read the znode.
      */
     private final Set<String> mayBeSet = new HashSet<>();
-    /** Where persistent watches are, which may have fired instead. */
+    /** Paths with a persistent watch, which may be the source of an event. */
     private final Set<String> persistent = new HashSet<>();
     private final Set<String> recursive = new HashSet<>();
 
     /**
-     * @param isOneTable whether a client hears of each change once, however often it asked; a client that has a watcher
-     *     for each of its reads hears of it as often
+     * @param firesOncePerChange true if a client gets one event however often it set the watch; false if it has a
+     *     separate watcher for each read
      */
-    WatchCheck(TreeChanges changes, List<Op> ops, List<Fired> fired, boolean isOneTable) {
+    WatchCheck(TreeChanges changes, List<Op> ops, List<FiredWatch> fired, boolean firesOncePerChange) {
         this.changes = changes;
-        this.isOneTable = isOneTable;
+        this.firesOncePerChange = firesOncePerChange;
         observations.addAll(ops.stream().filter(op -> op.done() != null).toList());
         observations.addAll(fired);
         observations.sort(Comparator.comparingLong(WatchCheck::session).thenComparingLong(WatchCheck::order));
@@ -52,51 +52,51 @@ final class WatchCheck {
                 List.of(nodeWatches, childWatches, absentWatches).forEach(Map::clear);
                 List.of(mayBeSet, persistent, recursive).forEach(Set::clear);
             }
-            if (observation instanceof Fired event) {
-                fired(event);
+            if (observation instanceof FiredWatch event) {
+                onEvent(event);
             } else if (observation instanceof Op op && op.done() != null) {
-                demand(op, op.done().zxid(), nodeWatches, changes::ofNode);
-                demand(op, op.done().zxid(), childWatches, changes::ofChildren);
-                demandExisting(op, op.done().zxid());
+                requireEvents(op, op.done().zxid(), nodeWatches, changes::ofNode);
+                requireEvents(op, op.done().zxid(), childWatches, changes::ofChildren);
+                requireCreationEvents(op, op.done().zxid());
                 set(op, op.done());
             }
         }
     }
 
-    private void fired(Fired event) {
+    private void onEvent(FiredWatch event) {
         boolean wasSet = false;
-        if (event.kind() != Fired.Kind.CHILDREN) {
+        if (event.kind() != FiredWatch.Kind.CHILDREN) {
             boolean wasThere = nodeWatches.remove(event.path()) != null;
             boolean wasAbsent = absentWatches.remove(event.path()) != null;
             boolean mayHaveBeen = mayBeSet.remove(event.path());
             wasSet = wasThere || wasAbsent || mayHaveBeen;
-            if (wasAbsent && (wasThere || event.kind() == Fired.Kind.DELETED)) {
+            if (wasAbsent && (wasThere || event.kind() == FiredWatch.Kind.DELETED)) {
                 mayBeSet.add(event.path());
             }
         }
-        if (event.kind() != Fired.Kind.NODE) {
+        if (event.kind() != FiredWatch.Kind.NODE) {
             wasSet |= childWatches.remove(event.path()) != null;
         }
-        // After a reconnection the watches on a znode and on its children each tell that it is gone.
-        if (isOneTable && !wasSet && event.kind() != Fired.Kind.DELETED && !isWatchedForGood(event.path())) {
-            throw new Violation("no watch was set any more, and yet one fired: " + event);
+        // After a reconnect, the data watch and the child watch each report the deletion.
+        if (firesOncePerChange && !wasSet && event.kind() != FiredWatch.Kind.DELETED && !hasPersistentWatch(event.path())) {
+            throw new HistoryViolation("A watch fired that was not set: " + event);
         }
     }
 
-    private boolean isWatchedForGood(String path) {
+    private boolean hasPersistentWatch(String path) {
         return persistent.contains(path)
                 || recursive.stream().anyMatch(root -> path.equals(root) || root.equals("/")
                         || path.startsWith(root + "/"));
     }
 
-    private void demand(Op op, long zxid, Map<String, Long> watches,
+    private void requireEvents(Op op, long zxid, Map<String, Long> watches,
             Function<String, NavigableMap<Long, Boolean>> changesOf) {
         for (Map.Entry<String, Long> watch : watches.entrySet()) {
             Long first = changesOf.apply(watch.getKey()).higherKey(watch.getValue());
-            // What happened before somebody may read it has no event, and may have taken the watch with it.
+            // A change that the session may not read sends no event, but may still consume the watch.
             if (first != null && first <= zxid
                     && changes.access().mayReadThroughout(op.session(), watch.getKey(), watch.getValue(), zxid)) {
-                throw new Violation("the watch on " + watch.getKey() + " set at 0x" + Long.toHexString(watch.getValue())
+                throw new HistoryViolation("The watch on " + watch.getKey() + " set at 0x" + Long.toHexString(watch.getValue())
                         + " had not fired for the change at 0x" + Long.toHexString(first)
                         + " when this was answered:\n  "
                         + op);
@@ -104,14 +104,14 @@ final class WatchCheck {
         }
     }
 
-    /** Those of the watches on absent znodes count whose znode is there at the reply's zxid. */
-    private void demandExisting(Op op, long zxid) {
+    /** A watch on an absent znode must have fired only if the znode exists at the reply's zxid. */
+    private void requireCreationEvents(Op op, long zxid) {
         Map<String, Long> existing = new HashMap<>(absentWatches);
         existing.keySet().removeIf(path -> {
             Map.Entry<Long, Boolean> last = changes.ofNode(path).floorEntry(zxid);
             return last == null || !last.getValue();
         });
-        demand(op, zxid, existing, changes::ofNode);
+        requireEvents(op, zxid, existing, changes::ofNode);
     }
 
     private void set(Op op, Op.Done done) {
@@ -140,10 +140,10 @@ final class WatchCheck {
     }
 
     private static long session(Object observation) {
-        return observation instanceof Op op ? op.session() : ((Fired) observation).session();
+        return observation instanceof Op op ? op.session() : ((FiredWatch) observation).session();
     }
 
     private static long order(Object observation) {
-        return observation instanceof Op op ? op.order() : ((Fired) observation).order();
+        return observation instanceof Op op ? op.order() : ((FiredWatch) observation).order();
     }
 }

@@ -3,8 +3,8 @@ package dev.quorate.sim.kernel;
 import java.util.PriorityQueue;
 
 /**
- * Virtual time. Tasks run on the caller's thread in the order of (time, order of scheduling); time stands still while a
- * task runs.
+ * Runs tasks in virtual time on the caller's thread, ordered by time and then by submission. Time does not advance
+ * while a task runs.
  */
 public final class Scheduler {
     private final PriorityQueue<Task> queue = new PriorityQueue<>(256);
@@ -30,14 +30,14 @@ public final class Scheduler {
     /** Runs {@code action} at {@code timeNs}, which is not in the past. */
     public Task at(long timeNs, Runnable action) {
         if (timeNs < nowNs) {
-            throw new IllegalArgumentException("time " + timeNs + " is before now, " + nowNs);
+            throw new IllegalArgumentException("Time " + timeNs + " is before now, " + nowNs);
         }
         Task task = new Task(timeNs, scheduled++, action);
         queue.add(task);
         return task;
     }
 
-    /** Runs the next task when it is due by {@code untilNs}; else moves time there and returns false. */
+    /** Runs the next task if it is due by {@code untilNs}. Otherwise advances to that time and returns false. */
     public boolean step(long untilNs) {
         for (Task next = queue.peek(); next != null && next.timeNs <= untilNs; next = queue.peek()) {
             queue.remove();
@@ -72,7 +72,6 @@ public final class Scheduler {
             this.action = action;
         }
 
-        /** It will not run, when it has not already. */
         public void cancel() {
             cancelled = true;
         }

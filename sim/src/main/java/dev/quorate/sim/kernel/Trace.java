@@ -7,15 +7,15 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What happened: a hash over everything, the last events in full. Details are formatted only when they are read, since
- * a run has millions of events and prints almost none.
+ * Records a hash of all events of a run and keeps the most recent ones. Details are formatted lazily, because a run has
+ * millions of events and prints few of them.
  */
 public final class Trace {
     private static final int KEPT = 1024;
     private static final int PRINTED = 150;
     private static final int WIDTH = 220;
 
-    private static final Pattern DULL = Pattern.compile("Heartbeat|HeartbeatAck|Touch|  (log|request)$");
+    private static final Pattern ROUTINE = Pattern.compile("Heartbeat|HeartbeatAck|Touch|  (log|request)$");
     private static final Pattern ZXID = Pattern.compile("([zZ]xid=)(\\d+)");
     private static final Pattern INCARNATION = Pattern
             .compile(" incarnation=-?\\d+,| identities=\\[Identity\\[[^]]*]]");
@@ -28,18 +28,18 @@ public final class Trace {
     private long hash = 0x9E3779B97F4A7C15L;
     private long count;
 
-    /** @param live gets every event as it happens; null for none */
+    /** @param live receives every event as it happens; may be null */
     public Trace(@Nullable Consumer<String> live) {
         this.live = live;
     }
 
     /**
-     * An event.
+     * Records an event.
      *
-     * @param member where, 0 when not at a member
+     * @param member the member id, or 0 if the event has none
      * @param what a constant name
-     * @param number what goes into the hash besides time, member and name
-     * @param detail for people
+     * @param number a value that is hashed with the time, member and name
+     * @param detail printed but not hashed
      */
     public void event(long timeNs, int member, String what, long number, @Nullable Object detail) {
         hash = mix(mix(mix(hash, timeNs), member + 31L * what.hashCode()), number);
@@ -53,22 +53,21 @@ public final class Trace {
         }
     }
 
-    /** Equal for equal runs. */
+    /** Equal for identical runs. */
     public long hash() {
         return hash;
     }
 
-    /** How many events there were. */
     public long count() {
         return count;
     }
 
-    /** The last events that tell something, oldest first: the beat of heartbeats is left out. */
+    /** Returns the most recent events, oldest first, without routine ones such as heartbeats. */
     public List<String> last() {
         List<String> lines = new ArrayList<>();
         for (long i = Math.max(0, count - KEPT); i < count; i++) {
             String line = line((int) (i % KEPT));
-            if (!DULL.matcher(line).find()) {
+            if (!ROUTINE.matcher(line).find()) {
                 lines.add(line);
             }
         }
@@ -82,7 +81,7 @@ public final class Trace {
         return line.length() <= WIDTH ? line : line.substring(0, WIDTH) + "...";
     }
 
-    /** Zxids as epoch and counter, and no words that say nothing. */
+    /** Prints zxids as epoch:counter, and removes incarnations and identities. */
     private static String readable(String detail) {
         String zxids = ZXID.matcher(detail).replaceAll(found -> {
             long zxid = Long.parseLong(found.group(2));

@@ -1,6 +1,3 @@
-/**
- * Virtual time: one thread, one queue of tasks, every draw from one seed. The same seed gives the same run; the trace's
- * hash is how a test knows.
- */
+/** The deterministic core: virtual time, seeded random streams, and a trace whose hash identifies a run. */
 @org.jspecify.annotations.NullMarked
 package dev.quorate.sim.kernel;

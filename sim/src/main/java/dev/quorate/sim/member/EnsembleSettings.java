@@ -7,17 +7,17 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What all members of a run are told. Members are numbered from 1; the voters come first.
+ * The settings that all members of a run share. Ids start at 1, and voters come first.
  *
- * @param clusterId given from outside; empty when it is derived from the founding set
- * @param peerTimeoutMs silence after which a peer counts as lost
- * @param tickMs time between two ticks of a loop
- * @param loopMaxNs a loop handles an input after a random time up to this
- * @param snapCount entries between two snapshots
- * @param maxCounter the highest counter of an epoch
- * @param tailEntries committed entries that are kept in memory for learners
- * @param maxDrift how far a monotonic clock is from the true rate, as a fraction
- * @param limits of the log
+ * @param clusterId the configured id; empty if it is derived from the initial members
+ * @param peerTimeoutMs silence after which a peer is considered lost
+ * @param tickMs interval between ticks of a loop
+ * @param loopMaxNs upper bound of the random delay before a loop handles an input
+ * @param snapCount transactions between two snapshots
+ * @param maxCounter the highest zxid counter of an epoch
+ * @param tailEntries committed transactions that are kept in memory for learners
+ * @param maxDrift maximum rate error of a monotonic clock, as a fraction
+ * @param limits the storage limits
  */
 public record EnsembleSettings(
         int voters,
@@ -32,14 +32,14 @@ public record EnsembleSettings(
         double maxDrift,
         StorageSettings.Limits limits) {
 
-    /** An epoch's counter as in production: no run reaches its end. */
-    public static final long FAR_COUNTER = PeerSettings.defaults(0, 0).maxCounter();
+    /** The production value, which no run reaches. */
+    public static final long DEFAULT_MAX_COUNTER = PeerSettings.defaults(0, 0).maxCounter();
 
     public int members() {
         return voters + observers;
     }
 
-    /** The server lines in the config files of those that found the ensemble. */
+    /** The server lines in the config files of the initial members. */
     List<MemberSettings.ServerLine> serverLines() {
         List<MemberSettings.ServerLine> servers = new ArrayList<>();
         for (int id = 1; id <= members(); id++) {

@@ -1,24 +1,24 @@
 package dev.quorate.sim.member;
 
 import dev.quorate.ensemble.member.port.Clock;
-import dev.quorate.sim.kernel.Dice;
+import dev.quorate.sim.kernel.SimRandom;
 import dev.quorate.sim.kernel.Scheduler;
 
-/** A member's clocks: the monotonic one drifts a little, the wall clock is wrong besides and is set now and then. */
+/** A member's clocks. The monotonic clock drifts, and the wall clock has a random offset that can change. */
 final class MemberClock implements Clock {
     private static final long EPOCH_MS = 1_700_000_000_000L;
 
     private final Scheduler scheduler;
-    private final Dice dice;
+    private final SimRandom random;
     private final double rate;
     private final long offsetMs;
     private long wallOffsetMs;
 
-    MemberClock(Scheduler scheduler, Dice dice, double maxDrift) {
+    MemberClock(Scheduler scheduler, SimRandom random, double maxDrift) {
         this.scheduler = scheduler;
-        this.dice = dice;
-        this.rate = 1 + maxDrift * (dice.between(-1000, 1000) / 1000.0);
-        this.offsetMs = dice.between(0, 1_000_000_000);
+        this.random = random;
+        this.rate = 1 + maxDrift * (random.between(-1000, 1000) / 1000.0);
+        this.offsetMs = random.between(0, 1_000_000_000);
         setWall();
     }
 
@@ -32,12 +32,12 @@ final class MemberClock implements Clock {
         return EPOCH_MS + wallOffsetMs + scheduler.nowNs() / 1_000_000;
     }
 
-    /** Somebody sets the wall clock, forward or back. */
+    /** Steps the wall clock forward or back. */
     void setWall() {
-        wallOffsetMs = dice.between(-60_000, 60_000);
+        wallOffsetMs = random.between(-60_000, 60_000);
     }
 
-    /** How long, in real nanoseconds, this clock takes for so many milliseconds. */
+    /** Converts a duration on this clock to scheduler nanoseconds. */
     long realNs(long ms) {
         return Math.round(ms * 1e6 / rate);
     }

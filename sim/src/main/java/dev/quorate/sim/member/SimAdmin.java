@@ -9,40 +9,37 @@ import dev.quorate.ensemble.tree.model.Response;
 import dev.quorate.ensemble.tree.model.WatchEvent;
 import java.util.List;
 
-/** Somebody who asks one member for one change of the members, with a session of its own, as the superuser. */
+/** A superuser client that opens its own session and sends one reconfig request to one member. */
 public final class SimAdmin implements ClientConnection {
     private static final int AUTH_XID = -4;
-    private static final Bytes PROOF = Bytes.utf8("super:sim");
+    private static final Bytes CREDENTIALS = Bytes.utf8("super:sim");
     private static final int TIMEOUT_MS = 10_000;
 
-    private final World world;
+    private final SimContext context;
     private final SimProcess process;
     private final Command command;
     private long askedNs;
     private boolean answered;
 
-    private SimAdmin(World world, SimProcess process, Command command) {
-        this.world = world;
+    private SimAdmin(SimContext context, SimProcess process, Command command) {
+        this.context = context;
         this.process = process;
         this.command = command;
     }
 
-    /** Asks; the answer stands in the trace, if it comes. */
-    public static SimAdmin ask(World world, SimProcess process, Command command) {
-        SimAdmin admin = new SimAdmin(world, process, command);
+    /** Sends the request. The reply, if any, appears in the trace. */
+    public static SimAdmin ask(SimContext context, SimProcess process, Command command) {
+        SimAdmin admin = new SimAdmin(context, process, command);
         process.post("admin", 0, command, () -> process.clients().onConnect(admin, 0, TIMEOUT_MS, 0, new byte[16]));
         return admin;
     }
 
-    /**
-     * Whether what was asked for was done or refused; it may still be done while this is false, whatever became of the
-     * member.
-     */
-    public boolean answered() {
+    /** Whether the request was answered. Until then it may still take effect, even if the member has crashed. */
+    public boolean isAnswered() {
         return answered;
     }
 
-    /** When the member took the session, and so the question; 0 before. */
+    /** When the session was established and the request sent; 0 before that. */
     public long askedNs() {
         return askedNs;
     }
@@ -55,12 +52,12 @@ public final class SimAdmin implements ClientConnection {
     @Override
     public void sendConnectResponse(int timeoutMs, long sessionId, byte[] password) {
         if (sessionId != 0) {
-            askedNs = world.scheduler().nowNs();
+            askedNs = context.scheduler().nowNs();
             List<ClientRequest> requests = List.of(
-                    new ClientRequest(AUTH_XID, new Request.Auth(0, "digest", PROOF)),
+                    new ClientRequest(AUTH_XID, new Request.Auth(0, "digest", CREDENTIALS)),
                     new ClientRequest(1, new Request.Write(command, Request.ReplyShape.PLAIN)),
                     new ClientRequest(2, new Request.CloseSession()));
-            process.post("admin asks", sessionId, command, () -> process.clients().onRequests(this, requests));
+            process.post("admin request", sessionId, command, () -> process.clients().onRequests(this, requests));
         }
     }
 
@@ -68,7 +65,7 @@ public final class SimAdmin implements ClientConnection {
     public void reply(int xid, long zxid, Response response) {
         if (xid == 1) {
             answered = true;
-            world.trace().event(world.scheduler().nowNs(), process.id(), "admin is told", zxid, response);
+            context.trace().event(context.scheduler().nowNs(), process.id(), "admin reply", zxid, response);
         }
     }
 

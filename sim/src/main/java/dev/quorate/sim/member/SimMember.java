@@ -8,20 +8,20 @@ import dev.quorate.ensemble.zab.ConfigMember;
 import dev.quorate.ensemble.zab.Configuration;
 import dev.quorate.ensemble.zab.ForcedRecoveryResult;
 import dev.quorate.ensemble.zab.PeerView;
-import dev.quorate.sim.check.Broken;
+import dev.quorate.sim.check.InvariantViolation;
 import dev.quorate.sim.disk.DiskOptions;
 import dev.quorate.sim.disk.SimDisk;
-import dev.quorate.sim.kernel.Dice;
+import dev.quorate.sim.kernel.SimRandom;
 import java.io.IOException;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** A member over all its starts: its disk, its clocks, and the process that runs now, if any. */
+/** A simulated member across restarts: its disk, its clocks and its current process, if any. */
 public final class SimMember {
-    private final World world;
+    private final SimContext context;
     private final int id;
-    private final Dice dice;
+    private final SimRandom random;
     private final SimDisk disk;
     private final MemberClock clock;
     private @Nullable SimProcess process;
@@ -29,17 +29,17 @@ public final class SimMember {
     private Observer observer = (member, view) -> {};
     private long pausedUntilNs;
     private boolean retired;
-    private boolean away;
-    private int build = Builds.OLDER;
-    /** Of its config file; empty before its first start. */
+    private boolean keptDown;
+    private int build = SimBuilds.OLDER;
+    /** The server lines of its config file; empty before the first start. */
     private List<MemberSettings.ServerLine> serverLines = List.of();
 
-    public SimMember(World world, int id, Dice dice, DiskOptions diskOptions) {
-        this.world = world;
+    public SimMember(SimContext context, int id, SimRandom random, DiskOptions diskOptions) {
+        this.context = context;
         this.id = id;
-        this.dice = dice;
-        this.disk = new SimDisk(world.scheduler(), dice.split(), diskOptions);
-        this.clock = new MemberClock(world.scheduler(), dice.split(), world.settings().maxDrift());
+        this.random = random;
+        this.disk = new SimDisk(context.scheduler(), random.split(), diskOptions);
+        this.clock = new MemberClock(context.scheduler(), random.split(), context.settings().maxDrift());
     }
 
     public int id() {
@@ -50,7 +50,7 @@ public final class SimMember {
         return disk;
     }
 
-    /** Which build of the server it runs, from its next start on. */
+    /** The server build that its next start uses. */
     public int build() {
         return build;
     }
@@ -60,15 +60,15 @@ public final class SimMember {
     }
 
     /**
-     * The members that its config file names: those that found the ensemble, or those that were members when the file
-     * of one that joins later was written. Nobody ever changes it.
+     * Returns the members in its config file: the initial members or, for a member that joins later, the configuration
+     * at its first start. The file never changes.
      */
     List<MemberSettings.ServerLine> serverLines() {
         if (serverLines.isEmpty()) {
-            Configuration present = world.invariants().configuration();
-            serverLines = present == null || id <= world.settings().members()
-                    ? world.settings().serverLines()
-                    : present.members().stream().map(SimMember::serverLine).toList();
+            Configuration current = context.invariants().configuration();
+            serverLines = current == null || id <= context.settings().members()
+                    ? context.settings().serverLines()
+                    : current.members().stream().map(SimMember::serverLine).toList();
         }
         return serverLines;
     }
@@ -78,29 +78,29 @@ public final class SimMember {
         return new MemberSettings.ServerLine(member.id(), member.voter(), parts[0], parts[1]);
     }
 
-    /** The ensemble has gone on to rules that its build does not know: whoever runs it installs the newer one. */
-    void isTooOld(UnknownFeatureLevelException unknown) {
-        world.trace().event(world.scheduler().nowNs(), id, "too old", build, unknown.getMessage());
-        Broken.unless(build < Builds.NEWER, () -> "member %d: %s".formatted(id, unknown.getMessage()));
-        build = Builds.NEWER;
+    /** Upgrades and restarts the member, because the ensemble uses a feature level that its build does not support. */
+    void onUnsupportedLevel(UnknownFeatureLevelException unknown) {
+        context.trace().event(context.scheduler().nowNs(), id, "unsupported feature level", build, unknown.getMessage());
+        InvariantViolation.unless(build < SimBuilds.NEWER, () -> "Member %d: %s".formatted(id, unknown.getMessage()));
+        build = SimBuilds.NEWER;
         mustRestart.accept(this);
     }
 
-    /** Asks for another level; {@code told} hears the answer, if there is one. */
-    public void raiseLevel(int level, Consumer<Outcome> told) {
+    /** Requests a feature level. The callback receives the answer, if there is one. */
+    public void raiseLevel(int level, Consumer<Outcome> callback) {
         if (process != null) {
-            process.raiseLevel(level, told);
+            process.raiseLevel(level, callback);
         }
     }
 
-    /** Asks it to go on alone, if it runs; {@code told} hears what becomes of that. */
-    public void recover(List<Integer> lost, Consumer<ForcedRecoveryResult> told) {
+    /** Requests forced recovery if the member is running. The callback receives the result. */
+    public void recover(List<Integer> lost, Consumer<ForcedRecoveryResult> callback) {
         if (process != null) {
-            process.recover(lost, told);
+            process.recover(lost, callback);
         }
     }
 
-    /** Whether its log's thread stands still: what it acknowledged may not be marked. */
+    /** Whether its log thread is stalled, in which case acknowledged transactions may not be marked yet. */
     public boolean isLogStalled() {
         return process != null && process.isLogStalled();
     }
@@ -111,157 +111,156 @@ public final class SimMember {
     }
 
     /** Whether it is part of an established quorum now. */
-    public boolean inSync() {
-        return process != null && process.loaded() && process.status().peer().inSync();
+    public boolean isInSync() {
+        return process != null && process.isLoaded() && process.status().peer().inSync();
     }
 
-    /** Whether it is in sync, and its disk is one whose votes count, not only by a change that is not committed yet. */
-    public boolean votes() {
-        if (process == null || !inSync() || !counts()) {
+    /** Whether it is in sync and a voter in both the committed and its own configuration. */
+    public boolean isActiveVoter() {
+        if (process == null || !isInSync() || !isCommittedVoter()) {
             return false;
         }
         Status status = process.status();
         return status.peer().configuration().isVoter(id, status.identity().incarnation());
     }
 
-    /** Whether its disk is one whose votes count in the configuration that is committed, whether it runs or not. */
-    public boolean counts() {
-        Configuration committed = world.invariants().configuration();
-        return committed != null && committed.isVoter(id, world.invariants().incarnation(id))
-                && !world.invariants().ledger(id).owesNothing();
+    /** Whether its current incarnation is a voter in the committed configuration. It need not be running. */
+    public boolean isCommittedVoter() {
+        Configuration committed = context.invariants().configuration();
+        return committed != null && committed.isVoter(id, context.invariants().incarnation(id))
+                && !context.invariants().ledger(id).isBlank();
     }
 
-    /** Whether the configuration that is committed names it. */
+    /** Whether it is in the committed configuration. */
     public boolean isMember() {
-        Configuration committed = world.invariants().configuration();
+        Configuration committed = context.invariants().configuration();
         return committed != null && committed.member(id) != null;
     }
 
-    /** Whether it takes no part, and says why, for the sake of its disk. */
-    public boolean staysOut() {
-        return process != null && process.loaded() && process.status().peer().exclusion() != null
-                && !disk.isWhole();
+    /** Whether it reports that it is excluded from the quorum, and its disk is in fact damaged. */
+    public boolean isExcluded() {
+        return process != null && process.isLoaded() && process.status().peer().exclusion() != null
+                && !disk.isIntact();
     }
 
-    /** Starts a process on its disk, unless one runs. */
+    /** Starts a process unless one is running or the member must stay down. */
     public void start() {
-        if (process == null && !retired && !away) {
+        if (process == null && !retired && !keptDown) {
             pausedUntilNs = 0;
-            SimProcess started = new SimProcess(world, this, dice.split(), disk, clock);
-            world.invariants().ledger(id).damaged(!disk.isWhole());
+            SimProcess started = new SimProcess(context, this, random.split(), disk, clock);
+            context.invariants().ledger(id).setDamaged(!disk.isIntact());
             try {
                 process = started;
                 started.start();
-                disk.troubles().readAll();
+                disk.faults().onRecovered();
             } catch (IOException refused) {
                 process = null;
-                started.end();
-                disk.processEnded();
-                checkStruck("does not start", refused);
+                started.stop();
+                disk.onProcessExit();
+                checkFaultWasInjected("cannot start", refused);
                 mustRestart.accept(this);
             }
         }
     }
 
-    /** Told when the process can't go on, or not begin: because of its disk, or because its build is too old. */
+    /** Sets the callback for a process that cannot start or continue, because of its disk or an outdated build. */
     public void onMustRestart(Consumer<SimMember> listener) {
         mustRestart = listener;
     }
 
-    /** Looks at members as they go on. */
+    /** Observes the protocol state of members. */
     @FunctionalInterface
     public interface Observer {
-        /** A loop has ended a batch; what it says is on its way. */
-        void batchEnded(SimMember member, PeerView view);
+        /** Called after each batch of the loop, when its messages have been sent. */
+        void onBatchEnd(SimMember member, PeerView view);
     }
 
-    public void onBatch(Observer told) {
-        observer = told;
+    public void onBatch(Observer callback) {
+        observer = callback;
     }
 
-    void batchEnded(PeerView view) {
-        observer.batchEnded(this, view);
+    void onBatchEnd(PeerView view) {
+        observer.onBatchEnd(this, view);
     }
 
-    /** The process ends itself. */
-    void storageFailed(SimProcess failed, String what, Exception cause) {
-        checkStruck(what, cause);
-        world.scheduler().after(0, () -> {
+    /** Restarts the member, as the real server exits on a storage failure. */
+    void onStorageFailure(SimProcess failed, String what, Exception cause) {
+        checkFaultWasInjected(what, cause);
+        context.scheduler().after(0, () -> {
             if (process == failed) {
                 mustRestart.accept(this);
             }
         });
     }
 
-    /** A good disk fails nothing. */
-    private void checkStruck(String what, Exception cause) {
-        world.trace().event(world.scheduler().nowNs(), id, "storage failed", 0, what + ": " + cause.getMessage());
-        if (!disk.troubles().struck()) {
-            Broken broken = new Broken("member " + id + " fails on a good disk: " + what);
-            broken.initCause(cause);
-            throw broken;
+    /** Storage may fail only on a disk that had a fault injected. */
+    private void checkFaultWasInjected(String what, Exception cause) {
+        context.trace().event(context.scheduler().nowNs(), id, "storage failed", 0, what + ": " + cause.getMessage());
+        if (!disk.faults().everFaulty()) {
+            InvariantViolation violation = new InvariantViolation("Member " + id + " failed on a disk without faults: " + what);
+            violation.initCause(cause);
+            throw violation;
         }
     }
 
     /**
-     * Ends the process where it stands.
+     * Stops the process immediately.
      *
-     * @param power whether the power goes and takes what was not durable; else the operating system lives on
+     * @param power true for a power loss, which can lose data that was not durable; false keeps the page cache
      */
     public void crash(boolean power) {
         SimProcess ended = process;
         if (ended == null) {
             return;
         }
-        world.trace().event(world.scheduler().nowNs(), id, power ? "power loss" : "kill", 0, null);
+        context.trace().event(context.scheduler().nowNs(), id, power ? "power loss" : "kill", 0, null);
         process = null;
-        ended.end();
-        world.network().detach(id, power);
+        ended.stop();
+        context.network().detach(id, power);
         if (power) {
             disk.losePower();
         } else {
-            disk.processEnded();
+            disk.onProcessExit();
         }
     }
 
-    /** It is a member no more, and never starts again. */
+    /** Stops the member permanently. */
     public void retire() {
         retired = true;
         crash(false);
     }
 
-    /** Whether nobody can start it. */
-    public void stayAway(boolean now) {
-        away = now;
+    /** While set, {@link #start} does nothing. */
+    public void keepDown(boolean now) {
+        keptDown = now;
     }
 
-    /** Its loop and its log stand still until then; its clocks go on. False when it does not run. */
+    /** Pauses the loop and the log thread, but not the clocks. Returns false if the member is down. */
     public boolean pause(long untilNs) {
         if (process == null) {
             return false;
         }
-        world.trace().event(world.scheduler().nowNs(), id, "pause", untilNs, null);
+        context.trace().event(context.scheduler().nowNs(), id, "pause", untilNs, null);
         pausedUntilNs = Math.max(pausedUntilNs, untilNs);
         process.stallLog(untilNs);
         return true;
     }
 
-    /** Whether its process stands still now. */
     public boolean isPaused() {
-        return process != null && pausedUntilNs > world.scheduler().nowNs();
+        return process != null && pausedUntilNs > context.scheduler().nowNs();
     }
 
-    /** The log's stage alone stands still until then. False when it does not run. */
+    /** Stalls only the log thread. Returns false if the member is down. */
     public boolean stallLog(long untilNs) {
         if (process == null) {
             return false;
         }
-        world.trace().event(world.scheduler().nowNs(), id, "log stalls", untilNs, null);
+        context.trace().event(context.scheduler().nowNs(), id, "log stalls", untilNs, null);
         process.stallLog(untilNs);
         return true;
     }
 
-    /** Asks it not to lead. False when it does not run. */
+    /** Asks the member to hand leadership over. Returns false if it is down. */
     public boolean handOver() {
         if (process == null) {
             return false;

@@ -17,9 +17,9 @@ import dev.quorate.ensemble.zab.Configuration;
 import dev.quorate.ensemble.zab.ForcedRecoveryResult;
 import dev.quorate.ensemble.zab.PeerSettings;
 import dev.quorate.sim.disk.SimDisk;
-import dev.quorate.sim.disk.SimExec;
-import dev.quorate.sim.kernel.Dice;
-import dev.quorate.sim.network.Host;
+import dev.quorate.sim.disk.SimLogThread;
+import dev.quorate.sim.kernel.SimRandom;
+import dev.quorate.sim.network.NetworkHost;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -29,111 +29,111 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** One process of a member: the server's own member over simulated ports, and its loop in virtual time. */
-public final class SimProcess implements Host {
+/** One process of a member: the server's own {@link Member} on simulated ports, with its loop in virtual time. */
+public final class SimProcess implements NetworkHost {
     /** The digest of {@link SimAdmin}'s password. */
     private static final String SUPER_DIGEST = "super:OQE4e2t0sFWx1D8wtuq5+F0J9nQ=";
 
-    private final World world;
+    private final SimContext context;
     private final SimMember owner;
-    private final Dice dice;
+    private final SimRandom random;
     private final SimDisk disk;
     private final MemberClock clock;
-    private final SimExec log;
+    private final SimLogThread log;
     private final Deque<Input> inputs = new ArrayDeque<>();
     private @Nullable Member member;
-    private boolean ended;
+    private boolean stopped;
     private boolean scheduled;
-    private boolean tickWaits;
+    private boolean tickPending;
 
     private record Input(String what, long number, @Nullable Object detail, Runnable action) {}
 
-    SimProcess(World world, SimMember owner, Dice dice, SimDisk disk, MemberClock clock) {
-        this.world = world;
+    SimProcess(SimContext context, SimMember owner, SimRandom random, SimDisk disk, MemberClock clock) {
+        this.context = context;
         this.owner = owner;
-        this.dice = dice;
+        this.random = random;
         this.disk = disk;
         this.clock = clock;
-        this.log = new SimExec(world.scheduler(), disk);
+        this.log = new SimLogThread(context.scheduler(), disk);
     }
 
-    /** @throws IOException when the disk does not let it begin */
+    /** @throws IOException if the storage cannot be opened */
     void start() throws IOException {
         FileStorage files = openStorage();
         Storage.DiskIdentity identity = files.identity();
-        world.trace().event(world.scheduler().nowNs(), id(), "start", identity.boot(), identity.recovered());
-        world.invariants().started(id(), identity.incarnation(), identity.boot(), identity.recovered());
-        ProbedStorage storage = new ProbedStorage(world, id(), files);
+        context.trace().event(context.scheduler().nowNs(), id(), "start", identity.boot(), identity.recovered());
+        context.invariants().onStart(id(), identity.incarnation(), identity.boot(), identity.recovered());
+        CheckedStorage storage = new CheckedStorage(context, id(), files);
         Member started = new Member(memberSettings(), peerSettings(identity.incarnation()), storage,
-                new ProbedTransport(world, id(), world.network().attach(this)), clock,
-                new Draws(dice),
-                (what, cause) -> owner.storageFailed(this, what, cause));
+                new CheckedTransport(context, id(), context.network().attach(this)), clock,
+                new SeededRandomSource(random),
+                (what, cause) -> owner.onStorageFailure(this, what, cause));
         files.setListener(storage.listener(started.disk()));
         member = started;
-        world.scheduler().at(world.scheduler().nowNs() + disk.takeBusyNs(), () -> post("load", 0, null, () -> {
-            world.invariants().ledger(id()).opened(identity.recovered());
+        context.scheduler().at(context.scheduler().nowNs() + disk.takeBusyNs(), () -> post("load", 0, null, () -> {
+            context.invariants().ledger(id()).opened(identity.recovered());
             started.start();
         }));
         tickLater();
     }
 
     private FileStorage openStorage() throws IOException {
-        EnsembleSettings settings = world.settings();
+        EnsembleSettings settings = context.settings();
         return FileStorage.open(disk, log, this::fromLog,
                 new StorageSettings("data", "log", id(), settings.clusterId(), "",
-                        mustBeFounded(), settings.limits(), dice::nextLong));
+                        mustBeBootstrapped(), settings.limits(), random::nextLong));
     }
 
     /**
-     * Founders that are no members any more, or a lone one, can not know that their disks were emptied: they are told,
-     * as the operator does.
+     * Whether the member must be told that the ensemble is already bootstrapped, as the operator would do. An initial
+     * member cannot detect a wiped disk by itself if it is the only one or if another one was removed.
      */
-    private boolean mustBeFounded() {
-        Configuration committed = world.invariants().configuration();
-        boolean founder = id() <= world.settings().voters();
-        return founder && committed != null && (world.settings().voters() == 1
-                || IntStream.rangeClosed(1, world.settings().voters()).anyMatch(id -> committed.member(id) == null));
+    private boolean mustBeBootstrapped() {
+        Configuration committed = context.invariants().configuration();
+        boolean initialMember = id() <= context.settings().voters();
+        return initialMember && committed != null && (context.settings().voters() == 1
+                || IntStream.rangeClosed(1, context.settings().voters()).anyMatch(id -> committed.member(id) == null));
     }
 
     private MemberSettings memberSettings() {
-        EnsembleSettings settings = world.settings();
+        EnsembleSettings settings = context.settings();
         return new MemberSettings(id(), owner.serverLines(), EnsembleSettings.clientAddress(id()), settings.clusterId(),
                 1_000, 60_000, 200, settings.peerTimeoutMs(), 10_000, settings::snapCount, 60_000, 10_000,
                 1 << 30, new ReadLimits(1 << 20, 1 << 20), true, port -> {}, SUPER_DIGEST,
-                Builds.levels(owner.build()));
+                SimBuilds.levels(owner.build()));
     }
 
     private PeerSettings peerSettings(long incarnation) {
-        EnsembleSettings settings = world.settings();
+        EnsembleSettings settings = context.settings();
         return PeerSettings.defaults(id(), incarnation).withPeerTimeoutMs(settings.peerTimeoutMs())
                 .withTail(settings.tailEntries(), 1 << 20).withMaxCounter(settings.maxCounter())
                 .withConfigurations(TxnCodec::configuration);
     }
 
-    /** The process is gone: nothing of it runs any more. */
-    void end() {
-        ended = true;
+    /** Stops the process. None of its tasks run afterwards. */
+    void stop() {
+        stopped = true;
         inputs.clear();
-        log.end();
+        log.stop();
     }
 
     void handOver() {
-        post("hand over", 0, null, () -> started().handOver("somebody asks for it"));
+        post("hand over", 0, null, () -> started().handOver("requested by an administrator"));
     }
 
-    void raiseLevel(int level, Consumer<Outcome> told) {
+    void raiseLevel(int level, Consumer<Outcome> callback) {
         post("raise level", level, null, () -> started().submit(new Command.RaiseLevel(level), (zxid, outcome) -> {
-            world.trace().event(world.scheduler().nowNs(), id(), "admin is told", zxid, outcome);
-            told.accept(outcome);
+            context.trace().event(context.scheduler().nowNs(), id(), "admin reply", zxid, outcome);
+            callback.accept(outcome);
         }));
     }
 
-    void recover(List<Integer> lost, Consumer<ForcedRecoveryResult> told) {
+    void recover(List<Integer> lost, Consumer<ForcedRecoveryResult> callback) {
         CompletableFuture<ForcedRecoveryResult> answer = new CompletableFuture<>();
         post("recover", 0, lost, () -> started().recover(lost, answer));
-        var unused = answer.thenAccept(survival -> {
-            world.trace().event(world.scheduler().nowNs(), id(), "admin is told", 0, survival);
-            told.accept(survival);
+        var unused = answer.thenAccept(result -> {
+            context.trace().event(context.scheduler().nowNs(), id(), "admin reply", 0, result);
+            callback.accept(result);
         });
     }
 
@@ -151,22 +151,21 @@ public final class SimProcess implements Host {
     }
 
     @Override
-    public boolean running() {
-        return !ended;
+    public boolean isRunning() {
+        return !stopped;
     }
 
     @Override
-    public boolean accepting() {
-        return !ended && owner.pausedUntilNs() <= world.scheduler().nowNs();
+    public boolean isAccepting() {
+        return !stopped && owner.pausedUntilNs() <= context.scheduler().nowNs();
     }
 
-    /** Where clients come in. */
     public ClientListener clients() {
         return started().clients();
     }
 
-    /** Whether it has begun to work on what it found on its disk. */
-    public boolean loaded() {
+    /** Whether the storage was opened and the member was created. */
+    public boolean isLoaded() {
         return member != null;
     }
 
@@ -176,85 +175,85 @@ public final class SimProcess implements Host {
 
     private Member started() {
         if (member == null) {
-            throw new IllegalStateException("the process was not started");
+            throw new IllegalStateException("The process was not started");
         }
         return member;
     }
 
     @Override
     public void post(String what, long number, @Nullable Object detail, Runnable action) {
-        if (!ended) {
+        if (!stopped) {
             inputs.add(new Input(what, number, detail, action));
             runSoon();
         }
     }
 
-    /** What the log's thread posts comes when the log is there in its task. */
+    /** Delivers a completion from the log thread at the virtual time that the running log task has reached. */
     private void fromLog(Runnable task) {
-        world.scheduler().at(disk.taskNowNs(), () -> post("log", 0, null, task));
+        context.scheduler().at(disk.taskNowNs(), () -> post("log", 0, null, task));
     }
 
     private void runSoon() {
         if (!scheduled) {
             scheduled = true;
-            world.scheduler().after(dice.between(0, world.settings().loopMaxNs()), this::run);
+            context.scheduler().after(random.between(0, context.settings().loopMaxNs()), this::run);
         }
     }
 
     private void tickLater() {
-        world.scheduler().after(clock.realNs(world.settings().tickMs()), () -> {
-            if (!ended) {
-                tickWaits = true;
+        context.scheduler().after(clock.realNs(context.settings().tickMs()), () -> {
+            if (!stopped) {
+                tickPending = true;
                 runSoon();
                 tickLater();
             }
         });
     }
 
-    /** One batch of the loop. */
+    /** Runs one batch of the loop. */
     private void run() {
-        if (ended) {
+        if (stopped) {
             return;
         }
-        long nowNs = world.scheduler().nowNs();
+        long nowNs = context.scheduler().nowNs();
         if (owner.pausedUntilNs() > nowNs) {
-            world.scheduler().at(owner.pausedUntilNs(), this::run);
+            context.scheduler().at(owner.pausedUntilNs(), this::run);
             return;
         }
         scheduled = false;
         try {
             runBatch(nowNs, started());
         } catch (UnknownFeatureLevelException unknown) {
-            owner.isTooOld(unknown);
+            owner.onUnsupportedLevel(unknown);
         }
     }
 
     private void runBatch(long nowNs, Member running) {
-        if (tickWaits) {
-            tickWaits = false;
+        if (tickPending) {
+            tickPending = false;
             running.tick();
         }
         for (Input input = inputs.poll(); input != null; input = inputs.poll()) {
-            world.trace().event(nowNs, id(), input.what, input.number, input.detail);
+            context.trace().event(nowNs, id(), input.what, input.number, input.detail);
             input.action.run();
         }
         running.endBatch();
         Status status = running.status();
-        world.invariants().afterBatch(id(), status);
-        world.sessions().afterBatch();
-        owner.batchEnded(status.peer());
+        context.invariants().afterBatch(id(), status);
+        context.sessions().afterBatch();
+        owner.onBatchEnd(status.peer());
     }
 
-    /** A member's randomness, from the seed. */
-    private record Draws(Dice dice) implements RandomSource {
+    /** The member's random source, derived from the seed. */
+    private record SeededRandomSource(SimRandom random) implements RandomSource {
         @Override
         public long nextLong() {
-            return dice.nextLong();
+            return random.nextLong();
         }
 
         @Override
         public void nextBytes(byte[] bytes) {
-            dice.nextBytes(bytes);
+            random.nextBytes(bytes);
         }
     }
 }

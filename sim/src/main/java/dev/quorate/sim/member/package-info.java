@@ -1,3 +1,3 @@
-/** Members in virtual time: the server's own code, with crashes, restarts, pauses, and clocks of their own. */
+/** Runs the server's own member code in virtual time, with crashes, restarts, pauses and drifting clocks. */
 @org.jspecify.annotations.NullMarked
 package dev.quorate.sim.member;

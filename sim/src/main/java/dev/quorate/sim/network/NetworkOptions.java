@@ -1,10 +1,10 @@
 package dev.quorate.sim.network;
 
 /**
- * How the network behaves.
+ * The timing of the simulated network.
  *
- * @param delayMinNs least delay of a message
- * @param delayMeanNs mean of what comes on top, exponentially distributed
- * @param redialMaxNs a broken connection is made again after a random pause up to this
+ * @param delayMinNs minimum delay of a message
+ * @param delayMeanNs mean of the exponentially distributed additional delay
+ * @param redialMaxNs upper bound of the random pause before a reconnect
  */
 public record NetworkOptions(long delayMinNs, long delayMeanNs, long redialMaxNs) {}

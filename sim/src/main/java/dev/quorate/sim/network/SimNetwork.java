@@ -1,7 +1,7 @@
 package dev.quorate.sim.network;
 
 import dev.quorate.ensemble.member.port.Transport;
-import dev.quorate.sim.kernel.Dice;
+import dev.quorate.sim.kernel.SimRandom;
 import dev.quorate.sim.kernel.Scheduler;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -9,25 +9,25 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The network between members 1 to n: who can reach whom, and one connection at a time between any two, of whom at
- * least one knows that the other is to be called. A member is found under its id, whatever its address says.
+ * The simulated network between members 1 to n. Two members have one connection at a time, provided that at least one
+ * dials the other. Members are reached by id, and addresses are ignored.
  */
 public final class SimNetwork {
     private final Scheduler scheduler;
-    private final Dice dice;
+    private final SimRandom random;
     private final NetworkOptions options;
     private final int members;
     private final @Nullable SimTransport[] transports;
-    /** Whether a direction is cut, and until when it is clogged, by from * (members + 1) + to. */
+    /** The state of each direction, indexed by from * (members + 1) + to. */
     private final boolean[] blocked;
     private final long[] cloggedUntilNs;
-    private final List<Connection> connections = new ArrayList<>();
+    private final List<MemberConnection> connections = new ArrayList<>();
     private final boolean[] dialing;
-    private final PeerWire wire = new PeerWire();
+    private final CodecRoundTrip wire = new CodecRoundTrip();
 
-    public SimNetwork(Scheduler scheduler, Dice dice, NetworkOptions options, int members) {
+    public SimNetwork(Scheduler scheduler, SimRandom random, NetworkOptions options, int members) {
         this.scheduler = scheduler;
-        this.dice = dice;
+        this.random = random;
         this.options = options;
         this.members = members;
         this.transports = new SimTransport[members + 1];
@@ -36,68 +36,65 @@ public final class SimNetwork {
         this.dialing = new boolean[blocked.length];
     }
 
-    /** The port of a process that starts. */
-    public Transport attach(Host host) {
+    /** Creates the transport for a starting process. */
+    public Transport attach(NetworkHost host) {
         SimTransport transport = new SimTransport(this, host);
         transports[host.id()] = transport;
         return transport;
     }
 
     /**
-     * A process has ended.
+     * Removes a stopped process.
      *
-     * @param silently whether its machine went with it, so that nobody is told; else its system closes its connections
+     * @param silently true if the machine went down, which leaves its connections half-open
      */
     public void detach(int member, boolean silently) {
         transports[member] = null;
-        for (Connection connection : List.copyOf(connections)) {
-            End end = connection.endOf(member);
-            if (end != null && !end.closed()) {
-                end.die(silently);
+        for (MemberConnection connection : List.copyOf(connections)) {
+            Endpoint end = connection.endpointOf(member);
+            if (end != null && !end.isClosed()) {
+                end.onProcessExit(silently);
             }
         }
         forgetClosed();
     }
 
-    /** Nothing sent by one reaches the other until {@link #heal}; the connection stays and what was sent waits. */
+    /** Blocks one direction until {@link #heal}. The connection stays open and its packets are held. */
     public void block(int from, int to) {
         blocked[index(from, to)] = true;
     }
 
-    /** Ends all cuts; what waited goes on its way. */
+    /** Ends all partitions and delivers the held packets. */
     public void heal() {
         Arrays.fill(blocked, false);
-        for (Connection connection : List.copyOf(connections)) {
+        for (MemberConnection connection : List.copyOf(connections)) {
             connection.release();
         }
     }
 
-    /** What is sent in this direction is late by up to the rest of this time. */
+    /** Delays packets in one direction until the given time. */
     public void clog(int from, int to, long untilNs) {
         cloggedUntilNs[index(from, to)] = untilNs;
     }
 
-    /** Whether what is sent now in some direction is late. */
+    /** Whether any direction is currently delayed. */
     public boolean isClogged() {
         return Arrays.stream(cloggedUntilNs).anyMatch(untilNs -> untilNs > scheduler.nowNs());
     }
 
-    /** Breaks the connection between two members: in each direction any suffix of what is under way is lost. */
+    /** Resets the connection between two members. Each direction loses a random suffix of its packets in flight. */
     public void reset(int one, int other) {
-        for (Connection connection : List.copyOf(connections)) {
+        for (MemberConnection connection : List.copyOf(connections)) {
             if (connection.joins(one, other)) {
                 connection.reset();
             }
         }
     }
 
-    /**
-     * A byte of what one sends next to the other changes on its way: its checksum says so, and the connection is
-     * closed.
-     */
+    /** Corrupts the next packet in one direction. The receiver's checksum detects it and closes the connection. */
     public void corrupt(int from, int to) {
-        for (Connection connection : connections) {
-            End end = connection.endOf(from);
+        for (MemberConnection connection : connections) {
+            Endpoint end = connection.endpointOf(from);
             if (end != null && connection.joins(from, to) && from != to) {
                 end.corruptNext();
             }
@@ -108,31 +105,31 @@ public final class SimNetwork {
         return scheduler;
     }
 
-    PeerWire wire() {
+    CodecRoundTrip wire() {
         return wire;
     }
 
-    Dice dice() {
-        return dice;
+    SimRandom random() {
+        return random;
     }
 
     boolean isBlocked(int from, int to) {
         return blocked[index(from, to)];
     }
 
-    /** When something sent now arrives, at the earliest. */
+    /** Returns the earliest arrival time of a packet that is sent now. */
     long arrivalNs(int from, int to) {
-        long delay = options.delayMinNs() + dice.exponential(options.delayMeanNs());
+        long delay = options.delayMinNs() + random.exponential(options.delayMeanNs());
         return Math.max(scheduler.nowNs(), cloggedUntilNs[index(from, to)]) + delay;
     }
 
-    /** A member begins to call another one. */
+    /** Starts dialing another member. */
     void call(int member, int other) {
         redial(member, other);
     }
 
-    /** A transport started to listen: whoever calls it will reach it. */
-    void started(int member) {
+    /** Lets other members reach a transport that has started listening. */
+    void onListening(int member) {
         for (int other = 1; other <= members; other++) {
             if (other != member) {
                 redial(member, other);
@@ -140,21 +137,21 @@ public final class SimNetwork {
         }
     }
 
-    /** An end was closed: the members will try again. */
-    void closed(Connection connection) {
+    /** Schedules a reconnect after an endpoint has closed. */
+    void onClosed(MemberConnection connection) {
         forgetClosed();
         redial(connection.one().member(), connection.other().member());
     }
 
     private void forgetClosed() {
-        connections.removeIf(Connection::isOver);
+        connections.removeIf(MemberConnection::isClosed);
     }
 
     private void redial(int one, int other) {
         int pair = index(Math.min(one, other), Math.max(one, other));
         if (!dialing[pair]) {
             dialing[pair] = true;
-            scheduler.after(dice.between(options.delayMinNs(), options.redialMaxNs()), () -> {
+            scheduler.after(random.between(options.delayMinNs(), options.redialMaxNs()), () -> {
                 dialing[pair] = false;
                 dial(one, other);
             });
@@ -164,23 +161,23 @@ public final class SimNetwork {
     private void dial(int one, int other) {
         SimTransport first = transports[one];
         SimTransport second = transports[other];
-        if (first == null || second == null || !first.started() || !second.started()) {
-            return; // the one that starts later dials
+        if (first == null || second == null || !first.isStarted() || !second.isStarted()) {
+            return; // dialed again when the missing member starts
         }
-        if (!first.calls(other) && !second.calls(one)) {
-            return; // the one that comes to know of the other dials
+        if (!first.dials(other) && !second.dials(one)) {
+            return; // dialed again when one learns of the other
         }
-        for (Connection connection : connections) {
-            if (connection.joins(one, other) && !connection.one().closed() && !connection.other().closed()) {
+        for (MemberConnection connection : connections) {
+            if (connection.joins(one, other) && !connection.one().isClosed() && !connection.other().isClosed()) {
                 return;
             }
         }
-        if (isBlocked(one, other) || isBlocked(other, one) || !first.accepting() || !second.accepting()) {
+        if (isBlocked(one, other) || isBlocked(other, one) || !first.isAccepting() || !second.isAccepting()) {
             redial(one, other);
             return;
         }
-        List<Connection> old = connections.stream().filter(connection -> connection.joins(one, other)).toList();
-        Connection connection = new Connection(this, first, second);
+        List<MemberConnection> old = connections.stream().filter(connection -> connection.joins(one, other)).toList();
+        MemberConnection connection = new MemberConnection(this, first, second);
         connections.add(connection);
         connection.open(old);
         forgetClosed();

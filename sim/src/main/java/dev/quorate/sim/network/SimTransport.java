@@ -8,19 +8,19 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** The transport of one process. */
+/** The simulated peer transport of one process. */
 final class SimTransport implements Transport {
     private final SimNetwork network;
-    private final Host host;
-    private final List<End> ends = new ArrayList<>();
-    private final List<End> dirty = new ArrayList<>();
+    private final NetworkHost host;
+    private final List<Endpoint> endpoints = new ArrayList<>();
+    private final List<Endpoint> dirty = new ArrayList<>();
     private @Nullable Listener listener;
     private @Nullable LocalInfo self;
     private Directory directory = Directory.EMPTY;
     private Set<Integer> called = Set.of();
     private long links;
 
-    SimTransport(SimNetwork network, Host host) {
+    SimTransport(SimNetwork network, NetworkHost host) {
         this.network = network;
         this.host = host;
     }
@@ -29,7 +29,7 @@ final class SimTransport implements Transport {
     public void start(Listener newListener, LocalInfo newSelf) {
         listener = newListener;
         self = newSelf;
-        network.started(host.id());
+        network.onListening(host.id());
     }
 
     @Override
@@ -40,7 +40,7 @@ final class SimTransport implements Transport {
     @Override
     public void setPeers(Directory own, List<PeerAddress> peers) {
         directory = own;
-        ends.forEach(End::tellDirectory);
+        endpoints.forEach(Endpoint::sendDirectory);
         called = peers.stream().map(PeerAddress::id).collect(Collectors.toUnmodifiableSet());
         for (PeerAddress peer : peers) {
             if (peer.id() != host.id()) {
@@ -49,19 +49,19 @@ final class SimTransport implements Transport {
         }
     }
 
-    /** Whether it tries to reach this member while there is no connection. */
-    boolean calls(int member) {
+    /** Whether it dials this member while there is no connection. */
+    boolean dials(int member) {
         return called.contains(member);
     }
 
-    /** What it tells others of where members are. */
+    /** The member addresses that it sends to its peers. */
     Directory directory() {
         return directory;
     }
 
     @Override
     public void send(int peer, long link, Message message) {
-        End end = find(peer, link);
+        Endpoint end = find(peer, link);
         if (end != null) {
             if (end.queue(message)) {
                 dirty.add(end);
@@ -71,7 +71,7 @@ final class SimTransport implements Transport {
 
     @Override
     public void flush() {
-        for (End end : dirty) {
+        for (Endpoint end : dirty) {
             end.flush();
         }
         dirty.clear();
@@ -79,40 +79,40 @@ final class SimTransport implements Transport {
 
     @Override
     public long queuedBytes(int peer, long link) {
-        End end = find(peer, link);
+        Endpoint end = find(peer, link);
         return end == null ? 0 : end.queuedBytes();
     }
 
     @Override
     public void disconnect(int peer, long link, String reason) {
-        End end = find(peer, link);
+        Endpoint end = find(peer, link);
         if (end != null) {
             end.close();
         }
     }
 
-    Host host() {
+    NetworkHost host() {
         return host;
     }
 
-    boolean started() {
-        return listener != null && host.running();
+    boolean isStarted() {
+        return listener != null && host.isRunning();
     }
 
-    boolean accepting() {
-        return host.accepting();
+    boolean isAccepting() {
+        return host.isAccepting();
     }
 
     Listener listener() {
         if (listener == null) {
-            throw new IllegalStateException("the transport was not started");
+            throw new IllegalStateException("The transport was not started");
         }
         return listener;
     }
 
     LocalInfo self() {
         if (self == null) {
-            throw new IllegalStateException("the transport was not started");
+            throw new IllegalStateException("The transport was not started");
         }
         return self;
     }
@@ -121,17 +121,17 @@ final class SimTransport implements Transport {
         return ++links;
     }
 
-    void add(End end) {
-        ends.add(end);
+    void add(Endpoint end) {
+        endpoints.add(end);
     }
 
-    void remove(End end) {
-        ends.remove(end);
+    void remove(Endpoint end) {
+        endpoints.remove(end);
         dirty.remove(end);
     }
 
-    private @Nullable End find(int peer, long link) {
-        for (End end : ends) {
+    private @Nullable Endpoint find(int peer, long link) {
+        for (Endpoint end : endpoints) {
             if (end.peer() == peer && end.link() == link) {
                 return end;
             }

@@ -1,6 +1,6 @@
 /**
- * The links between members: in order within a connection, late, clogged, cut, one-way, half-open, reset with the loss
- * of any suffix; nothing of an old connection after a new one.
+ * Simulated links between members. A connection delivers in order, but can be delayed, partitioned in one or both
+ * directions, left half-open, or reset. Data from an old connection never arrives after a new one is up.
  */
 @org.jspecify.annotations.NullMarked
 package dev.quorate.sim.network;

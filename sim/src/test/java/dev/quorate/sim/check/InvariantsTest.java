@@ -10,18 +10,17 @@ import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Who may lead: a voter, or one whose removal is the last thing that happened. */
 class InvariantsTest {
-    private static final Configuration FOUNDED = Configuration.initial(voters(1, 2, 3)).changed(Zxid.of(1, 1), 1,
+    private static final Configuration INITIAL = Configuration.initial(voters(1, 2, 3)).changed(Zxid.of(1, 1), 1,
             voters(1, 2, 3));
-    private static final Configuration JOINT = FOUNDED.joint(voters(3, 4, 5));
-    private static final Configuration ENDED = JOINT.changed(Zxid.of(1, 9), 1, voters(3, 4, 5));
-    private static final Configuration JOINT_AGAIN = ENDED.joint(voters(3, 4, 6));
-    private static final List<ConfigurationAt> COMMITTED = List.of(new ConfigurationAt(Zxid.of(1, 1), FOUNDED),
-            new ConfigurationAt(Zxid.of(1, 8), JOINT), new ConfigurationAt(Zxid.of(1, 9), ENDED));
+    private static final Configuration JOINT = INITIAL.joint(voters(3, 4, 5));
+    private static final Configuration FINAL = JOINT.changed(Zxid.of(1, 9), 1, voters(3, 4, 5));
+    private static final Configuration JOINT_AGAIN = FINAL.joint(voters(3, 4, 6));
+    private static final List<ConfigurationAt> COMMITTED = List.of(new ConfigurationAt(Zxid.of(1, 1), INITIAL),
+            new ConfigurationAt(Zxid.of(1, 8), JOINT), new ConfigurationAt(Zxid.of(1, 9), FINAL));
 
     @Test
-    void whileJointThoseThatGoAndThoseThatCome() {
+    void oldAndNewVotersMayLeadDuringJointConsensus() {
         List<ConfigurationAt> committed = COMMITTED.subList(0, 2);
         assertThat(List.of(1, 2, 3, 4, 5)).allMatch(id -> Invariants.mayLead(id, id, JOINT, committed));
         assertThat(Invariants.mayLead(6, 6, JOINT, committed)).isFalse();
@@ -29,9 +28,9 @@ class InvariantsTest {
     }
 
     @Test
-    void whoWasRemovedAsLongAsThatIsTheLastChange() {
-        assertThat(List.of(1, 3, 5)).allMatch(id -> Invariants.mayLead(id, id, ENDED, COMMITTED.subList(0, 2)));
-        assertThat(List.of(1, 3, 5)).allMatch(id -> Invariants.mayLead(id, id, ENDED, COMMITTED));
+    void removedVoterMayLeadOnlyUntilTheNextChange() {
+        assertThat(List.of(1, 3, 5)).allMatch(id -> Invariants.mayLead(id, id, FINAL, COMMITTED.subList(0, 2)));
+        assertThat(List.of(1, 3, 5)).allMatch(id -> Invariants.mayLead(id, id, FINAL, COMMITTED));
         assertThat(List.of(3, 4, 5, 6)).allMatch(id -> Invariants.mayLead(id, id, JOINT_AGAIN, COMMITTED));
         assertThat(List.of(1, 2)).noneMatch(id -> Invariants.mayLead(id, id, JOINT_AGAIN, COMMITTED));
     }

@@ -12,7 +12,6 @@ import dev.quorate.ensemble.zab.Entry;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** A session of nine seconds, whose zxid is its id. */
 class SessionCheckTest {
     private static final long SESSION = 5;
     private static final long SECOND_NS = 1_000_000_000;
@@ -20,35 +19,35 @@ class SessionCheckTest {
     private final SessionCheck check = new SessionCheck();
 
     @BeforeEach
-    void aSessionBegins() {
-        check.committed(entry(SESSION, new Command.CreateSession(9_000)), 0);
+    void createSession() {
+        check.onCommit(entry(SESSION, new Command.CreateSession(9_000)), 0);
     }
 
     @Test
-    void aLeaderWaitsTheWholeTimeoutSinceItLastHeardOfASession() {
-        check.touched(1, new long[]{SESSION}, SECOND_NS);
+    void leaderMustWaitTheFullTimeoutAfterATouch() {
+        check.onTouch(1, new long[]{SESSION}, SECOND_NS);
         Entry end = entry(9, new Command.CloseSession(SESSION, true));
-        check.proposed(1, end, 10 * SECOND_NS);
-        check.proposed(2, end, 2 * SECOND_NS); // which another leader never heard of
-        check.proposed(1, entry(9, new Command.CloseSession(SESSION, false)), 2 * SECOND_NS);
-        assertThatThrownBy(() -> check.proposed(1, end, 9 * SECOND_NS)).hasMessageContaining("ends a session");
+        check.onPropose(1, end, 10 * SECOND_NS);
+        check.onPropose(2, end, 2 * SECOND_NS); // this leader never received the touch
+        check.onPropose(1, entry(9, new Command.CloseSession(SESSION, false)), 2 * SECOND_NS);
+        assertThatThrownBy(() -> check.onPropose(1, end, 9 * SECOND_NS)).hasMessageContaining("expired a session");
     }
 
     @Test
-    void aThirdOfTheTimeoutIsLeftAfterAnAnsweredPing() {
-        check.pinged(1, SESSION, SECOND_NS);
+    void sessionMustLastAThirdOfItsTimeoutAfterAPing() {
+        check.onPing(1, SESSION, SECOND_NS);
         Entry end = entry(9, new Command.CloseSession(SESSION, true));
-        assertThatThrownBy(() -> check.committed(end, 3 * SECOND_NS)).hasMessageContaining("expired 2000 ms after");
+        assertThatThrownBy(() -> check.onCommit(end, 3 * SECOND_NS)).hasMessageContaining("expired 2000 ms after");
     }
 
     @Test
-    void aConnectionWhoseSessionHasMovedOnIsToldNothingMore() {
-        check.committed(entry(8, new Command.AttachSession(SESSION, new Bytes(new byte[16]))), SECOND_NS);
-        check.said(1, SESSION, SESSION, 7); // the old one, at a member that is behind
-        check.said(2, SESSION, 8, 8);
+    void oldConnectionOfAMovedSessionMustNotBeServed() {
+        check.onCommit(entry(8, new Command.AttachSession(SESSION, new Bytes(new byte[16]))), SECOND_NS);
+        check.sent(1, SESSION, SESSION, 7); // the old connection, at a lagging member
+        check.sent(2, SESSION, 8, 8);
         check.afterBatch();
-        check.said(1, SESSION, SESSION, 8);
-        assertThatThrownBy(check::afterBatch).hasMessageContaining("has moved on");
+        check.sent(1, SESSION, SESSION, 8);
+        assertThatThrownBy(check::afterBatch).hasMessageContaining("had moved");
     }
 
     private static Entry entry(long zxid, Command command) {

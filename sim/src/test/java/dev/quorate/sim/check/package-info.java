@@ -1,3 +1,3 @@
-/** Tests of what must hold at every moment of a run. */
+/** Tests of the invariant checkers. */
 @org.jspecify.annotations.NullMarked
 package dev.quorate.sim.check;

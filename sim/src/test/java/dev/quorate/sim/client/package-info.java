@@ -1,3 +1,3 @@
-/** Tests of what is made of a history and of the ensemble's log. */
+/** Tests of matching a client history against the committed log. */
 @org.jspecify.annotations.NullMarked
 package dev.quorate.sim.client;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.ensemble.storage.io.DiskFile;
-import dev.quorate.sim.kernel.Dice;
+import dev.quorate.sim.kernel.SimRandom;
 import dev.quorate.sim.kernel.Scheduler;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -20,14 +20,14 @@ class SimDiskTest {
     private final Scheduler scheduler = new Scheduler();
 
     private SimDisk disk(long seed) {
-        SimDisk disk = new SimDisk(scheduler, new Dice(seed), OPTIONS);
+        SimDisk disk = new SimDisk(scheduler, new SimRandom(seed), OPTIONS);
         disk.createDirs("data");
         pass(disk);
         return disk;
     }
 
     @Test
-    void whatWasForcedSurvivesAPowerLoss() throws IOException {
+    void syncedDataSurvivesAPowerLoss() throws IOException {
         for (int seed = 0; seed < 50; seed++) {
             SimDisk disk = disk(seed);
             DiskFile file = disk.create("data/a");
@@ -42,36 +42,36 @@ class SimDiskTest {
     }
 
     @Test
-    void aDiskIsWholeUntilItIsDamagedAndAgainWhenTheDamageIsOverwritten() throws IOException {
+    void diskIsIntactAgainOnceTheDamageIsDurablyOverwritten() throws IOException {
         SimDisk disk = disk(1);
         DiskFile file = disk.create("data/a");
         file.write(filled(1, 600), 0);
         file.force();
         disk.syncDir("data");
         pass(disk);
-        assertThat(disk.isWhole()).isTrue();
-        Damage.flip(disk, new Dice(1));
-        assertThat(disk.isWhole()).isFalse();
+        assertThat(disk.isIntact()).isTrue();
+        FileCorruption.flip(disk, new SimRandom(1));
+        assertThat(disk.isIntact()).isFalse();
         assertThat(content(disk, "data/a")).isNotEqualTo(filled(1, 600).array());
         file.write(filled(1, 600), 0);
         disk.losePower();
-        assertThat(disk.isWhole()).as("it was not written over for good").isFalse();
+        assertThat(disk.isIntact()).as("the overwrite was not durable").isFalse();
         file = disk.open("data/a");
         file.write(filled(1, 600), 0);
         file.force();
-        assertThat(disk.isWhole()).isTrue();
+        assertThat(disk.isIntact()).isTrue();
         assertThat(content(disk, "data/a")).containsOnly(1);
-        Damage.lose(disk, new Dice(1));
+        FileCorruption.lose(disk, new SimRandom(1));
         assertThat(disk.list("data")).isEmpty();
-        disk.troubles().foundAgain();
-        assertThat(disk.isWhole()).as("nobody has looked yet").isFalse();
-        disk.troubles().readAll();
-        disk.troubles().foundAgain();
-        assertThat(disk.isWhole()).isTrue();
+        disk.faults().onInSync();
+        assertThat(disk.isIntact()).as("no process has recovered from the disk yet").isFalse();
+        disk.faults().onRecovered();
+        disk.faults().onInSync();
+        assertThat(disk.isIntact()).isTrue();
     }
 
     @Test
-    void theEndOfTheNewestLogIsLost() throws IOException {
+    void onlyTheNewestSegmentLosesItsTail() throws IOException {
         SimDisk disk = disk(1);
         for (String name : List.of("log-1", "log-2")) {
             DiskFile file = disk.create("data/" + name);
@@ -80,7 +80,7 @@ class SimDiskTest {
         }
         disk.syncDir("data");
         pass(disk);
-        Damage.cutEnd(disk, new Dice(1));
+        FileCorruption.zeroLogTail(disk, new SimRandom(1));
         assertThat(content(disk, "data/log-1")).isEqualTo(filled(1, 8 * Inode.SECTOR_BYTES).array());
         byte[] cut = content(disk, "data/log-2");
         int end = cut.length;
@@ -89,30 +89,30 @@ class SimDiskTest {
         }
         assertThat(end).isBetween(Inode.SECTOR_BYTES, 8 * Inode.SECTOR_BYTES - 1);
         assertThat(Arrays.copyOf(cut, end)).containsOnly(1);
-        assertThat(disk.isWhole()).isFalse();
+        assertThat(disk.isIntact()).isFalse();
     }
 
     @Test
-    void aDiskRefusesForAWhile() throws IOException {
+    void operationsFailDuringATransientFault() throws IOException {
         SimDisk disk = disk(1);
         DiskFile file = disk.create("data/a");
         file.write(filled(1, 512), 0);
         file.force();
         pass(disk);
         long until = scheduler.nowNs() + 1_000_000_000;
-        disk.troubles().fullUntil(until);
-        disk.troubles().unreadableUntil(until);
-        disk.troubles().forceFailsUntil(until);
+        disk.faults().fullUntil(until);
+        disk.faults().unreadableUntil(until);
+        disk.faults().forceFailsUntil(until);
         assertThatThrownBy(() -> file.write(filled(2, 512), 512)).hasMessageContaining("No space");
         assertThatThrownBy(() -> file.read(ByteBuffer.allocate(1), 0)).hasMessageContaining("Input/output");
         file.write(filled(2, 512), 0);
         assertThatThrownBy(file::force).hasMessageContaining("Input/output");
         scheduler.runUntil(until);
-        assertThat(content(disk, "data/a")).as("what could not be made durable is dropped").containsOnly(1);
+        assertThat(content(disk, "data/a")).as("data of a failed fsync is dropped").containsOnly(1);
     }
 
     @Test
-    void whatWasNotForcedMayComeBackOldNewZeroOrGarbage() throws IOException {
+    void unsyncedSectorIsOldNewZeroOrGarbageAfterAPowerLoss() throws IOException {
         Set<String> seen = new HashSet<>();
         for (int seed = 0; seed < 200; seed++) {
             SimDisk disk = disk(seed);
@@ -132,7 +132,7 @@ class SimDiskTest {
     }
 
     @Test
-    void aForceIsWorthNothingBeforeItReturned() throws IOException {
+    void fsyncGuaranteesNothingUntilItReturns() throws IOException {
         Set<Boolean> survived = new HashSet<>();
         for (int seed = 0; seed < 50; seed++) {
             SimDisk disk = disk(seed);
@@ -152,19 +152,19 @@ class SimDiskTest {
     }
 
     @Test
-    void aKilledProcessLosesOnlyWhatItHadNotDone() throws IOException {
+    void killLosesOnlyLaterOperations() throws IOException {
         SimDisk disk = disk(1);
         DiskFile file = disk.create("data/a");
         file.write(filled(1, 512), 0);
         pass(disk);
         file.force();
         file.write(filled(2, 512), 0);
-        disk.processEnded();
+        disk.onProcessExit();
         assertThat(content(disk, "data/a")).containsOnly(1);
     }
 
     @Test
-    void namesAreDurableOnlyAfterTheirDirectoryWasSynced() throws IOException {
+    void directoryChangesAreDurableOnlyAfterASync() throws IOException {
         Set<String> seen = new HashSet<>();
         for (int seed = 0; seed < 200; seed++) {
             SimDisk disk = disk(seed);
@@ -182,7 +182,7 @@ class SimDiskTest {
     }
 
     @Test
-    void aDirectoryIsDeletedForGoodOnlyWhenTheOneAboveWasSynced() throws IOException {
+    void directoryDeletionIsDurableOnlyAfterTheParentIsSynced() throws IOException {
         Set<Integer> seen = new HashSet<>();
         for (int seed = 0; seed < 20; seed++) {
             SimDisk disk = disk(seed);
@@ -196,8 +196,8 @@ class SimDiskTest {
             pass(disk);
             disk.delete("data/sub");
             disk.syncDir("data");
-            disk.processEnded();
-            assertThat(disk.list("data")).as("the process ended before it deleted").containsExactly("sub");
+            disk.onProcessExit();
+            assertThat(disk.list("data")).as("the process was killed before the deletion").containsExactly("sub");
             disk.delete("data/sub");
             disk.syncDir("data");
             pass(disk);
@@ -208,15 +208,15 @@ class SimDiskTest {
     }
 
     @Test
-    void aLockEndsWithTheProcess() throws IOException {
+    void lockIsReleasedWhenTheProcessExits() throws IOException {
         SimDisk disk = disk(1);
         assertThat(disk.lock("data/lock")).isNotNull();
         assertThat(disk.lock("data/lock")).isNull();
-        disk.processEnded();
+        disk.onProcessExit();
         assertThat(disk.lock("data/lock")).isNotNull();
     }
 
-    /** Lets the time pass that the operations so far have taken. */
+    /** Advances virtual time past the operations so far. */
     private void pass(SimDisk disk) {
         scheduler.runUntil(scheduler.nowNs() + disk.takeBusyNs());
     }

@@ -10,15 +10,14 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/** Good histories pass, and each kind of bad one is refused. */
 class HistoryCheckerTest {
     private static final long ONE = 0x101;
     private static final long TWO = 0x102;
-    private static final Grant ALL_FOR_ONE = new Grant("u1", Grant.ALL);
+    private static final AclEntry ALL_FOR_ONE = new AclEntry("u1", AclEntry.ALL);
 
     private final List<Op> ops = new ArrayList<>();
-    private final List<Fired> fired = new ArrayList<>();
-    private final List<Watching> watching = new ArrayList<>();
+    private final List<FiredWatch> fired = new ArrayList<>();
+    private final List<WatchRegistration> watching = new ArrayList<>();
     private final Map<Long, String> users = Map.of(ONE, "u1", TWO, "u2");
     private long order;
 
@@ -39,22 +38,22 @@ class HistoryCheckerTest {
     void refusesALostWrite() {
         done(ONE, 0, 1, 10, create("/a", "v0"), new Result.Created("/a"));
         failed(TWO, 2, 3, 11, new Call.GetData("/a", false), Errors.NO_NODE);
-        refused("the model at 0xb answers");
+        refused("The model at 0xb answers");
     }
 
     @Test
-    void refusesAWriteThatDidNotSeeTheOneBefore() {
+    void refusesAWriteThatIgnoresThePreviousOne() {
         done(ONE, 0, 1, 10, create("/a", "v0"), new Result.Created("/a"));
         done(ONE, 2, 3, 11, set("/a", "v1", 0), new Result.Stated(new NodeStat(10, 11, 1, 0, 0)));
         done(TWO, 2, 4, 12, set("/a", "v2", 0), new Result.Stated(new NodeStat(10, 12, 1, 0, 0)));
-        refused("the model answers error -103");
+        refused("The model answers error -103");
     }
 
     @Test
-    void refusesOrderAgainstRealTime() {
+    void refusesAViolationOfRealTimeOrder() {
         done(ONE, 0, 1, 11, create("/a", "v0"), new Result.Created("/a"));
         done(TWO, 2, 3, 10, create("/b", "v0b"), new Result.Created("/b"));
-        refused("before what was answered before it was sent");
+        refused("before an operation that completed before it was sent");
     }
 
     @Test
@@ -65,23 +64,23 @@ class HistoryCheckerTest {
     }
 
     @Test
-    void refusesAFallingSession() {
+    void refusesADecreasingZxidInASession() {
         done(ONE, 0, 1, 10, create("/a", "v0"), new Result.Created("/a"));
         failed(ONE, 2, 3, 9, new Call.GetData("/b", false), Errors.NO_NODE);
-        refused("the zxid of a session fell");
+        refused("The zxid of a session decreased");
     }
 
     @Test
-    void acceptsAReadFromThePastButNotAfterSync() {
+    void acceptsAStaleReadButNotAfterSync() {
         done(ONE, 0, 1, 10, create("/a", "v0"), new Result.Created("/a"));
         failed(TWO, 2, 3, 9, new Call.GetData("/a", false), Errors.NO_NODE);
         accepted();
         done(TWO, 4, 5, 9, new Call.Sync("/a"), Result.NONE);
-        refused("a sync was answered from the past");
+        refused("A sync returned a stale zxid");
     }
 
     @Test
-    void anUnknownWriteMayHaveTakenPlaceOrNot() {
+    void unknownWriteMayOrMayNotTakeEffect() {
         done(ONE, 0, 1, 10, create("/a", "v0"), new Result.Created("/a"));
         unknown(ONE, 2, new Call.Delete("/a", -1));
         done(TWO, 3, 4, 10, new Call.GetData("/a", false), data("v0", 10, 10, 0));
@@ -91,44 +90,44 @@ class HistoryCheckerTest {
     }
 
     @Test
-    void anUnknownWriteTakesPlaceOnlyOnce() {
+    void unknownWriteTakesEffectAtMostOnce() {
         done(ONE, 0, 1, 10, create("/a", "v0"), new Result.Created("/a"));
         unknown(ONE, 2, new Call.Delete("/a", -1));
         done(TWO, 3, 4, 15, create("/a", "v1"), new Result.Created("/a"));
         failed(TWO, 5, 6, 19, set("/a", "v2", -1), Errors.NO_NODE);
-        refused("the model answers error 0");
+        refused("The model answers error 0");
     }
 
     @Test
-    void anUnknownWriteNeedsAZxidOfItsOwn() {
+    void unknownWriteNeedsAFreeZxid() {
         done(ONE, 0, 1, 10, create("/a", "v0"), new Result.Created("/a"));
         unknown(ONE, 2, new Call.Delete("/a", -1));
         failed(TWO, 5, 6, 11, set("/a", "v2", -1), Errors.NO_NODE);
-        refused("the model answers error 0");
+        refused("The model answers error 0");
     }
 
     @Test
-    void anUnknownWriteComesBeforeTheNextOfItsSession() {
+    void unknownWritePrecedesTheNextWriteOfItsSession() {
         done(ONE, 0, 1, 10, create("/a", "v0"), new Result.Created("/a"));
         unknown(ONE, 2, new Call.Delete("/a", -1));
         done(ONE, 3, 4, 12, create("/b", "v1"), new Result.Created("/b"));
         done(TWO, 5, 6, 12, new Call.GetData("/a", false), data("v0", 10, 10, 0));
         failed(TWO, 7, 8, 14, new Call.GetData("/a", false), Errors.NO_NODE);
-        refused("the model at 0xe answers");
+        refused("The model at 0xe answers");
     }
 
     @Test
-    void anUnknownWriteComesBeforeTheSessionIsAnsweredAgain() {
+    void unknownWritePrecedesTheNextReplyToItsSession() {
         done(ONE, 0, 1, 10, create("/a", "v0"), new Result.Created("/a"));
         unknown(ONE, 2, new Call.Delete("/a", -1));
         done(ONE, 3, 4, 12, new Call.GetData("/a", false), data("v0", 10, 10, 0));
         failed(TWO, 7, 8, 14, new Call.GetData("/a", false), Errors.NO_NODE);
-        refused("the model at 0xe answers");
+        refused("The model at 0xe answers");
     }
 
-    /** Its own zxid is 12; the last gap, between 12 and 13, comes too late for it. */
+    /** The write has zxid 12. The last gap, between 12 and 13, is too late for it. */
     @Test
-    void anUnknownWriteIsLookedForBeforeReadsThatSawItsZxid() {
+    void unknownWriteCanPrecedeReadsAtItsZxid() {
         done(ONE, 0, 1, 10, create("/a", "v0"), new Result.Created("/a"));
         done(TWO, 2, 3, 11, create("/b", "v0b"), new Result.Created("/b"));
         unknown(ONE, 4, new Call.Delete("/a", -1));
@@ -138,9 +137,9 @@ class HistoryCheckerTest {
         accepted();
     }
 
-    /** Each version that is answered needs one more write, and most of those that could be it don't fit. */
+    /** Each answered version requires one more write, and most candidates do not match. */
     @Test
-    void findsTheFewOfManyUnknownWritesThatTookPlace() {
+    void findsTheFewUnknownWritesThatTookEffect() {
         done(ONE, 0, 1, 10, create("/a", "v0"), new Result.Created("/a"));
         int rounds = 12;
         for (int i = 0; i < rounds; i++) {
@@ -156,13 +155,13 @@ class HistoryCheckerTest {
     }
 
     @Test
-    void aReadTellsWhereAnUnknownWriteTookPlace() {
+    void readFixesThePositionOfAnUnknownWrite() {
         done(ONE, 0, 1, 10, create("/a", "v0"), new Result.Created("/a"));
         unknown(ONE, 2, set("/a", "v1", -1));
         done(TWO, 5, 6, 13, new Call.GetData("/a", false), data("v1", 10, 12, 1));
         accepted();
         done(TWO, 7, 8, 14, set("/a", "v2", 0), new Result.Stated(new NodeStat(10, 14, 1, 0, 0)));
-        refused("the model answers error -103");
+        refused("The model answers error -103");
     }
 
     @Test
@@ -176,13 +175,13 @@ class HistoryCheckerTest {
     }
 
     @Test
-    void ephemeralsMayGoOnlyWithTheirSession() {
+    void ephemeralsDisappearOnlyWithTheirSession() {
         done(ONE, 0, 1, 10, new Call.Create("/e", "v0", true, false), new Result.Created("/e"));
         done(ONE, 2, 3, 11, create("/a", "v1"), new Result.Created("/a"));
         failed(TWO, 4, 5, 13, new Call.GetData("/e", false), Errors.NO_NODE);
         accepted();
         done(ONE, 6, 7, 20, create("/b", "v2"), new Result.Created("/b"));
-        refused("the model at 0xd answers");
+        refused("The model at 0xd answers");
     }
 
     @Test
@@ -190,136 +189,136 @@ class HistoryCheckerTest {
         done(ONE, 0, 1, 10, create("/a", "v1"), new Result.Created("/a"));
         done(ONE, 2, 3, 11, new Call.CloseSession(), Result.NONE);
         done(ONE, 4, 5, 12, create("/b", "v2"), new Result.Created("/b"));
-        refused("the session was closed before");
+        refused("The session was already closed");
     }
 
     @Test
-    void refusesASequenceNumberThatCameTwice() {
+    void refusesADuplicateSequenceNumber() {
         done(ONE, 0, 1, 10, seq("/q-", "a"), new Result.Created("/q-0000000000"));
         done(TWO, 0, 2, 11, seq("/q-", "b"), new Result.Created("/q-0000000000"));
-        refused("the model answers Created[path=/q-0000000001]");
+        refused("The model answers Created[path=/q-0000000001]");
     }
 
     @Test
-    void aWatchFiresBeforeAReplyThatShowsTheChange() {
+    void watchFiresBeforeAReplyThatShowsTheChange() {
         done(ONE, 0, 1, 10, create("/a", "v0"), new Result.Created("/a"));
         done(TWO, 2, 3, 10, new Call.GetData("/a", true), data("v0", 10, 10, 0));
         done(ONE, 4, 5, 11, set("/a", "v1", 0), new Result.Stated(new NodeStat(10, 11, 1, 0, 0)));
-        fired.add(new Fired(TWO, order++, "/a", Fired.Kind.NODE, -1));
+        fired.add(new FiredWatch(TWO, order++, "/a", FiredWatch.Kind.NODE, -1));
         done(TWO, 6, 7, 11, new Call.GetData("/a", false), data("v1", 10, 11, 1));
         accepted();
         fired.clear();
-        refused("the watch on /a set at 0xa had not fired for the change at 0xb");
+        refused("The watch on /a set at 0xa had not fired for the change at 0xb");
     }
 
     @Test
-    void aWatchFiresOnce() {
+    void watchFiresOnce() {
         done(ONE, 0, 1, 10, create("/a", "v0"), new Result.Created("/a"));
         done(TWO, 2, 3, 10, new Call.GetData("/a", true), data("v0", 10, 10, 0));
         done(ONE, 4, 5, 11, set("/a", "v1", 0), new Result.Stated(new NodeStat(10, 11, 1, 0, 0)));
-        fired.add(new Fired(TWO, order++, "/a", Fired.Kind.NODE, 11));
+        fired.add(new FiredWatch(TWO, order++, "/a", FiredWatch.Kind.NODE, 11));
         HistoryChecker.check(ops, fired, watching, new TreeMap<>(), users);
         done(ONE, 6, 7, 12, set("/a", "v2", 1), new Result.Stated(new NodeStat(10, 12, 2, 0, 0)));
-        fired.add(new Fired(TWO, order++, "/a", Fired.Kind.NODE, 12));
+        fired.add(new FiredWatch(TWO, order++, "/a", FiredWatch.Kind.NODE, 12));
         assertThatThrownBy(() -> HistoryChecker.check(ops, fired, watching, new TreeMap<>(), users))
-                .isInstanceOf(Violation.class).hasMessageContaining("no watch was set any more");
+                .isInstanceOf(HistoryViolation.class).hasMessageContaining("A watch fired that was not set");
     }
 
     @Test
-    void aPersistentWatchFiresForEveryChangeWhileItsConnectionLasts() {
+    void persistentWatchFiresForEveryChangeWhileConnected() {
         done(ONE, 0, 1, 10, create("/a", "v0"), new Result.Created("/a"));
         done(TWO, 2, 3, 10, new Call.Watch("/a", false), Result.NONE);
         done(TWO, 2, 3, 10, new Call.Watch("/", true), Result.NONE);
         done(ONE, 4, 5, 11, set("/a", "v1", 0), new Result.Stated(new NodeStat(10, 11, 1, 0, 0)));
         done(ONE, 6, 7, 12, create("/a/b", "v2"), new Result.Created("/a/b"));
-        fired.add(new Fired(TWO, order++, "/a", Fired.Kind.NODE, 11));
-        fired.add(new Fired(TWO, order++, "/a/b", Fired.Kind.NODE, 12));
-        fired.add(new Fired(TWO, order++, "/a", Fired.Kind.CHILDREN, 12));
+        fired.add(new FiredWatch(TWO, order++, "/a", FiredWatch.Kind.NODE, 11));
+        fired.add(new FiredWatch(TWO, order++, "/a/b", FiredWatch.Kind.NODE, 12));
+        fired.add(new FiredWatch(TWO, order++, "/a", FiredWatch.Kind.CHILDREN, 12));
         done(TWO, 7, 8, 12, new Call.Sync("/"), Result.NONE);
-        watching.add(new Watching(TWO, order++, Watching.GONE));
+        watching.add(new WatchRegistration(TWO, order++, WatchRegistration.GONE));
         done(ONE, 8, 9, 13, set("/a", "v3", 1), new Result.Stated(new NodeStat(10, 13, 2, 0, 1)));
-        watching.add(new Watching(TWO, order++, 13));
+        watching.add(new WatchRegistration(TWO, order++, 13));
         done(TWO, 10, 11, 13, new Call.Sync("/"), Result.NONE);
         HistoryChecker.check(ops, fired, watching, new TreeMap<>(), users);
         for (int i = 0; i < fired.size(); i++) {
-            List<Fired> fewer = new ArrayList<>(fired);
+            List<FiredWatch> fewer = new ArrayList<>(fired);
             fewer.remove(i);
             assertThatThrownBy(() -> HistoryChecker.check(ops, fewer, watching, new TreeMap<>(), users))
-                    .isInstanceOf(Violation.class).hasMessageContaining("a persistent watch had not fired");
+                    .isInstanceOf(HistoryViolation.class).hasMessageContaining("A persistent watch had not fired");
         }
-        fired.add(new Fired(TWO, order++, "/a", Fired.Kind.NODE, 12));
+        fired.add(new FiredWatch(TWO, order++, "/a", FiredWatch.Kind.NODE, 12));
         assertThatThrownBy(() -> HistoryChecker.check(ops, fired, watching, new TreeMap<>(), users))
-                .isInstanceOf(Violation.class).hasMessageContaining("of no change");
+                .isInstanceOf(HistoryViolation.class).hasMessageContaining("matches no change");
     }
 
     @Test
-    void aRequestIsDecidedByTheListAtItsZxid() {
-        onlyForOne();
+    void requestIsAuthorizedByTheAclAtItsZxid() {
+        restrictToFirstUser();
         done(TWO, 4, 5, 10, new Call.GetData("/a", false), data("v0", 10, 10, 0));
         failed(TWO, 6, 7, 11, new Call.GetData("/a", false), Errors.NO_AUTH);
         failed(TWO, 8, 9, 12, set("/a", "v1", -1), Errors.NO_AUTH);
-        failed(TWO, 10, 11, 13, new Call.SetAcl("/a", Grant.OPEN), Errors.NO_AUTH);
-        done(ONE, 10, 11, 14, new Call.SetAcl("/a", List.of(new Grant(Grant.ANYONE, Grant.WRITE), ALL_FOR_ONE)),
+        failed(TWO, 10, 11, 13, new Call.SetAcl("/a", AclEntry.OPEN), Errors.NO_AUTH);
+        done(ONE, 10, 11, 14, new Call.SetAcl("/a", List.of(new AclEntry(AclEntry.ANYONE, AclEntry.WRITE), ALL_FOR_ONE)),
                 new Result.Stated(new NodeStat(10, 10, 0, 0, 0)));
         done(TWO, 12, 13, 15, set("/a", "v2", -1), new Result.Stated(new NodeStat(10, 15, 1, 0, 0)));
         done(TWO, 14, 15, 16, new Call.Delete("/a", -1), Result.NONE);
         done(TWO, 16, 17, 17, create("/a", "v3"), new Result.Created("/a"));
         done(TWO, 18, 19, 17, new Call.GetData("/a", false), data("v3", 17, 17, 0));
-        acceptedOfUsers();
+        acceptedWithAcls();
     }
 
     @Test
-    void refusesWhatSomebodyMayNotDo() {
-        onlyForOne();
+    void refusesRepliesThatContradictTheAcl() {
+        restrictToFirstUser();
         int common = ops.size();
         done(TWO, 4, 5, 11, new Call.GetData("/a", false), data("v0", 10, 10, 0));
-        refusedOfUsers("the session may not read this");
+        refusedWithAcls("The session may not read this");
         ops.subList(common, ops.size()).clear();
         done(TWO, 4, 5, 12, set("/a", "v1", -1), new Result.Stated(new NodeStat(10, 12, 1, 0, 0)));
-        refusedOfUsers("the model answers error -102");
+        refusedWithAcls("The model answers error -102");
         ops.subList(common, ops.size()).clear();
         failed(TWO, 4, 5, 10, new Call.GetData("/a", false), Errors.NO_AUTH);
-        refusedOfUsers("the model at 0xa answers");
+        refusedWithAcls("The model at 0xa answers");
         ops.subList(common, ops.size()).clear();
         failed(ONE, 4, 5, 12, set("/a", "v1", -1), Errors.NO_AUTH);
-        refusedOfUsers("the model answers error 0");
+        refusedWithAcls("The model answers error 0");
     }
 
     @Test
-    void nobodyHearsOfWhatHeMayNotRead() {
+    void sessionGetsNoEventsForUnreadableZnodes() {
         done(TWO, 0, 0, 9, new Call.Watch("/a", false), Result.NONE);
-        onlyForOne();
-        fired.add(new Fired(TWO, order++, "/a", Fired.Kind.NODE, 10));
+        restrictToFirstUser();
+        fired.add(new FiredWatch(TWO, order++, "/a", FiredWatch.Kind.NODE, 10));
         done(ONE, 4, 5, 12, set("/a", "v1", -1), new Result.Stated(new NodeStat(10, 12, 1, 0, 0)));
         done(ONE, 6, 7, 13, new Call.Delete("/a", -1), Result.NONE);
         done(TWO, 8, 9, 13, new Call.Sync("/"), Result.NONE);
-        acceptedOfUsers();
-        for (Fired.Kind kind : List.of(Fired.Kind.NODE, Fired.Kind.DELETED)) {
-            fired.add(new Fired(TWO, order++, "/a", kind, kind == Fired.Kind.NODE ? 12 : 13));
-            refusedOfUsers("an event of what the session may not read");
+        acceptedWithAcls();
+        for (FiredWatch.Kind kind : List.of(FiredWatch.Kind.NODE, FiredWatch.Kind.DELETED)) {
+            fired.add(new FiredWatch(TWO, order++, "/a", kind, kind == FiredWatch.Kind.NODE ? 12 : 13));
+            refusedWithAcls("A session received an event for a znode that it may not read");
             fired.removeLast();
         }
         fired.clear();
-        refusedOfUsers("a persistent watch had not fired");
+        refusedWithAcls("A persistent watch had not fired");
     }
 
     @Test
-    void aWatchOnWhatSomebodyMayNotReadAnyMoreNeedNotFire() {
+    void watchNeedNotFireAfterReadPermissionIsRevoked() {
         done(ONE, 0, 1, 10, create("/a", "v0"), new Result.Created("/a"));
         done(TWO, 2, 2, 10, new Call.GetData("/a", true), data("v0", 10, 10, 0));
         done(ONE, 3, 4, 12, set("/a", "v1", -1), new Result.Stated(new NodeStat(10, 12, 1, 0, 0)));
         done(TWO, 5, 6, 12, new Call.Sync("/"), Result.NONE);
-        refusedOfUsers("had not fired for the change at 0xc");
+        refusedWithAcls("had not fired for the change at 0xc");
         done(ONE, 2, 2, 11, new Call.SetAcl("/a", List.of(ALL_FOR_ONE)),
                 new Result.Stated(new NodeStat(10, 10, 0, 0, 0)));
-        // The session's writes stand in the order of their zxids.
+        // Restore zxid order among the session's writes.
         ops.add(2, ops.removeLast());
         ops.replaceAll(op -> new Op(op.session(), ops.indexOf(op), op.invokedNs(), op.call(), op.done()));
-        acceptedOfUsers();
+        acceptedWithAcls();
     }
 
     @Test
-    void whoMissedTheEndOfAZnodeMayHearTwiceOfTheNext() {
+    void missedDeletionAllowsTwoEventsForTheNextCreation() {
         done(ONE, 0, 1, 10, create("/a", "v0"), new Result.Created("/a"));
         done(TWO, 2, 2, 10, new Call.GetData("/a", true), data("v0", 10, 10, 0));
         done(ONE, 3, 4, 11, new Call.SetAcl("/a", List.of(ALL_FOR_ONE)),
@@ -327,29 +326,29 @@ class HistoryCheckerTest {
         done(ONE, 5, 6, 12, new Call.Delete("/a", -1), Result.NONE);
         failed(TWO, 7, 8, 12, new Call.Exists("/a", true), Errors.NO_NODE);
         done(ONE, 9, 10, 13, create("/a", "v1"), new Result.Created("/a"));
-        fired.add(new Fired(TWO, order++, "/a", Fired.Kind.NODE, -1));
-        fired.add(new Fired(TWO, order++, "/a", Fired.Kind.NODE, -1));
-        acceptedOfUsers();
-        fired.add(new Fired(TWO, order++, "/a", Fired.Kind.NODE, -1));
-        refusedOfUsers("no watch was set any more");
+        fired.add(new FiredWatch(TWO, order++, "/a", FiredWatch.Kind.NODE, -1));
+        fired.add(new FiredWatch(TWO, order++, "/a", FiredWatch.Kind.NODE, -1));
+        acceptedWithAcls();
+        fired.add(new FiredWatch(TWO, order++, "/a", FiredWatch.Kind.NODE, -1));
+        refusedWithAcls("A watch fired that was not set");
     }
 
-    private void onlyForOne() {
+    private void restrictToFirstUser() {
         done(ONE, 0, 1, 10, create("/a", "v0"), new Result.Created("/a"));
         done(ONE, 2, 3, 11, new Call.SetAcl("/a", List.of(ALL_FOR_ONE)),
                 new Result.Stated(new NodeStat(10, 10, 0, 0, 0)));
     }
 
-    private void acceptedOfUsers() {
+    private void acceptedWithAcls() {
         HistoryChecker.check(ops, fired, watching, new TreeMap<>(), users);
     }
 
-    private void refusedOfUsers(String why) {
-        assertThatThrownBy(this::acceptedOfUsers).isInstanceOf(Violation.class).hasMessageContaining(why);
+    private void refusedWithAcls(String why) {
+        assertThatThrownBy(this::acceptedWithAcls).isInstanceOf(HistoryViolation.class).hasMessageContaining(why);
     }
 
     @Test
-    void unknownWritesOfOtherZnodesDontHideTheOneThatExplains() {
+    void unrelatedUnknownWritesDoNotExhaustTheSearch() {
         done(ONE, 0, 1, 10, create("/r", ""), new Result.Created("/r"));
         for (int i = 0; i < 40; i++) {
             done(ONE, 2, 3, 11 + i, create("/r/" + i, "v" + i), new Result.Created("/r/" + i));
@@ -361,8 +360,8 @@ class HistoryCheckerTest {
         done(TWO, 7, 8, 201, set("/r/9", "z", -1), new Result.Stated(new NodeStat(20, 201, 1, 0, 0)));
         done(TWO, 9, 10, 201, new Call.GetChildren("/r/9", false), new Result.Children(List.of()));
         done(TWO, 11, 12, 202, set("/r/7", "w", 0), new Result.Stated(new NodeStat(18, 202, 3, 0, 0)));
-        assertThatThrownBy(() -> HistoryChecker.check(ops, fired)).isInstanceOf(Violation.class)
-                .hasMessageContaining("the model answers error -103").hasMessageNotContaining("attempts");
+        assertThatThrownBy(() -> HistoryChecker.check(ops, fired)).isInstanceOf(HistoryViolation.class)
+                .hasMessageContaining("The model answers error -103").hasMessageNotContaining("attempts");
     }
 
     private void accepted() {
@@ -370,7 +369,7 @@ class HistoryCheckerTest {
     }
 
     private void refused(String why) {
-        assertThatThrownBy(() -> HistoryChecker.check(ops, fired)).isInstanceOf(Violation.class)
+        assertThatThrownBy(() -> HistoryChecker.check(ops, fired)).isInstanceOf(HistoryViolation.class)
                 .hasMessageContaining(why);
     }
 

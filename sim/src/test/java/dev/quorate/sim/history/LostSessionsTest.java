@@ -11,8 +11,8 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 /**
- * Histories as they come about where all clients are cut off at once: what they had asked took place or not, and their
- * sessions expire, which nobody is told. Each of them can have happened, and the checker finds out how.
+ * Generates valid histories in which all clients are cut off at once. Their last requests may or may not take effect,
+ * and their sessions expire unobserved. The checker must accept each history.
  */
 class LostSessionsTest {
     private static final int SEEDS = 1_000;
@@ -33,7 +33,7 @@ class LostSessionsTest {
     private int values;
 
     @Test
-    void areExplained() {
+    void historiesWithUnobservedExpirationsAreAccepted() {
         for (int seed = 0; seed < SEEDS; seed++) {
             var history = new LostSessionsTest().history(seed);
             assertThatCode(() -> HistoryChecker.check(history, List.of())).as("seed " + seed)
@@ -59,7 +59,7 @@ class LostSessionsTest {
         return ops;
     }
 
-    /** Each client's last call may have taken place; then a new leader ends the sessions, one after the other. */
+    /** Each client's last call may take effect. A new leader then expires the sessions one by one. */
     private void loseAll() {
         for (int client = 0; client < CLIENTS; client++) {
             perform(client, next(client), false);

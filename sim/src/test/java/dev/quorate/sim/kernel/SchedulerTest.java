@@ -11,7 +11,7 @@ class SchedulerTest {
     private final List<String> ran = new ArrayList<>();
 
     @Test
-    void runsInOrderOfTimeThenOfScheduling() {
+    void runsTasksByTimeThenBySubmission() {
         scheduler.after(20, () -> ran.add("c"));
         scheduler.after(10, () -> {
             ran.add("a");
@@ -27,7 +27,7 @@ class SchedulerTest {
     }
 
     @Test
-    void aTraceTellsRunsApart() {
+    void traceHashDistinguishesRuns() {
         Trace one = new Trace(null);
         Trace other = new Trace(null);
         Trace different = new Trace(null);
@@ -41,13 +41,13 @@ class SchedulerTest {
     }
 
     @Test
-    void diceOfOneConcernDoNotShiftThoseOfAnother() {
-        Dice first = new Dice(1);
-        Dice firstNet = first.split();
-        Dice firstDisk = first.split();
-        Dice second = new Dice(1);
-        Dice secondNet = second.split();
-        Dice secondDisk = second.split();
+    void splitRandomStreamsAreIndependent() {
+        SimRandom first = new SimRandom(1);
+        SimRandom firstNet = first.split();
+        SimRandom firstDisk = first.split();
+        SimRandom second = new SimRandom(1);
+        SimRandom secondNet = second.split();
+        SimRandom secondDisk = second.split();
         firstNet.nextLong();
         assertThat(firstDisk.nextLong()).isEqualTo(secondDisk.nextLong());
         assertThat(firstNet.nextLong()).isNotEqualTo(secondNet.nextLong());

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.ensemble.member.port.Transport;
 import dev.quorate.ensemble.zab.Message;
 import dev.quorate.ensemble.zab.PeerInfo;
-import dev.quorate.sim.kernel.Dice;
+import dev.quorate.sim.kernel.SimRandom;
 import dev.quorate.sim.kernel.Scheduler;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,11 +16,11 @@ class SimNetworkTest {
     private static final long SECOND_NS = 1_000_000_000L;
 
     private final Scheduler scheduler = new Scheduler();
-    private final SimNetwork network = new SimNetwork(scheduler, new Dice(5),
+    private final SimNetwork network = new SimNetwork(scheduler, new SimRandom(5),
             new NetworkOptions(100_000, 1_000_000, 50_000_000), 2);
 
-    /** A process that writes down what it hears. */
-    private final class Node implements Host, Transport.Listener {
+    /** A host that records its transport callbacks. */
+    private final class Node implements NetworkHost, Transport.Listener {
         final int id;
         final Transport transport;
         final List<Long> received = new ArrayList<>();
@@ -54,12 +54,12 @@ class SimNetworkTest {
         }
 
         @Override
-        public boolean running() {
+        public boolean isRunning() {
             return true;
         }
 
         @Override
-        public boolean accepting() {
+        public boolean isAccepting() {
             return true;
         }
 
@@ -100,7 +100,7 @@ class SimNetworkTest {
     }
 
     @Test
-    void whoKnowsOfTheOtherCallsAndBothTellWhereMembersAre() {
+    void eitherSideCanDialAndBothExchangeDirectories() {
         Node one = new Node(1, List.of());
         Node two = new Node(2, List.of());
         scheduler.runUntil(SECOND_NS);
@@ -131,7 +131,7 @@ class SimNetworkTest {
     }
 
     @Test
-    void aCutHoldsBackOneDirectionOnlyUntilItHeals() {
+    void partitionHoldsOneDirectionUntilItHeals() {
         Node one = new Node(1);
         Node two = new Node(2);
         scheduler.runUntil(SECOND_NS);
@@ -147,7 +147,7 @@ class SimNetworkTest {
     }
 
     @Test
-    void aResetLosesASuffixAndTheLinkIsMadeAgain() {
+    void resetLosesASuffixAndReconnects() {
         Node one = new Node(1);
         Node two = new Node(2);
         boolean lost = false;
@@ -167,24 +167,24 @@ class SimNetworkTest {
     }
 
     @Test
-    void aCrashedPeerIsHeardOfOrNot() {
+    void killClosesTheLinkButPowerLossLeavesItHalfOpen() {
         Node one = new Node(1);
         new Node(2);
         scheduler.runUntil(SECOND_NS);
         network.detach(2, true);
         scheduler.runUntil(10 * SECOND_NS);
-        assertThat(one.downs).as("its machine is gone: nobody says so").isZero();
+        assertThat(one.downs).as("a power loss does not close the link").isZero();
         new Node(2);
         scheduler.runUntil(11 * SECOND_NS);
         assertThat(one.ups).isEqualTo(2);
         assertThat(one.downs).as("the half-open link is replaced").isEqualTo(1);
         network.detach(2, false);
         scheduler.runUntil(12 * SECOND_NS);
-        assertThat(one.downs).as("its system closed the connection").isEqualTo(2);
+        assertThat(one.downs).as("the operating system closed the connection").isEqualTo(2);
     }
 
     @Test
-    void aDisconnectIsHeardOnBothSides() {
+    void disconnectIsReportedOnBothSides() {
         Node one = new Node(1);
         Node two = new Node(2);
         scheduler.runUntil(SECOND_NS);

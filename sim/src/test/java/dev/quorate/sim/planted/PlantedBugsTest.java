@@ -70,12 +70,12 @@ class PlantedBugsTest {
     void failingSeedIsShrunkToACommandThatReproducesIt(@TempDir Path folder) throws IOException {
         var server = new PlantedServer("read-before-own-write", folder);
         String printed = server.simulate("--seeds", "1", "--seconds", "60");
-        assertThat(printed).contains("seed 1 as it was drawn: ").contains("came before answer");
+        assertThat(printed).contains("seed 1 before shrinking: ").contains("came before reply");
         Matcher replay = REPLAY.matcher(printed);
         assertThat(replay.find()).isTrue();
         assertThat(Integer.parseInt(replay.group(1))).isLessThan(60);
         assertThat(replay.group(2)).contains("--without");
         String again = server.simulate(replay.group().strip().split("\\s+"));
-        assertThat(again).contains("came before answer");
+        assertThat(again).contains("came before reply");
     }
 }

@@ -1,3 +1,3 @@
-/** Bugs that are planted into a copy of the server's sources, to see that the simulator finds them. */
+/** Plants bugs in a copy of the server to check that the simulator finds them. */
 @org.jspecify.annotations.NullMarked
 package dev.quorate.sim.planted;

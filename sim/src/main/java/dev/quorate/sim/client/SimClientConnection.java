@@ -1,0 +1,184 @@
+package dev.quorate.sim.client;
+
+import dev.quorate.ensemble.member.port.ClientConnection;
+import dev.quorate.ensemble.member.port.ClientListener.ClientRequest;
+import dev.quorate.ensemble.tree.model.Request;
+import dev.quorate.ensemble.tree.model.Response;
+import dev.quorate.ensemble.tree.model.WatchEvent;
+import dev.quorate.sim.kernel.SimRandom;
+import dev.quorate.sim.kernel.Scheduler;
+import dev.quorate.sim.member.SimProcess;
+import dev.quorate.sim.member.SimContext;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+/** A client's connection to one process. It delivers in order in both directions, with a random delay per flush. */
+final class SimClientConnection implements ClientConnection {
+    /** Clients ignore the zxid in a ping reply. */
+    static final int PING_XID = -2;
+
+    private static final long DELAY_MIN_NS = 50_000;
+    private static final long DELAY_MEAN_NS = 500_000;
+
+    private final Scheduler scheduler;
+    private final SimRandom random;
+    private final SimContext context;
+    private final SimProcess process;
+    private final Inbound client;
+    private final Set<Integer> writes = new HashSet<>();
+    /** Xids of closeSession requests, which are answered even if the session has moved to another connection. */
+    private final Set<Integer> closeXids = new HashSet<>();
+    private List<Runnable> queued = new ArrayList<>();
+    private long lastToClientNs;
+    private long lastToMemberNs;
+    private long session;
+    private long beganZxid;
+    private boolean closed;
+    private boolean closing;
+
+    /** Receives the member's messages at the client. */
+    interface Inbound {
+        void connected(SimClientConnection connection, int timeoutMs, long sessionId, byte[] password);
+
+        void reply(SimClientConnection connection, int xid, long zxid, Response response);
+
+        void event(SimClientConnection connection, WatchEvent event);
+
+        void closed(SimClientConnection connection);
+    }
+
+    SimClientConnection(SimContext context, SimRandom random, SimProcess process, Inbound client) {
+        this.context = context;
+        this.scheduler = context.scheduler();
+        this.random = random;
+        this.process = process;
+        this.client = client;
+    }
+
+    SimProcess process() {
+        return process;
+    }
+
+    // Client to member.
+
+    void open(long lastZxid, int timeoutMs, long sessionId, byte[] password) {
+        toMember("connect", sessionId,
+                () -> process.clients().onConnect(this, lastZxid, timeoutMs, sessionId, password));
+    }
+
+    void send(int xid, Request request) {
+        boolean ordered = request instanceof Request.Write || request instanceof Request.WriteMulti;
+        if (ordered) {
+            writes.add(xid);
+        }
+        if (request instanceof Request.CloseSession) {
+            closeXids.add(xid);
+        }
+        toMember("request", xid, () -> process.clients().onRequests(this, List.of(new ClientRequest(xid, request))));
+    }
+
+    /** Closes the connection from the client side. Requests in flight may still arrive. */
+    void hangUp() {
+        if (!closed) {
+            closed = true;
+            toMember("hang up", 0, () -> process.clients().onDisconnected(this));
+        }
+    }
+
+    private void toMember(String what, long number, Runnable action) {
+        lastToMemberNs = Math.max(lastToMemberNs, scheduler.nowNs() + delayNs());
+        scheduler.at(lastToMemberNs, () -> process.post(what, number, null, action));
+    }
+
+    // Member to client.
+
+    @Override
+    public String remoteAddress() {
+        return "10.0.0.1";
+    }
+
+    @Override
+    public void sendConnectResponse(int timeoutMs, long sessionId, byte[] password) {
+        session = sessionId;
+        beganZxid = process.status().tree().appliedZxid();
+        queued.add(() -> client.connected(this, timeoutMs, sessionId, password));
+    }
+
+    @Override
+    public void reply(int xid, long zxid, Response response) {
+        if (writes.remove(xid) && CallTranslator.error(response) == 0) {
+            context.invariants().onAcknowledge(process.id(), zxid);
+        }
+        if (xid == PING_XID) {
+            context.sessions().onPing(process.id(), session, scheduler.nowNs());
+        } else {
+            context.invariants().onReply(zxid);
+        }
+        if (!closeXids.contains(xid)) {
+            context.sessions().sent(process.id(), session, beganZxid, zxid);
+        }
+        queued.add(() -> client.reply(this, xid, zxid, response));
+    }
+
+    @Override
+    public void sendWatchEvent(WatchEvent event) {
+        context.sessions().sent(process.id(), session, beganZxid, event.zxid());
+        queued.add(() -> client.event(this, event));
+    }
+
+    @Override
+    public void flush() {
+        if (!queued.isEmpty()) {
+            List<Runnable> batch = queued;
+            queued = new ArrayList<>();
+            lastToClientNs = Math.max(lastToClientNs, scheduler.nowNs() + delayNs());
+            scheduler.at(lastToClientNs, () -> deliver(batch));
+        }
+    }
+
+    private void deliver(List<Runnable> batch) {
+        for (Runnable message : batch) {
+            if (!closed) {
+                message.run();
+            }
+        }
+    }
+
+    @Override
+    public void close() {
+        if (!closing) {
+            closing = true;
+            queued.add(this::breakNow);
+            flush();
+            process.post("client gone", 0, null, () -> process.clients().onDisconnected(this));
+        }
+    }
+
+    boolean closedByMember() {
+        return closing;
+    }
+
+    /** Breaks the connection without a message from either side. */
+    void breakNow() {
+        if (!closed) {
+            closed = true;
+            client.closed(this);
+        }
+    }
+
+    @Override
+    public boolean isFull() {
+        return false; // the client limits its own outstanding requests
+    }
+
+    @Override
+    public void credit(int requests) {
+        // The client limits its own outstanding requests.
+    }
+
+    private long delayNs() {
+        return DELAY_MIN_NS + random.exponential(DELAY_MEAN_NS);
+    }
+}

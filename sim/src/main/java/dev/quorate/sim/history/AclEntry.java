@@ -1,0 +1,27 @@
+package dev.quorate.sim.history;
+
+import java.util.List;
+
+/**
+ * One entry of a znode's ACL.
+ *
+ * @param user the user that it applies to; {@link #ANYONE} for all users
+ * @param perms ZooKeeper's permission bits
+ */
+public record AclEntry(String user, int perms) {
+    public static final String ANYONE = "";
+    public static final int READ = 1;
+    public static final int WRITE = 2;
+    public static final int CREATE = 4;
+    public static final int DELETE = 8;
+    public static final int ADMIN = 16;
+    public static final int ALL = 31;
+
+    /** The initial ACL of a znode, which allows everything. */
+    public static final List<AclEntry> OPEN = List.of(new AclEntry(ANYONE, ALL));
+
+    static boolean allows(List<AclEntry> list, String user, int perm) {
+        return list.stream().anyMatch(
+                grant -> (grant.perms & perm) != 0 && (grant.user.equals(ANYONE) || grant.user.equals(user)));
+    }
+}

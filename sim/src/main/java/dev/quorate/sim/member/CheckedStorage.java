@@ -1,0 +1,266 @@
+package dev.quorate.sim.member;
+
+import dev.quorate.ensemble.member.port.Storage;
+import dev.quorate.ensemble.zab.Entry;
+import dev.quorate.ensemble.zab.Hole;
+import dev.quorate.ensemble.zab.InitialMember;
+import dev.quorate.ensemble.zab.Payload;
+import dev.quorate.ensemble.zab.Recovered;
+import dev.quorate.sim.check.DurabilityLedger;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Wraps a member's storage and records every request and completion in its {@link DurabilityLedger}. */
+final class CheckedStorage implements Storage {
+    private final SimContext context;
+    private final int member;
+    private final Storage storage;
+    private final DurabilityLedger ledger;
+    private final Deque<long[]> epochs = new ArrayDeque<>();
+
+    CheckedStorage(SimContext context, int member, Storage storage) {
+        this.context = context;
+        this.member = member;
+        this.storage = storage;
+        this.ledger = context.invariants().ledger(member);
+    }
+
+    @Override
+    public DiskIdentity identity() {
+        return storage.identity();
+    }
+
+    @Override
+    public void load() {
+        ledger.loading();
+        storage.load();
+    }
+
+    @Override
+    public void append(long generation, List<Entry> entries) {
+        for (Entry entry : entries) {
+            if (ledger.isNew(entry)) {
+                context.sessions().onPropose(member, entry, context.scheduler().nowNs());
+            }
+        }
+        ledger.append(entries);
+        storage.append(generation, entries);
+    }
+
+    @Override
+    public void saveEpochs(long generation, long acceptedEpoch, long currentEpoch) {
+        epochs.add(new long[]{acceptedEpoch, currentEpoch});
+        ledger.saveEpochs(acceptedEpoch, currentEpoch);
+        storage.saveEpochs(generation, acceptedEpoch, currentEpoch);
+    }
+
+    @Override
+    public void truncate(long generation, long zxid) {
+        ledger.truncate(zxid);
+        storage.truncate(generation, zxid);
+    }
+
+    @Override
+    public void fence(long generation) {
+        storage.fence(generation);
+    }
+
+    @Override
+    public void beginLogResync(long generation, long afterZxid) {
+        ledger.beginStaging(afterZxid);
+        storage.beginLogResync(generation, afterZxid);
+    }
+
+    @Override
+    public void fillHole(long generation, List<Entry> entries) {
+        storage.fillHole(generation, entries);
+    }
+
+    @Override
+    public void readRecords(long token, long afterZxid, long toZxid, int maxBytes) {
+        storage.readRecords(token, afterZxid, toZxid, maxBytes);
+    }
+
+    @Override
+    public void saveInitialMembers(String clusterId, List<InitialMember> founding) {
+        storage.saveInitialMembers(clusterId, founding);
+    }
+
+    @Override
+    public void readHistory(long token, long afterZxid, long toZxid, int maxBytes) {
+        storage.readHistory(token, afterZxid, toZxid, maxBytes);
+    }
+
+    @Override
+    public void readSnapshot(long token, long offset, int maxBytes) {
+        storage.readSnapshot(token, offset, maxBytes);
+    }
+
+    @Override
+    public void endRead(long token) {
+        storage.endRead(token);
+    }
+
+    @Override
+    public void beginSnapshot(long zxid, long timeMs) {
+        storage.beginSnapshot(zxid, timeMs);
+    }
+
+    @Override
+    public void writeSnapshot(Payload bytes) {
+        storage.writeSnapshot(bytes);
+    }
+
+    @Override
+    public void endSnapshot() {
+        storage.endSnapshot();
+    }
+
+    @Override
+    public void abandonSnapshot() {
+        storage.abandonSnapshot();
+    }
+
+    @Override
+    public void beginStaging(long zxid) {
+        ledger.beginStaging(zxid);
+        storage.beginStaging(zxid);
+    }
+
+    @Override
+    public void writeStaged(Payload bytes) {
+        storage.writeStaged(bytes);
+    }
+
+    @Override
+    public void endStaging(long generation, long lastTimeMs) {
+        storage.endStaging(generation, lastTimeMs);
+    }
+
+    @Override
+    public long queuedBytes() {
+        return storage.queuedBytes();
+    }
+
+    @Override
+    public void checkFreeSpace() {
+        storage.checkFreeSpace();
+    }
+
+    @Override
+    public void tick() {
+        storage.tick();
+    }
+
+    @Override
+    public void close() {
+        storage.close();
+    }
+
+    /** Wraps the member's listener so that the ledger sees each completion first. */
+    Listener listener(Listener member) {
+        return new RecordingListener(member);
+    }
+
+    private final class RecordingListener implements Listener {
+        private final Listener member;
+
+        RecordingListener(Listener member) {
+            this.member = member;
+        }
+
+        @Override
+        public void onSnapshotChunkLoaded(Payload bytes) {
+            member.onSnapshotChunkLoaded(bytes);
+        }
+
+        @Override
+        public void onEntriesLoaded(List<Entry> entries) {
+            ledger.loaded(entries);
+            member.onEntriesLoaded(entries);
+        }
+
+        @Override
+        public void onLoaded(long lastZxid) {
+            ledger.checkLogEnd(lastZxid);
+            member.onLoaded(lastZxid);
+        }
+
+        @Override
+        public void onAppended(long generation, long zxid) {
+            ledger.appended(zxid);
+            member.onAppended(generation, zxid);
+        }
+
+        @Override
+        public void onEpochsSaved(long generation) {
+            long[] saved = epochs.remove();
+            ledger.epochsSaved(saved[0], saved[1]);
+            member.onEpochsSaved(generation);
+        }
+
+        @Override
+        public void onTruncated(long generation, long zxid) {
+            member.onTruncated(generation, zxid);
+        }
+
+        @Override
+        public void onFenced(long generation, long zxid) {
+            ledger.fenced(zxid);
+            member.onFenced(generation, zxid);
+        }
+
+        @Override
+        public void onInitialMembersSaved() {
+            ledger.onBootstrapSaved();
+            member.onInitialMembersSaved();
+        }
+
+        @Override
+        public void onHoleFilled(long generation, List<Hole> holes, @Nullable Recovered whole) {
+            member.onHoleFilled(generation, holes, whole);
+        }
+
+        @Override
+        public void onRecordsRead(long token, List<Entry> entries) {
+            member.onRecordsRead(token, entries);
+        }
+
+        @Override
+        public void onHistoryRead(long token, List<Entry> entries) {
+            member.onHistoryRead(token, entries);
+        }
+
+        @Override
+        public void onSnapshotRead(long token, long zxid, long offset, Payload bytes, boolean last) {
+            member.onSnapshotRead(token, zxid, offset, bytes, last);
+        }
+
+        @Override
+        public void onSnapshotChunkWritten() {
+            member.onSnapshotChunkWritten();
+        }
+
+        @Override
+        public void onSnapshotFinished(long zxid, long floorZxid) {
+            member.onSnapshotFinished(zxid, floorZxid);
+        }
+
+        @Override
+        public void onFreeSpace(long usableBytes, boolean isShort) {
+            member.onFreeSpace(usableBytes, isShort);
+        }
+
+        @Override
+        public void onSnapshotStaged(long generation) {
+            member.onSnapshotStaged(generation);
+        }
+
+        @Override
+        public void onFailure(String what, Exception cause) {
+            member.onFailure(what, cause);
+        }
+    }
+}

@@ -1,0 +1,110 @@
+package dev.quorate.sim.member;
+
+import dev.quorate.ensemble.member.port.Transport;
+import dev.quorate.ensemble.zab.Message;
+import dev.quorate.ensemble.zab.PeerInfo;
+import dev.quorate.sim.check.InvariantViolation;
+import dev.quorate.sim.check.DurabilityLedger;
+import java.util.List;
+import java.util.regex.Pattern;
+
+/**
+ * Wraps a member's transport. Checks that promises and acknowledgments are durable before they are sent, and that no
+ * link is closed for a protocol violation.
+ */
+final class CheckedTransport implements Transport {
+    private static final Pattern PROTOCOL_VIOLATION = Pattern.compile("broke the protocol|sent an unexpected|do not follow");
+
+    private final SimContext context;
+    private final int member;
+    private final Transport transport;
+    private final DurabilityLedger ledger;
+
+    CheckedTransport(SimContext context, int member, Transport transport) {
+        this.context = context;
+        this.member = member;
+        this.transport = transport;
+        this.ledger = context.invariants().ledger(member);
+    }
+
+    @Override
+    public void start(Listener listener, LocalInfo self) {
+        context.invariants().onReachable(member);
+        transport.start(new RecordingListener(listener), self);
+    }
+
+    @Override
+    public void setPeers(Directory own, List<PeerAddress> called) {
+        transport.setPeers(own, called);
+    }
+
+    @Override
+    public void updateLocalInfo(LocalInfo self) {
+        transport.updateLocalInfo(self);
+    }
+
+    @Override
+    public void send(int peer, long link, Message message) {
+        ledger.checkOutgoing(message);
+        transport.send(peer, link, message);
+    }
+
+    @Override
+    public void flush() {
+        transport.flush();
+    }
+
+    @Override
+    public long queuedBytes(int peer, long link) {
+        return transport.queuedBytes(peer, link);
+    }
+
+    @Override
+    public void disconnect(int peer, long link, String reason) {
+        InvariantViolation.unless(!PROTOCOL_VIOLATION.matcher(reason).find(),
+                () -> "Member %d closed the link to member %d for a protocol violation: %s".formatted(member, peer, reason));
+        transport.disconnect(peer, link, reason);
+    }
+
+    /** Records session touches before the member receives them. */
+    private final class RecordingListener implements Listener {
+        private final Listener listener;
+
+        RecordingListener(Listener listener) {
+            this.listener = listener;
+        }
+
+        @Override
+        public void onLinkUp(int peer, long link, PeerInfo info, String clusterId) {
+            listener.onLinkUp(peer, link, info, clusterId);
+        }
+
+        @Override
+        public void onLinkDown(int peer, long link) {
+            listener.onLinkDown(peer, link);
+        }
+
+        @Override
+        public void onMessage(int peer, long link, Message message) {
+            if (message instanceof Message.Touch touch) {
+                context.sessions().onTouch(member, touch.sessions(), context.scheduler().nowNs());
+            }
+            listener.onMessage(peer, link, message);
+        }
+
+        @Override
+        public void onPartialMessage(int peer, long link) {
+            listener.onPartialMessage(peer, link);
+        }
+
+        @Override
+        public void onDirectory(int peer, Directory directory) {
+            listener.onDirectory(peer, directory);
+        }
+
+        @Override
+        public void onDrained(int peer, long link) {
+            listener.onDrained(peer, link);
+        }
+    }
+}

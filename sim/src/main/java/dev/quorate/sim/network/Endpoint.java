@@ -1,0 +1,271 @@
+package dev.quorate.sim.network;
+
+import dev.quorate.ensemble.member.port.Transport;
+import dev.quorate.ensemble.zab.Message;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.Iterator;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** One process's endpoint of a connection, with the packets that it has in flight. */
+final class Endpoint {
+    /** Capacity of the socket buffers. Only bytes beyond it count as queued in the process. */
+    private static final long SOCKET_BYTES = 64 << 10;
+    private static final long LOW_WATER_BYTES = 1 << 20;
+
+    private final SimNetwork network;
+    private final MemberConnection connection;
+    private final SimTransport transport;
+    private final long link;
+    private @Nullable Endpoint remote;
+    private List<Message> unflushed = new ArrayList<>();
+    private final Deque<Packet> inFlight = new ArrayDeque<>();
+    private long bytesInFlight;
+    private boolean aboveLowWater;
+    private long lastArrivalNs;
+    private boolean closed;
+    private boolean corruptsNext;
+
+    /** Formats a received message lazily for the trace. */
+    private record ReceivedMessage(int from, Message message) {
+        @Override
+        public String toString() {
+            return "from m" + from + ": " + message;
+        }
+    }
+
+    /** The messages of one flush, or a member directory. A packet with neither marks the end of the stream. */
+    private static final class Packet {
+        final List<Message> messages;
+        final Transport.@Nullable Directory directory;
+        final long bytes;
+        final long checksum;
+        boolean held;
+        boolean lost;
+        boolean corrupt;
+
+        Packet(CodecRoundTrip.Packed packed, Transport.@Nullable Directory directory) {
+            this.directory = directory;
+            this.messages = packed.messages();
+            this.bytes = packed.bytes();
+            this.checksum = packed.checksum();
+        }
+    }
+
+    Endpoint(SimNetwork network, MemberConnection connection, SimTransport transport) {
+        this.network = network;
+        this.connection = connection;
+        this.transport = transport;
+        this.link = transport.nextLink();
+    }
+
+    void connect(Endpoint other) {
+        remote = other;
+    }
+
+    int member() {
+        return transport.host().id();
+    }
+
+    int peer() {
+        return remote().member();
+    }
+
+    long link() {
+        return link;
+    }
+
+    boolean isClosed() {
+        return closed;
+    }
+
+    long queuedBytes() {
+        return Math.max(0, bytesInFlight - SOCKET_BYTES);
+    }
+
+    private Endpoint remote() {
+        if (remote == null) {
+            throw new IllegalStateException("The connection has no remote endpoint");
+        }
+        return remote;
+    }
+
+    /** Reports the link as up after the handshake. */
+    void announce() {
+        transport.add(this);
+        Transport.LocalInfo info = remote().transport.self();
+        transport.host().post("link up", link, "to " + peer() + " as " + link,
+                () -> transport.listener().onLinkUp(peer(), link, info.info(), info.clusterId()));
+        sendDirectory();
+    }
+
+    void sendDirectory() {
+        if (!closed) {
+            send(CodecRoundTrip.Packed.END, transport.directory());
+        }
+    }
+
+    /** Returns whether this is the first message since the last flush. */
+    boolean queue(Message message) {
+        unflushed.add(message);
+        return unflushed.size() == 1;
+    }
+
+    void flush() {
+        if (!unflushed.isEmpty() && !closed) {
+            List<Message> messages = unflushed;
+            unflushed = new ArrayList<>();
+            send(network.wire().pack(messages));
+        }
+    }
+
+    private void send(CodecRoundTrip.Packed packed) {
+        send(packed, null);
+    }
+
+    private void send(CodecRoundTrip.Packed packed, Transport.@Nullable Directory directory) {
+        Packet packet = new Packet(packed, directory);
+        packet.corrupt = corruptsNext;
+        corruptsNext = false;
+        inFlight.add(packet);
+        bytesInFlight += packet.bytes;
+        aboveLowWater |= queuedBytes() > LOW_WATER_BYTES;
+        dispatch(packet);
+    }
+
+    private void dispatch(Packet packet) {
+        if (network.isBlocked(member(), peer())) {
+            packet.held = true;
+            return;
+        }
+        packet.held = false;
+        lastArrivalNs = Math.max(lastArrivalNs, network.arrivalNs(member(), peer()));
+        network.scheduler().at(lastArrivalNs, () -> arrive(packet));
+    }
+
+    void release() {
+        for (Packet packet : inFlight) {
+            if (packet.held) {
+                dispatch(packet);
+            }
+        }
+    }
+
+    void corruptNext() {
+        corruptsNext = true;
+    }
+
+    private void arrive(Packet packet) {
+        if (packet.lost) {
+            return;
+        }
+        inFlight.remove(packet);
+        bytesInFlight -= packet.bytes;
+        if (aboveLowWater && queuedBytes() <= LOW_WATER_BYTES && !closed) {
+            aboveLowWater = false;
+            transport.host().post("drained", link, "to " + peer(), () -> transport.listener().onDrained(peer(), link));
+        }
+        if (packet.messages.isEmpty() && packet.directory == null) {
+            remote().onClosed();
+        } else if (packet.corrupt) {
+            remote().close();
+        } else {
+            remote().receive(packet);
+        }
+    }
+
+    private void receive(Packet packet) {
+        if (closed) {
+            return;
+        }
+        Transport.Directory directory = packet.directory;
+        if (directory != null) {
+            transport.host().post("directory", directory.version(), directory,
+                    () -> transport.listener().onDirectory(peer(), directory));
+        }
+        for (Message message : packet.messages) {
+            transport.host().post("received", packet.checksum, new ReceivedMessage(peer(), message),
+                    () -> transport.listener().onMessage(peer(), link, message));
+        }
+    }
+
+    /** Closes the connection. The peer sees the close after all earlier packets. */
+    void close() {
+        if (!closed) {
+            flush();
+            onClosed();
+            send(CodecRoundTrip.Packed.END);
+        }
+    }
+
+    /** Drops a random suffix of the packets in flight. */
+    void loseSuffix() {
+        int kept = inFlight.isEmpty() ? 0 : network.random().below(inFlight.size() + 1);
+        Iterator<Packet> packets = inFlight.iterator();
+        for (int i = 0; packets.hasNext(); i++) {
+            Packet packet = packets.next();
+            if (i >= kept) {
+                packet.lost = true;
+                bytesInFlight -= packet.bytes;
+                packets.remove();
+            }
+        }
+    }
+
+    /** Delivers a reset after the surviving packets. Packets that are sent in the meantime are lost. */
+    void scheduleReset() {
+        Packet end = new Packet(CodecRoundTrip.Packed.END, null);
+        remote().inFlight.add(end);
+        remote().lastArrivalNs = Math.max(remote().lastArrivalNs, network.scheduler().nowNs() + 1);
+        network.scheduler().at(remote().lastArrivalNs, () -> {
+            remote().dropInFlight();
+            onClosed();
+        });
+    }
+
+    private void dropInFlight() {
+        for (Packet packet : inFlight) {
+            packet.lost = true;
+        }
+        inFlight.clear();
+        bytesInFlight = 0;
+    }
+
+    /** Closes the endpoint because its process has stopped. */
+    void onProcessExit(boolean silently) {
+        loseSuffix();
+        closed = true;
+        transport.remove(this);
+        if (!silently) {
+            send(CodecRoundTrip.Packed.END);
+        }
+    }
+
+    /** Closes the endpoint because a newer connection replaces it. */
+    void onReplaced(boolean delayed) {
+        closed = true;
+        transport.remove(this);
+        long delayNs = delayed ? network.random().between(1, 50_000_000) : 0;
+        if (delayNs == 0) {
+            postDown();
+        } else {
+            network.scheduler().after(delayNs, this::postDown);
+        }
+    }
+
+    private void onClosed() {
+        if (!closed) {
+            closed = true;
+            transport.remove(this);
+            postDown();
+            network.onClosed(connection);
+        }
+    }
+
+    private void postDown() {
+        transport.host().post("link down", link, "to " + peer() + " as " + link,
+                () -> transport.listener().onLinkDown(peer(), link));
+    }
+}
