@@ -39,8 +39,8 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * What the operator and the scenarios rely on in an API server. The local one is right where it passes what a real
- * one passes.
+ * The API server behavior that the operator and the scenarios rely on. The local API server must pass the same tests as
+ * a real one.
  */
 @Tag("cluster")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -68,7 +68,7 @@ class ApiConformanceTest {
     }
 
     @Test
-    void applyCreatesThenMergesAndDropsWhatItsOwnerNoLongerStates() {
+    void applyMergesAndDropsFieldsThatTheManagerOmits() {
         apply("operator", configMap("a", Map.of("kept", "1", "dropped", "2")));
         apply("person", configMap("a", Map.of("other", "3")));
         var merged = apply("operator", configMap("a", Map.of("kept", "4")));
@@ -83,7 +83,7 @@ class ApiConformanceTest {
     }
 
     @Test
-    void applyOverAnothersValueIsAConflictUnlessForced() {
+    void applyOverAnotherManagersValueConflictsUnlessForced() {
         apply("operator", configMap("a", Map.of("key", "1")));
         var other = configMap("a", Map.of("key", "2"));
         assertThatThrownBy(() -> client.resource(other).patch(context("person", false)))
@@ -93,7 +93,7 @@ class ApiConformanceTest {
     }
 
     @Test
-    void anUpdateTakesOwnershipOfWhatItChangesAndApplyTakesItBack() {
+    void updateTakesFieldOwnershipAndApplyTakesItBack() {
         apply("operator", configMap("a", Map.of("key", "1")));
         client.configMaps().inNamespace(namespace).withName("a")
                 .edit(map -> new ConfigMapBuilder(map).addToData("key", "drift").build());
@@ -101,36 +101,36 @@ class ApiConformanceTest {
     }
 
     @Test
-    void listsWithKeysMergeItemByItem() {
+    void keyedListsMergeByItem() {
         apply("operator", service(List.of(80)));
         var merged = client.resource(service(List.of(81))).patch(context("person", true));
         assertThat(merged.getSpec().getPorts()).extracting(port -> port.getPort()).containsExactlyInAnyOrder(80, 81);
     }
 
     @Test
-    void anItemThatItsOwnerNoLongerStatesGoes() {
+    void listItemThatItsManagerOmitsIsRemoved() {
         apply("operator", service(List.of(80, 81)));
         assertThat(apply("operator", service(List.of(80))).getSpec().getPorts())
                 .extracting(port -> port.getPort()).containsExactly(80);
     }
 
     @Test
-    void aClaimHasTheDefaultClassAndKeepsItsSizeUntilItIsBound() {
-        var claim = client.resource(new PersistentVolumeClaimBuilder().withNewMetadata().withName("unbound")
+    void pvcGetsTheDefaultClassAndCannotBeResizedWhileUnbound() {
+        var pvc = client.resource(new PersistentVolumeClaimBuilder().withNewMetadata().withName("unbound")
                 .withNamespace(namespace).endMetadata().withNewSpec().withAccessModes("ReadWriteOnce")
                 .withNewResources()
                 .addToRequests("storage", new Quantity("2Gi")).endResources().endSpec().build()).create();
         try {
-            assertThat(claim.getSpec().getStorageClassName())
+            assertThat(pvc.getSpec().getStorageClassName())
                     .isEqualTo(StorageClasses.defaultOne(client).getMetadata().getName());
             for (var size : List.of("1Gi", "3Gi")) {
-                assertThatThrownBy(() -> client.resource(claim).edit(now -> new PersistentVolumeClaimBuilder(now)
+                assertThatThrownBy(() -> client.resource(pvc).edit(now -> new PersistentVolumeClaimBuilder(now)
                         .editSpec().editResources().addToRequests("storage", new Quantity(size)).endResources()
                         .endSpec().build())).isInstanceOf(KubernetesClientException.class)
                         .extracting(failed -> ((KubernetesClientException) failed).getCode()).isEqualTo(422);
             }
         } finally {
-            client.resource(claim).delete();
+            client.resource(pvc).delete();
         }
     }
 
@@ -155,7 +155,7 @@ class ApiConformanceTest {
     }
 
     @Test
-    void anEditThatAnotherCameBeforeIsRefusedAndDoneAgain() {
+    void conflictingEditIsRetried() {
         client.resource(configMap("a", Map.of())).create();
         var edits = new AtomicInteger();
         Clusters.edit(client.configMaps().inNamespace(namespace).withName("a"), map -> {
@@ -170,7 +170,7 @@ class ApiConformanceTest {
     }
 
     @Test
-    void deleteHoldsItsPreconditions() {
+    void deleteChecksItsPreconditions() {
         var created = client.resource(configMap("a", Map.of())).create();
         var other = new ConfigMapBuilder(created).editMetadata().withResourceVersion("1").endMetadata().build();
         assertThatThrownBy(() -> client.resource(other).lockResourceVersion("1").delete())
@@ -179,13 +179,13 @@ class ApiConformanceTest {
     }
 
     @Test
-    void anImmutableConfigMapKeepsItsData() {
+    void immutableConfigMapRejectsChanges() {
         client.resource(new ConfigMapBuilder(configMap("a", Map.of("key", "1"))).withImmutable(true).build()).create();
         assertThatThrownBy(() -> apply("person", configMap("a", Map.of("key", "2")))).hasMessageContaining("immutable");
     }
 
     @Test
-    void plainTextOfASecretBecomesData() {
+    void secretStringDataBecomesData() {
         var secret = new SecretBuilder().withNewMetadata().withName("plain").withNamespace(namespace).endMetadata()
                 .addToStringData("key", "text").build();
         var created = client.resource(secret).create();
@@ -194,7 +194,7 @@ class ApiConformanceTest {
     }
 
     @Test
-    void whatIsOwnedGoesWithItsLastOwner() {
+    void dependentIsDeletedWithItsLastOwner() {
         var owner = client.resource(configMap("owner", Map.of())).create();
         var reference = new OwnerReferenceBuilder().withApiVersion("v1").withKind("ConfigMap").withName("owner")
                 .withUid(owner.getMetadata().getUid()).build();
@@ -207,7 +207,7 @@ class ApiConformanceTest {
     }
 
     @Test
-    void aWatchTellsEveryChangeInOrderAndOnlyWhatMatches() {
+    void watchDeliversMatchingChangesInOrder() {
         var seen = new CopyOnWriteArrayList<String>();
         try (var watch = client.configMaps().inNamespace(namespace).withLabel("conformance", "yes")
                 .watch(recorder(seen))) {
@@ -224,7 +224,7 @@ class ApiConformanceTest {
     }
 
     @Test
-    void anInformerFollowsChanges() {
+    void informerFollowsChanges() {
         try (var informer = client.configMaps().inNamespace(namespace).withLabel("conformance").inform()) {
             client.resource(configMap("a", Map.of("key", "1"))).create();
             await().atMost(Duration.ofSeconds(30)).until(() -> !informer.getStore().list().isEmpty());
@@ -234,7 +234,7 @@ class ApiConformanceTest {
     }
 
     @Test
-    void aBadEnsembleIsRefusedWithASentenceAndAGoodOneGetsItsDefaults() {
+    void invalidEnsembleIsRejectedAndValidOneGetsDefaults() {
         assertThatThrownBy(() -> client.resource(Clusters.ensemble(cluster, "none", 0)).create())
                 .hasMessageContaining("replicas must be from 1 to 99");
         assertThatThrownBy(() -> client.resource(Clusters.ensemble(cluster, "1st", 3)).create())
@@ -246,7 +246,7 @@ class ApiConformanceTest {
     }
 
     @Test
-    void theStatusOfAnEnsembleIsASubresource() {
+    void ensembleStatusIsASubresource() {
         client.resource(generic("good", Map.of("image", cluster.image()))).create();
         var status = generic("good", Map.of());
         status.setAdditionalProperty("spec", null);
@@ -262,7 +262,7 @@ class ApiConformanceTest {
     }
 
     @Test
-    void theNumberOfReplicasIsASubresource() {
+    void ensembleHasAScaleSubresource() {
         client.resource(generic("good", Map.of("image", cluster.image()))).create();
         var ensembles = client.resources(Ensemble.class).inNamespace(namespace).withName("good");
         assertThat(ensembles.scale().getSpec().getReplicas()).isEqualTo(3);
@@ -272,10 +272,10 @@ class ApiConformanceTest {
     }
 
     @Test
-    void aPodIsEvictedByItsUid() {
+    void podIsEvictedByItsUid() {
         client.resource(IdlePod.of(namespace, "evicted", Map.of("conformance", "evicted"))).create();
         var pods = client.pods().inNamespace(namespace).withName("evicted");
-        // Of another uid it is not: a real server takes a minute and a half to say so.
+        // A wrong UID is not tested: a real API server takes 90 s to reject it.
         assertThat(pods.evict(eviction(pods.get().getMetadata().getUid()))).isTrue();
     }
 
@@ -287,7 +287,7 @@ class ApiConformanceTest {
     }
 
     @Test
-    void aLeaseIsHeldByOne() {
+    void leaseHasOneHolder() {
         var lease = new LeaseBuilder().withNewMetadata().withName("operator").withNamespace(namespace).endMetadata()
                 .withNewSpec()
                 .withHolderIdentity("one").endSpec().build();

@@ -25,16 +25,16 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Volumes are put back from a backup: under new claims, which name a node that is no more, or in place. */
+/** Volumes are restored from a backup, either as new PVCs that name a deleted node or in place. */
 @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
 class BackupTest {
     @Test
-    void theCommandOfTheMessageBringsBackWhatWasInTheBackup(@TempDir Path folder) throws Exception {
+    void commandInTheConditionMessageRecoversTheRestoredData(@TempDir Path folder) throws Exception {
         try (var cluster = LocalCluster.start(folder.resolve("cluster"))) {
-            restore(cluster, folder, 3, claim -> true);
-            assertThat(consent(cluster, QuorumLossTest.awaitStatus(cluster,
+            restore(cluster, folder, 3, pvc -> true);
+            assertThat(authorizeRecovery(cluster, QuorumLossTest.awaitStatus(cluster,
                     status -> message(status).contains("Nobody votes with a restored volume by itself")))).isTrue();
-            await("all of them vote").atMost(QuorumLossTest.LIMIT).ignoreExceptions()
+            await("all members vote").atMost(QuorumLossTest.LIMIT).ignoreExceptions()
                     .until(() -> QuorumLossTest.voters(cluster), List.of(1, 2, 3)::equals);
             for (var member : QuorumLossTest.awaitStatus(cluster, QuorumLossTest::isReady).members()) {
                 QuorumLossTest.assertKept(cluster, member.pod());
@@ -42,51 +42,51 @@ class BackupTest {
         }
     }
 
-    /** That of a founder, and that of a member that came later, which takes a second consent. */
+    /** Restores the PVC of an initial member, or that of a later member, which needs a second authorization. */
     @ParameterizedTest
     @CsvSource({"3, data-zk-2", "4, data-zk-4"})
-    void oneClaimIsEnough(int replicas, String claim, @TempDir Path folder) throws Exception {
+    void oneRestoredPvcIsEnough(int replicas, String pvc, @TempDir Path folder) throws Exception {
         try (var cluster = LocalCluster.start(folder.resolve("cluster"))) {
-            restore(cluster, folder, replicas, claim::equals);
-            QuorumLossTest.awaitStatus(cluster, status -> consent(cluster, status));
-            EnsembleStatus whole = QuorumLossTest.awaitStatus(cluster,
-                    status -> !consent(cluster, status) && isSettled(status, replicas));
-            for (var member : whole.members()) {
+            restore(cluster, folder, replicas, pvc::equals);
+            QuorumLossTest.awaitStatus(cluster, status -> authorizeRecovery(cluster, status));
+            EnsembleStatus recovered = QuorumLossTest.awaitStatus(cluster,
+                    status -> !authorizeRecovery(cluster, status) && isSettled(status, replicas));
+            for (var member : recovered.members()) {
                 QuorumLossTest.assertKept(cluster, member.pod());
             }
         }
     }
 
     @Test
-    void twoVolumesThatAreRevertedInPlaceCostNoWrite(@TempDir Path folder) throws Exception {
+    void revertingTwoVolumesInPlaceLosesNoWrite(@TempDir Path folder) throws Exception {
         try (var cluster = LocalCluster.start(folder.resolve("cluster"))) {
-            found(cluster);
-            for (int id = 1; id <= 2; id++) { // as good as snapshots: nobody writes
+            bootstrap(cluster);
+            for (int id = 1; id <= 2; id++) { // No client writes, so a copy is as good as a snapshot.
                 DataFolders.copy(volume(cluster, folder, id), folder.resolve("snapshot-" + id));
             }
             long zxid = write(cluster);
-            DataFolders.awaitWitness(volume(cluster, folder, 3), 1, zxid);
-            DataFolders.awaitWitness(volume(cluster, folder, 3), 2, zxid);
+            DataFolders.awaitPeerWatermark(volume(cluster, folder, 3), 1, zxid);
+            DataFolders.awaitPeerWatermark(volume(cluster, folder, 3), 2, zxid);
             stopAll(cluster);
             for (int id = 1; id <= 2; id++) {
                 DataFolders.copy(folder.resolve("snapshot-" + id), volume(cluster, folder, id));
             }
             cluster.startOperator();
             QuorumLossTest.awaitStatus(cluster,
-                    status -> message(status).contains("was put back") && consent(cluster, status));
+                    status -> message(status).contains("was put back") && authorizeRecovery(cluster, status));
             for (var member : QuorumLossTest.awaitStatus(cluster, status -> isSettled(status, 3)).members()) {
                 QuorumLossTest.assertKept(cluster, member.pod());
             }
         }
     }
 
-    private static void found(LocalCluster cluster) throws Exception {
+    private static void bootstrap(LocalCluster cluster) throws Exception {
         cluster.startOperator();
         cluster.client().resource(Clusters.ensemble(cluster, "zk", 3)).fieldManager("scenario").serverSideApply();
         QuorumLossTest.awaitStatus(cluster, QuorumLossTest::isReady);
     }
 
-    /** Gives the zxid of what is to be kept. */
+    /** Writes the znode that must survive, and returns its zxid. */
     private static long write(LocalCluster cluster) throws Exception {
         try (var zookeeper = QuorumLossTest.connect(cluster, "zk-2")) {
             zookeeper.create().forPath(QuorumLossTest.KEPT, "data".getBytes(UTF_8));
@@ -101,32 +101,32 @@ class BackupTest {
         await().atMost(QuorumLossTest.LIMIT).until(() -> pods.list().getItems().isEmpty());
     }
 
-    /** An Ensemble with data loses all its claims; those in the backup come back. */
+    /** Creates an Ensemble with data, deletes all its PVCs and restores those that are in the backup. */
     private static void restore(LocalCluster cluster, Path folder, int replicas, Predicate<String> isInBackup)
             throws Exception {
-        found(cluster);
+        bootstrap(cluster);
         write(cluster);
         ensemble(cluster).scale(replicas);
         QuorumLossTest.awaitStatus(cluster, status -> isSettled(status, replicas));
         stopAll(cluster);
-        for (var claim : cluster.client().persistentVolumeClaims().inNamespace(cluster.namespace()).list().getItems()) {
-            if (isInBackup.test(claim.getMetadata().getName())) {
-                replace(cluster, claim, folder);
+        for (var pvc : cluster.client().persistentVolumeClaims().inNamespace(cluster.namespace()).list().getItems()) {
+            if (isInBackup.test(pvc.getMetadata().getName())) {
+                replace(cluster, pvc, folder);
             } else {
-                cluster.client().resource(claim).delete();
+                cluster.client().resource(pvc).delete();
             }
         }
         cluster.startOperator();
     }
 
-    /** All serve, and those that should vote do. */
+    /** All members serve, and every intended voter votes. */
     private static boolean isSettled(EnsembleStatus status, int replicas) {
         return status.readyMembers() == replicas
                 && QuorumLossTest.condition(status, "Progressing").reason().equals("Settled");
     }
 
-    /** Gives the command of the message; false where it has none. */
-    private static boolean consent(LocalCluster cluster, EnsembleStatus status) {
+    /** Applies the patch that the Degraded message suggests. Returns false if it suggests none. */
+    private static boolean authorizeRecovery(LocalCluster cluster, EnsembleStatus status) {
         var patch = QuorumLossTest.PATCH.matcher(message(status));
         boolean asked = patch.find();
         if (asked) {
@@ -143,7 +143,7 @@ class BackupTest {
         return QuorumLossTest.condition(status, "Degraded").message();
     }
 
-    /** As a backup program does it: the same name, labels, annotations and content, and another uid. */
+    /** Replaces a PVC as a backup tool does: same name, labels, annotations and content, but a new UID. */
     private static void replace(LocalCluster cluster, PersistentVolumeClaim old, Path folder) throws IOException {
         Path backup = folder.resolve(old.getMetadata().getName());
         DataFolders.copy(volume(folder, old), backup);
@@ -161,7 +161,7 @@ class BackupTest {
                 .withName("data-zk-" + id).get());
     }
 
-    private static Path volume(Path folder, PersistentVolumeClaim claim) {
-        return folder.resolve("cluster").resolve("claims").resolve("pvc-" + claim.getMetadata().getUid());
+    private static Path volume(Path folder, PersistentVolumeClaim pvc) {
+        return folder.resolve("cluster").resolve("claims").resolve("pvc-" + pvc.getMetadata().getUid());
     }
 }

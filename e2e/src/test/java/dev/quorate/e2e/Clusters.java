@@ -36,7 +36,7 @@ public final class Clusters {
         }
     }
 
-    /** An Ensemble of this build's server, not yet created. */
+    /** An Ensemble resource that runs this build's server. The caller creates it. */
     public static Ensemble ensemble(Cluster cluster, String name, int replicas) {
         var ensemble = new Ensemble();
         ensemble.setMetadata(new ObjectMetaBuilder().withName(name).withNamespace(cluster.namespace()).build());
@@ -44,12 +44,12 @@ public final class Clusters {
         return ensemble;
     }
 
-    /** @param size of the volumes */
+    /** A spec with volumes of the given size. */
     public static EnsembleSpec spec(Cluster cluster, int replicas, String size) {
         return EnsembleSpec.of(replicas, cluster.image(), StorageSpec.of(size, null, null));
     }
 
-    /** Changes what is there now, as a person would: once more, when somebody else changed it in between. */
+    /** Edits a resource, and retries on a conflict. */
     public static <T> void edit(Resource<T> resource, UnaryOperator<T> change) {
         await().atMost(Duration.ofMinutes(1))
                 .ignoreExceptionsMatching(

@@ -40,8 +40,8 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The life of one Ensemble, from its creation over losses to its deletion and return, each step with a client's data
- * at stake.
+ * The life cycle of one Ensemble: creation, several failures, deletion and re-creation. Client data must survive each
+ * step.
  */
 @Tag("cluster")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -72,7 +72,7 @@ class EnsembleScenarioTest {
 
     @Test
     @Order(1)
-    void aBadEnsembleIsRefusedWithASentence() {
+    void invalidEnsembleIsRejectedWithAnExplanation() {
         assertThatThrownBy(() -> client.resource(Clusters.ensemble(cluster, NAME, 0)).create())
                 .hasMessageContaining("replicas must be from 1 to 99");
         assertRefused(Map.of("ticktime", "2000"), "config must hold settings that may be changed, and no others");
@@ -91,7 +91,7 @@ class EnsembleScenarioTest {
 
     @Test
     @Order(2)
-    void anEnsembleBecomesReadyAndServesClientsBehindANetworkPolicy() throws Exception {
+    void ensembleBecomesReadyAndServesClientsBehindANetworkPolicy() throws Exception {
         var policy = Files.readString(Path.of("../docs/examples/network-policy.yaml"));
         client.resource(policy.replace("quorate-system", cluster.namespace())).inNamespace(cluster.namespace())
                 .create();
@@ -105,7 +105,7 @@ class EnsembleScenarioTest {
 
     @Test
     @Order(3)
-    void membersRunOnDifferentNodesAndAnAutoscalerFindsThem() {
+    void membersRunOnDifferentNodesAndMatchTheScaleSelector() {
         var selector = client.resources(Ensemble.class).inNamespace(cluster.namespace()).withName(NAME).scale()
                 .getStatus().getSelector();
         var pods = client.pods().inNamespace(cluster.namespace()).withLabelSelector(selector).list().getItems();
@@ -119,7 +119,7 @@ class EnsembleScenarioTest {
 
     @Test
     @Order(4)
-    void aKilledProcessComesBackWithTheData() throws Exception {
+    void killedProcessRestartsWithItsData() throws Exception {
         cluster.killProcess("zk-2");
         awaitChange(() -> client.pods().inNamespace(cluster.namespace()).withName("zk-2").get().getStatus()
                 .getContainerStatuses().getFirst()
@@ -130,22 +130,22 @@ class EnsembleScenarioTest {
 
     @Test
     @Order(5)
-    void aDeletedPodComesBackOnItsClaim() throws Exception {
+    void deletedPodIsRecreatedOnItsPvc() throws Exception {
         var pod = client.pods().inNamespace(cluster.namespace()).withName("zk-1").get();
         client.resource(pod).delete();
-        awaitChange(() -> isAnother(client.pods().inNamespace(cluster.namespace()).withName("zk-1").get(), pod));
+        awaitChange(() -> isReplacement(client.pods().inNamespace(cluster.namespace()).withName("zk-1").get(), pod));
         awaitReady();
         assertKept();
     }
 
     @Test
     @Order(6)
-    void deletedServicesComeBack() throws Exception {
+    void deletedServicesAreRecreated() throws Exception {
         for (var name : List.of("zk-members", "zk-client")) {
             var service = client.services().inNamespace(cluster.namespace()).withName(name).get();
             client.resource(service).delete();
             awaitChange(
-                    () -> isAnother(client.services().inNamespace(cluster.namespace()).withName(name).get(), service));
+                    () -> isReplacement(client.services().inNamespace(cluster.namespace()).withName(name).get(), service));
         }
         awaitReady();
         assertKept();
@@ -153,57 +153,57 @@ class EnsembleScenarioTest {
 
     @Test
     @Order(7)
-    void anOperatorThatWasAwayFindsWhatWasLostMeanwhile() throws Exception {
+    void restartedOperatorRecreatesAPodDeletedWhileItWasDown() throws Exception {
         cluster.stopOperator();
         var pod = client.pods().inNamespace(cluster.namespace()).withName("zk-3").get();
         client.resource(pod).delete();
         awaitChange(() -> client.pods().inNamespace(cluster.namespace()).withName("zk-3").get() == null);
         cluster.startOperator();
-        awaitChange(() -> isAnother(client.pods().inNamespace(cluster.namespace()).withName("zk-3").get(), pod));
+        awaitChange(() -> isReplacement(client.pods().inNamespace(cluster.namespace()).withName("zk-3").get(), pod));
         awaitReady();
         assertKept();
     }
 
-    /** While the Pod waits for a node, its claim goes at once. No operator is there to see it. */
+    /** A PVC is deleted at once while its Pod is unscheduled. The operator is down and does not see it. */
     @Test
     @Order(8)
-    void aPodThatWaitsForRoomStartsOnNoOtherClaimThatIsPutBackUnderThatName() throws Exception {
+    void pendingPodDoesNotStartOnARestoredPvcOfTheSameName() throws Exception {
         cluster.stopOperator();
         var pods = client.pods().inNamespace(cluster.namespace());
-        var waiting = makeAgain(pods.withName("zk-3").get());
-        putBack(client.persistentVolumeClaims().inNamespace(cluster.namespace()).withName("data-zk-3").get());
+        var waiting = recreatePending(pods.withName("zk-3").get());
+        restorePvc(client.persistentVolumeClaims().inNamespace(cluster.namespace()).withName("data-zk-3").get());
         pods.withName("zk-3").edit(pod -> new PodBuilder(pod).editSpec().withSchedulingGates().endSpec().build());
         awaitChange(() -> pods.withName("zk-3").get().getStatus().getContainerStatuses().stream().anyMatch(
                 member -> "CreateContainerConfigError".equals(member.getState().getWaiting().getReason())));
         cluster.startOperator();
         awaitChange(() -> {
             var pod = pods.withName("zk-3").get();
-            assertThat(pod == null || isAnother(pod, waiting) || pod.getStatus().getContainerStatuses().stream()
-                    .allMatch(member -> member.getState().getWaiting() != null)).as("it does not run").isTrue();
-            return isAnother(pod, waiting);
+            assertThat(pod == null || isReplacement(pod, waiting) || pod.getStatus().getContainerStatuses().stream()
+                    .allMatch(member -> member.getState().getWaiting() != null)).as("the Pod is not running").isTrue();
+            return isReplacement(pod, waiting);
         });
         awaitReady();
         assertKept();
     }
 
-    /** The same Pod once more, as the operator would make it, which may not be given a node yet. */
-    private Pod makeAgain(Pod old) {
+    /** Recreates the Pod as the operator would, with a scheduling gate that keeps it pending. */
+    private Pod recreatePending(Pod old) {
         client.resource(old).delete();
         awaitChange(() -> client.resource(old).get() == null);
-        var next = new PodBuilder(old).withMetadata(likeOf(old)).editSpec().withNodeName(null)
-                .addNewSchedulingGate("scenario.quorate.dev/no-room").endSpec().withStatus(null).build();
+        var next = new PodBuilder(old).withMetadata(copyMetadata(old)).editSpec().withNodeName(null)
+                .addNewSchedulingGate("scenario.quorate.dev/pending").endSpec().withStatus(null).build();
         return client.resource(Desired.askingFor(next, "zk-admission-" + UUID.randomUUID())).create();
     }
 
-    /** As a backup program does it. */
-    private void putBack(PersistentVolumeClaim old) {
+    /** Recreates a PVC as a backup tool does. */
+    private void restorePvc(PersistentVolumeClaim old) {
         client.resource(old).delete();
         awaitChange(() -> client.resource(old).get() == null);
-        client.resource(new PersistentVolumeClaimBuilder(old).withMetadata(likeOf(old)).editSpec()
+        client.resource(new PersistentVolumeClaimBuilder(old).withMetadata(copyMetadata(old)).editSpec()
                 .withVolumeName(null).endSpec().withStatus(null).build()).create();
     }
 
-    private static ObjectMeta likeOf(HasMetadata old) {
+    private static ObjectMeta copyMetadata(HasMetadata old) {
         var annotations = new TreeMap<>(old.getMetadata().getAnnotations());
         annotations.keySet().removeIf(key -> !key.startsWith("quorate.dev/"));
         return new ObjectMetaBuilder().withName(old.getMetadata().getName())
@@ -213,7 +213,7 @@ class EnsembleScenarioTest {
 
     @Test
     @Order(9)
-    void aDeletedEnsembleLeavesItsClaimsAndMadeAgainHasItsDataBack() throws Exception {
+    void recreatedEnsembleFindsItsDataOnTheRetainedPvcs() throws Exception {
         var clusterId = ensemble().getStatus().clusterId();
         client.resource(ensemble()).delete();
         awaitChange(() -> client.pods().inNamespace(cluster.namespace()).list().getItems().stream()
@@ -243,11 +243,11 @@ class EnsembleScenarioTest {
         await().atMost(LIMIT).pollInterval(Duration.ofMillis(100)).until(seen);
     }
 
-    private static boolean isAnother(@org.jspecify.annotations.Nullable HasMetadata now, HasMetadata before) {
+    private static boolean isReplacement(@org.jspecify.annotations.Nullable HasMetadata now, HasMetadata before) {
         return now != null && !now.getMetadata().getUid().equals(before.getMetadata().getUid());
     }
 
-    /** Asks each member on its own, so that one that lost the data can't hide behind the others. */
+    /** Reads from each member separately, so that the others cannot hide one that lost the data. */
     private void assertKept() throws Exception {
         for (var pod : PODS) {
             try (var zookeeper = connect(List.of(pod))) {

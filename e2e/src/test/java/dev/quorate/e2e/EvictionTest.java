@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Which Pods an API server lets go: the local one the same as a real one. No node runs these Pods. */
+/** The local API server must allow the same evictions as a real one. No node runs these Pods. */
 @Tag("cluster")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class EvictionTest {
@@ -46,7 +46,7 @@ class EvictionTest {
     }
 
     @Test
-    void aBudgetOfZeroKeepsAPodThatIsNotReadyUnlessItSaysOtherwise() {
+    void budgetOfZeroProtectsAnUnreadyPodUnlessThePolicyIsAlwaysAllow() {
         pod("a", "Running", false);
         budget(0, "IfHealthyBudget");
         assertThat(evict("a")).isFalse();
@@ -56,7 +56,7 @@ class EvictionTest {
     }
 
     @Test
-    void aPodThatIsNotReadyMayGoWhereAsManyAsRequiredAre() {
+    void unreadyPodIsEvictedWhenEnoughPodsAreReady() {
         pod("a", "Running", false);
         pod("b", "Running", true);
         budget(1, "IfHealthyBudget");
@@ -65,7 +65,7 @@ class EvictionTest {
     }
 
     @Test
-    void noBudgetGuardsAPodThatHasNotBegunOrHasEnded() {
+    void budgetDoesNotProtectPendingOrFailedPods() {
         pod("a", "Pending", false);
         pod("b", "Failed", false);
         budget(1, "IfHealthyBudget");
@@ -83,12 +83,12 @@ class EvictionTest {
                 .withStatus(ready ? "True" : "False").endCondition().endStatus().build()).updateStatus();
     }
 
-    private void budget(int least, String unhealthy) {
+    private void budget(int minAvailable, String unhealthy) {
         client.resource(new PodDisruptionBudgetBuilder().withNewMetadata().withName("b").withNamespace(namespace)
-                .withLabels(LABELS).endMetadata().withNewSpec().withMinAvailable(new IntOrString(least))
+                .withLabels(LABELS).endMetadata().withNewSpec().withMinAvailable(new IntOrString(minAvailable))
                 .withUnhealthyPodEvictionPolicy(unhealthy).withNewSelector().withMatchLabels(LABELS).endSelector()
                 .endSpec().build()).create();
-        // A real cluster counts the Pods first; before that it refuses everything. The local one counts when it is asked.
+        // A real cluster refuses every eviction until it has counted the Pods. The local one counts on demand.
         await().atMost(Duration.ofMinutes(1)).until(() -> {
             var status = client.policy().v1().podDisruptionBudget().inNamespace(namespace).withName("b").require()
                     .getStatus();

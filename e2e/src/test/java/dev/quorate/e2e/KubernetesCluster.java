@@ -29,8 +29,8 @@ import org.jspecify.annotations.Nullable;
 import org.opentest4j.TestAbortedException;
 
 /**
- * A namespace of a real Kubernetes, in which the chart of this tree installed the operator, and both it and the members
- * run from the images of this tree.
+ * A namespace of a real Kubernetes. This checkout's chart installs the operator, and operator and members run this
+ * checkout's images.
  */
 final class KubernetesCluster implements Cluster {
     private static final String RELEASE = "quorate-operator";
@@ -38,7 +38,7 @@ final class KubernetesCluster implements Cluster {
     private static final int ADMIN_PORT = 8080;
     private static final Duration LIMIT = Duration.ofMinutes(3);
     private static final int REPLICAS = 2;
-    /** For each member, wherever it runs. */
+    /** Volumes for each node: one for each member, wherever it is scheduled. */
     private static final int VOLUMES = 3;
     private static final Path CHART = Path.of("..", "charts", "quorate-operator");
 
@@ -46,8 +46,8 @@ final class KubernetesCluster implements Cluster {
     private final KubernetesClient client;
     private final String namespace = "e2e-" + UUID.randomUUID().toString().substring(0, 8);
     private final PodPorts ports;
-    /** Whether the definition of the resource belongs to the release here. */
-    private boolean defines;
+    /** Whether this namespace's Helm release owns the CRD. */
+    private boolean ownsCrd;
 
     private KubernetesCluster(KubernetesNodes nodes) {
         this.nodes = nodes;
@@ -55,7 +55,7 @@ final class KubernetesCluster implements Cluster {
         this.ports = new PodPorts(client, namespace, nodes.address());
     }
 
-    /** A new namespace on the one Kubernetes of this JVM, which is started when it is first asked for. */
+    /** Creates a namespace on the Kubernetes that this JVM shares, which starts on first use. */
     static KubernetesCluster open() {
         var cluster = new KubernetesCluster(KubernetesNodes.running());
         cluster.prepare();
@@ -65,14 +65,14 @@ final class KubernetesCluster implements Cluster {
     private void prepare() {
         client.resource(new NamespaceBuilder().withNewMetadata().withName(namespace)
                 .addToLabels("pod-security.kubernetes.io/enforce", "restricted").endMetadata().build()).create();
-        // The definition belongs to the release that came first. A later one finds it as this build has it.
+        // The first Helm release owns the CRD. Later tests reset it to this build's version.
         var definition = client
                 .resource(Serialization.unmarshal(Ensemble.definitionYaml(), CustomResourceDefinition.class));
-        defines = definition.get() == null;
-        if (!defines) {
+        ownsCrd = definition.get() == null;
+        if (!ownsCrd) {
             definition.forceConflicts().serverSideApply();
         }
-        install(RELEASE, 0, defines);
+        install(RELEASE, 0, ownsCrd);
         definition.waitUntilCondition(
                 seen -> seen != null && seen.getStatus() != null && seen.getStatus().getConditions().stream()
                         .anyMatch(condition -> condition.getType().equals("Established")
@@ -111,9 +111,9 @@ final class KubernetesCluster implements Cluster {
 
     @Override
     public void killProcess(String pod) {
-        var found = client.pods().inNamespace(namespace).withName(pod).get();
-        var container = found.getStatus().getContainerStatuses().getFirst().getContainerID();
-        nodes.kill(found.getSpec().getNodeName(), container.substring("containerd://".length()));
+        var current = client.pods().inNamespace(namespace).withName(pod).get();
+        var container = current.getStatus().getContainerStatuses().getFirst().getContainerID();
+        nodes.kill(current.getSpec().getNodeName(), container.substring("containerd://".length()));
     }
 
     @Override
@@ -143,15 +143,15 @@ final class KubernetesCluster implements Cluster {
     @Override
     public void replaceOperator() {
         String active = holder();
-        String pod = active.substring(0, active.lastIndexOf('-')); // the rest is the id of the process
+        String pod = active.substring(0, active.lastIndexOf('-')); // The suffix is the process's id.
         if (!nodes.spare().isEmpty()) {
-            killProcess(pod); // where the nodes are out of reach it is only deleted, and gives its Lease back
+            killProcess(pod); // Without access to the nodes the Pod is only deleted, and releases its Lease.
         }
         assertThat(client.pods().inNamespace(namespace).withName(pod).withGracePeriod(0).delete()).isNotEmpty();
         await().atMost(LIMIT).until(() -> !active.equals(holder()));
     }
 
-    /** The operator that the Lease names. */
+    /** The operator that holds the Lease. */
     private String holder() {
         return client.leases().inNamespace(namespace).withName(RELEASE).require().getSpec().getHolderIdentity();
     }
@@ -159,15 +159,15 @@ final class KubernetesCluster implements Cluster {
     @Override
     public void reinstallOperator() {
         Helm.uninstall(RELEASE).withNamespace(namespace).withKubeConfig(nodes.kubeconfig()).call();
-        install(RELEASE, REPLICAS, defines);
+        install(RELEASE, REPLICAS, ownsCrd);
     }
 
     @Override
     public void upgradeOperator() {
         var image = property("quorate.test.operatorImage");
         int colon = image.lastIndexOf(':');
-        if (!defines) {
-            define(Ensemble.definitionYaml());
+        if (!ownsCrd) {
+            applyCrd(Ensemble.definitionYaml());
         }
         new Helm(CHART).upgrade().withName(RELEASE).withNamespace(namespace).withKubeConfig(nodes.kubeconfig())
                 .resetThenReuseValues().set("replicaCount", REPLICAS).set("poll.busyMs", 201)
@@ -176,8 +176,9 @@ final class KubernetesCluster implements Cluster {
     }
 
     /**
-     * {@code -Dquorate.test.before=FOLDER} has its chart {@code quorate-operator} and its images {@code operator.tar} and
-     * {@code ensemble.tar}. They may have the names of this build's: whoever starts later is of this build again.
+     * Installs the previous release from {@code -Dquorate.test.before=FOLDER}, which holds its chart {@code
+     * quorate-operator} and its images {@code operator.tar} and {@code ensemble.tar}. The images may have the same
+     * names as this build's, so this build's are loaded again afterward.
      */
     @Override
     public boolean startOlderOperator() {
@@ -191,7 +192,7 @@ final class KubernetesCluster implements Cluster {
         nodes.loadBuilt("ensemble.tar");
         nodes.load(Path.of(before, "operator.tar"));
         try {
-            define(Files.readString(chart.resolve("files").resolve("ensembles.quorate.dev.yaml")));
+            applyCrd(Files.readString(chart.resolve("files").resolve("ensembles.quorate.dev.yaml")));
         } catch (IOException unreadable) {
             throw new UncheckedIOException(unreadable);
         }
@@ -202,7 +203,7 @@ final class KubernetesCluster implements Cluster {
         return true;
     }
 
-    private void define(String definition) {
+    private void applyCrd(String definition) {
         client.resource(Serialization.unmarshal(definition, CustomResourceDefinition.class)).forceConflicts()
                 .serverSideApply();
     }
@@ -222,16 +223,16 @@ final class KubernetesCluster implements Cluster {
         nodes.cutOffApi(away);
     }
 
-    /** In the file of CoreDNS, which then starts again. */
+    /** Changes the Corefile and restarts CoreDNS. */
     @Override
     public boolean cacheNames(Duration remembered) {
         if (nodes.spare().isEmpty()) {
             return false;
         }
         var system = client.configMaps().inNamespace("kube-system").withName("coredns");
-        system.edit(found -> new ConfigMapBuilder(found)
-                .addToData("Corefile", remembering(
-                        Objects.requireNonNull(found.getData().get("Corefile")), remembered.toSeconds()))
+        system.edit(current -> new ConfigMapBuilder(current)
+                .addToData("Corefile", withCacheTtl(
+                        Objects.requireNonNull(current.getData().get("Corefile")), remembered.toSeconds()))
                 .build());
         var dns = client.apps().deployments().inNamespace("kube-system").withName("coredns");
         dns.rolling().restart();
@@ -259,22 +260,22 @@ final class KubernetesCluster implements Cluster {
         }
     }
 
-    /** It remembers for as long as both the answers and its cache say. */
-    private static String remembering(String corefile, long seconds) {
+    /** Sets both the TTL of the records and that of the cache. */
+    private static String withCacheTtl(String corefile, long seconds) {
         return corefile.replaceAll("\\n\\s*ttl \\d+", "")
                 .replaceFirst("(kubernetes [^{]*\\{)", "$1\n ttl " + seconds)
                 .replaceFirst("(\\n\\s*cache) \\d+", "$1 " + seconds);
     }
 
-    private static boolean isRolledOut(@Nullable Deployment found) {
-        if (found == null || found.getStatus() == null) {
+    private static boolean isRolledOut(@Nullable Deployment current) {
+        if (current == null || current.getStatus() == null) {
             return false;
         }
-        var status = found.getStatus();
-        return found.getMetadata().getGeneration().equals(status.getObservedGeneration())
-                && found.getSpec().getReplicas().equals(status.getUpdatedReplicas())
-                && found.getSpec().getReplicas().equals(status.getReplicas())
-                && found.getSpec().getReplicas().equals(status.getReadyReplicas());
+        var status = current.getStatus();
+        return current.getMetadata().getGeneration().equals(status.getObservedGeneration())
+                && current.getSpec().getReplicas().equals(status.getUpdatedReplicas())
+                && current.getSpec().getReplicas().equals(status.getReplicas())
+                && current.getSpec().getReplicas().equals(status.getReadyReplicas());
     }
 
     @Override
@@ -323,7 +324,7 @@ final class KubernetesCluster implements Cluster {
         client.close();
     }
 
-    /** What a release leaves behind when it goes with its namespace. */
+    /** Deletes the cluster-scoped objects that a Helm release leaves when its namespace is deleted. */
     private void deleteClusterRoles() {
         client.rbac().clusterRoleBindings().list().getItems().stream()
                 .filter(binding -> binding.getMetadata().getName().startsWith(namespace))

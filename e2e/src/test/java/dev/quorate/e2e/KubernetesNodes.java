@@ -29,9 +29,9 @@ import org.testcontainers.utility.DockerImageName;
 import org.testcontainers.utility.MountableFile;
 
 /**
- * The Kubernetes that the tests of this JVM share: three nodes of k3s in containers, with the images of this tree in
- * them, or with {@code -Dkubeconfig=FILE} one that is there already and can pull the images that
- * {@code -Dquorate.test.image} and {@code -Dquorate.test.operatorImage} name.
+ * The Kubernetes that the tests of this JVM share: three k3s nodes in containers, loaded with this checkout's images.
+ * With {@code -Dkubeconfig=FILE} it is an existing cluster, which must be able to pull the images named by {@code
+ * -Dquorate.test.image} and {@code -Dquorate.test.operatorImage}.
  */
 final class KubernetesNodes {
     private static final List<String> AGENTS = List.of("agent1", "agent2");
@@ -50,7 +50,7 @@ final class KubernetesNodes {
         this.server = server;
     }
 
-    /** The one of this JVM, started when there is none yet; skips the test where none can be started. */
+    /** Returns the shared cluster, and starts it on first use. */
     static synchronized KubernetesNodes running() {
         var nodes = shared;
         if (nodes == null) {
@@ -66,7 +66,7 @@ final class KubernetesNodes {
         return nodes;
     }
 
-    @SuppressWarnings("resource") // they serve all tests of this JVM, and Testcontainers ends them with it
+    @SuppressWarnings("resource") // All tests share the containers; Testcontainers stops them.
     private static KubernetesNodes startK3s() throws IOException {
         if (!DockerClientFactory.instance().isDockerAvailable()) {
             throw new TestAbortedException(
@@ -95,8 +95,8 @@ final class KubernetesNodes {
     }
 
     /**
-     * A further node, with the rights that K3sContainer has and control groups of its own: where kubelets shared them
-     * Pods had other CPU shares than they request.
+     * An agent node, privileged like K3sContainer. It has its own cgroup namespace, because kubelets that share one
+     * give Pods the wrong CPU shares.
      */
     private static GenericContainer<?> agent(DockerImageName image, Network network, String token, String name,
             String serverAddress) {
@@ -126,12 +126,12 @@ final class KubernetesNodes {
                 condition -> condition.getType().equals("Ready") && condition.getStatus().equals("True"));
     }
 
-    /** Gives an image of this build to every node. */
+    /** Loads an image of this build into every node. */
     void loadBuilt(String name) {
         load(Path.of("..", "images", "target", name));
     }
 
-    /** Gives an image to every node; a cluster that was there before has to pull it. */
+    /** Loads an image into every node. An existing cluster has to pull it. */
     void load(Path image) {
         if (server == null) {
             return;
@@ -145,7 +145,7 @@ final class KubernetesNodes {
         });
     }
 
-    /** Gives an image that was loaded another name, too. */
+    /** Adds a tag to a loaded image. */
     void tag(String image, String other) {
         if (server != null) {
             Stream.concat(Stream.of(server), agents.values().stream()).forEach(node -> run(node, "ctr", "-n", "k8s.io",
@@ -163,12 +163,12 @@ final class KubernetesNodes {
         }
     }
 
-    /** The file by which other programs reach it. */
+    /** The kubeconfig for other programs, such as Helm. */
     Path kubeconfig() {
         return kubeconfig;
     }
 
-    /** Where this machine reaches the ports of nodes; empty where it has to go through the API server. */
+    /** The address at which this machine reaches NodePorts, or empty if it must go through the API server. */
     Optional<String> address() {
         if (server == null) {
             return Optional.empty();
@@ -182,30 +182,30 @@ final class KubernetesNodes {
         }
     }
 
-    /** Names of the nodes that may be lost. */
+    /** The nodes that a test may take down. */
     List<String> spare() {
         return List.copyOf(agents.keySet());
     }
 
-    /** The node's machine stands still. */
+    /** Pauses the node's container. */
     void freeze(String node) {
         var agent = agent(node);
         agent.getDockerClient().pauseContainerCmd(agent.getContainerId()).exec();
     }
 
-    /** Lets it go on. */
+    /** Resumes a paused node. */
     void thaw(String node) {
         var agent = agent(node);
         agent.getDockerClient().unpauseContainerCmd(agent.getContainerId()).exec();
     }
 
-    /** All processes of the node are killed. */
+    /** Kills all processes of the node. */
     void switchOff(String node) {
         var agent = agent(node);
         agent.getDockerClient().killContainerCmd(agent.getContainerId()).exec();
     }
 
-    /** It starts again, with what its disk holds. */
+    /** Restarts a killed node with its disk intact. */
     void switchOn(String node) {
         var agent = agent(node);
         agent.getDockerClient().startContainerCmd(agent.getContainerId()).exec();
@@ -220,18 +220,18 @@ final class KubernetesNodes {
         return agent;
     }
 
-    /** Makes a folder on a spare node in which everybody may write. */
+    /** Creates a world-writable directory on a spare node. */
     void makeFolder(String node, String path) {
         run(agent(node), "mkdir", "-m", "777", path);
     }
 
-    /** kill -9 of a container's process; skips the test where the node is out of reach. */
+    /** Sends SIGKILL to a container's process. Skips the test on an existing cluster. */
     void kill(String node, String containerId) {
         run(agents.containsKey(node) ? agent(node) : server(), "ctr", "-n", "k8s.io", "tasks", "kill", "-s", "SIGKILL",
                 containerId);
     }
 
-    /** Nobody but the server node's own components reaches the API server; skips the test where it is out of reach. */
+    /** Blocks the API server for all but the server node's own components. Skips the test on an existing cluster. */
     void cutOffApi(Duration away) throws InterruptedException {
         var rule = new String[]{"INPUT", "!", "-i", "lo", "-p", "tcp", "--dport", Integer.toString(API_PORT), "-j",
                 "REJECT", "--reject-with", "tcp-reset"};
@@ -253,17 +253,17 @@ final class KubernetesNodes {
 
     private K3sContainer server() {
         if (server == null) {
-            throw new TestAbortedException("skipped: this can be done only to nodes of the test's own");
+            throw new TestAbortedException("skipped: this needs nodes that the test started itself");
         }
         return server;
     }
 
     private static void run(GenericContainer<?> node, String... command) {
         try {
-            var ended = node.execInContainer(command);
-            if (ended.getExitCode() != 0) {
+            var result = node.execInContainer(command);
+            if (result.getExitCode() != 0) {
                 throw new IllegalStateException(
-                        String.join(" ", command) + ": " + ended.getStdout() + ended.getStderr());
+                        String.join(" ", command) + ": " + result.getStdout() + result.getStderr());
             }
         } catch (IOException failed) {
             throw new UncheckedIOException(failed);

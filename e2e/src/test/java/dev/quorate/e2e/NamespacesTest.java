@@ -20,13 +20,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Ensembles in several namespaces under one operator, of which two have the same name. */
+/** One operator runs Ensembles in several namespaces, two of them with the same name. */
 @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
 class NamespacesTest {
     private static final Duration LIMIT = Duration.ofMinutes(3);
 
     @Test
-    void ensemblesOfSeveralNamespacesHaveNothingToDoWithEachOther(@TempDir Path folder) throws Exception {
+    void ensemblesInDifferentNamespacesAreIndependent(@TempDir Path folder) throws Exception {
         try (var cluster = LocalCluster.start(folder)) {
             var client = cluster.client();
             for (var namespace : List.of("red", "blue", "unwatched")) {
@@ -44,11 +44,11 @@ class NamespacesTest {
             assertThat(List.of(clusterId(client, "red", "zk"), clusterId(client, "blue", "zk"),
                     clusterId(client, "blue", "zk2"))).doesNotHaveDuplicates();
             try (var red = connect(client, "red"); var blue = connect(client, "blue")) {
-                red.create().forPath("/colour", "red".getBytes(UTF_8));
-                assertThat(blue.checkExists().forPath("/colour")).isNull();
+                red.create().forPath("/color", "red".getBytes(UTF_8));
+                assertThat(blue.checkExists().forPath("/color")).isNull();
                 client.resources(Ensemble.class).inNamespace("blue").withName("zk").delete();
                 await().atMost(LIMIT).until(() -> client.pods().inNamespace("blue").withName("zk-1").get() == null);
-                assertThat(red.getData().forPath("/colour")).isEqualTo("red".getBytes(UTF_8));
+                assertThat(red.getData().forPath("/color")).isEqualTo("red".getBytes(UTF_8));
             }
             awaitReady(client, "blue", "zk2");
             assertThat(client.pods().inNamespace("unwatched").list().getItems()).isEmpty();

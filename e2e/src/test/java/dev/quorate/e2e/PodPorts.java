@@ -13,8 +13,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Addresses by which a client in this process reaches the client port of Pods: a port of the node, which needs no API
- * server, or where this machine reaches no node, a forwarded port.
+ * Addresses at which a client in this JVM reaches the client port of a Pod. A NodePort is preferred because it works
+ * without the API server; the fallback is a port-forward.
  */
 final class PodPorts implements AutoCloseable {
     private static final int CLIENT_PORT = 2181;
@@ -32,7 +32,7 @@ final class PodPorts implements AutoCloseable {
         this.node = node;
     }
 
-    /** The same for all Pods of this name. */
+    /** The address stays valid when the Pod is recreated. */
     synchronized String address(String pod) {
         return node.map(host -> addresses.computeIfAbsent(pod, name -> host + ":" + nodePort(name)))
                 .orElseGet(() -> "127.0.0.1:" + forwards.compute(pod, this::forward).getLocalPort());
@@ -61,7 +61,7 @@ final class PodPorts implements AutoCloseable {
                 forward.close();
             }
         } catch (IOException gone) {
-            // The Pod behind it is gone already.
+            // The Pod is already deleted.
         }
     }
 

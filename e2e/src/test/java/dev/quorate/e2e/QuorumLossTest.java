@@ -26,17 +26,17 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Two of three volumes are lost for good: with consent the third member goes on, and gets company again. */
+/** Two of three volumes are lost. Once recovery is authorized, the third member continues and new members join it. */
 @Tag("cluster")
 @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
 class QuorumLossTest {
     static final Duration LIMIT = Duration.ofMinutes(5);
     static final String KEPT = "/kept";
-    /** What the condition asks a person to type. */
+    /** The command that the condition message suggests. */
     static final Pattern PATCH = Pattern.compile("kubectl -n \\S+ patch ensemble zk --type=merge -p '([^']+)'");
 
     @Test
-    void whatOneMemberHasIsKeptAndTheEnsembleIsWholeAgain(@TempDir Path folder) throws Exception {
+    void recoveryKeepsTheSurvivorsDataAndRestoresThreeVoters(@TempDir Path folder) throws Exception {
         try (var cluster = Clusters.open(folder)) {
             cluster.startOperator();
             cluster.client().resource(Clusters.ensemble(cluster, "zk", 3)).fieldManager("scenario").serverSideApply();
@@ -57,12 +57,12 @@ class QuorumLossTest {
             cluster.client().resources(Ensemble.class).inNamespace(cluster.namespace()).withName("zk")
                     .patch(PatchContext.of(PatchType.JSON_MERGE), patch.group(1));
 
-            EnsembleStatus whole = awaitStatus(cluster, QuorumLossTest::isReady);
-            assertThat(whole.clusterId()).isEqualTo(clusterId);
-            assertThat(whole.members()).extracting(member -> member.id()).containsExactly(2, 4, 5);
-            await("all of them vote").atMost(LIMIT).ignoreExceptions().until(() -> voters(cluster),
+            EnsembleStatus recovered = awaitStatus(cluster, QuorumLossTest::isReady);
+            assertThat(recovered.clusterId()).isEqualTo(clusterId);
+            assertThat(recovered.members()).extracting(member -> member.id()).containsExactly(2, 4, 5);
+            await("all members vote").atMost(LIMIT).ignoreExceptions().until(() -> voters(cluster),
                     List.of(2, 4, 5)::equals);
-            for (var member : whole.members()) {
+            for (var member : recovered.members()) {
                 assertKept(cluster, member.pod());
             }
         }

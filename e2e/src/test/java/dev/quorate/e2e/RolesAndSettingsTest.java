@@ -33,17 +33,17 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What users and their applications hold on to: roles as labels, the binding, and settings that restart nobody. */
+/** Role labels, the binding Secret, and settings that apply without a restart. */
 @Tag("cluster")
 @Tag("timed")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class RolesAndSettingsTest {
     private static final Duration LIMIT = Duration.ofMinutes(3);
 
-    /** It is within a second unless the machine is busy with something else just then. */
+    /** The label usually follows within a second; this limit allows for a busy machine. */
     private static final Duration LABEL_WITHIN = Duration.ofSeconds(10);
 
-    /** Few: a kubelet waits longer before each further start of a container that ended. */
+    /** Kept small, because the kubelet backs off longer after each container exit. */
     private static final int KILLS = Boolean.getBoolean("quorate.full") ? 4 : 1;
     private static final String NAME = "zk";
     private static final String ROLE = "quorate.dev/role";
@@ -71,39 +71,39 @@ class RolesAndSettingsTest {
     }
 
     @Test
-    void theLabelFollowsTheLeaderAndNeverTwoHaveIt() {
+    void leaderLabelFollowsTheLeaderAndIsNeverOnTwoPods() {
         var labels = new Labels();
         try (var unused = client.pods().inNamespace(cluster.namespace()).withLabel("quorate.dev/ensemble", NAME)
                 .watch(labels)) {
             var delays = new ArrayList<Duration>();
             for (int kill = 0; kill < KILLS; kill++) {
                 awaitSettled();
-                await().atMost(LIMIT).until(() -> labelled("leader").size() == 1 && labelled("follower").size() == 2);
-                String old = labelled("leader").getFirst();
+                await().atMost(LIMIT).until(() -> labeled("leader").size() == 1 && labeled("follower").size() == 2);
+                String old = labeled("leader").getFirst();
                 cluster.killProcess(old);
                 var delay = labelDelay(old);
-                System.out.printf("label of the leader %d ms after the member said that it leads%n", delay.toMillis());
+                System.out.printf("leader label set %d ms after the member reported that it leads%n", delay.toMillis());
                 assertThat(delay).isLessThan(LABEL_WITHIN);
                 delays.add(delay);
             }
             delays.sort(null);
-            assertThat(delays.get((KILLS - 1) / 2)).as("usually").isLessThan(Duration.ofSeconds(1));
+            assertThat(delays.get((KILLS - 1) / 2)).as("median delay").isLessThan(Duration.ofSeconds(1));
             awaitSettled();
         }
         assertThat(labels.violations).isEmpty();
     }
 
-    /** From when another member says that it leads until its Pod is labelled so. */
+    /** The time from another member reporting that it leads until its Pod has the label. */
     private Duration labelDelay(String old) {
         var others = names().stream().filter(pod -> !pod.equals(old)).toList();
-        var saidNs = new long[1];
+        var reportedNs = new long[1];
         await().atMost(LIMIT).pollDelay(Duration.ZERO).pollInterval(Duration.ofMillis(10)).until(() -> {
-            if (saidNs[0] == 0 && others.stream().anyMatch(this::leads)) {
-                saidNs[0] = System.nanoTime();
+            if (reportedNs[0] == 0 && others.stream().anyMatch(this::leads)) {
+                reportedNs[0] = System.nanoTime();
             }
-            return labelled("leader").stream().anyMatch(others::contains);
+            return labeled("leader").stream().anyMatch(others::contains);
         });
-        return Duration.ofNanos(saidNs[0] == 0 ? 0 : System.nanoTime() - saidNs[0]);
+        return Duration.ofNanos(reportedNs[0] == 0 ? 0 : System.nanoTime() - reportedNs[0]);
     }
 
     private boolean leads(String pod) {
@@ -112,7 +112,7 @@ class RolesAndSettingsTest {
     }
 
     @Test
-    void theBindingSaysHowToConnectAndTheStatusNamesIt() {
+    void bindingSecretHoldsTheConnectionDetailsAndIsRecreated() {
         var binding = Objects.requireNonNull(ensemble().getStatus().binding()).name();
         var secret = client.secrets().inNamespace(cluster.namespace()).withName(binding).get();
         assertThat(secret.getType()).isEqualTo("servicebinding.io/zookeeper");
@@ -122,20 +122,20 @@ class RolesAndSettingsTest {
         assertThat(data).isEqualTo(Map.of("type", "zookeeper", "provider", "quorate", "host", host, "port", "2181",
                 "uri", "zookeeper://" + host + ":2181", "connection-string", host + ":2181"));
         client.resource(secret).delete();
-        change(Map.of("snapCount", "7000")); // it is missed with the next change, or after some minutes
+        change(Map.of("snapCount", "7000")); // The operator notices the deletion at the next change or resync.
         await().atMost(LIMIT)
                 .until(() -> client.secrets().inNamespace(cluster.namespace()).withName(binding).get() != null);
         change(Map.of());
     }
 
     @Test
-    void settingsThatNeedNoRestartAreTakenUpAndKept() {
+    void liveSettingsApplyWithoutARestartAndSurviveACrash() {
         awaitSettled();
         var uids = uids();
         change(Map.of(WORDS, "ruok", "snapCount", "5000"));
         awaitSettings(Map.of(WORDS, "ruok", "snapCount", "5000"));
-        assertThat(uids()).as("nobody was restarted").isEqualTo(uids);
-        cluster.killProcess("zk-1"); // its Pod still has the file of before
+        assertThat(uids()).as("no member was restarted").isEqualTo(uids);
+        cluster.killProcess("zk-1"); // Its Pod still mounts the old zoo.cfg.
         await().atMost(LIMIT).until(() -> client.pods().inNamespace(cluster.namespace()).withName("zk-1").get()
                 .getStatus().getContainerStatuses().getFirst().getRestartCount() > 0);
         awaitSettings(Map.of(WORDS, "ruok", "snapCount", "5000"));
@@ -161,7 +161,7 @@ class RolesAndSettingsTest {
         awaitSettled();
     }
 
-    /** What was seen of the labels. */
+    /** Records every moment at which two Pods have the leader label. */
     private static final class Labels implements Watcher<Pod> {
         final List<String> violations = new CopyOnWriteArrayList<>();
         private final Map<String, String> roles = new ConcurrentHashMap<>();
@@ -169,7 +169,7 @@ class RolesAndSettingsTest {
         @Override
         public void eventReceived(Action action, Pod pod) {
             if (action == Action.BOOKMARK) {
-                return; // it is of no Pod
+                return; // A bookmark is about no Pod.
             }
             var role = Optional.ofNullable(pod.getMetadata().getLabels().get(ROLE)).orElse("");
             roles.put(pod.getMetadata().getName(), action == Action.DELETED ? "" : role);
@@ -180,16 +180,16 @@ class RolesAndSettingsTest {
 
         @Override
         public void onClose(WatcherException cause) {
-            violations.add("the watch ended: " + cause);
+            violations.add("The watch failed: " + cause);
         }
 
         @Override
         public void onClose() {
-            // the test is over
+            // The test closed the watch.
         }
     }
 
-    private List<String> labelled(String role) {
+    private List<String> labeled(String role) {
         return client.pods().inNamespace(cluster.namespace()).withLabel("quorate.dev/ensemble", NAME)
                 .withLabel(ROLE, role).list().getItems().stream().map(pod -> pod.getMetadata().getName()).toList();
     }
@@ -206,7 +206,7 @@ class RolesAndSettingsTest {
         return pods().stream().map(pod -> pod.getMetadata().getUid()).toList();
     }
 
-    /** An empty object while it does not answer. */
+    /** Returns an empty object if the member does not answer. */
     private JsonNode status(String pod) {
         try {
             return JSON.readTree(cluster.ask(pod, "/v1/status"));

@@ -24,7 +24,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The operator knows which settings the server takes: neither may change without the other. */
+/** The operator's copy of the server's settings and limits must match the server. */
 class ServerSettingsTest {
     @TempDir
     Path folder;
@@ -35,10 +35,10 @@ class ServerSettingsTest {
 
     @ParameterizedTest
     @MethodSource("numbers")
-    void theOperatorAndTheServerHaveTheSameRange(String key, Range range) throws IOException {
+    void operatorAndServerAcceptTheSameRange(String key, Range range) throws IOException {
         for (long number : List.of(range.min() - 1, range.min(), range.max(), range.max() + 1)) {
             boolean inRange = number >= range.min() && number <= range.max();
-            // With the longest session timeout at its limit, the shortest may go up to its own.
+            // The highest maxSessionTimeout lets minSessionTimeout reach its own limit.
             var settings = new HashMap<>(Map.of("maxSessionTimeout", "86400000"));
             settings.put(key, Long.toString(number));
             assertThat(problemsOfTheOperator(settings).isEmpty()).as("operator: " + settings).isEqualTo(inRange);
@@ -58,7 +58,7 @@ class ServerSettingsTest {
     }
 
     @Test
-    void bothKnowTheWordsThatMayBeListed() throws IOException {
+    void bothValidateTheFourLetterWordList() throws IOException {
         assertAgreement(Map.of("4lw.commands.whitelist", "ruok, mntr"), true);
         assertAgreement(Map.of("4lw.commands.whitelist", "*"), true);
         assertAgreement(Map.of("4lw.commands.whitelist", "ruok mntr"), false);
@@ -66,16 +66,16 @@ class ServerSettingsTest {
     }
 
     @Test
-    void bothKnowWhichChangeWithoutARestart() throws Exception {
+    void bothAgreeOnLiveSettings() throws Exception {
         var text = new StringBuilder("dataDir=" + folder + "\nclientPort=2181\n4lw.commands.whitelist=ruok\n");
         ServerSettings.RANGES.forEach((key, range) -> text.append(key).append('=').append(range.max()).append('\n'));
         var config = Config.load(Files.writeString(folder.resolve("zoo.cfg"), text), Map.of(), null);
         assertThat(config.live().given().keySet()).isEqualTo(ServerSettings.LIVE);
     }
 
-    private void assertAgreement(Map<String, String> settings, boolean sound) throws IOException {
-        assertThat(problemsOfTheOperator(settings).isEmpty()).as("operator: " + settings).isEqualTo(sound);
-        assertThat(problemsOfTheServer(settings).isEmpty()).as("server: " + settings).isEqualTo(sound);
+    private void assertAgreement(Map<String, String> settings, boolean valid) throws IOException {
+        assertThat(problemsOfTheOperator(settings).isEmpty()).as("operator: " + settings).isEqualTo(valid);
+        assertThat(problemsOfTheServer(settings).isEmpty()).as("server: " + settings).isEqualTo(valid);
     }
 
     private static List<String> problemsOfTheOperator(Map<String, String> settings) {

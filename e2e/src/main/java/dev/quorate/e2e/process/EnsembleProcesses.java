@@ -14,8 +14,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
 
 /**
- * An ensemble of real server processes on 127.0.0.1, each with a zoo.cfg and a folder of its own. No Kubernetes and
- * no operator: for tests of the server with real clients, kills and pauses, and for the benchmark.
+ * An ensemble of real server processes on 127.0.0.1, each with its own zoo.cfg and directory. It needs neither
+ * Kubernetes nor the operator.
  */
 public final class EnsembleProcesses implements AutoCloseable {
     private final Options options;
@@ -31,22 +31,22 @@ public final class EnsembleProcesses implements AutoCloseable {
     /**
      * What to run.
      *
-     * @param kind the server
-     * @param folder empty or made by an earlier run; member N lives in {@code folder/N}
-     * @param size number of voters; one runs without any {@code server.N}
-     * @param settings further lines of every zoo.cfg, which win over those made here
+     * @param kind Quorate or Apache ZooKeeper
+     * @param folder empty, or written by an earlier run; member N uses {@code folder/N}
+     * @param size number of voters; a single voter runs without a {@code server.N} line
+     * @param settings extra lines of every zoo.cfg, which override the generated ones
      * @param jvmFlags flags of every member's JVM
-     * @param classPath where the server's classes are; {@link #ownClassPath()} where the caller has them itself
+     * @param classPath the server's class path; {@link #ownClassPath()} runs this build
      */
     public record Options(ServerKind kind, Path folder, int size, Map<String, String> settings, List<String> jvmFlags,
             String classPath) {
-        /** A quick start and little memory, with the class path of the caller. */
+        /** Runs this build, with JVM flags for a fast start and a small heap. */
         public Options(ServerKind kind, Path folder, int size) {
             this(kind, folder, size, Map.of(), List.of("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-Xmx256m"),
                     ownClassPath());
         }
 
-        /** The same with these lines in every zoo.cfg. */
+        /** Returns a copy that adds these lines to every zoo.cfg. */
         public Options with(Map<String, String> lines) {
             return new Options(kind, folder, size, lines, jvmFlags, classPath);
         }
@@ -57,7 +57,7 @@ public final class EnsembleProcesses implements AutoCloseable {
         return ServerClasses.path();
     }
 
-    /** Writes the folders and gives back the ensemble with no process started. Ports are chosen anew each time. */
+    /** Writes the members' directories, with fresh ports, and starts no process. */
     public static EnsembleProcesses prepare(Options options) throws IOException {
         var ports = new FreePorts();
         var clientPorts = new ArrayList<Integer>();
@@ -77,9 +77,8 @@ public final class EnsembleProcesses implements AutoCloseable {
     }
 
     /**
-     * Starts a further member under the next number. Its zoo.cfg names those that run now, where it finds the ensemble,
-     * and where it is found itself; it is no member until a reconfiguration adds its {@link
-     * MemberProcess#serverLine()}.
+     * Starts another server with the next id. Its zoo.cfg lists the running members and itself. It is a non-member
+     * learner until a reconfig adds its {@link MemberProcess#serverLine()}.
      */
     public MemberProcess join() throws IOException {
         int id = members.getLast().id() + 1;
@@ -90,8 +89,8 @@ public final class EnsembleProcesses implements AutoCloseable {
             var line = running.serverLine().split("=", 2);
             servers.put(line[0], line[1]);
         }
-        // ZooKeeper would not start without. Ours founds nothing as an observer, and is found when those named here are
-        // gone.
+        // ZooKeeper needs its own line to start. Quorate lists itself as an observer, so that it cannot bootstrap an
+        // ensemble but still listens for peers.
         servers.put("server." + id,
                 options.kind() == ServerKind.ZOOKEEPER ? own : own.replace(":participant", ":observer"));
         var member = member(options, id, clientPort, ports.next(), servers);
@@ -101,7 +100,7 @@ public final class EnsembleProcesses implements AutoCloseable {
         return member;
     }
 
-    /** {@link #prepare}, starts every member and waits until all of them serve. */
+    /** Prepares and starts all members, and waits until they serve. */
     public static EnsembleProcesses start(Options options) throws IOException, InterruptedException {
         var ensemble = prepare(options);
         try {
@@ -116,7 +115,7 @@ public final class EnsembleProcesses implements AutoCloseable {
         }
     }
 
-    /** All members in the order of their ids, running or not, those that joined included. */
+    /** All members in id order, including stopped and joined ones. */
     public List<MemberProcess> members() {
         return List.copyOf(members);
     }
@@ -126,24 +125,24 @@ public final class EnsembleProcesses implements AutoCloseable {
         return members.get(id - 1);
     }
 
-    /** For a client that may use any member. */
+    /** A connect string that lists every member. */
     public String connectString() {
         return members.stream().map(MemberProcess::clientAddress).collect(Collectors.joining(","));
     }
 
-    /** The member that says it leads (or stands alone), asked now; fails when none does. */
+    /** Returns the member that reports itself as leader or standalone, or throws if there is none. */
     public MemberProcess leader() {
         return members.stream().filter(MemberProcess::isAlive)
                 .filter(member -> member.role().filter(role -> role.equals("leader") || role.equals("standalone"))
                         .isPresent())
                 .findFirst()
-                .orElseThrow(() -> new IllegalStateException("no member says that it leads"));
+                .orElseThrow(() -> new IllegalStateException("No member reports itself as leader"));
     }
 
     /**
-     * The leader as soon as there is one: on a busy machine there may be an election at any time.
+     * Waits for a leader. On a busy machine an election can start at any time.
      *
-     * @throws IllegalStateException when there is none within the limit
+     * @throws IllegalStateException if there is no leader within the limit
      */
     public MemberProcess awaitLeader(Duration limit) throws InterruptedException {
         long end = System.nanoTime() + limit.toNanos();
@@ -154,15 +153,15 @@ public final class EnsembleProcesses implements AutoCloseable {
                 if (System.nanoTime() > end) {
                     throw none;
                 }
-                Thread.sleep(20); // between two questions to other processes, which can't notify
+                Thread.sleep(20); // Polling interval: other processes cannot notify this one.
             }
         }
     }
 
     /**
-     * Waits until every living member serves clients.
+     * Waits until every member serves clients.
      *
-     * @throws IllegalStateException when one ended or does not serve within the limit, with the end of its log
+     * @throws IllegalStateException with the member's last log lines, if it exited or does not serve within the limit
      */
     public void awaitServing(Duration limit) throws InterruptedException {
         long end = System.nanoTime() + limit.toNanos();
@@ -171,9 +170,9 @@ public final class EnsembleProcesses implements AutoCloseable {
                 if (!member.isAlive() || System.nanoTime() > end) {
                     member.checkAlive();
                     throw new IllegalStateException(
-                            "member " + member.id() + " does not serve:\n" + member.lastLines());
+                            "Member " + member.id() + " does not serve:\n" + member.lastLines());
                 }
-                Thread.sleep(20); // between two questions to another process, which can't notify
+                Thread.sleep(20); // Polling interval: other processes cannot notify this one.
             }
         }
     }

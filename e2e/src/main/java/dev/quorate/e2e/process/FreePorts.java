@@ -7,18 +7,17 @@ import java.net.ServerSocket;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
- * Ports for servers that may be stopped and started again. They lie below the range from which the kernel takes the
- * local ports of outgoing connections; otherwise a client could be given the port of a member that is down for a
- * moment.
+ * Picks ports for servers that are stopped and restarted. The ports lie below the kernel's ephemeral range, so that an
+ * outgoing connection cannot take the port of a member that is down.
  */
 public final class FreePorts {
-    /** For the same reason the two JVMs that run tests at a time have a range each. */
+    /** The two JVMs that run tests in parallel use separate ranges. */
     private static final int FIRST = Integer.getInteger("quorate.fork", 1) % 2 == 1 ? 12_000 : 22_000;
     private static final int LAST = FIRST + 9_999;
 
     private int next = ThreadLocalRandom.current().nextInt(FIRST, LAST);
 
-    /** A port on which nothing listens now, and which this object did not give before. */
+    /** Returns a free port that this instance has not returned before. */
     public int next() throws IOException {
         for (int tried = 0; tried < LAST - FIRST; tried++) {
             next = next == LAST ? FIRST : next + 1;
@@ -26,7 +25,7 @@ public final class FreePorts {
                 return next;
             }
         }
-        throw new IOException("no free port between " + FIRST + " and " + LAST);
+        throw new IOException("No free port between " + FIRST + " and " + LAST);
     }
 
     private static boolean isFree(int port) {

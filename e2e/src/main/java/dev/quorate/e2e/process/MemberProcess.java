@@ -19,10 +19,10 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** One member as a process of its own. It may be killed, paused and started again on its folder any number of times. */
+/** One member as a child process. A test can kill, pause and restart it on the same directory. */
 public final class MemberProcess implements AutoCloseable {
     private static final HttpClient HTTP = HttpClient.newBuilder().connectTimeout(Duration.ofSeconds(1)).build();
-    private static final int ASK_TIMEOUT_MS = 1000;
+    private static final int REQUEST_TIMEOUT_MS = 1000;
 
     private final int id;
     private final Path folder;
@@ -30,7 +30,7 @@ public final class MemberProcess implements AutoCloseable {
     private final int adminPort;
     private final List<String> command;
     private String serverLine = "";
-    private String claimUid = "";
+    private String pvcUid = "";
     private @Nullable Process process;
 
     MemberProcess(int id, Path folder, int clientPort, int adminPort, List<String> command) {
@@ -46,7 +46,7 @@ public final class MemberProcess implements AutoCloseable {
         return id;
     }
 
-    /** How a configuration names it: {@code server.N=host:peerPort:electionPort:role;clientHost:clientPort}. */
+    /** Its line in a configuration: {@code server.N=host:peerPort:electionPort:role;clientHost:clientPort}. */
     public String serverLine() {
         return "server." + id + "=" + serverLine;
     }
@@ -55,9 +55,9 @@ public final class MemberProcess implements AutoCloseable {
         serverLine = address;
     }
 
-    /** The volume claim that its data is on, for the processes that are started from now on. */
-    public void claim(String uid) {
-        claimUid = uid;
+    /** Sets the PVC UID that the process gets on its next start. */
+    public void setPvcUid(String uid) {
+        pvcUid = uid;
     }
 
     /** Holds zoo.cfg, the data folder {@code data} and {@link #log()}. */
@@ -65,7 +65,7 @@ public final class MemberProcess implements AutoCloseable {
         return folder;
     }
 
-    /** What the process printed in all its lives. */
+    /** The output of all its runs. */
     public Path log() {
         return folder.resolve("member.log");
     }
@@ -80,38 +80,38 @@ public final class MemberProcess implements AutoCloseable {
         return clientPort;
     }
 
-    /** Root of the admin interface, without a slash at its end. */
+    /** The base URI of the admin API, without a trailing slash. */
     public URI adminAddress() {
         return URI.create("http://127.0.0.1:" + adminPort);
     }
 
-    /** The present process's id. */
+    /** The id of the current process. */
     public long pid() {
         return running().pid();
     }
 
-    /** True from {@link #start()} until the process has ended; a paused process is alive. */
+    /** True from {@link #start()} until the process exits. A paused process is alive. */
     public synchronized boolean isAlive() {
         return process != null && process.isAlive();
     }
 
-    /** @throws IllegalStateException when it has ended, with its exit code and the end of its log */
+    /** Throws, with the exit code and the last log lines, if the process has exited. */
     public void checkAlive() {
         var running = running();
         if (!running.isAlive()) {
             throw new IllegalStateException(
-                    "member " + id + " ended with code " + running.exitValue() + ":\n" + lastLines());
+                    "Member " + id + " exited with code " + running.exitValue() + ":\n" + lastLines());
         }
     }
 
     /** Starts the process; it is not serving yet when this returns. */
     public synchronized void start() throws IOException {
         if (isAlive()) {
-            throw new IllegalStateException("member " + id + " runs already");
+            throw new IllegalStateException("Member " + id + " is already running");
         }
         var builder = new ProcessBuilder(command).directory(folder.toFile()).redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(log().toFile()));
-        builder.environment().put("QUORATE_CLAIM_UID", claimUid);
+        builder.environment().put("QUORATE_CLAIM_UID", pvcUid);
         process = builder.start();
     }
 
@@ -125,20 +125,20 @@ public final class MemberProcess implements AutoCloseable {
     }
 
     /**
-     * SIGTERM, then waits for the end.
+     * Sends SIGTERM and waits for the process to exit.
      *
-     * @return the exit code as the process gave it
-     * @throws IllegalStateException when it did not end within the limit; it is killed then
+     * @return the exit code
+     * @throws IllegalStateException if the process did not exit within the limit and was killed
      */
     public int stop(Duration limit) throws InterruptedException {
-        var ending = running();
-        ending.toHandle().destroy(); // Process.destroy would close the pipe that Tether watches, too
-        if (!ending.waitFor(limit.toMillis(), TimeUnit.MILLISECONDS)) {
+        var stopping = running();
+        stopping.toHandle().destroy(); // Process.destroy would also close the pipe that Tether watches.
+        if (!stopping.waitFor(limit.toMillis(), TimeUnit.MILLISECONDS)) {
             kill();
             throw new IllegalStateException(
-                    "member " + id + " did not end within " + limit + " of SIGTERM, see " + log());
+                    "Member " + id + " did not exit within " + limit + " of SIGTERM, see " + log());
         }
-        return ending.exitValue();
+        return stopping.exitValue();
     }
 
     /** SIGSTOP: the process keeps its sockets and does nothing. */
@@ -151,12 +151,14 @@ public final class MemberProcess implements AutoCloseable {
         signal("CONT");
     }
 
-    /** The answer to {@code GET /v1/status}, or empty while there is none. Only our own server has it. */
+    /**
+     * The body of {@code GET /v1/status}, or empty if the member does not answer. Apache ZooKeeper has no such route.
+     */
     public Optional<String> status() {
-        var ask = HttpRequest.newBuilder(adminAddress().resolve("/v1/status"))
-                .timeout(Duration.ofMillis(ASK_TIMEOUT_MS)).build();
+        var request = HttpRequest.newBuilder(adminAddress().resolve("/v1/status"))
+                .timeout(Duration.ofMillis(REQUEST_TIMEOUT_MS)).build();
         try {
-            var answer = HTTP.send(ask, BodyHandlers.ofString());
+            var answer = HTTP.send(request, BodyHandlers.ofString());
             return answer.statusCode() == 200 ? Optional.of(answer.body()) : Optional.empty();
         } catch (IOException notThere) {
             return Optional.empty();
@@ -167,12 +169,12 @@ public final class MemberProcess implements AutoCloseable {
     }
 
     /**
-     * {@code leader}, {@code follower}, {@code observer} or {@code standalone} as the four-letter word srvr tells it;
-     * empty while the member does not serve.
+     * The mode that {@code srvr} reports: {@code leader}, {@code follower}, {@code observer} or {@code standalone}.
+     * Empty while the member does not serve.
      */
     public Optional<String> role() {
         try {
-            return word("srvr").lines().filter(line -> line.startsWith("Mode: ")).map(line -> line.substring(6))
+            return fourLetterWord("srvr").lines().filter(line -> line.startsWith("Mode: ")).map(line -> line.substring(6))
                     .findFirst();
         } catch (IOException notServing) {
             return Optional.empty();
@@ -180,10 +182,10 @@ public final class MemberProcess implements AutoCloseable {
     }
 
     /** The answer to a four-letter word. */
-    public String word(String word) throws IOException {
+    public String fourLetterWord(String word) throws IOException {
         try (var socket = new Socket()) {
-            socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), clientPort), ASK_TIMEOUT_MS);
-            socket.setSoTimeout(ASK_TIMEOUT_MS);
+            socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), clientPort), REQUEST_TIMEOUT_MS);
+            socket.setSoTimeout(REQUEST_TIMEOUT_MS);
             socket.getOutputStream().write(word.getBytes(StandardCharsets.US_ASCII));
             socket.getOutputStream().flush();
             var answer = new ByteArrayOutputStream();
@@ -192,7 +194,7 @@ public final class MemberProcess implements AutoCloseable {
         }
     }
 
-    /** Ends the process at once if it runs. */
+    /** Kills the process if it is running. */
     @Override
     public void close() {
         if (isAlive()) {
@@ -200,7 +202,7 @@ public final class MemberProcess implements AutoCloseable {
         }
     }
 
-    /** The end of what the process printed, for messages of failed tests. */
+    /** The last log lines, for failure messages. */
     String lastLines() {
         try {
             var lines = Files.readAllLines(log());
@@ -214,7 +216,7 @@ public final class MemberProcess implements AutoCloseable {
         try {
             int code = new ProcessBuilder("kill", "-" + name, Long.toString(pid())).inheritIO().start().waitFor();
             if (code != 0) {
-                throw new IOException("kill -" + name + " of member " + id + " ended with " + code);
+                throw new IOException("kill -" + name + " of member " + id + " exited with " + code);
             }
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
@@ -223,7 +225,7 @@ public final class MemberProcess implements AutoCloseable {
 
     private synchronized Process running() {
         if (process == null) {
-            throw new IllegalStateException("member " + id + " was not started");
+            throw new IllegalStateException("Member " + id + " was not started");
         }
         return process;
     }

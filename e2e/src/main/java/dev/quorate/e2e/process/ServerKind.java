@@ -1,13 +1,12 @@
 package dev.quorate.e2e.process;
 
 /**
- * Which server the processes run. The tests of compatibility run against both: what holds for Apache ZooKeeper proves
- * the test itself.
+ * Which server the processes run. The compatibility tests also run against Apache ZooKeeper, which validates the tests
+ * themselves.
  */
 public enum ServerKind {
-    /** Ours. */
     QUORATE("dev.quorate.ensemble.Main"),
-    /** Apache ZooKeeper; its jar and its server's libraries must be on the class path. */
+    /** Needs ZooKeeper's jar and its server libraries on the class path. */
     ZOOKEEPER("org.apache.zookeeper.server.quorum.QuorumPeerMain");
 
     private final String mainClass;
@@ -22,8 +21,8 @@ public enum ServerKind {
     }
 
     /**
-     * What the system property {@code quorate.test.server} names ({@code quorate} or {@code zookeeper}); ours when it
-     * is unset.
+     * The server named by the system property {@code quorate.test.server}: {@code quorate} (default) or {@code
+     * zookeeper}.
      */
     public static ServerKind chosen() {
         var name = System.getProperty("quorate.test.server", "quorate");
@@ -31,7 +30,7 @@ public enum ServerKind {
             case "quorate" -> QUORATE;
             case "zookeeper" -> ZOOKEEPER;
             default ->
-                throw new IllegalArgumentException("quorate.test.server is \"" + name + "\": say quorate or zookeeper");
+                throw new IllegalArgumentException("quorate.test.server is \"" + name + "\"; use quorate or zookeeper");
         };
     }
 }

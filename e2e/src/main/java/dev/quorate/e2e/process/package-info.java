@@ -1,6 +1,3 @@
-/**
- * Real server processes on loopback: started, killed, paused and asked by tests, the benchmark and the local
- * cluster's kubelet. A process that stands here never outlives the one that started it.
- */
+/** Real server processes on loopback, which tests start, kill, pause and query. They never outlive the test's JVM. */
 @org.jspecify.annotations.NullMarked
 package dev.quorate.e2e.process;

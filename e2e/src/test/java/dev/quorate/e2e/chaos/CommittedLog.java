@@ -21,22 +21,22 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The log of an ensemble, put together from those on its members' disks: an entry is preceded by the same one wherever
- * it is. What precedes a committed entry is committed.
+ * Reassembles an ensemble's log from its members' disks. A transaction has the same predecessor on every disk, and
+ * every predecessor of a committed transaction is committed.
  */
 final class CommittedLog {
     private final Map<Long, Link> links = new HashMap<>();
 
-    /** An entry and the zxid of the one before it. */
+    /** A log entry and the zxid of its predecessor. */
     private record Link(long previous, Entry entry) {}
 
     /**
-     * Reads all that is in the log of a member that does not run. Its disk is left as it is.
+     * Reads the whole log of a stopped member, from a copy of its directory.
      *
      * @param id the member's id
-     * @param data its data folder
-     * @param scratch where a copy may be made
-     * @throws IllegalStateException when the log can't be read as a whole
+     * @param data its data directory
+     * @param scratch where the copy is made
+     * @throws IllegalStateException if the log has holes
      */
     void add(int id, Path data, Path scratch) throws IOException {
         Path copy = Files.createTempDirectory(scratch, "disk");
@@ -54,29 +54,29 @@ final class CommittedLog {
                 // Every task has run.
             }
         }, Runnable::run, settings);
-        Recovered found = storage.identity().recovered();
-        if (!found.holes().isEmpty()) {
-            throw new IllegalStateException(data + " misses " + found.holes());
+        Recovered recovered = storage.identity().recovered();
+        if (!recovered.holes().isEmpty()) {
+            throw new IllegalStateException(data + " lacks " + recovered.holes());
         }
-        long previous = found.floorZxid();
-        for (Entry entry : entries(storage, found)) {
+        long previous = recovered.floorZxid();
+        for (Entry entry : entries(storage, recovered)) {
             var link = new Link(previous, entry);
             Link known = links.putIfAbsent(entry.zxid(), link);
             assertThat(known == null || known.equals(link))
-                    .as("member %d has %s, another one has %s", id, link, known).isTrue();
+                    .as("member %d has %s, another member has %s", id, link, known).isTrue();
             previous = entry.zxid();
         }
         storage.close();
         DataFolders.delete(copy);
     }
 
-    /** From the first entry of all to this one, which is committed. */
+    /** Returns the log from its start up to the given committed zxid. */
     List<Entry> upTo(long zxid) {
         List<Entry> entries = new ArrayList<>();
         for (long at = zxid; at != Zxid.NONE;) {
             Link link = links.get(at);
             if (link == null) {
-                throw new IllegalStateException("the entry " + Zxid.text(at) + " is on no disk");
+                throw new IllegalStateException("Transaction " + Zxid.text(at) + " is on no disk");
             }
             entries.add(link.entry);
             at = link.previous;
@@ -84,19 +84,19 @@ final class CommittedLog {
         return entries.reversed();
     }
 
-    @SuppressWarnings("unchecked") // the only argument list of the one call that is looked at
-    private static List<Entry> entries(FileStorage storage, Recovered found) {
+    @SuppressWarnings("unchecked") // The listener's only generic argument is a list of entries.
+    private static List<Entry> entries(FileStorage storage, Recovered recovered) {
         List<Entry> read = new ArrayList<>();
         storage.setListener((Storage.Listener) Proxy.newProxyInstance(Storage.Listener.class.getClassLoader(),
                 new Class<?>[]{Storage.Listener.class}, (proxy, method, arguments) -> {
                     switch (method.getName()) {
                         case "historyRead" -> read.addAll((List<Entry>) arguments[1]);
                         case "failed" -> throw new IllegalStateException("" + arguments[0], (Exception) arguments[1]);
-                        default -> throw new IllegalStateException("nobody asked for " + method);
+                        default -> throw new IllegalStateException("Unexpected call of " + method);
                     }
                     return null;
                 }));
-        storage.readHistory(1, found.floorZxid(), Long.MAX_VALUE, Integer.MAX_VALUE);
+        storage.readHistory(1, recovered.floorZxid(), Long.MAX_VALUE, Integer.MAX_VALUE);
         return read;
     }
 }

@@ -28,8 +28,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.opentest4j.TestAbortedException;
 
 /**
- * What others do to an Ensemble and to its operator while clients read and write: evictions, drains, lost nodes, an API
- * server that is away, operators that end, change, and come in between each other.
+ * Outside events hit an Ensemble and its operator while clients read and write: evictions, drains, lost nodes, an
+ * unreachable API server, and operators that are killed, upgraded or run twice.
  */
 @Tag("cluster")
 @Tag("timed")
@@ -38,10 +38,10 @@ import org.opentest4j.TestAbortedException;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class DisturbancesUnderLoadTest {
-    private static final Duration API_AWAY = Duration.ofMinutes(1);
-    private static final Duration NAMES_CACHED = Duration.ofSeconds(30);
-    /** For the tests that follow on the same cluster. */
-    private static final Duration NAMES_USUALLY_CACHED = Duration.ofSeconds(5);
+    private static final Duration API_OUTAGE = Duration.ofMinutes(1);
+    private static final Duration LONG_DNS_CACHE = Duration.ofSeconds(30);
+    /** Restored for later tests on the same cluster. */
+    private static final Duration DEFAULT_DNS_CACHE = Duration.ofSeconds(5);
     private static final int CLIENTS = 4;
 
     private final Cluster cluster;
@@ -66,7 +66,7 @@ class DisturbancesUnderLoadTest {
 
     @Test
     @Order(1)
-    void anEvictedLeaderHandsOver() {
+    void evictedLeaderHandsOver() {
         ensemble.scenario("the leader's Pod evicted", () -> {
             List<String> before = ensemble.uids();
             evict(ensemble.leader());
@@ -77,7 +77,7 @@ class DisturbancesUnderLoadTest {
 
     @Test
     @Order(1)
-    void aDeletedFollowerComesBack() {
+    void deletedFollowerIsRecreated() {
         ensemble.scenario("a follower's Pod deleted", () -> {
             List<String> before = ensemble.uids();
             String leader = ensemble.leader();
@@ -91,7 +91,7 @@ class DisturbancesUnderLoadTest {
 
     @Test
     @Order(2)
-    void aKilledLeaderIsReplaced() {
+    void killedLeaderIsReplaced() {
         ensemble.fault("the leader's process killed", () -> {
             String leader = ensemble.leader();
             cluster.killProcess(leader);
@@ -103,11 +103,12 @@ class DisturbancesUnderLoadTest {
 
     @Test
     @Order(3)
-    void anUpgradeOfTheOperatorRestartsNoMember() {
+    void operatorUpgradeRestartsNoMember() {
         Map<String, Integer> before = restarts();
         ensemble.scenario("the operator upgraded", () -> {
             cluster.upgradeOperator();
-            ensemble.change("{\"readyTimeoutSeconds\":301}"); // no member has to know, but the operator says that it has seen it
+            // Affects no member, but shows that the operator is working.
+            ensemble.change("{\"readyTimeoutSeconds\":301}");
             ensemble.awaitSettled(3);
         });
         ensemble.scenario("the operator uninstalled, and installed again", () -> {
@@ -120,7 +121,7 @@ class DisturbancesUnderLoadTest {
 
     @Test
     @Order(4)
-    void anotherOperatorGoesOnWithAScale() {
+    void standbyOperatorFinishesAScale() {
         ensemble.scenario("the operator killed while it scales to 5 and back", () -> {
             for (int replicas : new int[]{5, 3}) {
                 int members = ensemble.pods().size();
@@ -135,15 +136,15 @@ class DisturbancesUnderLoadTest {
 
     @Test
     @Order(5)
-    void anotherOperatorGoesOnWithARoll() {
-        rolled("the operator at work killed during a roll", "4", cluster::replaceOperator);
+    void standbyOperatorFinishesARollingUpdate() {
+        duringRollingUpdate("the active operator killed during a rolling update", "4", cluster::replaceOperator);
     }
 
     @Test
     @Order(6)
-    void twoOperatorsAtWorkDoNoHarm() {
+    void twoActiveOperatorsAreSafe() {
         List<String> before = ensemble.uids();
-        ensemble.scenario("two operators scale to 5 and back, and roll", () -> {
+        ensemble.scenario("two operators scale to 5 and back, then restart all members", () -> {
             cluster.startSecondOperator();
             try {
                 ensemble.scale(5);
@@ -160,8 +161,8 @@ class DisturbancesUnderLoadTest {
 
     @Test
     @Order(7)
-    void aRollGoesOnWhenTheApiServerIsBack() {
-        rolled("the API server away for 60 s during a roll", "6", () -> cluster.cutOffApi(API_AWAY));
+    void rollingUpdateResumesAfterAnApiServerOutage() {
+        duringRollingUpdate("the API server unreachable for 60 s during a rolling update", "6", () -> cluster.cutOffApi(API_OUTAGE));
     }
 
     @Test
@@ -169,7 +170,7 @@ class DisturbancesUnderLoadTest {
     void nodesAreDrainedInTurn() {
         List<String> nodes = spareNodes();
         for (String node : nodes) {
-            ensemble.scenario("a node drained, and given back", () -> {
+            ensemble.scenario("a node drained and uncordoned", () -> {
                 cordon(node, true);
                 evictAllFrom(node);
                 cordon(node, false);
@@ -180,7 +181,7 @@ class DisturbancesUnderLoadTest {
 
     @Test
     @Order(9)
-    void aSecondNodeIsNotDrainedBeforeTheFirstIsBack() {
+    void secondDrainWaitsForTheFirstNode() {
         List<String> nodes = spareNodes();
         ensemble.scenario("two nodes drained at once", () -> {
             nodes.forEach(node -> cordon(node, true));
@@ -198,9 +199,9 @@ class DisturbancesUnderLoadTest {
 
     @Test
     @Order(10)
-    void aDrainAndARollDoNotTakeTwoMembers() {
+    void drainDuringARollingUpdateKeepsTheQuorum() {
         String node = spareNodes().getFirst();
-        rolled("a node drained during a roll", "7", () -> {
+        duringRollingUpdate("a node drained during a rolling update", "7", () -> {
             cordon(node, true);
             try {
                 evictAllFrom(node);
@@ -212,10 +213,10 @@ class DisturbancesUnderLoadTest {
 
     @Test
     @Order(11)
-    void aMemberThatLostItsVolumeIsReplacedUnasked() {
+    void memberWithALostVolumeIsReplacedAutomatically() {
         ensemble.change("{\"heal\":{\"replaceAfterSeconds\":60}}");
         String lost = ensemble.pods().getLast().getMetadata().getName();
-        ensemble.scenario("a volume lost, its member replaced unasked", () -> {
+        ensemble.scenario("a volume lost, its member replaced automatically", () -> {
             cluster.client().persistentVolumeClaims().inNamespace(cluster.namespace()).withName("data-" + lost)
                     .delete();
             ensemble.pod(lost).delete();
@@ -228,9 +229,9 @@ class DisturbancesUnderLoadTest {
 
     @Test
     @Order(12)
-    void aNodeThatStandsStillIsDoneWithout() {
+    void ensembleServesWhileANodeIsFrozen() {
         String node = spareNodes().getFirst();
-        ensemble.fault("a node stands still until it is given up, and comes back", () -> {
+        ensemble.fault("a node frozen until it is NotReady, then resumed", () -> {
             cluster.freeze(node);
             try {
                 ensemble.awaitStatus(status -> status.readyMembers() == 2);
@@ -244,7 +245,7 @@ class DisturbancesUnderLoadTest {
 
     @Test
     @Order(12)
-    void aMemberComesBackWithItsNodeThatWasKilled() {
+    void memberReturnsWhenItsKilledNodeRestarts() {
         String node = nodeOfOneMember();
         List<Integer> voters = ensemble.voters();
         ensemble.fault("a node killed, and started again", () -> {
@@ -268,29 +269,29 @@ class DisturbancesUnderLoadTest {
 
     @Test
     @Order(14)
-    void membersFindEachOtherWhileTheDnsRemembersOldAddresses() {
-        assumeTrue(cluster.cacheNames(NAMES_CACHED), "skipped: this cluster has no DNS of its own");
+    void membersFindEachOtherDespiteStaleDnsRecords() {
+        assumeTrue(cluster.cacheNames(LONG_DNS_CACHE), "skipped: this cluster has no DNS of its own");
         try {
-            rolled("a roll while the DNS remembers for 30 s", "8", () -> {});
-            ensemble.outage("all Pods deleted while the DNS remembers for 30 s", () -> {
+            duringRollingUpdate("a rolling update with a DNS cache of 30 s", "8", () -> {});
+            ensemble.outage("all Pods deleted with a DNS cache of 30 s", () -> {
                 List<String> before = ensemble.uids();
                 ensemble.pods().forEach(pod -> ensemble.pod(pod.getMetadata().getName()).delete());
                 await().atMost(LoadedEnsemble.LIMIT).until(() -> ensemble.uids().stream().noneMatch(before::contains));
                 ensemble.awaitSettled(3);
             });
         } finally {
-            cluster.cacheNames(NAMES_USUALLY_CACHED);
+            cluster.cacheNames(DEFAULT_DNS_CACHE);
         }
     }
 
-    /** For the ensemble the node is lost for good: when it comes back, its member is none any more. */
+    /** The node counts as lost. When it returns, its member has been removed. */
     @Test
     @Order(13)
-    void aMemberOnALostNodeIsReplacedUnasked() {
+    void memberOnALostNodeIsReplacedAutomatically() {
         String node = nodeOfOneMember();
         String lost = podsOn(node).getFirst().getMetadata().getName();
         ensemble.change("{\"heal\":{\"replaceAfterSeconds\":60}}");
-        ensemble.fault("a node lost, its member replaced unasked after 60 s", () -> {
+        ensemble.fault("a node lost, its member replaced automatically after 60 s", () -> {
             cluster.freeze(node);
             try {
                 ensemble.awaitStatus(status -> status.readyMembers() == 3
@@ -305,8 +306,8 @@ class DisturbancesUnderLoadTest {
         ensemble.change("{\"heal\":{\"replaceAfterSeconds\":null}}");
     }
 
-    /** A roll during which something happens, after its first member. */
-    private void rolled(String what, String retained, LoadedEnsemble.Action meanwhile) {
+    /** Starts a rolling update and runs the action once the first member has been restarted. */
+    private void duringRollingUpdate(String what, String retained, LoadedEnsemble.Action meanwhile) {
         List<String> before = ensemble.uids();
         ensemble.scenario(what, () -> {
             ensemble.change("{\"config\":{\"autopurge.snapRetainCount\":\"" + retained + "\"}}");
@@ -314,7 +315,7 @@ class DisturbancesUnderLoadTest {
             try {
                 meanwhile.run();
             } catch (TestAbortedException notOnThisCluster) {
-                ensemble.awaitSettled(3); // for the next test
+                ensemble.awaitSettled(3); // Leave the ensemble settled for the next test.
                 throw notOnThisCluster;
             }
             ensemble.awaitSettled(3);
@@ -322,7 +323,7 @@ class DisturbancesUnderLoadTest {
         assertThat(ensemble.uids()).hasSize(3).doesNotContainAnyElementsOf(before);
     }
 
-    /** Asks again and again, as kubectl drain does. */
+    /** Retries the eviction, as kubectl drain does. */
     private void evict(String pod) {
         await().atMost(LoadedEnsemble.LIMIT).until(() -> ensemble.pod(pod).evict());
     }
@@ -340,12 +341,12 @@ class DisturbancesUnderLoadTest {
 
     private void cordon(String node, boolean cordoned) {
         Clusters.edit(cluster.client().nodes().withName(node),
-                found -> new NodeBuilder(found).editSpec().withUnschedulable(cordoned).endSpec().build());
+                current -> new NodeBuilder(current).editSpec().withUnschedulable(cordoned).endSpec().build());
     }
 
     private List<String> spareNodes() {
         List<String> nodes = cluster.spareNodes();
-        assumeFalse(nodes.isEmpty(), "skipped: this cluster has no node to spare");
+        assumeFalse(nodes.isEmpty(), "skipped: this cluster has no spare node");
         return nodes;
     }
 

@@ -14,8 +14,8 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Real members under load, while something goes wrong for the operator at each step of a scale and of a roll. On the
- * local cluster, where a test can stand between the operator and the API server.
+ * The operator fails at each step of a scale and a rolling update, with real members under load. It runs on the local
+ * cluster, where a test can intercept the operator's API calls.
  */
 @Tag("timed")
 @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
@@ -26,36 +26,36 @@ class EachStepUnderLoadTest {
     Path folder;
 
     private interface Operators {
-        /** Tells how often something went wrong. */
+        /** Returns the number of injected failures. */
         int work(String server, Supplier<String> members, BooleanSupplier isDone) throws Exception;
     }
 
     @Test
-    void theOperatorIsKilledAfterEachChange() throws Exception {
-        scaleAndRoll("the operator killed after each change", TroubledOperators::dying);
+    void operatorIsKilledAfterEachChange() throws Exception {
+        scaleAndRestart("the operator killed after each change", TroubledOperators::dying);
     }
 
     @Test
-    void eachUpdateMeetsAConflict() throws Exception {
-        scaleAndRoll("a conflict at each update",
+    void everyUpdateHitsAConflict() throws Exception {
+        scaleAndRestart("a conflict at each update",
                 (server, members, isDone) -> TroubledOperators.inConflict(server, isDone));
     }
 
-    private void scaleAndRoll(String what, Operators operators) throws Exception {
+    private void scaleAndRestart(String what, Operators operators) throws Exception {
         try (var cluster = LocalCluster.start(folder); var ensemble = new LoadedEnsemble(cluster, "zk")) {
             String server = "http://" + cluster.client().getMasterUrl().getAuthority();
             cluster.startOperator();
             ensemble.start(3, CLIENTS);
             cluster.stopOperator();
             List<String> before = ensemble.uids();
-            ensemble.scenario(what + ": to 5, to 3, and a roll", () -> {
+            ensemble.scenario(what + ": to 5, to 3, and a rolling update", () -> {
                 for (String spec : List.of("{\"replicas\":5}", "{\"replicas\":3}",
                         "{\"config\":{\"autopurge.snapRetainCount\":\"4\"}}")) {
                     ensemble.change(spec);
                     int replicas = ensemble.resource().require().getSpec().replicas();
                     assertThat(operators.work(server, ensemble::versionAndEpoch,
                             () -> ensemble.isSettled(ensemble.status(), replicas)))
-                            .as("troubles on the way to " + spec).isGreaterThan(5);
+                            .as("failures injected on the way to " + spec).isGreaterThan(5);
                     assertThat(ensemble.voters()).hasSize(replicas);
                 }
             });

@@ -23,45 +23,40 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/**
- * Leadership moves between real processes again and again: clients of the other members see nothing but a short wait.
- */
+/** Leadership moves between real processes many times. Clients of the other members notice only a short pause. */
 @Tag("timed")
 class FailoverTest {
     private static final boolean FULL = Boolean.getBoolean("quorate.full");
     private static final int SHORT_ROUNDS = 3;
     private static final int WRITERS = 6;
     private static final String TOKEN = "a token that all members know";
-    /** What the members wrote is kept when the test fails. */
+    /** The members' files are kept when the test fails. */
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     Path folder;
 
-    private WrittenEnsemble ensemble;
-    private final List<Long> endsMs = new ArrayList<>();
+    private EnsembleWithWriters ensemble;
+    private final List<Long> shutdownsMs = new ArrayList<>();
     private final List<Boolean> followedSuccessor = new ArrayList<>();
     private final HttpClient http = HttpClient.newHttpClient();
 
-    /** How many times every writer has written before the leader goes, while it is seen how busy the machine is. */
+    /** Writes by each writer before the failover, which measure how busy the machine is. */
     private static final int CALM_WRITES = 5;
-    /** A failover takes some ten times as many messages and fsyncs, one after the other, as a write. */
+    /** A failover takes about ten times as many sequential messages and fsyncs as a write. */
     private static final int CALM_GAPS = 10;
 
-    /** Why the leader leads no more. */
-    enum End {
-        /** Whoever waited for a silence, not for the broken link, or lost an election would wait for longer. */
+    /** Why the leader stops leading. */
+    enum Trigger {
+        /** Waiting for the peer timeout instead of the broken link, or a failed election, would exceed the limit. */
         KILL(25, 200),
-        /** Whoever waited for a successor that does not call would wait for longer. */
+        /** Waiting for a successor that never calls would exceed the limit. */
         SIGTERM(15, 100),
         COMMAND(15, 100);
 
-        /**
-         * Half of the gaps are shorter than this and {@value #CALM_GAPS} times the longest gap before; twice what is
-         * measured at rest.
-         */
+        /** The median gap must stay below this plus {@value #CALM_GAPS} times the usual gap. */
         private final long limitMs;
         private final int longRounds;
 
-        End(int longRounds, long limitMs) {
+        Trigger(int longRounds, long limitMs) {
             this.longRounds = longRounds;
             this.limitMs = limitMs;
         }
@@ -70,7 +65,7 @@ class FailoverTest {
     @BeforeEach
     void start() throws Exception {
         Path token = Files.writeString(folder.resolve("admin.token"), TOKEN);
-        ensemble = WrittenEnsemble.start(folder, WRITERS, Map.of("quorate.adminTokenFile", token.toString()));
+        ensemble = EnsembleWithWriters.start(folder, WRITERS, Map.of("quorate.adminTokenFile", token.toString()));
     }
 
     @AfterEach
@@ -83,13 +78,13 @@ class FailoverTest {
 
     @ParameterizedTest
     @EnumSource
-    void clientsOfOtherMembersStayConnected(End end) throws Exception {
+    void clientsOfOtherMembersStayConnected(Trigger end) throws Exception {
         List<Long> calmMs = new ArrayList<>();
         List<Long> gapsMs = new ArrayList<>();
         for (int round = 0; round < (FULL ? end.longRounds : SHORT_ROUNDS); round++) {
             ensemble.awaitWrites(writer -> true);
-            MemberProcess leader = ensemble.members().awaitLeader(WrittenEnsemble.LIMIT);
-            Predicate<Writer> stays = end == End.COMMAND ? writer -> true : writer -> writer.member() != leader.id();
+            MemberProcess leader = ensemble.members().awaitLeader(EnsembleWithWriters.LIMIT);
+            Predicate<Writer> stays = end == Trigger.COMMAND ? writer -> true : writer -> writer.member() != leader.id();
             calmMs.add(ensemble.longestGapMs(stays, () -> {
                 for (int i = 0; i < CALM_WRITES; i++) {
                     ensemble.awaitWrites(writer -> true);
@@ -97,25 +92,25 @@ class FailoverTest {
             }));
             Map<Writer, Integer> before = ensemble.disconnects();
             gapsMs.add(ensemble.longestGapMs(stays, () -> {
-                end(leader, end);
+                depose(leader, end);
                 ensemble.awaitWrites(stays);
             }));
             if (!leader.isAlive()) {
                 leader.start();
             }
-            ensemble.members().awaitServing(WrittenEnsemble.LIMIT);
+            ensemble.members().awaitServing(EnsembleWithWriters.LIMIT);
             ensemble.checkConnections(stays, before, "round " + round);
         }
         System.out.printf("%s: longest gaps of writes, ms: %s, before: %s%n", end, gapsMs, calmMs);
         assertThat(median(gapsMs)).as("median of the gaps %s; before: %s", gapsMs, calmMs)
                 .isLessThan(end.limitMs + CALM_GAPS * median(calmMs));
-        if (end == End.SIGTERM) {
-            // Its gap alone would not tell it from a kill. On a busy machine a hand-over may take too long at times.
-            assertThat(followedSuccessor).as("leaders that followed their successor before they ended")
+        if (end == Trigger.SIGTERM) {
+            // The gap alone does not distinguish a hand-over from a kill. On a busy machine some hand-overs time out.
+            assertThat(followedSuccessor).as("leaders that followed their successor before they exited")
                     .filteredOn(followed -> followed).hasSizeGreaterThan(gapsMs.size() / 2);
         }
-        if (FULL && end == End.SIGTERM) {
-            assertThat(median(endsMs)).as("from SIGTERM to the end: %s ms", endsMs).isLessThan(2_000);
+        if (FULL && end == Trigger.SIGTERM) {
+            assertThat(median(shutdownsMs)).as("from SIGTERM to exit: %s ms", shutdownsMs).isLessThan(2_000);
         }
     }
 
@@ -123,24 +118,24 @@ class FailoverTest {
         return values.stream().sorted().toList().get(values.size() / 2);
     }
 
-    private void end(MemberProcess leader, End end) throws Exception {
+    private void depose(MemberProcess leader, Trigger end) throws Exception {
         switch (end) {
             case KILL -> leader.kill();
             case SIGTERM -> {
                 long sinceNs = System.nanoTime();
                 assertThat(leader.stop(Duration.ofSeconds(20))).as("exit code").isZero();
-                endsMs.add(Duration.ofNanos(System.nanoTime() - sinceNs).toMillis());
+                shutdownsMs.add(Duration.ofNanos(System.nanoTime() - sinceNs).toMillis());
                 String log = Files.readString(leader.log());
                 followedSuccessor.add(log.lastIndexOf("FOLLOWING in epoch") > log.lastIndexOf("LEADING in epoch"));
             }
             case COMMAND -> {
                 assertThat(post(leader, "wrong").statusCode()).isEqualTo(401);
-                // On a busy machine both others may be out of sync for a moment, and the command is refused.
-                await().atMost(WrittenEnsemble.LIMIT).pollInterval(Duration.ofMillis(20)).untilAsserted(() -> {
+                // On a busy machine both followers can be out of sync for a moment, and the command is refused.
+                await().atMost(EnsembleWithWriters.LIMIT).pollInterval(Duration.ofMillis(20)).untilAsserted(() -> {
                     HttpResponse<String> answer = post(leader, TOKEN);
                     assertThat(answer.statusCode()).as(answer.body()).isEqualTo(202);
                 });
-                await().atMost(WrittenEnsemble.LIMIT).pollInterval(Duration.ofMillis(20)).ignoreExceptions()
+                await().atMost(EnsembleWithWriters.LIMIT).pollInterval(Duration.ofMillis(20)).ignoreExceptions()
                         .until(() -> ensemble.members().leader().id() != leader.id());
             }
         }

@@ -2,9 +2,9 @@ package dev.quorate.e2e.chaos;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.quorate.e2e.load.HistoryClient;
 import dev.quorate.e2e.process.EnsembleProcesses;
 import dev.quorate.e2e.process.MemberProcess;
 import dev.quorate.e2e.process.ServerKind;
@@ -17,8 +17,8 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpRequest;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -40,10 +40,9 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Real processes, clients that read and write, and one fault after the other: processes that are killed or stand still,
- * disks that are emptied or damaged, members that come and go. All that the clients were answered is checked by zxid
- * afterwards, and the members are compared. {@code -Dquorate.chaos.minutes=20} makes it longer, {@code
- * -Dquorate.chaos.seed} repeats its choices.
+ * Injects one fault after another into real processes while clients read and write: kills, pauses, wiped or damaged
+ * disks, and reconfigs. Afterward it checks the client history by zxid and compares the members. {@code
+ * -Dquorate.chaos.minutes=20} runs longer; {@code -Dquorate.chaos.seed} repeats the choices.
  */
 class FaultsUnderLoadTest {
     private static final double MINUTES = Double.parseDouble(
@@ -54,20 +53,20 @@ class FaultsUnderLoadTest {
     private static final int CLIENTS = 8;
     private static final Duration HEALED_WITHIN = Duration.ofSeconds(90);
 
-    /** What the members wrote is kept when the test fails. */
+    /** The members' files are kept when the test fails. */
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     Path folder;
 
     private final long seed = Long.getLong("quorate.chaos.seed", 1);
     private final Random random = new Random(seed);
-    private final List<Load> clients = new ArrayList<>();
-    private final Map<Fault, Integer> inflicted = new EnumMap<>(Fault.class);
-    /** Those that are to run: neither removed nor, but for the moment of a fault, down. */
+    private final List<HistoryClient> clients = new ArrayList<>();
+    private final Map<Fault, Integer> injected = new EnumMap<>(Fault.class);
+    /** The members that have not been removed. */
     private final List<MemberProcess> members = new CopyOnWriteArrayList<>();
     private final CommittedLog log = new CommittedLog();
     private EnsembleProcesses ensemble;
 
-    /** What happens between two times of rest; none comes again before all have been there. */
+    /** Every fault is injected once before any repeats. */
     enum Fault {
         KILL_ONE,
         KILL_THE_LEADER,
@@ -88,21 +87,21 @@ class FaultsUnderLoadTest {
                         "quorate.adminTokenFile", token.toString())));
         members.addAll(ensemble.members());
         for (int i = 0; i < CLIENTS; i++) {
-            clients.add(new Load(i, this::addresses, seed));
+            clients.add(new HistoryClient(i, this::addresses, seed));
             clients.getLast().start();
         }
     }
 
     @AfterEach
     void stop() throws Exception {
-        for (Load client : clients) {
+        for (HistoryClient client : clients) {
             client.close();
         }
         ensemble.close();
     }
 
     @Test
-    void nothingAcknowledgedIsLostAndNothingOldIsRead() throws Exception {
+    void noAcknowledgedWriteIsLostAndNoReadIsStale() throws Exception {
         System.out.printf("seed %d, members in %s%n", seed, folder);
         long endNs = System.nanoTime() + (long) (MINUTES * 60e9);
         awaitHealed("at the start");
@@ -113,15 +112,15 @@ class FaultsUnderLoadTest {
                 Collections.shuffle(ahead, random);
             }
             Fault fault = ahead.removeLast();
-            String what = inflict(fault);
-            inflicted.merge(fault, 1, Integer::sum);
+            String what = inject(fault);
+            injected.merge(fault, 1, Integer::sum);
             System.out.printf("%s %s: %s%n", LocalTime.now(ZoneOffset.UTC), fault, what);
             awaitHealed(what);
             awaitWrites(what);
         }
         List<Op> ops = new ArrayList<>();
         List<FiredWatch> fired = new ArrayList<>();
-        for (Load client : clients) {
+        for (HistoryClient client : clients) {
             ops.addAll(client.finish());
             fired.addAll(client.fired());
         }
@@ -130,11 +129,11 @@ class FaultsUnderLoadTest {
         HistoryChecker.check(ops, fired, List.of(), UnknownWriteResolver.resolve(ops, committed()), Map.of());
         System.out.printf("seed %d: %d operations, %d of unknown outcome, %d sessions lost, faults %s%n", seed,
                 ops.size(),
-                ops.stream().filter(op -> op.done() == null).count(), clients.stream().mapToInt(Load::expired).sum(),
-                inflicted);
+                ops.stream().filter(op -> op.done() == null).count(), clients.stream().mapToInt(HistoryClient::expired).sum(),
+                injected);
     }
 
-    /** What the members have on their disks in the end: they are killed. */
+    /** Kills the members and reads the committed log from their disks. */
     private List<Entry> committed() throws Exception {
         long applied = Long.decode(statuses().getFirst().path("appliedZxid").asText());
         for (MemberProcess member : ensemble.members()) {
@@ -152,7 +151,7 @@ class FaultsUnderLoadTest {
         return member.folder().resolve("data");
     }
 
-    private String inflict(Fault fault) throws Exception {
+    private String inject(Fault fault) throws Exception {
         MemberProcess leader = ensemble.awaitLeader(HEALED_WITHIN);
         MemberProcess any = members.get(random.nextInt(members.size()));
         return switch (fault) {
@@ -167,19 +166,19 @@ class FaultsUnderLoadTest {
             }
             case PAUSE_ONE -> paused(any);
             case PAUSE_THE_LEADER -> paused(leader);
-            case WIPE_A_DISK -> harmed(any, disk -> {
+            case WIPE_A_DISK -> damaged(any, disk -> {
                 disk.wipe();
                 return "its disk was wiped";
             });
-            case FLIP_A_BIT -> harmed(any, disk -> "it flipped " + disk.flip());
-            case CUT_A_LOG -> harmed(any, disk -> "it lost " + disk.cut());
+            case FLIP_A_BIT -> damaged(any, disk -> "it flipped " + disk.flipBit());
+            case CUT_A_LOG -> damaged(any, disk -> "it lost " + disk.truncateLog());
             case THREE_TO_FIVE_TO_THREE -> reconfigured();
         };
     }
 
-    /** What is done to a disk while its member is down. */
-    private interface Harm {
-        String to(DamagedDisk disk) throws Exception;
+    /** Damage to the disk of a stopped member. */
+    private interface Damage {
+        String to(DiskDamage disk) throws Exception;
     }
 
     private String killed(MemberProcess member) throws Exception {
@@ -187,10 +186,10 @@ class FaultsUnderLoadTest {
         return startedAgain(member);
     }
 
-    private String harmed(MemberProcess member, Harm harm) throws Exception {
+    private String damaged(MemberProcess member, Damage damage) throws Exception {
         member.kill();
         keepLog(member);
-        String done = harm.to(new DamagedDisk(data(member), random));
+        String done = damage.to(new DiskDamage(data(member), random));
         return startedAgain(member) + "; " + done;
     }
 
@@ -204,10 +203,10 @@ class FaultsUnderLoadTest {
         member.pause();
         LockSupport.parkNanos(Duration.ofMillis(500 + random.nextInt(4_000)).toNanos());
         member.resume();
-        return "member " + member.id() + " stood still";
+        return "member " + member.id() + " was paused";
     }
 
-    /** Two more vote, then two of the five leave, the leader among them or not. */
+    /** Adds two voters, then removes two of the five, possibly the leader. */
     private String reconfigured() throws Exception {
         List<MemberProcess> joining = List.of(ensemble.join(), ensemble.join());
         members.addAll(joining);
@@ -222,7 +221,7 @@ class FaultsUnderLoadTest {
         return "members " + leaving.get(0).id() + " and " + leaving.get(1).id() + " left";
     }
 
-    /** Asked again until it is done; a change that was made already is made once more, to no effect. */
+    /** Retries until the reconfig succeeds. Repeating a completed reconfig has no effect. */
     private void change(String body) {
         await(body + ", seed " + seed).atMost(HEALED_WITHIN).pollInterval(Duration.ofMillis(200)).ignoreExceptions()
                 .until(() -> HTTP.send(HttpRequest.newBuilder(ensemble.leader().adminAddress().resolve("/v1/reconfig"))
@@ -235,7 +234,7 @@ class FaultsUnderLoadTest {
                 member -> new InetSocketAddress(InetAddress.getLoopbackAddress(), member.clientPort())).toList();
     }
 
-    /** All members vote, are in sync in one epoch, and one of them leads. */
+    /** Waits until all members vote, are in sync in the same epoch, and have one leader. */
     private void awaitHealed(String after) {
         await(after + ", seed " + seed).atMost(HEALED_WITHIN).pollInterval(Duration.ofMillis(100)).untilAsserted(() -> {
             List<JsonNode> all = statuses();
@@ -260,7 +259,7 @@ class FaultsUnderLoadTest {
         long sinceNs = System.nanoTime();
         await(after + ", seed " + seed).atMost(HEALED_WITHIN).pollInterval(Duration.ofMillis(50))
                 .until(() -> {
-                    clients.forEach(Load::check);
+                    clients.forEach(HistoryClient::check);
                     return clients.stream().allMatch(client -> client.lastWriteNs() - sinceNs > 0);
                 });
     }

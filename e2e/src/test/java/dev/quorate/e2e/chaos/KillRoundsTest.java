@@ -24,22 +24,22 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Kills and pauses under eight writing clients. Whatever was acknowledged is there, at the zxid that was acknowledged,
- * on every member; sessions survive.
+ * Kills and pauses members while eight clients write. Every acknowledged write must exist on every member with the
+ * acknowledged zxid, and no session may expire.
  */
 class KillRoundsTest {
     private static final int ROUNDS = Boolean.getBoolean("quorate.full") ? 25 : 3;
     private static final int WRITERS = 8;
-    private static final long LIMIT_SECONDS = WrittenEnsemble.LIMIT.toSeconds();
+    private static final long LIMIT_SECONDS = EnsembleWithWriters.LIMIT.toSeconds();
 
-    /** What the members wrote is kept when the test fails. */
+    /** The members' files are kept when the test fails. */
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     Path folder;
 
-    private WrittenEnsemble ensemble;
+    private EnsembleWithWriters ensemble;
     private final Map<String, Integer> checkedBefore = new HashMap<>();
 
-    /** What happens to the ensemble in a round. */
+    /** The fault of one round. */
     enum Fault {
         KILL_A_FOLLOWER,
         KILL_THE_LEADER,
@@ -49,7 +49,7 @@ class KillRoundsTest {
 
     @BeforeEach
     void start() throws Exception {
-        ensemble = WrittenEnsemble.start(folder, WRITERS, Map.of());
+        ensemble = EnsembleWithWriters.start(folder, WRITERS, Map.of());
     }
 
     @AfterEach
@@ -61,12 +61,12 @@ class KillRoundsTest {
 
     @ParameterizedTest
     @EnumSource
-    void nothingThatWasAcknowledgedIsLost(Fault fault) throws Exception {
+    void noAcknowledgedWriteIsLost(Fault fault) throws Exception {
         for (int round = 0; round < ROUNDS; round++) {
             ensemble.awaitWrites(writer -> true);
             Map<Writer, Integer> before = ensemble.disconnects();
-            MemberProcess victim = inflict(fault);
-            ensemble.members().awaitServing(WrittenEnsemble.LIMIT);
+            MemberProcess victim = inject(fault);
+            ensemble.members().awaitServing(EnsembleWithWriters.LIMIT);
             ensemble.awaitWrites(writer -> true);
             boolean othersStay = fault == Fault.KILL_A_FOLLOWER || fault == Fault.KILL_THE_LEADER;
             ensemble.checkConnections(writer -> othersStay && writer.member() != victim.id(), before, "round " + round);
@@ -74,9 +74,9 @@ class KillRoundsTest {
         }
     }
 
-    private MemberProcess inflict(Fault fault) throws Exception {
+    private MemberProcess inject(Fault fault) throws Exception {
         EnsembleProcesses members = ensemble.members();
-        MemberProcess leader = members.awaitLeader(WrittenEnsemble.LIMIT);
+        MemberProcess leader = members.awaitLeader(EnsembleWithWriters.LIMIT);
         switch (fault) {
             case KILL_A_FOLLOWER -> {
                 MemberProcess follower = members.member(leader.id() % 3 + 1);
@@ -110,7 +110,7 @@ class KillRoundsTest {
     private void checkEveryMember() throws Exception {
         List<Writer> writers = ensemble.writers();
         writers.forEach(Writer::pause);
-        await().atMost(WrittenEnsemble.LIMIT).until(() -> writers.stream().allMatch(Writer::isIdle));
+        await().atMost(EnsembleWithWriters.LIMIT).until(() -> writers.stream().allMatch(Writer::isIdle));
         for (MemberProcess member : ensemble.members().members()) {
             check(member);
         }
@@ -144,10 +144,7 @@ class KillRoundsTest {
         assertThat(zxids(client, since)).as(where).isEqualTo(since.stream().map(Writer.Acknowledged::zxid).toList());
     }
 
-    /**
-     * At which zxids these znodes were created as this member has it, 0 for one that is not there; all are asked for at
-     * once.
-     */
+    /** Reads the creation zxids of these znodes in one pipeline. A missing znode gives 0. */
     private static List<Long> zxids(ZooKeeper client, List<Writer.Acknowledged> writes) throws Exception {
         List<CompletableFuture<Long>> answers = new ArrayList<>();
         for (Writer.Acknowledged write : writes) {

@@ -27,8 +27,7 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * An Ensemble that is scaled, rolled and disturbed meanwhile, while clients read and write. Whatever they were answered
- * is checked by zxid at the end.
+ * Scales, restarts and reconfigures an Ensemble while clients read and write, then checks the client history by zxid.
  */
 @Tag("cluster")
 @Tag("timed")
@@ -59,7 +58,7 @@ class LifeCycleUnderLoadTest {
 
     @Test
     @Order(1)
-    void fromThreeToFiveToThree() {
+    void scalesFromThreeToFiveToThree() {
         ensemble.scenario("scaled from 3 to 5", () -> ensemble.scale(5));
         assertThat(ensemble.voters()).hasSize(5);
         ensemble.scenario("scaled from 5 to 3", () -> ensemble.scale(3));
@@ -68,9 +67,9 @@ class LifeCycleUnderLoadTest {
 
     @Test
     @Order(2)
-    void aChangedConfigurationReachesEveryMember() {
+    void changedConfigurationRestartsEveryMember() {
         List<String> before = ensemble.uids();
-        ensemble.scenario("rolled for a changed configuration", () -> {
+        ensemble.scenario("rolling update for a changed configuration", () -> {
             ensemble.change("{\"config\":{\"autopurge.snapRetainCount\":\"4\"}}");
             ensemble.awaitSettled(3);
         });
@@ -80,23 +79,23 @@ class LifeCycleUnderLoadTest {
     @Test
     @Order(3)
     @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
-    void toOneAndBackAndToANumberThatIsEven() {
+    void scalesToOneAndToAnEvenNumber() {
         ensemble.scenario("scaled from 3 to 1", () -> ensemble.scale(1));
         ensemble.scenario("scaled from 1 to 3", () -> ensemble.scale(3));
         ensemble.scenario("scaled from 3 to 4", () -> ensemble.scale(4));
         assertThat(ensemble.voters()).hasSize(3);
-        int claims = ensemble.claims();
-        assertThat(claims).as("kept and not used again").isGreaterThan(4);
+        int pvcs = ensemble.pvcCount();
+        assertThat(pvcs).as("retained PVCs are not reused").isGreaterThan(4);
         ensemble.change("{\"storage\":{\"claimPolicy\":\"Delete\"}}");
         ensemble.scenario("scaled from 4 to 3", () -> ensemble.scale(3));
-        await("what was kept before stays").atMost(LoadedEnsemble.LIMIT)
-                .until(() -> ensemble.claims() == claims - 1);
+        await("PVCs retained earlier stay").atMost(LoadedEnsemble.LIMIT)
+                .until(() -> ensemble.pvcCount() == pvcs - 1);
     }
 
-    /** Its bounds need no metrics, which this cluster may not have. */
+    /** The autoscaler's bounds need no metrics server. */
     @Test
     @Order(4)
-    void anAutoscalerScalesIt() {
+    void horizontalPodAutoscalerScalesTheEnsemble() {
         assumeTrue(cluster.client().hasApiGroup("autoscaling", false), "skipped: this cluster has no autoscalers");
         var autoscaler = cluster.client().resource(new HorizontalPodAutoscalerBuilder().withNewMetadata().withName("zk")
                 .withNamespace(cluster.namespace()).endMetadata().withNewSpec().withMinReplicas(4).withMaxReplicas(4)
@@ -112,9 +111,9 @@ class LifeCycleUnderLoadTest {
     @Test
     @Order(5)
     @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
-    void aBadImageHaltsAtTheFirstMemberAndIsTakenBack() {
+    void badImageHaltsAtTheFirstMemberAndCanBeReverted() {
         List<String> before = ensemble.uids();
-        ensemble.scenario("a bad image, taken back", () -> {
+        ensemble.scenario("a bad image, then reverted", () -> {
             ensemble.change("{\"image\":\"registry.invalid/none:1\"}");
             ensemble.awaitStatus(
                     status -> LoadedEnsemble.is(status, "Ready", Condition.Status.False, "RollHalted"));
@@ -132,10 +131,10 @@ class LifeCycleUnderLoadTest {
     @Test
     @Order(6)
     @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
-    void theLeadersPodIsDeletedDuringARoll() {
+    void survivesDeletionOfTheLeaderDuringARollingUpdate() {
         List<String> before = ensemble.uids();
-        // Two of three members may be missing for as long as a process takes to start.
-        ensemble.outage("the leader's Pod deleted during a roll", () -> {
+        // Two of three members can be down for as long as a process takes to start.
+        ensemble.outage("the leader's Pod deleted during a rolling update", () -> {
             ensemble.change("{\"config\":{\"autopurge.snapRetainCount\":\"5\"}}");
             ensemble.awaitStatus(status -> !ensemble.uids().equals(before));
             ensemble.pod(ensemble.leader()).delete();
@@ -147,7 +146,7 @@ class LifeCycleUnderLoadTest {
     @Test
     @Order(7)
     @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
-    void anUnfinishedScaleIsTurnedAround() {
+    void unfinishedScaleCanBeReversed() {
         ensemble.scenario("scaled to 5, and back before it is done", () -> {
             ensemble.change("{\"replicas\":5}");
             ensemble.awaitStatus(status -> status.replicas() > 3);
@@ -158,7 +157,7 @@ class LifeCycleUnderLoadTest {
 
     @Test
     @Order(8)
-    void aMemberWhoseVolumeIsLostIsReplacedByANewOne() {
+    void memberWithALostVolumeIsReplacedOnRequest() {
         String lost = ensemble.pods().getLast().getMetadata().getName();
         String id = lost.substring(lost.lastIndexOf('-') + 1);
         ensemble.scenario("a volume lost, its member replaced", () -> {
@@ -178,7 +177,7 @@ class LifeCycleUnderLoadTest {
     @Test
     @Order(9)
     @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
-    void allMembersRunTheNextImage() {
+    void upgradesAllMembersToTheNextImage() {
         ensemble.scenario("upgraded to the next image", () -> {
             ensemble.change("{\"image\":\"" + cluster.nextImage() + "\"}");
             ensemble.awaitSettled(3);
@@ -189,33 +188,33 @@ class LifeCycleUnderLoadTest {
 
     @Test
     @Order(10)
-    void volumesGrowOneAfterTheOther() {
+    void expandsVolumes() {
         assumeTrue(Boolean.TRUE.equals(StorageClasses.defaultOne(cluster.client()).getAllowVolumeExpansion()),
                 "skipped: volumes of the default StorageClass do not grow");
         ensemble.scenario("volumes grown", () -> {
             ensemble.change("{\"storage\":{\"size\":\"1500Mi\"}}");
             await().atMost(LoadedEnsemble.LIMIT).until(() -> cluster.client().persistentVolumeClaims()
                     .inNamespace(cluster.namespace()).list().getItems().stream()
-                    .filter(claim -> uses(claim.getMetadata().getName()))
-                    .allMatch(claim -> new Quantity("1500Mi").equals(claim.getStatus().getCapacity().get("storage"))));
+                    .filter(pvc -> uses(pvc.getMetadata().getName()))
+                    .allMatch(pvc -> new Quantity("1500Mi").equals(pvc.getStatus().getCapacity().get("storage"))));
             ensemble.awaitSettled(3);
         });
     }
 
-    private boolean uses(String claim) {
-        return ensemble.pods().stream().anyMatch(pod -> claim.equals("data-" + pod.getMetadata().getName()));
+    private boolean uses(String pvc) {
+        return ensemble.pods().stream().anyMatch(pod -> pvc.equals("data-" + pod.getMetadata().getName()));
     }
 
     @Test
     @Order(11)
     @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
-    void membersMoveToAnotherStorageClassWhoseVolumesDoNotGrow() {
+    void movesToAStorageClassWithoutExpansion() {
         StorageClass fixed = StorageClasses.makeFixed(cluster.client(), cluster.namespace() + "-fixed");
         try {
             cluster.offerVolumes(fixed.getMetadata().getName());
             moveTo(fixed.getMetadata().getName());
             String present = ensemble.resource().require().getSpec().storage().size();
-            ensemble.scenario("larger volumes refused, and taken back", () -> {
+            ensemble.scenario("larger volumes refused, then reverted", () -> {
                 ensemble.change("{\"storage\":{\"size\":\"2Gi\"}}");
                 ensemble.awaitStatus(
                         status -> LoadedEnsemble.is(status, "Ready", Condition.Status.False, "VolumeCannotGrow"));

@@ -2,18 +2,18 @@ package dev.quorate.e2e.chaos;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.quorate.crds.Condition;
 import dev.quorate.crds.Ensemble;
 import dev.quorate.crds.EnsembleStatus;
 import dev.quorate.e2e.Clusters;
+import dev.quorate.e2e.load.HistoryClient;
 import dev.quorate.localcluster.Cluster;
 import dev.quorate.sim.history.FiredWatch;
 import dev.quorate.sim.history.HistoryChecker;
-import dev.quorate.sim.history.Op;
 import dev.quorate.sim.history.HistoryViolation;
+import dev.quorate.sim.history.Op;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.dsl.PodResource;
@@ -37,28 +37,28 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** An Ensemble on a cluster, with clients that read and write all the time, and what a scenario asks of it. */
+/** An Ensemble resource under continuous client load, with the actions and checks that scenarios share. */
 final class LoadedEnsemble implements AutoCloseable {
-    /** On a machine that is busy with other things, too. */
+    /** Allows for a busy machine. */
     static final Duration LIMIT = Duration.ofMinutes(6);
-    /** A member that fails has to be missed first, by the others and by its clients. */
+    /** The other members and the clients first have to detect the failure. */
     private static final Duration FAULT_GAP = Duration.ofSeconds(5);
-    /** In scales, rolls, upgrades and drains. The short forms share the machine with other tests. */
+    /** The limit for scales, rolling updates and drains. The short forms share the machine with other tests. */
     private static final Duration PLANNED_GAP = Duration.ofMillis(
             Long.getLong("quorate.test.gapMs", Boolean.getBoolean("quorate.full") ? 1000 : FAULT_GAP.toMillis()));
     private static final Duration OUTAGE = Duration.ofSeconds(90);
     private static final int CLIENT_PORT = 2181;
-    private static final int LOOK_MS = 200;
+    private static final int LOOKUP_INTERVAL_MS = 200;
     private static final ObjectMapper JSON = new ObjectMapper();
 
     private final Cluster cluster;
     private final KubernetesClient client;
     private final String name;
-    private final List<Load> clients = new ArrayList<>();
-    private final Scenarios scenarios = new Scenarios(System::nanoTime);
+    private final List<HistoryClient> clients = new ArrayList<>();
+    private final ScenarioTimeline scenarios = new ScenarioTimeline(System::nanoTime);
     private final Map<String, InetSocketAddress> addresses = new ConcurrentHashMap<>();
-    /** Clients do not ask the API server themselves: a slow one would look like a gap of the ensemble. */
-    private final ScheduledExecutorService lookout = Executors.newSingleThreadScheduledExecutor();
+    /** Looks up the members in the background, so that a slow API server does not show as a write gap. */
+    private final ScheduledExecutorService memberLookup = Executors.newSingleThreadScheduledExecutor();
     private volatile List<InetSocketAddress> members = List.of();
 
     LoadedEnsemble(Cluster cluster, String name) {
@@ -67,54 +67,54 @@ final class LoadedEnsemble implements AutoCloseable {
         this.name = name;
     }
 
-    /** Asks for it, as {@code kubectl apply} does. */
+    /** Creates the resource, as {@code kubectl apply} does. */
     void create(int replicas) {
         client.resource(Clusters.ensemble(cluster, name, replicas)).fieldManager("scenario").serverSideApply();
     }
 
-    /** Creates it where that was not done, waits until it serves, and lets clients begin. */
+    /** Creates the resource if needed, waits until it is settled, and starts the clients. */
     void start(int replicas, int load) {
-        scenarios.add("founded", LIMIT, () -> {
+        scenarios.add("bootstrap", LIMIT, () -> {
             if (resource().get() == null) {
                 create(replicas);
             }
             awaitSettled(replicas);
         });
-        var unused = lookout.scheduleWithFixedDelay(() -> members = findMembers(), 0, LOOK_MS, TimeUnit.MILLISECONDS);
+        var unused = memberLookup.scheduleWithFixedDelay(() -> members = findMembers(), 0, LOOKUP_INTERVAL_MS, TimeUnit.MILLISECONDS);
         for (int i = 0; i < load; i++) {
-            clients.add(new Load(i, () -> members, 1));
+            clients.add(new HistoryClient(i, () -> members, 1));
             clients.getLast().start();
         }
         awaitWrites();
     }
 
-    /** What happens in a scenario. */
+    /** The body of a scenario. */
     interface Action {
         void run() throws Exception;
     }
 
-    /** Does it, and waits until every client writes again. How long it took and what clients saw is told at the end. */
+    /** Runs a planned change and waits until every client writes again. {@link #finish} checks the write gaps. */
     void scenario(String what, Action action) {
         keepingSessions(what, PLANNED_GAP, action);
     }
 
-    /** The same where a member ends or stands still without notice. */
+    /** Like {@link #scenario}, for a member that dies or freezes without notice. */
     void fault(String what, Action action) {
         keepingSessions(what, FAULT_GAP, action);
     }
 
-    /** The same where for a while no quorum is there that could serve. */
+    /** Like {@link #scenario}, for a temporary loss of the quorum. Sessions may expire. */
     void outage(String what, Action action) {
-        play(what, OUTAGE, action);
+        runScenario(what, OUTAGE, action);
     }
 
     private void keepingSessions(String what, Duration longestGap, Action action) {
         int expired = expired();
-        play(what, longestGap, action);
+        runScenario(what, longestGap, action);
         assertThat(expired()).as("sessions that expired: " + what).isEqualTo(expired);
     }
 
-    private void play(String what, Duration longestGap, Action action) {
+    private void runScenario(String what, Duration longestGap, Action action) {
         scenarios.add(what, longestGap, () -> {
             action.run();
             awaitWrites();
@@ -122,25 +122,25 @@ final class LoadedEnsemble implements AutoCloseable {
     }
 
     private int expired() {
-        return clients.stream().mapToInt(Load::expired).sum();
+        return clients.stream().mapToInt(HistoryClient::expired).sum();
     }
 
-    /** Ends the clients, checks all that they were answered, and tells it. */
+    /** Stops the clients, checks their history and the write gaps, and prints a summary. Later calls do nothing. */
     void finish() throws InterruptedException {
         awaitWrites();
         List<Op> ops = new ArrayList<>();
         List<FiredWatch> fired = new ArrayList<>();
-        for (Load load : clients) {
+        for (HistoryClient load : clients) {
             ops.addAll(load.finish());
             fired.addAll(load.fired());
         }
         await("all members are equal").atMost(LIMIT).until(() -> pods().stream()
-                .map(pod -> answer(pod.getMetadata().getName()))
+                .map(pod -> memberStatus(pod.getMetadata().getName()))
                 .map(status -> status.path("appliedZxid").asText() + status.path("digest").asText()).distinct()
                 .count() == 1);
         System.out.print(scenarios.table(ops));
-        int locks = clients.stream().mapToInt(Load::locks).sum();
-        System.out.printf("%d operations, %d of unknown outcome, %d events, %d times a lock, %d sessions expired%n",
+        int locks = clients.stream().mapToInt(HistoryClient::locks).sum();
+        System.out.printf("%d operations, %d of unknown outcome, %d events, %d lock acquisitions, %d sessions expired%n",
                 ops.size(), ops.stream().filter(op -> op.done() == null).count(), fired.size(), locks,
                 expired());
         check(ops, fired);
@@ -149,7 +149,7 @@ final class LoadedEnsemble implements AutoCloseable {
         scenarios.checkGaps(ops);
     }
 
-    /** A history that can't have happened is kept, for whoever looks for the reason. */
+    /** Checks the history, and saves it to a file if it is invalid. */
     private void check(List<Op> ops, List<FiredWatch> fired) {
         try {
             HistoryChecker.check(ops, fired);
@@ -166,17 +166,17 @@ final class LoadedEnsemble implements AutoCloseable {
 
     @Override
     public void close() throws InterruptedException {
-        for (Load load : clients) {
+        for (HistoryClient load : clients) {
             load.close();
         }
-        lookout.close();
+        memberLookup.close();
     }
 
     Resource<Ensemble> resource() {
         return client.resources(Ensemble.class).inNamespace(cluster.namespace()).withName(name);
     }
 
-    /** Changes the number of members, as {@code kubectl scale} does, and waits until they are there. */
+    /** Scales as {@code kubectl scale} does, and waits until the Ensemble is settled. */
     void scale(int replicas) {
         resource().scale(replicas);
         awaitSettled(replicas);
@@ -200,27 +200,27 @@ final class LoadedEnsemble implements AutoCloseable {
     }
 
     List<Integer> voters() {
-        return answer(pods().getFirst().getMetadata().getName()).path("voters").valueStream().map(JsonNode::asInt)
+        return memberStatus(pods().getFirst().getMetadata().getName()).path("voters").valueStream().map(JsonNode::asInt)
                 .toList();
     }
 
-    /** The newest configuration and epoch that a member knows of. */
+    /** The highest configuration version and epoch that any member reports. */
     String versionAndEpoch() {
         long version = 0;
         long epoch = 0;
         for (Pod pod : pods()) {
             try {
-                JsonNode status = answer(pod.getMetadata().getName());
+                JsonNode status = memberStatus(pod.getMetadata().getName());
                 version = Math.max(version, Long.decode(status.path("configVersion").asText()));
                 epoch = Math.max(epoch, status.path("epoch").asLong());
-            } catch (UncheckedIOException | IllegalStateException startsOrEnds) {
-                // The others know as much.
+            } catch (UncheckedIOException | IllegalStateException unreachable) {
+                // The member is starting or stopping; the others report the same.
             }
         }
         return "version " + version + ", epoch " + epoch;
     }
 
-    /** The Pod of the member that leads. */
+    /** The name of the leader's Pod. */
     String leader() {
         return await().atMost(LIMIT).until(() -> status().leader(), Objects::nonNull);
     }
@@ -229,13 +229,13 @@ final class LoadedEnsemble implements AutoCloseable {
         return client.pods().inNamespace(cluster.namespace()).withName(pod);
     }
 
-    /** How many claims there are, of members and of former ones. */
-    int claims() {
+    /** The number of PVCs, including those of removed members. */
+    int pvcCount() {
         return client.persistentVolumeClaims().inNamespace(cluster.namespace()).withLabel("quorate.dev/ensemble", name)
                 .list().getItems().size();
     }
 
-    private JsonNode answer(String pod) {
+    private JsonNode memberStatus(String pod) {
         try {
             return JSON.readTree(cluster.ask(pod, "/v1/status"));
         } catch (IOException e) {
@@ -247,7 +247,7 @@ final class LoadedEnsemble implements AutoCloseable {
         awaitStatus(status -> isSettled(status, replicas));
     }
 
-    /** What the spec asks for is reached, and said of this spec; Pods that were taken back are gone, too. */
+    /** True if the status reports the current spec as reached and no surplus Pod is left. */
     boolean isSettled(EnsembleStatus status, int replicas) {
         return status.readyMembers() == replicas && status.members().size() == replicas
                 && is(status, "Ready", Condition.Status.True, "AllMembersServe")
@@ -258,7 +258,7 @@ final class LoadedEnsemble implements AutoCloseable {
 
     void awaitStatus(Predicate<EnsembleStatus> reached) {
         await().atMost(LIMIT).pollInterval(Duration.ofMillis(100)).until(() -> {
-            clients.forEach(Load::check);
+            clients.forEach(HistoryClient::check);
             EnsembleStatus status = resource().require().getStatus();
             return status != null && reached.test(status);
         });
@@ -269,16 +269,16 @@ final class LoadedEnsemble implements AutoCloseable {
                 && condition.status() == value && condition.reason().equals(reason));
     }
 
-    /** Waits until every client was acknowledged a write that it had not been before. */
+    /** Waits until every client has had another write acknowledged. */
     void awaitWrites() {
         long sinceNs = System.nanoTime();
         await().atMost(LIMIT).pollInterval(Duration.ofMillis(50)).until(() -> {
-            clients.forEach(Load::check);
+            clients.forEach(HistoryClient::check);
             return clients.stream().allMatch(load -> load.lastWriteNs() - sinceNs > 0);
         });
     }
 
-    /** Where members serve clients now; where they last did when the API server does not answer. */
+    /** The members' client addresses, or the last known ones if the API server does not answer. */
     private List<InetSocketAddress> findMembers() {
         try {
             List<Pod> pods = pods().stream()

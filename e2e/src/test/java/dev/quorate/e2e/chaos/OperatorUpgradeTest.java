@@ -14,29 +14,29 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
-/** An Ensemble that the release before founded, under load while the operator's chart is upgraded to this one. */
+/** Upgrades the chart from the previous release while an Ensemble that this release created is under load. */
 @Tag("cluster")
 @Tag("timed")
 @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
 @EnabledIfSystemProperty(named = "quorate.test.before", matches = ".+",
-        disabledReason = "-Dquorate.test.before names no release before this one")
+        disabledReason = "-Dquorate.test.before names no previous release")
 class OperatorUpgradeTest {
     private static final int CLIENTS = 4;
 
     @Test
-    void theChartOfTheReleaseBeforeIsUpgradedWithoutARestartOfAMember(@TempDir Path folder) throws Exception {
+    void chartUpgradeRestartsNoMember(@TempDir Path folder) throws Exception {
         try (var cluster = Clusters.open(folder); var ensemble = new LoadedEnsemble(cluster, "zk")) {
             assumeTrue(cluster.startOlderOperator(), "skipped: this cluster has no chart to upgrade");
             create(cluster);
             ensemble.start(3, CLIENTS);
             var before = ensemble.uids();
-            ensemble.scenario("the operator's chart upgraded from the release before", () -> {
+            ensemble.scenario("the chart upgraded from the previous release", () -> {
                 cluster.upgradeOperator();
-                ensemble.change("{\"readyTimeoutSeconds\":301}"); // no member has to know
+                ensemble.change("{\"readyTimeoutSeconds\":301}"); // Affects no member.
                 ensemble.awaitSettled(3);
             });
             assertThat(ensemble.uids()).isEqualTo(before);
-            ensemble.scenario("members of the release before upgraded", () -> {
+            ensemble.scenario("members upgraded from the previous release", () -> {
                 ensemble.change("{\"image\":\"" + cluster.image() + "\"}");
                 ensemble.awaitSettled(3);
             });
@@ -45,7 +45,7 @@ class OperatorUpgradeTest {
         }
     }
 
-    /** With what every release has: the definition of the one before knows no others. */
+    /** Sets only fields that the previous release's CRD has. */
     private static void create(Cluster cluster) {
         var ensemble = new GenericKubernetesResource();
         ensemble.setApiVersion("quorate.dev/v1alpha1");

@@ -19,7 +19,10 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Two Ensembles in one namespace, both under load, and the end of one, of its return, and of all. */
+/**
+ * Two Ensembles under load in one namespace: both are updated, one is deleted and recreated, then the namespace is
+ * deleted.
+ */
 @Tag("cluster")
 @Tag("timed")
 @Tag("longest")
@@ -57,9 +60,9 @@ class SeveralEnsemblesTest {
 
     @Test
     @Order(1)
-    void bothAreRolledAtATime() {
+    void bothAreUpdatedConcurrently() {
         List<String> before = List.of(kept.uids(), deleted.uids()).stream().flatMap(List::stream).toList();
-        kept.scenario("two Ensembles rolled at a time", () -> {
+        kept.scenario("two rolling updates at once", () -> {
             kept.change("{\"config\":{\"autopurge.snapRetainCount\":\"4\"}}");
             deleted.change("{\"config\":{\"autopurge.snapRetainCount\":\"5\"}}");
             kept.awaitSettled(3);
@@ -71,13 +74,13 @@ class SeveralEnsemblesTest {
 
     @Test
     @Order(2)
-    void anEnsembleMadeAgainHasItsDataBackAndTheOtherNoticesNothing() {
+    void recreatedEnsembleKeepsItsDataAndTheOtherIsUndisturbed() {
         List<String> others = kept.uids();
         String clusterId = deleted.status().clusterId();
-        deleted.outage("deleted, and made again on its claims", () -> {
+        deleted.outage("deleted, then recreated on its PVCs", () -> {
             deleted.resource().delete();
             await().atMost(LoadedEnsemble.LIMIT).until(() -> deleted.pods().isEmpty());
-            assertThat(deleted.claims()).isEqualTo(3);
+            assertThat(deleted.pvcCount()).isEqualTo(3);
             deleted.create(3);
             deleted.awaitSettled(3);
         });
@@ -94,7 +97,7 @@ class SeveralEnsemblesTest {
 
     @Test
     @Order(4)
-    void nothingHoldsUpTheEndOfTheNamespace() {
+    void namespaceDeletionIsNotBlocked() {
         var namespace = cluster.client().namespaces().withName(cluster.namespace());
         assumeFalse(cluster.namespace().equals("default"), "skipped: the namespace default can't be deleted");
         namespace.delete();

@@ -13,14 +13,14 @@ import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.data.Stat;
 
 /**
- * A client of one member that creates one znode after the other under a parent of its own, and remembers which of them
- * were acknowledged at which zxid.
+ * A client, pinned to one member, that creates znodes in sequence under its own parent and records the zxid of each
+ * acknowledged create.
  */
 final class Writer implements Watcher, AutoCloseable {
-    /** The longest that a member grants: on a busy machine it takes long to come back. */
+    /** The longest timeout that a member grants. A restart can take long on a busy machine. */
     private static final int SESSION_TIMEOUT_MS = 40_000;
 
-    /** A create that the client was told is done. */
+    /** An acknowledged create. */
     record Acknowledged(String path, long zxid) {}
 
     private final String parent;
@@ -80,7 +80,7 @@ final class Writer implements Watcher, AutoCloseable {
         thread.start();
     }
 
-    /** Lets the write under way end and starts none until {@link #resume}. */
+    /** Lets the current write finish and starts no other until {@link #resume}. */
     void pause() {
         paused = true;
     }
@@ -109,20 +109,20 @@ final class Writer implements Watcher, AutoCloseable {
 
     private void run() {
         try {
-            boolean there = false;
-            while (!stopped && !there) {
-                there = createParent();
+            boolean created = false;
+            while (!stopped && !created) {
+                created = createParent();
             }
             while (!stopped) {
                 awaitResumed();
                 write();
             }
-        } catch (InterruptedException ended) {
+        } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
         }
     }
 
-    /** False when it is not known whether it is there. */
+    /** Returns false if the outcome is unknown. */
     private boolean createParent() throws InterruptedException {
         try {
             client.create(parent, new byte[0], ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
@@ -157,7 +157,7 @@ final class Writer implements Watcher, AutoCloseable {
             longestGapNs = Math.max(longestGapNs, nowNs - lastNs);
             lastNs = nowNs;
         } catch (KeeperException.ConnectionLossException unknown) {
-            // It may have happened or not; the next one gets another name.
+            // The outcome is unknown, so the next create uses another name.
         } catch (KeeperException.SessionExpiredException gone) {
             expired = true;
             stopped = true;
@@ -179,7 +179,7 @@ final class Writer implements Watcher, AutoCloseable {
             case Disconnected -> disconnects.incrementAndGet();
             case Expired -> expired = true;
             default -> {
-                // Being connected is the usual case.
+                // Other states need no action.
             }
         }
     }

@@ -1,3 +1,3 @@
-/** Real processes under load that are killed and paused, and a check of what their clients were promised. */
+/** Faults and changes under client load, with a check of the client history. */
 @org.jspecify.annotations.NullMarked
 package dev.quorate.e2e.chaos;

@@ -15,46 +15,48 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Unmodified clients of other languages. Each test has a program, and is skipped where its client is not to be had. */
+/**
+ * Runs a test program for each unmodified client in another language. A client that cannot be installed fails the test.
+ */
 @ExtendWith(SharedEnsemble.class)
 class OtherLanguagesTest {
     private static final int LIMIT_SECONDS = 180;
     private static final String KAZOO = "kazoo==2.11.0";
     private static final String GO_CLIENT = "github.com/go-zookeeper/zk@v1.0.4";
-    /** Made once, and kept for the next run. */
+    /** A virtual environment that is created once and reused. */
     private static final Path PYTHON = Path.of("target", "kazoo").toAbsolutePath();
 
     @TempDir
     Path folder;
 
-    private record Ended(int code, String output) {}
+    private record Result(int code, String output) {}
 
     @Test
-    void kazooFindsAllThatItReliesOn(EnsembleProcesses ensemble) throws Exception {
+    void kazooWorks(EnsembleProcesses ensemble) throws Exception {
         var python = PYTHON.resolve("bin/python");
         assumeTrue(run(python + " -c 'import kazoo' || (python3 -m venv " + PYTHON + " && " + python
                 + " -m pip install --quiet " + KAZOO + ")").code() == 0,
                 "skipped: python3 with venv and " + KAZOO + " from PyPI are not to be had here");
         program("kazoo_check.py");
-        assertAllHeld("kazoo", python + " kazoo_check.py " + ensemble.connectString());
+        assertPasses("kazoo", python + " kazoo_check.py " + ensemble.connectString());
     }
 
     @Test
     @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
-    void theGoClientFindsAllThatItReliesOn(EnsembleProcesses ensemble) throws Exception {
+    void goClientWorks(EnsembleProcesses ensemble) throws Exception {
         assumeTrue(run("go mod init check && go get " + GO_CLIENT).code() == 0,
                 "skipped: go and " + GO_CLIENT + " are not to be had here");
         program("go_check.go");
-        assertAllHeld("go", "go run go_check.go " + ensemble.connectString());
+        assertPasses("go", "go run go_check.go " + ensemble.connectString());
     }
 
     @Test
     @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
-    void theCClientFindsAllThatItReliesOn(EnsembleProcesses ensemble) throws Exception {
+    void cClientWorks(EnsembleProcesses ensemble) throws Exception {
         assumeTrue(run("echo '#include <zookeeper/zookeeper.h>' | cc -E -").code() == 0,
                 "skipped: a C compiler and libzookeeper-mt-dev are not here");
         program("c_check.c");
-        assertAllHeld("c", "cc -DTHREADED -o c_check c_check.c -lzookeeper_mt -lpthread && ./c_check "
+        assertPasses("c", "cc -DTHREADED -o c_check c_check.c -lzookeeper_mt -lpthread && ./c_check "
                 + ensemble.connectString());
     }
 
@@ -64,21 +66,21 @@ class OtherLanguagesTest {
         }
     }
 
-    private void assertAllHeld(String name, String command) throws IOException, InterruptedException {
-        var ended = run(command);
-        assertThat(ended.code()).as(ended.output()).isZero();
-        assertThat(ended.output()).contains(name + ": all held");
+    private void assertPasses(String name, String command) throws IOException, InterruptedException {
+        var result = run(command);
+        assertThat(result.code()).as(result.output()).isZero();
+        assertThat(result.output()).contains(name + ": all held");
     }
 
-    private Ended run(String command) throws IOException, InterruptedException {
+    private Result run(String command) throws IOException, InterruptedException {
         var output = folder.resolve("output");
         var process = new ProcessBuilder("sh", "-c", command).directory(folder.toFile()).redirectErrorStream(true)
                 .redirectOutput(output.toFile()).start();
         if (!process.waitFor(LIMIT_SECONDS, TimeUnit.SECONDS)) {
             process.descendants().forEach(ProcessHandle::destroyForcibly);
             process.destroyForcibly().waitFor();
-            return new Ended(-1, "ended after " + LIMIT_SECONDS + " s: " + Files.readString(output, UTF_8));
+            return new Result(-1, "Killed after " + LIMIT_SECONDS + " s: " + Files.readString(output, UTF_8));
         }
-        return new Ended(process.exitValue(), Files.readString(output, UTF_8));
+        return new Result(process.exitValue(), Files.readString(output, UTF_8));
     }
 }

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.extension.ExtensionContext.Namespace;
 import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.ParameterResolver;
 
-/** Gives every test of this package the same three running members; each test works under a path of its own. */
+/** Gives every test of this package the same three running members. Each test uses its own path. */
 final class SharedEnsemble implements ParameterResolver {
     private record Running(EnsembleProcesses processes) implements AutoCloseable {
         static Running start() {

@@ -29,7 +29,7 @@ class RestoreTest extends Reconfigurable {
         try (var client = new AdminClient(ensemble.member(1))) {
             client.client.create("/kept", "1".getBytes(UTF_8), Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
             // The other two are a quorum, but it is the second that goes on.
-            DataFolders.awaitWitness(data(1), 2, client.client.exists("/kept", false).getCzxid());
+            DataFolders.awaitPeerWatermark(data(1), 2, client.client.exists("/kept", false).getCzxid());
         }
     }
 
@@ -93,7 +93,7 @@ class RestoreTest extends Reconfigurable {
         var members = List.of(ids).stream().map(ensemble::member).toList();
         members.forEach(MemberProcess::close);
         for (var member : members) {
-            member.claim(claims + member.id());
+            member.setPvcUid(claims + member.id());
             member.start();
         }
     }

@@ -24,7 +24,7 @@ class RevertTest extends Reconfigurable {
     @Test
     void whoForgotAWriteFormsNoQuorumWithWhoMissedIt() throws Exception {
         takeSnapshot(2);
-        DataFolders.awaitWitness(data(3), 2, create(2, "/seen"));
+        DataFolders.awaitPeerWatermark(data(3), 2, create(2, "/seen"));
         ensemble.member(3).kill();
         create(2, "/missed");
         ensemble.member(1).kill();
@@ -66,9 +66,9 @@ class RevertTest extends Reconfigurable {
     private void revertTwoBehindTheThird() throws Exception {
         takeSnapshot(1, 2);
         long zxid = create(3, "/seen");
-        DataFolders.awaitWitness(data(3), 1, zxid);
-        DataFolders.awaitWitness(data(3), 2, zxid);
-        DataFolders.awaitWitness(data(1), 3, zxid);
+        DataFolders.awaitPeerWatermark(data(3), 1, zxid);
+        DataFolders.awaitPeerWatermark(data(3), 2, zxid);
+        DataFolders.awaitPeerWatermark(data(1), 3, zxid);
         ensemble.member(3).kill();
         revert(1, 2);
         create(1, "/apart");

@@ -10,11 +10,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 
-/** What backup programs and accidents do to the folders of members. */
+/** Copies and deletes data directories, as backup tools and accidents do. */
 public final class DataFolders {
     private DataFolders() {}
 
-    /** Makes {@code to} a copy of {@code from}, whatever it held. */
+    /** Replaces {@code to} with a copy of {@code from}. */
     public static void copy(Path from, Path to) throws IOException {
         if (Files.exists(to)) {
             delete(to);
@@ -30,11 +30,11 @@ public final class DataFolders {
         }
     }
 
-    /** Waits until it stands in a member's dataDir that the disk of member {@code id} has come so far. */
-    public static void awaitWitness(Path dataDir, int id, long zxid) {
+    /** Waits until the given data directory records a watermark of at least {@code zxid} for member {@code id}. */
+    public static void awaitPeerWatermark(Path dataDir, int id, long zxid) {
         var file = new PeerWatermarkFile(new NioDisk(unusedNs -> {}), dataDir.toString());
         await().atMost(Duration.ofMinutes(1))
-                .until(() -> file.read().stream().anyMatch(life -> life.id() == id && life.zxid() >= zxid));
+                .until(() -> file.read().stream().anyMatch(watermark -> watermark.id() == id && watermark.zxid() >= zxid));
     }
 
     private static List<Path> tree(Path folder) throws IOException {

@@ -8,13 +8,13 @@ import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The harness does to real processes what its names say. */
+/** The process harness really kills, pauses and restarts members, and the ensemble elects a new leader. */
 class EnsembleProcessesTest {
     @TempDir
     Path folder;
 
     @Test
-    void aLeaderThatIsKilledOrPausedIsReplacedAndComesBack() throws Exception {
+    void killedOrPausedLeaderIsReplacedAndRejoins() throws Exception {
         try (var ensemble = EnsembleProcesses.start(new EnsembleProcesses.Options(ServerKind.chosen(), folder, 3))) {
             var first = ensemble.leader();
             first.kill();

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@code bin/quorate-server} runs a member in the foreground until it is told to end. */
+/** {@code bin/quorate-server} runs a member in the foreground until it gets SIGTERM. */
 @Tag("timed")
 class ServerScriptTest {
     private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
@@ -25,7 +25,7 @@ class ServerScriptTest {
     Path folder;
 
     @Test
-    void aMemberServesAndEndsCleanlyWithinTwoSeconds() throws Exception {
+    void memberServesAndExitsCleanlyWithinTwoSeconds() throws Exception {
         assumeTrue(Files.isDirectory(ROOT.resolve("ensemble/target/lib")), "skipped: the server is not packaged");
         int port = new FreePorts().next();
         Path file = Files.writeString(folder.resolve("zoo.cfg"), """
@@ -40,7 +40,7 @@ class ServerScriptTest {
             await().atMost(Duration.ofSeconds(60)).ignoreExceptions()
                     .until(() -> ask(port, "srvr").contains("Mode: standalone"));
             server.destroy();
-            assertThat(server.waitFor(2, TimeUnit.SECONDS)).as("ended within 2 s").isTrue();
+            assertThat(server.waitFor(2, TimeUnit.SECONDS)).as("exited within 2 s").isTrue();
             assertThat(server.exitValue()).isZero();
         } finally {
             server.destroyForcibly();

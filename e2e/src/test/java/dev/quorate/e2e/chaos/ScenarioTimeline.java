@@ -10,13 +10,13 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.LongSupplier;
 
-/** What happened, from when to when, and what clients saw meanwhile. */
-final class Scenarios {
+/** Records when each scenario ran, and checks the write gaps and latencies that clients saw during it. */
+final class ScenarioTimeline {
     private final List<Window> windows = new ArrayList<>();
     private final LongSupplier clockNs;
 
-    /** @param clockNs the one by which operations are timed */
-    Scenarios(LongSupplier clockNs) {
+    /** @param clockNs the clock that also times the operations */
+    ScenarioTimeline(LongSupplier clockNs) {
         this.clockNs = clockNs;
     }
 
@@ -27,9 +27,9 @@ final class Scenarios {
     }
 
     /**
-     * Does it, and keeps when.
+     * Runs a scenario and records its time window.
      *
-     * @param longestGap how long there may be no write of any client
+     * @param longestGap the longest allowed time without a write by any client
      */
     void add(String what, Duration longestGap, LoadedEnsemble.Action action) {
         long fromNs = clockNs.getAsLong();
@@ -43,7 +43,7 @@ final class Scenarios {
         windows.add(new Window(what, longestGap, fromNs, clockNs.getAsLong()));
     }
 
-    /** A line for each scenario, as docs/testing.md has them. */
+    /** A Markdown table with one row for each scenario. */
     String table(List<Op> ops) {
         var table = new StringBuilder(
                 "| scenario | seconds | writes | p50 ms | longest gap ms |\n|---|---|---|---|---|\n");
@@ -56,7 +56,7 @@ final class Scenarios {
         return table.toString();
     }
 
-    /** Fails when nobody wrote for longer than a scenario allows, or most of its writes took a tenth of that. */
+    /** Fails if a write gap exceeds its scenario's limit, or the median write exceeds a tenth of that limit. */
     void checkGaps(List<Op> ops) {
         for (Window window : windows) {
             assertThat(longestGap(window, ops)).as("longest gap: " + window.what).isLessThan(window.longestGap);
@@ -74,11 +74,14 @@ final class Scenarios {
                 .skip(writes.size() / 2).findFirst().orElse(0));
     }
 
-    /** Before a write of any client; before the first one, too, since a scenario may stop all writes at once. */
+    /**
+     * The longest time without a write. It includes the time before the first one, since a scenario can stop all writes
+     * at once.
+     */
     private static Duration longestGap(Window window, List<Op> ops) {
         long lastNs = window.fromNs;
         long longestNs = 0;
-        for (long doneNs : within(window, ops).stream().mapToLong(Scenarios::doneNs).sorted().toArray()) {
+        for (long doneNs : within(window, ops).stream().mapToLong(ScenarioTimeline::doneNs).sorted().toArray()) {
             longestNs = Math.max(longestNs, doneNs - lastNs);
             lastNs = doneNs;
         }

@@ -1,4 +1,4 @@
-package dev.quorate.e2e.chaos;
+package dev.quorate.e2e.load;
 
 import dev.quorate.sim.history.Call;
 import dev.quorate.sim.history.FiredWatch;
@@ -10,10 +10,7 @@ import org.apache.zookeeper.Watcher.Event.EventType;
 import org.apache.zookeeper.proto.SetWatches;
 import org.apache.zookeeper.proto.WatcherEvent;
 
-/**
- * What a client watches, each znode until its next change, as ZooKeeper's own clients keep it: wherever a session goes
- * on its watches are set again.
- */
+/** A client's one-shot data watches. As in ZooKeeper's clients, they are set again after each reconnect. */
 final class DataWatches {
     private final Set<String> paths = new TreeSet<>();
     private final List<FiredWatch> fired = new ArrayList<>();
@@ -22,13 +19,13 @@ final class DataWatches {
         return paths.contains(path);
     }
 
-    /** All events, in their order. */
+    /** All events, in the order of delivery. */
     List<FiredWatch> fired() {
         return fired;
     }
 
-    /** A read that succeeded has set its watch. */
-    void answered(Call call, int error) {
+    /** Records the watch of a successful read. */
+    void onReply(Call call, int error) {
         if (call instanceof Call.GetData read && read.watch() && error == 0) {
             paths.add(read.path());
         }
@@ -40,12 +37,12 @@ final class DataWatches {
         fired.add(new FiredWatch(session, order, event.getPath(), deleted ? FiredWatch.Kind.DELETED : FiredWatch.Kind.NODE, zxid));
     }
 
-    /** @param seenZxid the last one that the session was answered with: what changed since fires at once */
-    SetWatches again(long seenZxid) {
+    /** Builds the request that restores the watches. Changes after {@code seenZxid} fire at once. */
+    SetWatches restoreRequest(long seenZxid) {
         return new SetWatches(seenZxid, List.copyOf(paths), List.of(), List.of());
     }
 
-    /** The session is lost, and they with it. */
+    /** Drops all watches after the session expired. */
     void forget() {
         paths.clear();
     }

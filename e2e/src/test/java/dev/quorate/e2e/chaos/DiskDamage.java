@@ -11,17 +11,17 @@ import java.util.List;
 import java.util.Random;
 import java.util.stream.Stream;
 
-/** What can happen to the data folder of a member that is down. */
-final class DamagedDisk {
+/** Damages the data directory of a stopped member. */
+final class DiskDamage {
     private final Path data;
     private final Random random;
 
-    DamagedDisk(Path data, Random random) {
+    DiskDamage(Path data, Random random) {
         this.data = data;
         this.random = random;
     }
 
-    /** Everything but the member's number is gone. */
+    /** Deletes everything except {@code myid}. */
     void wipe() throws IOException {
         List<Path> all;
         try (Stream<Path> walk = Files.walk(data)) {
@@ -33,8 +33,8 @@ final class DamagedDisk {
         }
     }
 
-    /** One bit of a log, a snapshot or an epoch file is another one now; gives what was hit. */
-    String flip() throws IOException {
+    /** Flips one bit of a log, snapshot or epoch file, and describes which. */
+    String flipBit() throws IOException {
         Path file = pick(files(data).toList());
         long used = used(file);
         if (used == 0) {
@@ -50,8 +50,8 @@ final class DamagedDisk {
         return "byte " + at + " of " + used + " in " + data.relativize(file);
     }
 
-    /** The newest log has lost its end; gives what was hit. */
-    String cut() throws IOException {
+    /** Cuts off the tail of the newest log segment, and describes what was lost. */
+    String truncateLog() throws IOException {
         Path newest = files(data).filter(path -> path.toString().contains("log")).max(Comparator.naturalOrder())
                 .orElseThrow(() -> new IllegalStateException("no log in " + data));
         long used = used(newest);
@@ -74,7 +74,7 @@ final class DamagedDisk {
         return files.get(random.nextInt(files.size()));
     }
 
-    /** The length without the zeros at the end: logs are allocated ahead. */
+    /** The length without trailing zeros, because log segments are preallocated. */
     private static long used(Path file) throws IOException {
         byte[] bytes = Files.readAllBytes(file);
         int used = bytes.length;

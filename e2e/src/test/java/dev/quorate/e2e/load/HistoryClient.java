@@ -1,4 +1,4 @@
-package dev.quorate.e2e.chaos;
+package dev.quorate.e2e.load;
 
 import dev.quorate.sim.history.Call;
 import dev.quorate.sim.history.FiredWatch;
@@ -31,24 +31,24 @@ import org.apache.zookeeper.proto.WatcherEvent;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client that reads, watches and writes shared registers and takes a lock in turn with others, one request after the
- * other, and writes down what it was answered.
+ * A client that reads, watches and writes shared registers and competes for a lock, one request at a time. It records
+ * every reply for the history checker.
  */
-final class Load implements AutoCloseable {
+public final class HistoryClient implements AutoCloseable {
     static final List<String> ROOTS = List.of("/r", "/e");
-    /** An ephemeral znode: whoever made it holds the lock, and who finds it there watches it. */
+    /** An ephemeral znode. Its creator holds the lock, and the other clients watch it. */
     private static final String LOCK = "/e/lock";
     private static final int REGISTERS = 8;
     private static final Duration THINK = Duration.ofMillis(20);
-    /** Clients go from member to member: else all may have come together at the one that fails next. */
-    private static final int CALLS_AT_A_MEMBER = 200;
+    /** Clients switch members regularly; otherwise all could be connected to the one that fails next. */
+    private static final int MEAN_CALLS_PER_CONNECTION = 200;
 
     private final int number;
     private final Supplier<List<InetSocketAddress>> members;
     private final Random random;
     private final List<Op> ops = new ArrayList<>();
     private final Thread thread;
-    /** Whom it tries next: as with ZooKeeper's clients, one that did not answer comes again after the others. */
+    /** Index of the next member to try. As in ZooKeeper's clients, a member that failed is tried again last. */
     private int turn;
     private final int[] versions = new int[REGISTERS];
     private final DataWatches watches = new DataWatches();
@@ -65,7 +65,7 @@ final class Load implements AutoCloseable {
     private long lastAnsweredNs;
     private volatile @Nullable Throwable failure;
 
-    Load(int number, Supplier<List<InetSocketAddress>> members, long seed) {
+    public HistoryClient(int number, Supplier<List<InetSocketAddress>> members, long seed) {
         this.number = number;
         this.members = members;
         this.random = new Random(seed * 1_000 + number);
@@ -73,41 +73,41 @@ final class Load implements AutoCloseable {
         this.thread = Thread.ofPlatform().name("load-" + number).unstarted(this::run);
     }
 
-    void start() {
+    public void start() {
         thread.start();
     }
 
     /** When the last write was acknowledged, as {@link System#nanoTime()}. */
-    long lastWriteNs() {
+    public long lastWriteNs() {
         return lastWriteNs;
     }
 
-    /** How many sessions were lost. */
-    int expired() {
+    /** The number of its sessions that expired. */
+    public int expired() {
         return expired.get();
     }
 
-    /** How often it got the lock. */
-    int locks() {
+    /** How often it acquired the lock. */
+    public int locks() {
         return locks.get();
     }
 
-    /** Fails when the client did. */
-    void check() {
+    /** Throws if the client's thread failed. */
+    public void check() {
         if (failure != null) {
             throw new IllegalStateException("client " + number + " failed", failure);
         }
     }
 
-    /** Ends the client; what it saw, in its order. */
-    List<Op> finish() throws InterruptedException {
+    /** Stops the client and returns its operations in order. */
+    public List<Op> finish() throws InterruptedException {
         close();
         check();
         return ops;
     }
 
-    /** What its watches told it. */
-    List<FiredWatch> fired() {
+    /** The watch events that it received. */
+    public List<FiredWatch> fired() {
         return watches.fired();
     }
 
@@ -124,7 +124,7 @@ final class Load implements AutoCloseable {
             }
             while (!stopped) {
                 perform(next());
-                if (random.nextInt(CALLS_AT_A_MEMBER) == 0) {
+                if (random.nextInt(MEAN_CALLS_PER_CONNECTION) == 0) {
                     session.disconnect();
                 }
                 LockSupport.parkNanos(THINK.toNanos());
@@ -155,7 +155,7 @@ final class Load implements AutoCloseable {
         };
     }
 
-    /** Gives the lock back, tries to get it, or waits for it. */
+    /** Releases the lock, tries to acquire it, or watches it. */
     private Call lock() {
         if (holdsLock) {
             return new Call.Delete(LOCK, -1);
@@ -172,7 +172,7 @@ final class Load implements AutoCloseable {
         return number + "-" + ++values;
     }
 
-    /** False when there is no connection now, and nothing was asked. */
+    /** Returns false if there is no connection and the request was not sent. */
     private boolean perform(Call call) throws IOException {
         if (!session.isConnected() && !connect()) {
             return false;
@@ -198,7 +198,7 @@ final class Load implements AutoCloseable {
         if (call instanceof Call.Step step && step.path().equals("/e/" + number)) {
             ephemeralExists = call instanceof Call.Create;
         }
-        watches.answered(call, error);
+        watches.onReply(call, error);
         learnOfLock(call, error, result);
         if (call instanceof Call.GetData read && read.path().startsWith("/r/") && result instanceof Result.Data data) {
             versions[Integer.parseInt(read.path().substring(3))] = data.stat().version();
@@ -213,7 +213,7 @@ final class Load implements AutoCloseable {
             holdsLock = error == 0;
             locks.addAndGet(holdsLock ? 1 : 0);
         } else if (call instanceof Call.GetData look && look.path().equals(LOCK)) {
-            // It may have got the lock without being told.
+            // The create may have succeeded although its reply was lost.
             holdsLock = result instanceof Result.Data data && data.stat().ephemeralOwner() == session.id();
             lockIsTaken = error == 0;
         }
@@ -228,10 +228,10 @@ final class Load implements AutoCloseable {
         try {
             if (session.connect(known.get(turn % known.size()))) {
                 turn = random.nextInt(known.size());
-                session.call(ZooDefs.OpCode.setWatches, watches.again(session.seenZxid()));
+                session.call(ZooDefs.OpCode.setWatches, watches.restoreRequest(session.seenZxid()));
                 return true;
             }
-            checkSilence();
+            checkExpiryWasDue();
             session = new RawSession(this::fired);
             watches.forget();
             holdsLock = false;
@@ -246,13 +246,14 @@ final class Load implements AutoCloseable {
     }
 
     /**
-     * A session is lost only when nobody answered it for long. The member that did may have died before it could tell.
+     * Fails if the session expired soon after a reply. The margin allows for a member that died before it reported the
+     * session to the leader.
      */
-    private void checkSilence() {
+    private void checkExpiryWasDue() {
         long silentMs = (System.nanoTime() - lastAnsweredNs) / 1_000_000;
         if (silentMs < RawSession.SESSION_TIMEOUT_MS / 3) {
             throw new IllegalStateException(
-                    "session 0x%x was lost %d ms after its last answer".formatted(session.id(), silentMs));
+                    "Session 0x%x expired %d ms after its last reply".formatted(session.id(), silentMs));
         }
     }
 

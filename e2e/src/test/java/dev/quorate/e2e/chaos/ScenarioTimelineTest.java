@@ -12,33 +12,33 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
-/** The judge of the scenarios' gaps sees what it should. */
-class ScenariosTest {
+/** The check of write gaps fails when it should. */
+class ScenarioTimelineTest {
     @Test
     void steadyWritesPass() {
         assertThatCode(() -> check(99, 999, 1998)).doesNotThrowAnyException();
     }
 
     @Test
-    void aGapBetweenWritesFails() {
-        assertThatThrownBy(() -> check(5, 100, 1200)).hasMessageContaining("longest gap: a roll");
+    void gapBetweenWritesFails() {
+        assertThatThrownBy(() -> check(5, 100, 1200)).hasMessageContaining("longest gap: a restart");
     }
 
     @Test
-    void aGapBeforeTheFirstWriteFails() {
-        assertThatThrownBy(() -> check(5, 1100, 1200)).hasMessageContaining("longest gap: a roll");
+    void gapBeforeTheFirstWriteFails() {
+        assertThatThrownBy(() -> check(5, 1100, 1200)).hasMessageContaining("longest gap: a restart");
     }
 
     @Test
     void slowWritesFailWithoutAGap() {
-        assertThatThrownBy(() -> check(150, 200, 400, 600)).hasMessageContaining("median write: a roll");
+        assertThatThrownBy(() -> check(150, 200, 400, 600)).hasMessageContaining("median write: a restart");
     }
 
-    /** A scenario that begins at 0 and allows a gap of a second, with writes that each took so long. */
+    /** Checks a scenario that starts at 0 and allows a gap of one second. Each write takes {@code tookMs}. */
     private static void check(long tookMs, long... doneMs) {
         var nowNs = new AtomicLong();
-        var scenarios = new Scenarios(nowNs::get);
-        scenarios.add("a roll", Duration.ofSeconds(1), () -> nowNs.set(MILLISECONDS.toNanos(2000)));
+        var scenarios = new ScenarioTimeline(nowNs::get);
+        scenarios.add("a restart", Duration.ofSeconds(1), () -> nowNs.set(MILLISECONDS.toNanos(2000)));
         scenarios.checkGaps(LongStream.of(doneMs).mapToObj(ms -> new Op(1, ms, MILLISECONDS.toNanos(ms - tookMs),
                 new Call.Delete("/a", -1), new Op.Done(MILLISECONDS.toNanos(ms), ms, 0, Result.NONE))).toList());
     }

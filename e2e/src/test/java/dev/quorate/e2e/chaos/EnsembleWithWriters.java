@@ -15,22 +15,22 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
 
-/** Three members under clients that write all the time, each at a member of its own choice. */
-final class WrittenEnsemble implements AutoCloseable {
+/** Three member processes, with {@link Writer}s spread over them. */
+final class EnsembleWithWriters implements AutoCloseable {
     static final Duration LIMIT = Duration.ofSeconds(60);
     private static final int MEMBERS = 3;
 
     private final EnsembleProcesses ensemble;
     private final List<Writer> writers = new ArrayList<>();
 
-    private WrittenEnsemble(EnsembleProcesses ensemble) {
+    private EnsembleWithWriters(EnsembleProcesses ensemble) {
         this.ensemble = ensemble;
     }
 
-    /** @param settings further lines of every zoo.cfg */
-    static WrittenEnsemble start(Path folder, int writers, Map<String, String> settings)
+    /** @param settings extra lines of every zoo.cfg */
+    static EnsembleWithWriters start(Path folder, int writers, Map<String, String> settings)
             throws IOException, InterruptedException {
-        var written = new WrittenEnsemble(EnsembleProcesses
+        var written = new EnsembleWithWriters(EnsembleProcesses
                 .start(new EnsembleProcesses.Options(ServerKind.chosen(), folder, MEMBERS).with(settings)));
         try {
             for (int i = 0; i < writers; i++) {
@@ -54,7 +54,7 @@ final class WrittenEnsemble implements AutoCloseable {
         return writers;
     }
 
-    /** Waits until each of these writers was acknowledged a write that it had not been before. */
+    /** Waits until each selected writer has had another write acknowledged. */
     void awaitWrites(Predicate<Writer> which) {
         long sinceNs = System.nanoTime();
         await().atMost(LIMIT).pollInterval(Duration.ofMillis(20)).untilAsserted(() -> assertThat(writers)
@@ -62,12 +62,12 @@ final class WrittenEnsemble implements AutoCloseable {
                 .allMatch(writer -> writer.lastAcknowledgedNs() - sinceNs > 0, "has written"));
     }
 
-    /** Something that takes a while. */
+    /** An action during which write gaps are measured. */
     interface Action {
         void run() throws Exception;
     }
 
-    /** The longest time that any of these writers waited between two acknowledgments while this went on. */
+    /** The longest time between two acknowledgments of any selected writer during the action. */
     long longestGapMs(Predicate<Writer> which, Action action) throws Exception {
         writers.forEach(Writer::forgetGap);
         action.run();
@@ -81,7 +81,7 @@ final class WrittenEnsemble implements AutoCloseable {
         return disconnects;
     }
 
-    /** Fails when one of these writers has lost its connection since, or any writer its session. */
+    /** Fails if a selected writer was disconnected since the given counts, or any writer's session expired. */
     void checkConnections(Predicate<Writer> which, Map<Writer, Integer> since, String when) {
         assertThat(writers).as("connections, %s", when).filteredOn(which)
                 .allMatch(writer -> writer.disconnects() == since.getOrDefault(writer, -1), "stayed connected");

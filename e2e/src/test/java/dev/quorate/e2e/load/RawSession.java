@@ -1,4 +1,4 @@
-package dev.quorate.e2e.chaos;
+package dev.quorate.e2e.load;
 
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -18,16 +18,16 @@ import org.apache.zookeeper.proto.WatcherEvent;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A session of ZooKeeper's client protocol, one request at a time, over one connection after the other. Unlike
- * ZooKeeper's own client it shows the zxid of every reply, by which a history is checked.
+ * A minimal ZooKeeper client with one request in flight. Unlike ZooKeeper's own client it exposes the zxid of every
+ * reply, which the history checker needs.
  */
 final class RawSession implements AutoCloseable {
     static final int SESSION_TIMEOUT_MS = 15_000;
-    /** As ZooKeeper's clients: time is left to go to another member. */
+    /** As in ZooKeeper's clients, this leaves time to reconnect to another member. */
     private static final int REPLY_TIMEOUT_MS = SESSION_TIMEOUT_MS * 2 / 3;
     /**
-     * For the connection, and for its first answer: where a node stands still its kernel goes on to accept, and if all
-     * clients waited there the gap would be theirs, not the ensemble's.
+     * Limits both the TCP connect and the handshake. The kernel of a frozen node still accepts connections, and clients
+     * that waited there would show a write gap that the ensemble does not have.
      */
     private static final int CONNECT_TIMEOUT_MS = 1_000;
     private static final int EVENT_XID = -1;
@@ -40,9 +40,9 @@ final class RawSession implements AutoCloseable {
     private @Nullable Socket socket;
     private final Events events;
 
-    /** Who is told of watches that fire; they do so before the reply that is waited for. */
+    /** Receives watch events. An event arrives before the reply that is being waited for. */
     interface Events {
-        /** @param zxid of the change, -1 when it was missed */
+        /** @param zxid the zxid of the change, or -1 if it happened while the client was disconnected */
         void fired(WatcherEvent event, long zxid);
     }
 
@@ -50,15 +50,15 @@ final class RawSession implements AutoCloseable {
         this.events = events;
     }
 
-    /** @param body the record that follows the header; only when {@code error} is 0 */
+    /** @param body the record after the header; valid only if {@code error} is 0 */
     record Reply(long zxid, int error, BinaryInputArchive body) {}
 
-    /** Known from the first connection on. */
+    /** The session id, known after the first connect. */
     long id() {
         return id;
     }
 
-    /** The last one that a reply had. */
+    /** The highest zxid of any reply. */
     long seenZxid() {
         return lastZxid;
     }
@@ -68,15 +68,15 @@ final class RawSession implements AutoCloseable {
     }
 
     /**
-     * Begins the session, or goes on with it at another member.
+     * Creates the session, or resumes it on another member.
      *
-     * @return false when the ensemble knows the session no more
-     * @throws IOException when this member can't be reached or does not serve
+     * @return false if the session has expired
+     * @throws IOException if the member is unreachable or does not serve
      */
     boolean connect(InetSocketAddress member) throws IOException {
         disconnect();
         var connection = new Socket();
-        boolean lives = false;
+        boolean valid = false;
         try {
             connection.connect(member, CONNECT_TIMEOUT_MS);
             connection.setTcpNoDelay(true);
@@ -84,22 +84,22 @@ final class RawSession implements AutoCloseable {
             send(connection, new ConnectRequest(0, lastZxid, SESSION_TIMEOUT_MS, id, password, false), null);
             var answer = new ConnectResponse();
             answer.deserialize(receive(connection), "connect");
-            lives = answer.getTimeOut() > 0;
-            if (lives) {
+            valid = answer.getTimeOut() > 0;
+            if (valid) {
                 id = answer.getSessionId();
                 password = answer.getPasswd();
                 connection.setSoTimeout(REPLY_TIMEOUT_MS);
                 socket = connection;
             }
-            return lives;
+            return valid;
         } finally {
-            if (!lives) {
+            if (!valid) {
                 connection.close();
             }
         }
     }
 
-    /** @throws IOException when the connection is lost; whether the request took place is not known then */
+    /** @throws IOException if the connection is lost, which leaves the outcome of the request unknown */
     Reply call(int type, @Nullable Record request) throws IOException {
         var connection = socket;
         if (connection == null) {
@@ -119,7 +119,7 @@ final class RawSession implements AutoCloseable {
                 header.deserialize(body, "header");
             }
             if (header.getXid() != xid) {
-                throw new IllegalStateException("asked " + xid + ", was answered " + header.getXid());
+                throw new IllegalStateException("Sent xid " + xid + " but got a reply for " + header.getXid());
             }
             lastZxid = Math.max(lastZxid, header.getZxid());
             return new Reply(header.getZxid(), header.getErr(), body);
@@ -154,7 +154,7 @@ final class RawSession implements AutoCloseable {
         return BinaryInputArchive.getArchive(new ByteArrayInputStream(frame));
     }
 
-    /** Ends the connection; the session goes on at whichever member it is taken to next. */
+    /** Closes the connection and keeps the session. */
     void disconnect() throws IOException {
         if (socket != null) {
             socket.close();
