@@ -1,0 +1,111 @@
+package dev.quorate.admin;
+
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * An asynchronous, thread-safe client for the admin API. One instance can call any number of members, each identified
+ * by a base URI such as {@code http://host:8080}.
+ *
+ * <p>A future fails with {@link RequestRefusedException} if the status is not 2xx, with {@link MalformedBodyException}
+ * if the response cannot be read, and with an {@code IOException} if no response arrives in time. A command without a
+ * response may still take effect.
+ */
+public final class AdminClient implements AutoCloseable {
+    private static final int ACCEPTED = 202;
+
+    private final Duration statusTimeout;
+    private final Duration commandTimeout;
+    private final HttpClient http;
+
+    /** Creates a client that waits 2 seconds for a status and 10 seconds for a command. */
+    public AdminClient() {
+        this(Duration.ofSeconds(2), Duration.ofSeconds(10));
+    }
+
+    /** @param statusTimeout also limits the time to connect */
+    public AdminClient(Duration statusTimeout, Duration commandTimeout) {
+        this.statusTimeout = statusTimeout;
+        this.commandTimeout = commandTimeout;
+        this.http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).connectTimeout(statusTimeout).build();
+    }
+
+    /** Returns the base URI of an admin port. The host is a name, an IPv4 address or an IPv6 address. */
+    public static URI address(String host, int port) {
+        return URI.create("http://" + (host.contains(":") ? "[" + host + "]" : host) + ":" + port);
+    }
+
+    /** Fetches the status of a member. */
+    public CompletableFuture<MemberStatus> status(URI member) {
+        return send(HttpRequest.newBuilder(member.resolve(Routes.STATUS)).timeout(statusTimeout).build())
+                .thenApply(response -> AdminJson.readResponse(response.body(), MemberStatus.class));
+    }
+
+    /** Changes the membership. Any member that is in sync accepts the request. */
+    public CompletableFuture<ReconfigResponse> reconfig(URI member, String token, ReconfigRequest request) {
+        return post(member, Routes.RECONFIG, token, AdminJson.write(request), ReconfigResponse.class);
+    }
+
+    /** Raises the feature level by one. Any member that is in sync accepts the request. */
+    public CompletableFuture<ReconfigResponse> raiseLevel(URI member, String token, LevelRequest request) {
+        return post(member, Routes.LEVEL, token, AdminJson.write(request), ReconfigResponse.class);
+    }
+
+    /** Makes a member the only voter after a permanent loss of quorum. Data that only lost members had is gone. */
+    public CompletableFuture<RecoverResponse> recover(URI member, String token, RecoverRequest request) {
+        return post(member, Routes.RECOVER, token, AdminJson.write(request))
+                .thenApply(response -> response.statusCode() == ACCEPTED
+                        ? AdminJson.readResponse(response.body(), RecoverResponse.Restarting.class)
+                        : AdminJson.readResponse(response.body(), RecoverResponse.Recovered.class));
+    }
+
+    /** Asks the leader to hand leadership over to another voter. */
+    public CompletableFuture<HandOverResponse> handOver(URI leader, String token) {
+        return post(leader, Routes.HAND_OVER, token, "", HandOverResponse.class);
+    }
+
+    /** Replaces the runtime settings of one member. */
+    public CompletableFuture<RuntimeSettings> setSettings(URI member, String token, RuntimeSettings settings) {
+        return post(member, Routes.SETTINGS, token, AdminJson.write(settings), RuntimeSettings.class);
+    }
+
+    private <T extends Record> CompletableFuture<T> post(URI member, String route, String token, String body,
+            Class<T> responseType) {
+        return post(member, route, token, body)
+                .thenApply(response -> AdminJson.readResponse(response.body(), responseType));
+    }
+
+    private CompletableFuture<HttpResponse<String>> post(URI member, String route, String token, String body) {
+        return send(HttpRequest.newBuilder(member.resolve(route)).timeout(commandTimeout)
+                .header("Authorization", "Bearer " + token).POST(BodyPublishers.ofString(body)).build());
+    }
+
+    private CompletableFuture<HttpResponse<String>> send(HttpRequest request) {
+        return http.sendAsync(request, BodyHandlers.ofString()).thenApply(response -> {
+            if (response.statusCode() / 100 != 2) {
+                throw new RequestRefusedException(response.statusCode(), readError(response.body()));
+            }
+            return response;
+        });
+    }
+
+    private static ErrorResponse readError(String body) {
+        try {
+            return AdminJson.readResponse(body, ErrorResponse.class);
+        } catch (MalformedBodyException plainText) {
+            return new ErrorResponse(null, body.strip());
+        }
+    }
+
+    /** Aborts all requests in flight. */
+    @Override
+    public void close() {
+        http.shutdownNow();
+    }
+}

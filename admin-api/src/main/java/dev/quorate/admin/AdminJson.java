@@ -1,0 +1,113 @@
+package dev.quorate.admin;
+
+import com.fasterxml.jackson.annotation.JsonSetter;
+import com.fasterxml.jackson.annotation.Nulls;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JsonMappingException;
+import com.fasterxml.jackson.databind.MapperFeature;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.introspect.AnnotatedMember;
+import com.fasterxml.jackson.databind.introspect.JacksonAnnotationIntrospector;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.io.IOException;
+import java.lang.reflect.RecordComponent;
+import java.util.Arrays;
+import java.util.List;
+
+/**
+ * Converts the records of this package to and from JSON. The first call loads Jackson, which is slow, so a server must
+ * not call this class during start-up or on its event loop.
+ */
+public final class AdminJson {
+    private static final ObjectMapper MAPPER = JsonMapper.builder()
+            .annotationIntrospector(new RequiredByDefault())
+            .defaultSetterInfo(JsonSetter.Value.construct(Nulls.FAIL, Nulls.FAIL))
+            .disable(MapperFeature.AUTO_DETECT_IS_GETTERS, MapperFeature.ALLOW_COERCION_OF_SCALARS)
+            .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES, DeserializationFeature.ACCEPT_FLOAT_AS_INT)
+            .enable(DeserializationFeature.READ_UNKNOWN_ENUM_VALUES_USING_DEFAULT_VALUE)
+            .build();
+
+    private AdminJson() {}
+
+    /** Returns the JSON of a request or response, on one line. */
+    public static String write(Record body) {
+        try {
+            return MAPPER.writeValueAsString(body);
+        } catch (JsonProcessingException e) {
+            throw new IllegalArgumentException("Cannot write " + body + " as JSON", e);
+        }
+    }
+
+    /**
+     * Reads a response. Unknown fields are ignored, because the member may run a later release.
+     *
+     * @throws MalformedBodyException if a required field is missing or null, or a value has the wrong type
+     */
+    public static <T extends Record> T readResponse(String json, Class<T> type) {
+        T response;
+        try {
+            response = MAPPER.readValue(json, type);
+        } catch (JsonProcessingException e) {
+            throw new MalformedBodyException("The response is malformed: " + e.getOriginalMessage(), e);
+        }
+        if (response == null) {
+            throw new MalformedBodyException("The response is not a JSON object");
+        }
+        return response;
+    }
+
+    /**
+     * Reads a request. An unknown field is an error, because it is probably misspelled.
+     *
+     * @throws MalformedBodyException with a message for the sender
+     */
+    public static <T extends Record> T readRequest(String json, Class<T> type) {
+        return readRequest(json, type, Arrays.stream(type.getRecordComponents()).map(RecordComponent::getName).toList());
+    }
+
+    /** Reads a request whose allowed fields are not the components of its record, such as {@link RuntimeSettings}. */
+    public static <T extends Record> T readRequest(String json, Class<T> type, List<String> fields) {
+        try (var parser = MAPPER.createParser(json)) {
+            return MAPPER.treeToValue(readFields(parser, fields), type);
+        } catch (FieldFormats.InvalidValueException e) {
+            throw new MalformedBodyException("Field " + fieldName(e) + " " + e.getOriginalMessage(), e);
+        } catch (JsonMappingException e) {
+            throw new MalformedBodyException("Field " + fieldName(e) + " is required", e);
+        } catch (IOException e) {
+            throw new MalformedBodyException("The body is not valid JSON: expected an object with fields " + fields, e);
+        }
+    }
+
+    /** Reads the top-level object. If a field occurs twice, its last value counts. */
+    private static ObjectNode readFields(JsonParser parser, List<String> fields) throws IOException {
+        if (parser.nextToken() != JsonToken.START_OBJECT) {
+            throw new MalformedBodyException("The body is not a JSON object: expected an object with fields " + fields);
+        }
+        ObjectNode object = MAPPER.readTree(parser);
+        for (var field : object.properties()) {
+            if (!fields.contains(field.getKey())) {
+                throw new MalformedBodyException("Unknown field " + field.getKey() + ": expected one of " + fields);
+            }
+            if (field.getValue().isNull()) {
+                throw new MalformedBodyException("Field " + field.getKey() + " must not be null");
+            }
+        }
+        return object;
+    }
+
+    private static String fieldName(JsonMappingException e) {
+        return e.getPath().getFirst().getFieldName();
+    }
+
+    /** Makes every field required, unless it is marked {@link MayBeAbsent}. */
+    private static final class RequiredByDefault extends JacksonAnnotationIntrospector {
+        @Override
+        public Boolean hasRequiredMarker(AnnotatedMember member) {
+            return !member.hasAnnotation(MayBeAbsent.class);
+        }
+    }
+}

@@ -1,0 +1,12 @@
+package dev.quorate.admin;
+
+/** A request or response body does not have the form that its route requires. The message explains the problem. */
+public final class MalformedBodyException extends RuntimeException {
+    MalformedBodyException(String message, Throwable cause) {
+        super(message, cause);
+    }
+
+    MalformedBodyException(String message) {
+        super(message);
+    }
+}

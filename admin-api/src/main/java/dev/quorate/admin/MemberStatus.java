@@ -1,0 +1,130 @@
+package dev.quorate.admin;
+
+import com.fasterxml.jackson.annotation.JsonEnumDefaultValue;
+import com.fasterxml.jackson.annotation.JsonProperty;
+import java.util.List;
+import java.util.SortedMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The response to {@code GET /v1/status}: the state of one member at one moment.
+ *
+ * @param apiVersion {@link #API_VERSION} in this release
+ * @param version the release that the member runs
+ * @param clusterId empty if the member is not bootstrapped and has no configured cluster id
+ * @param incarnation the random id of the member's data directory, in hexadecimal
+ * @param boot the number of starts with this data directory
+ * @param level the feature level in force
+ * @param supportedLevel the highest feature level that the member's release supports
+ * @param leader the id of the leader, or 0 if the member knows none
+ * @param configVersion the version of the committed configuration
+ * @param highestId the highest member id ever assigned
+ * @param members the committed configuration
+ * @param change the members after the reconfiguration in progress, or null if there is none
+ * @param learners the leader's learners, including non-members; empty on other members
+ * @param founded whether the member has durably joined a bootstrapped ensemble
+ * @param inSync whether the member is in sync with a quorum; see also {@link #isServing}
+ * @param stayOutReason why the member is excluded from the quorum, as a sentence; null if it is not excluded
+ * @param stayOutCode a stable code for {@code stayOutReason}; null if the member is not excluded or its release has no
+ *     codes
+ * @param awaitsReadmission whether a leader has resynchronized the member while its vote still belongs to its previous
+ *     data directory
+ * @param setAside the member's quarantined data, or null if it has none
+ * @param digest the digest of the tree at {@code appliedZxid}, in hexadecimal
+ * @param diskShort whether the free space is below the reserve
+ * @param writesRefused whether writes that grow the data are refused because no quorum has free space
+ * @param settings the runtime settings that are set, by zoo.cfg key
+ */
+public record MemberStatus(
+        String apiVersion,
+        String version,
+        int id,
+        String clusterId,
+        String incarnation,
+        long boot,
+        int level,
+        int supportedLevel,
+        Role role,
+        long epoch,
+        int leader,
+        @HexNumber long lastLoggedZxid,
+        @HexNumber long committedZxid,
+        @HexNumber long appliedZxid,
+        @HexNumber long configVersion,
+        int highestId,
+        List<Integer> voters,
+        List<Integer> observers,
+        List<Member> members,
+        @MayBeNull @Nullable List<Member> change,
+        List<Learner> learners,
+        boolean founded,
+        boolean inSync,
+        @MayBeNull @Nullable String stayOutReason,
+        @MayBeAbsent @Nullable String stayOutCode,
+        boolean awaitsReadmission,
+        @MayBeNull @Nullable Quarantine setAside,
+        String clientAddress,
+        long sessions,
+        int connections,
+        long znodes,
+        long watches,
+        String digest,
+        long diskUsableBytes,
+        boolean diskShort,
+        boolean writesRefused,
+        SortedMap<String, String> settings) {
+
+    /** The version of the admin API. */
+    public static final String API_VERSION = "v1";
+
+    /** Returns whether the member counts toward the quorum. An excluded member can be in sync, but does not count. */
+    public boolean isServing() {
+        return inSync && stayOutReason == null;
+    }
+
+    /** A member's current role in the protocol. */
+    public enum Role {
+        @JsonProperty("leader")
+        LEADER,
+        @JsonProperty("follower")
+        FOLLOWER,
+        @JsonProperty("observer")
+        OBSERVER,
+        @JsonProperty("looking")
+        LOOKING,
+        @JsonProperty("founding")
+        BOOTSTRAPPING,
+        @JsonProperty("stopped")
+        STOPPED,
+        /** A role that a later release added. No member sends this value. */
+        @JsonEnumDefaultValue
+        @JsonProperty("unknown")
+        UNKNOWN
+    }
+
+    /**
+     * A member of a configuration.
+     *
+     * @param role {@link #VOTER} or {@link #OBSERVER}
+     * @param address the text after {@code server.N=}
+     * @param incarnation the id of the data directory that the configuration records, in hexadecimal
+     */
+    public record Member(int id, String role, String address, String incarnation) {
+        public static final String VOTER = "voter";
+        public static final String OBSERVER = "observer";
+    }
+
+    /**
+     * A learner as its leader sees it.
+     *
+     * @param lag the number of transactions that the learner has not acknowledged
+     */
+    public record Learner(int id, String incarnation, boolean inSync, long lag) {}
+
+    /**
+     * Data that a member quarantined because its volume is a copy or was restored from a backup.
+     *
+     * @param damage why the data cannot be used for a recovery, or null if it is intact
+     */
+    public record Quarantine(String reason, long epoch, @HexNumber long lastZxid, @MayBeNull @Nullable String damage) {}
+}

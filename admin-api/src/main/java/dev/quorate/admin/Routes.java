@@ -1,0 +1,33 @@
+package dev.quorate.admin;
+
+/** The paths of the admin HTTP API. GET needs no authentication. POST needs the ensemble's bearer token. */
+public final class Routes {
+    /** GET: 200 while the member's event loop responds. */
+    public static final String LIVENESS = "/livez";
+
+    /** GET: 200 while the member serves clients as part of a quorum. */
+    public static final String READINESS = "/readyz";
+
+    /** GET: metrics in the Prometheus text format. */
+    public static final String METRICS = "/metrics";
+
+    /** GET: a {@link MemberStatus}. */
+    public static final String STATUS = "/v1/status";
+
+    /** POST a {@link ReconfigRequest}: a {@link ReconfigResponse}. */
+    public static final String RECONFIG = "/v1/reconfig";
+
+    /** POST a {@link LevelRequest}: a {@link ReconfigResponse}. */
+    public static final String LEVEL = "/v1/level";
+
+    /** POST a {@link RecoverRequest}: a {@link RecoverResponse}. */
+    public static final String RECOVER = "/v1/recover";
+
+    /** POST to the leader, which ignores the body: a {@link HandOverResponse}. */
+    public static final String HAND_OVER = "/v1/handover";
+
+    /** POST {@link RuntimeSettings}: the settings that are then in force. */
+    public static final String SETTINGS = "/v1/settings";
+
+    private Routes() {}
+}
