@@ -3,38 +3,44 @@ package dev.quorate.ensemble.net;
 import io.netty.channel.Channel;
 import java.util.LinkedHashSet;
 import java.util.SequencedSet;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Connections of which there may be only so many, and which yet may never keep a new one out: when there are too many,
- * the one that has said nothing of worth for longest is closed. All methods may be called from any thread.
+ * Limits a set of connections without ever refusing a new one: beyond the limit, it closes the least recently active
+ * connection. Thread-safe.
  */
-@SuppressWarnings("FutureReturnValueIgnored")
-public // nothing depends on when a channel is closed
-final class EvictingConnectionLimit {
-    private final int most;
-    /** Who spoke last, or came last, stands last. */
+@SuppressWarnings("FutureReturnValueIgnored") // nothing waits for the close to complete
+public final class EvictingConnectionLimit {
+    private final int maxConnections;
+    /** The least recently active channel comes first. */
     private final SequencedSet<Channel> channels = new LinkedHashSet<>();
 
-    public EvictingConnectionLimit(int most) {
-        this.most = most;
+    public EvictingConnectionLimit(int maxConnections) {
+        this.maxConnections = maxConnections;
     }
 
-    /** One more is here, until it leaves or is closed; tells whether another one had to go for it. */
-    public boolean enter(Channel channel) {
-        Channel quietest;
+    /**
+     * Counts the channel until it is removed or closed.
+     *
+     * @return the remote address of the channel that was evicted for it, or null if none was
+     */
+    public @Nullable String add(Channel channel) {
+        Channel evicted;
         synchronized (channels) {
             channels.add(channel);
-            quietest = channels.size() > most ? channels.removeFirst() : null;
+            evicted = channels.size() > maxConnections ? channels.removeFirst() : null;
         }
-        channel.closeFuture().addListener(closed -> leave(channel));
-        if (quietest != null) {
-            quietest.close();
+        channel.closeFuture().addListener(closed -> remove(channel));
+        if (evicted == null) {
+            return null;
         }
-        return quietest != null;
+        var address = String.valueOf(evicted.remoteAddress());
+        evicted.close();
+        return address;
     }
 
-    /** It said something: others go before it. */
-    public void spoke(Channel channel) {
+    /** Makes the channel the last to be evicted. */
+    public void markActive(Channel channel) {
         synchronized (channels) {
             if (channels.remove(channel)) {
                 channels.add(channel);
@@ -42,8 +48,7 @@ final class EvictingConnectionLimit {
         }
     }
 
-    /** It is a guest no more. */
-    public void leave(Channel channel) {
+    public void remove(Channel channel) {
         synchronized (channels) {
             channels.remove(channel);
         }

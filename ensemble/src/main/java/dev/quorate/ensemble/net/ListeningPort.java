@@ -13,8 +13,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Where this member is reached: as the config file says at the start, then as the configuration in force says. What is
- * connected stays so when that changes. Only the loop touches it.
+ * A server socket that can move to another address. It starts at the address in the config file, then follows the
+ * ensemble configuration. Open connections survive a move. Moves run on the loop.
  */
 public final class ListeningPort {
     private static final Logger LOG = LoggerFactory.getLogger(ListeningPort.class);
@@ -28,8 +28,8 @@ public final class ListeningPort {
     private volatile boolean closed;
 
     /**
-     * @param whom who is reached by it, for people
-     * @param sockets makes the socket that listens, and those of who connects
+     * @param audience "clients" or "members", for messages
+     * @param bootstrap creates the server socket and the accepted channels
      */
     public ListeningPort(String whom, ServerBootstrap sockets, Executor loop) {
         this.whom = whom;
@@ -38,14 +38,16 @@ public final class ListeningPort {
     }
 
     /**
-     * @param address port 0 takes a free one
-     * @return the address that is listened on
-     * @throws IOException when the address is taken or is not one of this machine
+     * Binds the socket, blocking until that completes.
+     *
+     * @param address port 0 selects a free port
+     * @return the bound address
+     * @throws IOException if the address is in use or is not local
      */
     public InetSocketAddress listen(InetSocketAddress address) throws IOException {
         var bound = sockets.bind(address).awaitUninterruptibly();
         if (!bound.isSuccess()) {
-            throw new IOException("can't listen for " + whom + " on " + address + ": " + bound.cause().getMessage(),
+            throw new IOException("Cannot listen for " + whom + " on " + address + ": " + bound.cause().getMessage(),
                     bound.cause());
         }
         listening = bound.channel();
@@ -55,8 +57,8 @@ public final class ListeningPort {
     }
 
     /**
-     * The configuration names this address for this member: listens there too, and on the former one until that has
-     * succeeded, where both can be.
+     * Moves to the address, retrying until the bind succeeds. The old socket stays open until then, unless it conflicts
+     * with the new address.
      */
     public void follow(InetSocketAddress address) {
         var former = wanted;
@@ -66,7 +68,7 @@ public final class ListeningPort {
         }
     }
 
-    /** Follows to another port of the same address. */
+    /** Moves to another port of the same address. */
     public void follow(int port) {
         var former = wanted;
         if (former != null && former.getPort() != port) {
@@ -74,13 +76,13 @@ public final class ListeningPort {
         }
     }
 
-    /** 0 while nothing is listened on. */
+    /** Returns the port number, or 0 if there is no address yet. */
     public int number() {
         var address = wanted;
         return address == null ? 0 : address.getPort();
     }
 
-    /** From the thread that ends the process. */
+    /** Called by the shutdown thread. */
     public void close() {
         closed = true;
         var channel = listening;
@@ -107,17 +109,16 @@ public final class ListeningPort {
     }
 
     /**
-     * Whether a socket that listens there must be closed before one can listen at {@code address}: all of a port
-     * includes each part.
+     * Whether the bound socket must be closed first. A wildcard address conflicts with any address on the same port.
      */
     private static boolean excludes(InetSocketAddress listened, InetSocketAddress address) {
         return listened.getPort() == address.getPort() && address.getAddress().isAnyLocalAddress();
     }
 
-    @SuppressWarnings("FutureReturnValueIgnored") // nothing depends on when the former port is closed
+    @SuppressWarnings("FutureReturnValueIgnored") // nothing waits for the close to complete
     private void moved(InetSocketAddress address, ChannelFuture bound) {
         if (bound.isSuccess()) {
-            LOG.info("listens for {} on {}", whom, address);
+            LOG.info("Listening for {} on {}", whom, address);
             var former = listening;
             listening = bound.channel();
             if (former != null) {
@@ -127,7 +128,7 @@ public final class ListeningPort {
                 bound.channel().close();
             }
         } else {
-            LOG.warn("the configuration says that {} reach this member at {}, but it can't listen there: {}", whom,
+            LOG.warn("Cannot listen for {} on the configured address {}, retrying: {}", whom,
                     address, bound.cause().getMessage());
             sockets.config().group().schedule(() -> loop.execute(() -> move(address)), RETRY_MS,
                     TimeUnit.MILLISECONDS);

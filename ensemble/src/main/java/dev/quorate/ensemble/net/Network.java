@@ -18,17 +18,17 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The threads that all sockets of a member share, and which kind of socket they work with: epoll where it is there,
- * else NIO. The first thread is also the loop's and has the links to the other members, so that a proposal, an
- * acknowledgment or a commit wakes one thread a member and no more; clients have the others, or the first where it is
- * the only one.
+ * The netty threads that all sockets of a member share. It uses epoll if available, otherwise NIO.
+ *
+ * <p>The first thread runs the loop and the peer links, so a proposal, acknowledgment or commit wakes only one thread
+ * per member. Clients use the other threads, or the first if it is the only one.
  */
 public final class Network implements AutoCloseable {
     private final EventLoopGroup home;
     private final EventLoopGroup clients;
     private final boolean epoll;
 
-    /** @param threads how many, from 1 */
+    /** @param threads the number of threads, at least 1 */
     public Network(int threads) {
         this.epoll = Epoll.isAvailable();
         this.home = group(1, "loop");
@@ -40,7 +40,7 @@ public final class Network implements AutoCloseable {
         return new MultiThreadIoEventLoopGroup(threads, new DefaultThreadFactory(name), handlers);
     }
 
-    /** The thread that the loop shares with the links to other members. */
+    /** Returns the thread that the loop shares with the peer links. */
     public ScheduledExecutorService loop() {
         return home.next();
     }
@@ -61,7 +61,7 @@ public final class Network implements AutoCloseable {
         return epoll ? EpollSocketChannel.class : NioSocketChannel.class;
     }
 
-    /** Closes every channel that is left and ends the threads. */
+    /** Closes all remaining channels and stops the threads. */
     @Override
     public void close() {
         var clientsEnded = clients.shutdownGracefully(0, 500, TimeUnit.MILLISECONDS);

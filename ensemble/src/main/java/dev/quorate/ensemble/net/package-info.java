@@ -1,7 +1,6 @@
 /**
- * The only package that knows netty's channels: the client port, the links between members, and the HTTP port. Its
- * threads decode, encode and move bytes; what they learn is handed to the loop in batches, and what the loop answers is
- * handed back in batches.
+ * The threads and listening sockets shared by the client port, the peer transport and the HTTP port. Only this package
+ * and its sub-packages use netty's channels. Network threads decode and encode, and exchange batches with the loop.
  */
 @org.jspecify.annotations.NullMarked
 package dev.quorate.ensemble.net;

@@ -118,7 +118,7 @@ public final class HttpServer implements AutoCloseable {
     private final class Accepting extends ChannelInitializer<Channel> {
         @Override
         protected void initChannel(Channel channel) {
-            connections.enter(channel);
+            connections.add(channel);
             var limits = new HttpDecoderConfig().setMaxInitialLineLength(MAX_LINE_BYTES)
                     .setMaxHeaderSize(MAX_HEADER_BYTES);
             channel.pipeline().addLast(new ReadTimeoutHandler(IDLE_MS, TimeUnit.MILLISECONDS),
@@ -131,7 +131,7 @@ public final class HttpServer implements AutoCloseable {
     private final class Requests extends SimpleChannelInboundHandler<FullHttpRequest> {
         @Override
         protected void channelRead0(ChannelHandlerContext context, FullHttpRequest request) {
-            connections.spoke(context.channel());
+            connections.markActive(context.channel());
             context.channel().config().setAutoRead(false); // until this request's answer is on its way
             boolean head = request.method().equals(HttpMethod.HEAD);
             if (request.decoderResult().isFailure()) {

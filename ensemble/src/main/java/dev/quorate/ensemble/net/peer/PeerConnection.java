@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.quorate.ensemble.member.port.DiskWatermark;
 import dev.quorate.ensemble.member.port.Transport.LocalInfo;
+import dev.quorate.ensemble.net.peer.PeerAdmission.Refusal;
 import dev.quorate.ensemble.wire.MalformedPacketException;
 import dev.quorate.ensemble.wire.PeerCodec;
 import dev.quorate.ensemble.zab.Message;
@@ -22,88 +23,143 @@ import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The network's end of a connection between two members, whichever of them dialed. Both greet at once; each answers the
- * other's greeting with its proof; the member with the larger id then says that the connection is to be the link. Since
- * one side alone decides, two connections that were opened at the same moment can't both be given up.
+ * The netty handler of one connection between two members, dialed or accepted. It runs the handshake, then encodes and
+ * decodes messages.
  *
- * <p>All methods run on the channel's own thread, save those that say so.
+ * <p>Both sides send HELLO at once, and each answers the other's HELLO with PROOF. The member with the larger id then
+ * sends ADOPT to make the connection the link. Only one side decides, so two simultaneous connections cannot both be
+ * dropped.
+ *
+ * <p>Methods run on the channel's thread unless their comment names another.
  */
-@SuppressWarnings("FutureReturnValueIgnored") // a write that fails closes the channel, which is told as such
+@SuppressWarnings("FutureReturnValueIgnored") // a failed write closes the channel, and the close is reported
 final class PeerConnection extends ChannelInboundHandlerAdapter {
+    /** The dialed id of a connection that the peer opened. */
+    static final int ACCEPTED = 0;
+
     private static final int CHUNK_BYTES = 256 << 10;
-    private static final int MIN_HANDSHAKE_MS = 2000;
+    private static final int MIN_HANDSHAKE_TIMEOUT_MS = 2000;
     private static final long MAX_UNPROCESSED_BYTES = 16 << 20;
 
+    /** Receives the events of connections. Methods run on the loop unless their comment names another thread. */
+    interface Listener {
+        /** The peer is authenticated. This member has the larger id and decides whether to adopt the connection. */
+        void onAuthenticated(PeerConnection connection);
+
+        /** The peer has the larger id and made this connection the link. */
+        void onAdopted(PeerConnection connection, long order);
+
+        /** Messages arrived, in order. The listener must pass {@code bytes} to {@link PeerConnection#onProcessed}. */
+        void onMessages(PeerConnection connection, List<Message> messages, long bytes);
+
+        /** Part of a long message arrived, so the peer is alive. */
+        void onActivity(PeerConnection connection);
+
+        void onDirectory(PeerConnection connection, PeerDirectory directory);
+
+        /** The peer's history is committed and durable up to the zxid. This is the first frame on a new link. */
+        void onDurableZxid(PeerConnection connection, long zxid);
+
+        /** The send queue was long and is short again. */
+        void onDrained(PeerConnection connection);
+
+        /** A message could not be encoded, and the connection is closing. Runs on the channel's thread. */
+        void onEncodeFailure(PeerConnection connection, Throwable cause);
+
+        /** The connection closed, whether or not it was a link. */
+        void onClosed(PeerConnection connection);
+    }
+
+    /** Tracks the progress of {@link PeerConnection#write}. */
+    interface WriteObserver {
+        /** The bytes left the send queue. Returns whether that drained the queue. Runs on the channel's thread. */
+        boolean onWritten(long bytes);
+    }
+
     private enum Phase {
-        GREETED,
-        PROVING,
+        AWAITING_HELLO,
+        AWAITING_PROOF,
         AWAITING_ADOPTION,
         OPEN,
         CLOSED
     }
 
-    private final PeerTransport transport;
     private final Channel channel;
     private final PeerFrames frames;
-    private final int dialed;
+    private final int dialedId;
+    private final int timeoutMs;
+    private final PeerAdmission admission;
+    private final Executor loop;
+    private final Listener listener;
+    /** Bytes that were passed to the loop and that it has not processed yet. */
     private final AtomicLong unprocessedBytes = new AtomicLong();
-    private volatile boolean held;
-    private final byte[] ownHello;
-    private byte[] otherHello = {};
-    private Phase phase = Phase.GREETED;
+    private volatile boolean paused;
+    private final byte[] ownHelloBytes;
+    private byte[] peerHelloBytes = {};
+    private Phase phase = Phase.AWAITING_HELLO;
     private List<Message> batch = new ArrayList<>();
     private long batchBytes;
-    private long toldOfPartNs = System.nanoTime();
-    private volatile String closeReason = "the connection broke";
-    private volatile @Nullable PeerHello other;
-    /** What shows that the other side runs on an older state of its disk; null when nothing does. */
+    private long lastActivityReportNs = System.nanoTime();
+    private volatile String closeReason = "the connection was lost";
+    private volatile @Nullable PeerHello peerHello;
+    /** Evidence that the peer's disk was rolled back, or null if there is none. */
     private @Nullable String evidence;
+    /** Whether this connection ever became a link. Only the loop uses it. */
+    private boolean linked;
 
-    /** The loop's own: the link that this connection became. */
-    @Nullable
-    PeerLink link;
-
-    /**
-     * @param dialed id of the member that was called; 0 when this connection was accepted
-     * @param hello what this member says of itself
-     */
-    PeerConnection(PeerTransport transport, Channel channel, PeerFrames frames, int dialed, PeerHello hello) {
-        this.transport = transport;
+    /** @param dialedId the id of the dialed member, or {@link #ACCEPTED} */
+    PeerConnection(Channel channel, PeerFrames frames, int dialedId, int timeoutMs, PeerAdmission admission,
+            Executor loop, Listener listener) {
         this.channel = channel;
         this.frames = frames;
-        this.dialed = dialed;
+        this.dialedId = dialedId;
+        this.timeoutMs = timeoutMs;
+        this.admission = admission;
+        this.loop = loop;
+        this.listener = listener;
         var body = Unpooled.buffer();
-        hello.encode(body);
-        this.ownHello = ByteBufUtil.getBytes(body);
+        admission.newHello().encode(body);
+        this.ownHelloBytes = ByteBufUtil.getBytes(body);
     }
 
-    /** Id of the member that was called; 0 when this connection was accepted. */
-    int dialed() {
-        return dialed;
+    /** Returns the id of the dialed member, or {@link #ACCEPTED}. */
+    int dialedId() {
+        return dialedId;
     }
 
-    /** Who is on the other side, once it has proved it. */
-    LocalInfo other() {
-        return greeting().member();
+    /** Returns the identity from the peer's hello. It can be trusted once the peer is authenticated. */
+    LocalInfo peer() {
+        return requirePeerHello().member();
     }
 
-    /** The life on the other side, with what it found on its disk. */
-    DiskWatermark otherStart() {
-        return greeting().start();
+    /** Returns the disk watermark with which the peer's process started. */
+    DiskWatermark peerWatermark() {
+        return requirePeerHello().start();
     }
 
-    private PeerHello greeting() {
-        var known = other;
-        if (known == null) {
-            throw new IllegalStateException("the other side is not authenticated yet");
+    /** Runs on the loop. */
+    void markLinked() {
+        linked = true;
+    }
+
+    /** Runs on the loop. */
+    boolean wasLinked() {
+        return linked;
+    }
+
+    private PeerHello requirePeerHello() {
+        var hello = peerHello;
+        if (hello == null) {
+            throw new IllegalStateException("The peer has not sent its hello yet");
         }
-        return known;
+        return hello;
     }
 
     String closeReason() {
@@ -112,12 +168,12 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
 
     @Override
     public void channelActive(ChannelHandlerContext context) {
-        send(PeerFrames.Kind.HELLO, ownHello);
+        send(PeerFrames.Kind.HELLO, ownHelloBytes);
         channel.eventLoop().schedule(() -> {
             if (phase != Phase.OPEN && channel.isActive()) {
-                close("the handshake took too long");
+                close("the handshake timed out");
             }
-        }, Math.max(MIN_HANDSHAKE_MS, transport.settings().timeoutMs()), TimeUnit.MILLISECONDS);
+        }, Math.max(MIN_HANDSHAKE_TIMEOUT_MS, timeoutMs), TimeUnit.MILLISECONDS);
     }
 
     @Override
@@ -135,7 +191,7 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
     @Override
     public void channelReadComplete(ChannelHandlerContext context) {
         if (batch.isEmpty()) {
-            tellOfLongMessage();
+            reportPartialMessage();
             return;
         }
         var messages = batch;
@@ -145,16 +201,16 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
         if (unprocessedBytes.addAndGet(bytes) > MAX_UNPROCESSED_BYTES) {
             channel.config().setAutoRead(false);
         }
-        transport.loop().execute(() -> transport.received(this, messages, bytes));
+        loop.execute(() -> listener.onMessages(this, messages, bytes));
     }
 
-    /** A message may take longer than the silence limit, and everything else waits behind it. */
-    private void tellOfLongMessage() {
+    /** Keeps the peer from timing out while a long message, with heartbeats queued behind it, is in transit. */
+    private void reportPartialMessage() {
         long now = System.nanoTime();
-        boolean due = now - toldOfPartNs > TimeUnit.MILLISECONDS.toNanos(transport.settings().timeoutMs()) / 4;
+        boolean due = now - lastActivityReportNs > TimeUnit.MILLISECONDS.toNanos(timeoutMs) / 4;
         if (due && phase == Phase.OPEN && frames.isWithinMessage()) {
-            toldOfPartNs = now;
-            transport.loop().execute(() -> transport.heard(this));
+            lastActivityReportNs = now;
+            loop.execute(() -> listener.onActivity(this));
         }
     }
 
@@ -166,87 +222,86 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
         if (idle.state() == IdleState.WRITER_IDLE && phase == Phase.OPEN) {
             send(PeerFrames.Kind.KEEPALIVE, new byte[0]);
         } else if (idle.state() == IdleState.READER_IDLE && channel.config().isAutoRead()) {
-            close("it was silent for " + 2 * transport.settings().timeoutMs() + " ms");
+            close("nothing was received for " + 2 * timeoutMs + " ms");
         }
     }
 
     @Override
     public void channelInactive(ChannelHandlerContext context) {
         phase = Phase.CLOSED;
-        transport.loop().execute(() -> transport.closed(this));
+        loop.execute(() -> listener.onClosed(this));
     }
 
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
         var reason = cause instanceof DecoderException && cause.getCause() != null ? cause.getCause() : cause;
         if (reason instanceof DecoderException || reason instanceof MalformedPacketException) {
-            transport.counters().badFrames.increment();
-            refuse("it sent " + reason.getMessage());
+            refuse(Refusal.BAD_FRAME, "received a bad frame: " + reason.getMessage());
         } else {
             close(String.valueOf(reason.getMessage()));
         }
     }
 
-    /** From the loop: messages in their order, {@code bytes} as the link counted them. */
-    void write(PeerLink from, List<Message> messages, long bytes) {
+    /** Sends the messages in order. {@code bytes} is their estimated size. Runs on the loop. */
+    void write(WriteObserver observer, List<Message> messages, long bytes) {
         try {
-            channel.eventLoop().execute(() -> encodeOrClose(from, messages, bytes));
-        } catch (RejectedExecutionException ended) {
-            closeReason = "the network of this member has ended";
+            channel.eventLoop().execute(() -> encodeOrClose(observer, messages, bytes));
+        } catch (RejectedExecutionException e) {
+            closeReason = "this member is shutting down";
         }
     }
 
-    /** From the loop: this much of what was received has been handled. */
-    void processed(long bytes) {
+    /** Reports that the loop has processed this many received bytes. Runs on the loop. */
+    void onProcessed(long bytes) {
         unprocessedBytes.addAndGet(-bytes);
-        readOnIfThereIsRoom();
+        resumeReadingIfCaughtUp();
     }
 
-    /** From the loop: nothing more is read until {@link #readOn}. */
-    void hold() {
-        held = true;
+    /** Stops reading until {@link #resumeReading}. Runs on the loop. */
+    void pauseReading() {
+        paused = true;
         channel.config().setAutoRead(false);
     }
 
-    /** From the loop. */
-    void readOn() {
-        held = false;
-        readOnIfThereIsRoom();
+    /** Runs on the loop. */
+    void resumeReading() {
+        paused = false;
+        resumeReadingIfCaughtUp();
     }
 
-    private void readOnIfThereIsRoom() {
-        if (!held && unprocessedBytes.get() < MAX_UNPROCESSED_BYTES / 2 && !channel.config().isAutoRead()) {
+    private void resumeReadingIfCaughtUp() {
+        if (!paused && unprocessedBytes.get() < MAX_UNPROCESSED_BYTES / 2 && !channel.config().isAutoRead()) {
             channel.config().setAutoRead(true);
         }
     }
 
-    /** From the loop of the member with the larger id: this connection is the link now. */
-    void adopt(long order) {
+    /** Makes this connection the link. Runs on the loop of the member with the larger id. */
+    void sendAdopt(long order) {
         send(PeerFrames.Kind.ADOPT, Unpooled.copyLong(order).array());
     }
 
     /**
-     * Where others may reach the member on the other side; empty when that can't be told: whoever calls from this machine
-     * may listen at another of its addresses.
+     * Returns an address at which other members can reach the peer. Empty for a connection accepted from a loopback
+     * address, because that peer may listen on a different address.
      */
-    Optional<InetAddress> whereabouts() {
+    Optional<InetAddress> reachableAddress() {
         return channel.remoteAddress() instanceof InetSocketAddress remote
-                && (dialed != 0 || !remote.getAddress().isLoopbackAddress())
+                && (dialedId != ACCEPTED || !remote.getAddress().isLoopbackAddress())
                         ? Optional.of(remote.getAddress())
                         : Optional.empty();
     }
 
-    /** From the loop: what this member knows of where members are, a {@link PeerDirectory}. */
-    void tell(byte[] directory) {
+    /** Sends an encoded {@link PeerDirectory}. Runs on the loop. */
+    void sendDirectory(byte[] directory) {
         send(PeerFrames.Kind.DIRECTORY, directory);
     }
 
-    /** From the loop: how far this member's history is committed and durable. */
-    void tellKept(long zxid) {
+    /** Sends the zxid up to which this member's history is committed and durable. Runs on the loop. */
+    void sendDurableZxid(long zxid) {
         send(PeerFrames.Kind.KEPT, Unpooled.copyLong(zxid).array());
     }
 
-    /** From any thread. */
+    /** Any thread may call this. */
     void close(String reason) {
         closeReason = reason;
         channel.close();
@@ -254,72 +309,72 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
 
     private void read(PeerFrames.Kind kind, ByteBuf body) throws MalformedPacketException {
         switch (kind) {
-            case HELLO -> greeted(body);
-            case PROOF -> proved(body);
-            case ADOPT -> adopted(body);
+            case HELLO -> onHello(body);
+            case PROOF -> onProof(body);
+            case ADOPT -> onAdopt(body);
             case MESSAGE -> {
-                require(phase == Phase.OPEN, "a message before the handshake was through");
+                require(phase == Phase.OPEN, "MESSAGE before the handshake completed");
                 batchBytes += body.readableBytes();
                 batch.add(PeerCodec.decode(body));
             }
             case DIRECTORY -> {
-                require(phase == Phase.OPEN, "a directory before the handshake was through");
+                require(phase == Phase.OPEN, "DIRECTORY before the handshake completed");
                 var directory = PeerDirectory.decode(body);
-                transport.loop().execute(() -> transport.heardOf(this, directory));
+                loop.execute(() -> listener.onDirectory(this, directory));
             }
             case KEPT -> {
-                require(phase == Phase.OPEN && body.readableBytes() == Long.BYTES, "a zxid out of turn");
+                require(phase == Phase.OPEN && body.readableBytes() == Long.BYTES, "Unexpected or malformed durable zxid");
                 long zxid = body.readLong();
-                transport.loop().execute(() -> transport.kept(this, zxid));
+                loop.execute(() -> listener.onDurableZxid(this, zxid));
             }
             case REFUSAL -> {
-                // Whoever connects here could write into the log what it likes.
-                if (dialed != 0 && phase != Phase.OPEN) {
-                    transport.refusedBy(dialed, text(body));
+                // Ignored on accepted connections: any remote process could otherwise write to the log.
+                if (dialedId != ACCEPTED && phase != Phase.OPEN) {
+                    admission.onRefusedByPeer(dialedId, text(body));
                 }
             }
-            // The other side's link is open before its loop gets round to the adoption.
+            // The peer is in phase OPEN, and may send keepalives, before its loop sends ADOPT.
             case KEEPALIVE -> require(phase == Phase.OPEN || phase == Phase.AWAITING_ADOPTION,
-                    "a keepalive before the handshake was through");
+                    "KEEPALIVE before the handshake completed");
         }
     }
 
-    private void greeted(ByteBuf body) {
-        require(phase == Phase.GREETED, "a second greeting");
-        otherHello = ByteBufUtil.getBytes(body);
+    private void onHello(ByteBuf body) {
+        require(phase == Phase.AWAITING_HELLO, "Duplicate HELLO");
+        peerHelloBytes = ByteBufUtil.getBytes(body);
         var hello = PeerHello.decode(body);
-        var objection = transport.objection(hello, dialed);
-        if (objection != null) {
-            refuse(objection);
+        var mismatch = admission.checkHello(hello, dialedId);
+        if (mismatch != null) {
+            refuse(Refusal.INCOMPATIBLE_HELLO, mismatch);
             return;
         }
-        phase = Phase.PROVING;
-        other = hello;
-        evidence = transport.lives().evidenceAgainst(hello.start());
-        prove(evidence == null ? new byte[0] : evidence.getBytes(UTF_8));
+        phase = Phase.AWAITING_PROOF;
+        peerHello = hello;
+        evidence = admission.watermarks().evidenceAgainst(hello.start());
+        sendProof(evidence == null ? new byte[0] : evidence.getBytes(UTF_8));
     }
 
-    /** Evidence goes with the proof: a member gives up its vote on it, and each side may have some against the other. */
-    private void prove(byte[] told) {
-        var proof = transport.proof();
-        byte[] own = proof == null ? new byte[PeerProof.BYTES] : proof.of(dialed != 0, told, ownHello, otherHello);
-        send(PeerFrames.Kind.PROOF, ByteBufUtil.getBytes(Unpooled.buffer().writeBytes(own).writeBytes(told)));
+    /** The proof covers any rollback evidence, which costs the peer its vote. Both sides may have evidence. */
+    private void sendProof(byte[] sentEvidence) {
+        var proof = admission.proof();
+        byte[] own = proof == null ? new byte[PeerProof.BYTES] : proof.of(dialedId != ACCEPTED, sentEvidence, ownHelloBytes, peerHelloBytes);
+        send(PeerFrames.Kind.PROOF, ByteBufUtil.getBytes(Unpooled.buffer().writeBytes(own).writeBytes(sentEvidence)));
     }
 
-    private void proved(ByteBuf body) {
-        require(phase == Phase.PROVING && body.readableBytes() >= PeerProof.BYTES, "a proof out of turn");
+    private void onProof(ByteBuf body) {
+        require(phase == Phase.AWAITING_PROOF && body.readableBytes() >= PeerProof.BYTES, "Unexpected or malformed PROOF");
         byte[] given = ByteBufUtil.getBytes(body.readSlice(PeerProof.BYTES));
-        byte[] told = ByteBufUtil.getBytes(body);
-        var proof = transport.proof();
-        if (proof != null && !PeerProof.matches(proof.of(dialed == 0, told, otherHello, ownHello), given)) {
-            transport.counters().authFailures.increment();
-            refuse("its key is not ours: give all members the same quorate.peerKeyFile");
-        } else if (told.length > 0) {
+        byte[] sentEvidence = ByteBufUtil.getBytes(body);
+        var proof = admission.proof();
+        if (proof != null && !PeerProof.matches(proof.of(dialedId == ACCEPTED, sentEvidence, peerHelloBytes, ownHelloBytes), given)) {
+            refuse(Refusal.WRONG_KEY, "the peer keys differ. Give all members the same quorate.peerKeyFile");
+        } else if (sentEvidence.length > 0) {
             var against = text(body);
-            transport.loop().execute(() -> transport.lives().outdated(other().id(), against));
-            refuse("it knows a later state of this member's data: " + against);
+            loop.execute(() -> admission.watermarks().outdated(peer().id(), against));
+            refuse(Refusal.LOCAL_DISK_ROLLBACK, "it knows a later state of this member's data: " + against);
         } else if (evidence != null) {
-            refuse("its data was put back to an older state, and must not vote: " + evidence);
+            refuse(Refusal.PEER_DISK_ROLLBACK,
+                    "the data of member " + peer().id() + " was rolled back, so it must not vote: " + evidence);
         } else {
             open();
         }
@@ -327,37 +382,37 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
 
     private void open() {
         frames.authenticated();
-        transport.proved(channel);
-        if (transport.selfId() > other().id()) {
+        admission.onAuthenticated(channel);
+        if (admission.selfId() > peer().id()) {
             phase = Phase.OPEN;
-            transport.loop().execute(() -> transport.authenticated(this));
+            loop.execute(() -> listener.onAuthenticated(this));
         } else {
             phase = Phase.AWAITING_ADOPTION;
         }
     }
 
-    private void adopted(ByteBuf body) {
-        require(phase == Phase.AWAITING_ADOPTION && body.readableBytes() == Long.BYTES, "an adoption out of turn");
+    private void onAdopt(ByteBuf body) {
+        require(phase == Phase.AWAITING_ADOPTION && body.readableBytes() == Long.BYTES, "Unexpected or malformed ADOPT");
         phase = Phase.OPEN;
         long order = body.readLong();
-        transport.loop().execute(() -> transport.adopted(this, order));
+        loop.execute(() -> listener.onAdopted(this, order));
     }
 
-    /** A link that went on without a message would break its promise: what is lost is the end of what was sent. */
-    private void encodeOrClose(PeerLink from, List<Message> messages, long bytes) {
+    /** Closes the link on failure. A link may lose a suffix of its messages, but must never skip one. */
+    private void encodeOrClose(WriteObserver observer, List<Message> messages, long bytes) {
         if (phase == Phase.CLOSED) {
             return;
         }
         try {
-            encode(from, messages, bytes);
-        } catch (Throwable failed) { // want of memory included: the next link has a new chance
+            encode(observer, messages, bytes);
+        } catch (Throwable failed) { // includes OutOfMemoryError, which the next link may not hit
             phase = Phase.CLOSED;
-            transport.unwritable(from, failed);
-            close("a message to it could not be written: " + failed.getMessage());
+            listener.onEncodeFailure(this, failed);
+            close("a message could not be encoded: " + failed.getMessage());
         }
     }
 
-    private void encode(PeerLink from, List<Message> messages, long bytes) {
+    private void encode(WriteObserver observer, List<Message> messages, long bytes) {
         ByteBuf out = channel.alloc().ioBuffer((int) Math.min(CHUNK_BYTES, bytes));
         long left = bytes;
         long chunkBytes = 0;
@@ -365,13 +420,13 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
             encode(message, out);
             chunkBytes += PeerMessages.sizeOf(message);
             if (out.readableBytes() >= CHUNK_BYTES) {
-                write(from, out, chunkBytes);
+                write(observer, out, chunkBytes);
                 left -= chunkBytes;
                 chunkBytes = 0;
                 out = channel.alloc().ioBuffer(Math.clamp(left, 256, CHUNK_BYTES));
             }
         }
-        write(from, out, chunkBytes);
+        write(observer, out, chunkBytes);
         channel.flush();
     }
 
@@ -386,10 +441,10 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
         }
     }
 
-    private void write(PeerLink from, ByteBuf out, long bytes) {
+    private void write(WriteObserver observer, ByteBuf out, long bytes) {
         channel.write(out).addListener(done -> {
-            if (from.written(bytes) && done.isSuccess()) {
-                transport.loop().execute(() -> transport.drained(from));
+            if (observer.onWritten(bytes) && done.isSuccess()) {
+                loop.execute(() -> listener.onDrained(this));
             }
         });
     }
@@ -402,22 +457,24 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
         channel.writeAndFlush(out);
     }
 
-    private void refuse(String why) {
+    private void refuse(Refusal cause, String reason) {
         phase = Phase.CLOSED;
-        var known = other;
-        transport.refused(known == null ? String.valueOf(channel.remoteAddress()) : "member " + known.member().id(),
-                why);
-        send(PeerFrames.Kind.REFUSAL, why.getBytes(UTF_8));
-        close(why);
+        var hello = peerHello;
+        var address = String.valueOf(channel.remoteAddress());
+        admission.onRefused(cause, dialedId,
+                hello == null ? address : "member " + hello.member().id() + " at " + address, reason);
+        send(PeerFrames.Kind.REFUSAL, reason.getBytes(UTF_8));
+        close(reason);
     }
 
+    /** Decodes text from the peer, replacing characters that could break a log line. */
     private static String text(ByteBuf body) {
-        return body.toString(UTF_8).replaceAll("\\p{Cntrl}", " ");
+        return body.toString(UTF_8).replaceAll("[\\p{Cc}\\p{Zl}\\p{Zp}]", " ");
     }
 
-    private static void require(boolean condition, String otherwise) {
+    private static void require(boolean condition, String message) {
         if (!condition) {
-            throw new CorruptedFrameException(otherwise);
+            throw new CorruptedFrameException(message);
         }
     }
 }

@@ -2,7 +2,7 @@ package dev.quorate.ensemble.net.peer;
 
 import java.util.concurrent.atomic.LongAdder;
 
-/** What the peer port counts, for metrics. Any thread may read. */
+/** The counters of the peer port, for metrics. Any thread may read them. */
 public final class PeerCounters {
     final LongAdder badFrames = new LongAdder();
     final LongAdder authFailures = new LongAdder();
@@ -10,12 +10,12 @@ public final class PeerCounters {
     final LongAdder linksUp = new LongAdder();
     final LongAdder unwritable = new LongAdder();
 
-    /** Frames with a wrong checksum, length or content; each closed its connection. */
+    /** Frames with an invalid checksum, length or content. Each one closed its connection. */
     public long badFrames() {
         return badFrames.sum();
     }
 
-    /** Connections whose other side did not have the key. */
+    /** Connections whose peer had the wrong key. */
     public long authFailures() {
         return authFailures.sum();
     }
@@ -25,7 +25,7 @@ public final class PeerCounters {
         return refused.sum();
     }
 
-    /** Messages that could not be written; each ended its link. */
+    /** Messages that could not be encoded. Each one closed its link. */
     public long unwritable() {
         return unwritable.sum();
     }

@@ -6,22 +6,30 @@ import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.Future;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps calling one peer while there is no link to it, at each of its addresses in turn. A member that hears of a peer
- * calls at once, since it knows that it has no link. After a link broke the member with the larger id calls first; the
- * other one too when that has not helped within the timeout: the caller must be the one that can reach the other,
- * whichever that is. Only the loop touches it.
+ * Dials one peer, with backoff, until a link to it is up. It tries the peer's addresses in turn.
+ *
+ * <p>A new peer is dialed at once. After a link breaks, the member with the larger id dials first. The other member
+ * dials after the timeout, because the network may allow connections in one direction only. Runs on the loop.
  */
 final class PeerDialer {
     private static final int MIN_BACKOFF_MS = 20;
     private static final int MAX_BACKOFF_MS = 500;
 
-    private final PeerTransport transport;
-    private final int firstDelayMs;
-    /** The next to call first: the one that led to a link, or one that has not failed for the longest time. */
+    /** Opens connections and runs timers for a dialer. */
+    interface Connector {
+        /** Starts a connection attempt. Runs {@code onFailure} on the loop if no TCP connection results. */
+        void dial(PeerAddress peer, Runnable onFailure);
+
+        /** Runs the task on the loop after the delay. */
+        Future<?> schedule(Runnable task, int delayMs);
+    }
+
+    private final Connector connector;
+    private final int redialDelayMs;
+    /** The first address is dialed next. An address that fails moves to the back. */
     private final List<PeerAddress> addresses;
     private int backoffMs = MIN_BACKOFF_MS;
     private boolean dialing;
@@ -29,32 +37,34 @@ final class PeerDialer {
     private boolean stopped;
     private @Nullable Future<?> timer;
 
-    /** @param up whether there is a link already */
-    PeerDialer(PeerTransport transport, List<PeerAddress> addresses, boolean up) {
-        this.transport = transport;
+    /**
+     * @param redialDelayMs the wait after a link breaks, in addition to the backoff
+     * @param up whether a link is up already
+     */
+    PeerDialer(Connector connector, List<PeerAddress> addresses, int redialDelayMs, boolean up) {
+        this.connector = connector;
         this.addresses = new ArrayList<>(addresses);
         this.up = up;
-        this.firstDelayMs = transport.selfId() > addresses.getFirst().id() ? 0 : transport.settings().timeoutMs();
+        this.redialDelayMs = redialDelayMs;
     }
 
     void start() {
         dial();
     }
 
-    /** Calls nobody any more. */
     void stop() {
         stopped = true;
         cancelTimer();
     }
 
     /**
-     * The peer is elsewhere, perhaps; a link that is up stays, since a peer is known by its proof and not by its address.
-     * An address that is new is called at once: a call to where the peer was may take until its timeout to fail.
+     * Replaces the addresses and leaves an existing link up. Without a link, a new address is dialed at once, because
+     * an attempt at the old address may fail only at its timeout.
      */
-    void moved(List<PeerAddress> to) {
-        var added = new ArrayList<>(to);
+    void setAddresses(List<PeerAddress> updated) {
+        var added = new ArrayList<>(updated);
         added.removeAll(addresses);
-        addresses.retainAll(to);
+        addresses.retainAll(updated);
         addresses.addAll(0, added);
         if (!added.isEmpty()) {
             backoffMs = MIN_BACKOFF_MS;
@@ -64,23 +74,22 @@ final class PeerDialer {
         }
     }
 
-    void linkUp() {
+    void onLinkUp() {
         up = true;
         dialing = false;
         cancelTimer();
     }
 
-    /** @param livedMs how long the link was up; one that lived long starts the backoff anew */
-    void linkDown(long livedMs) {
+    /** @param uptimeMs how long the link was up; a long-lived link resets the backoff */
+    void onLinkDown(long uptimeMs) {
         up = false;
-        if (livedMs > MAX_BACKOFF_MS) {
+        if (uptimeMs > MAX_BACKOFF_MS) {
             backoffMs = MIN_BACKOFF_MS;
         }
-        schedule(firstDelayMs);
+        schedule(redialDelayMs);
     }
 
-    /** A call came to nothing. */
-    void failed() {
+    void onDialFailed() {
         dialing = false;
         if (!up) {
             Collections.rotate(addresses, -1);
@@ -95,14 +104,13 @@ final class PeerDialer {
         }
         int delayMs = extraMs + ThreadLocalRandom.current().nextInt(backoffMs / 2, backoffMs + 1);
         backoffMs = Math.min(MAX_BACKOFF_MS, backoffMs * 2);
-        timer = transport.scheduler().schedule(() -> transport.loop().execute(this::dial), delayMs,
-                TimeUnit.MILLISECONDS);
+        timer = connector.schedule(this::dial, delayMs);
     }
 
     private void dial() {
         if (!up && !dialing && !stopped) {
             dialing = true;
-            transport.dial(addresses.getFirst());
+            connector.dial(addresses.getFirst(), this::onDialFailed);
         }
     }
 

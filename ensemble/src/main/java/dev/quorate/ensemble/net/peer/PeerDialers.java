@@ -9,96 +9,100 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.function.IntPredicate;
+import java.util.function.IntSupplier;
 
 /**
- * Whom this member calls, and where: at the addresses that the configuration and the config file name, and where other
- * members have a link to it. Only the loop touches it.
+ * Keeps a {@link PeerDialer} for each peer and supplies its addresses. They come from the ensemble configuration, the
+ * config file, and the links that other members report. Runs on the loop.
  */
 final class PeerDialers {
-    private final PeerTransport transport;
+    private final PeerDialer.Connector connector;
+    private final IntSupplier selfId;
+    private final int timeoutMs;
     private final IntPredicate isLinked;
     private final Map<Integer, PeerDialer> dialers = new LinkedHashMap<>();
-    private Map<Integer, List<PeerAddress>> named = Map.of();
-    /** By who said it last: whoever had links and is gone now may be the reason why others need each other. */
-    private final Map<Integer, Map<Integer, InetAddress>> seen = new LinkedHashMap<>();
+    private Map<Integer, List<PeerAddress>> configured = Map.of();
+    /** The last report of each peer. It outlives the link, because it is needed most after the reporter fails. */
+    private final Map<Integer, Map<Integer, InetAddress>> observed = new LinkedHashMap<>();
 
     /** @param isLinked whether there is a link to this peer */
-    PeerDialers(PeerTransport transport, IntPredicate isLinked) {
-        this.transport = transport;
+    PeerDialers(PeerDialer.Connector connector, IntSupplier selfId, IntPredicate isLinked, int timeoutMs) {
+        this.connector = connector;
+        this.selfId = selfId;
+        this.timeoutMs = timeoutMs;
         this.isLinked = isLinked;
     }
 
-    /** Calls these from now on, and nobody else; several addresses of one member are tried in turn. */
-    void call(Iterable<PeerAddress> peers) {
+    /** Replaces the set of peers to dial. A member may appear with several addresses. */
+    void setPeers(Iterable<PeerAddress> peers) {
         var addresses = new LinkedHashMap<Integer, List<PeerAddress>>();
         for (var peer : peers) {
-            if (peer.id() != transport.selfId()) {
+            if (peer.id() != selfId.getAsInt()) {
                 addresses.computeIfAbsent(peer.id(), id -> new ArrayList<>()).add(peer);
             }
         }
-        named = addresses;
-        seen.keySet().retainAll(addresses.keySet());
-        dialers.entrySet().removeIf(dialer -> stopUnlessNamed(dialer.getKey(), dialer.getValue()));
-        addresses.keySet().forEach(this::call);
+        configured = addresses;
+        observed.keySet().retainAll(addresses.keySet());
+        dialers.entrySet().removeIf(dialer -> stopIfResetAddresses(dialer.getKey(), dialer.getValue()));
+        addresses.keySet().forEach(this::updateDialer);
     }
 
-    /** A peer has links to members at these addresses now. */
-    void seen(int teller, Map<Integer, InetAddress> members) {
-        if (named.containsKey(teller)) {
-            seen.put(teller, members);
-            named.keySet().forEach(this::call);
+    /** Records the addresses at which the reporting peer has links to other members. */
+    void onObservedAddresses(int reporter, Map<Integer, InetAddress> members) {
+        if (configured.containsKey(reporter)) {
+            observed.put(reporter, members);
+            configured.keySet().forEach(this::updateDialer);
         }
     }
 
-    void linkUp(int peer) {
+    void onLinkUp(int peer) {
         var dialer = dialers.get(peer);
         if (dialer != null) {
-            dialer.linkUp();
+            dialer.onLinkUp();
         }
     }
 
-    /** @param livedMs how long the link was up */
-    void linkDown(int peer, long livedMs) {
+    void onLinkDown(int peer, long uptimeMs) {
         var dialer = dialers.get(peer);
         if (dialer != null) {
-            dialer.linkDown(livedMs);
+            dialer.onLinkDown(uptimeMs);
         }
     }
 
-    /** A call came to nothing. */
-    void failed(int peer) {
+    void onDialFailed(int peer) {
         var dialer = dialers.get(peer);
         if (dialer != null) {
-            dialer.failed();
+            dialer.onDialFailed();
         }
     }
 
-    private boolean stopUnlessNamed(int peer, PeerDialer dialer) {
-        if (named.containsKey(peer)) {
+    private boolean stopIfResetAddresses(int peer, PeerDialer dialer) {
+        if (configured.containsKey(peer)) {
             return false;
         }
         dialer.stop();
         return true;
     }
 
-    private void call(int peer) {
+    private void updateDialer(int peer) {
         var addresses = addresses(peer);
         var dialer = dialers.get(peer);
         if (dialer == null) {
-            dialer = new PeerDialer(transport, addresses, isLinked.test(peer));
+            int redialDelayMs = selfId.getAsInt() > peer ? 0 : timeoutMs;
+            dialer = new PeerDialer(connector, addresses, redialDelayMs, isLinked.test(peer));
             dialers.put(peer, dialer);
             dialer.start();
         } else {
-            dialer.moved(addresses);
+            dialer.setAddresses(addresses);
         }
     }
 
     private List<PeerAddress> addresses(int peer) {
-        var known = named.getOrDefault(peer, List.of());
+        var known = configured.getOrDefault(peer, List.of());
         var addresses = new LinkedHashSet<PeerAddress>();
-        for (var links : seen.values()) {
+        for (var links : observed.values()) {
             var address = links.get(peer);
-            // Several members at one address are behind a gateway, which would lead to any of them.
+            // An address shared by several members is a gateway, which could route to any of them.
             if (address != null && Collections.frequency(links.values(), address) == 1) {
                 addresses.add(new PeerAddress(peer, address.getHostAddress(), known.getFirst().port()));
             }

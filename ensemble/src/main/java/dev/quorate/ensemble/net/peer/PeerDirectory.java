@@ -15,16 +15,19 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What a member tells its peers of where members are.
+ * The member addresses that one member reports to its peers.
  *
- * @param members as its configuration says
- * @param seen addresses of those that it has a link to now. Names may be resolved to where a member was before: two
- *     members that were both started elsewhere find each other by what a third one sees.
+ * @param members the addresses in the reporter's ensemble configuration
+ * @param observed the remote addresses of the reporter's current links. DNS may return stale addresses, so two members
+ *     that both moved can find each other through a third.
  */
 record PeerDirectory(Directory members, Map<Integer, InetAddress> seen) {
     private static final int MAX_MEMBERS = 1000;
 
-    /** Version, number of members, then id, port and host of each; then the same of the seen: id and address. */
+    /**
+     * Writes the version, the members (count, then id, port and host) and the observed addresses (count, then id and
+     * address).
+     */
     byte[] encode() {
         var out = Unpooled.buffer();
         out.writeLong(members.version());
@@ -42,15 +45,15 @@ record PeerDirectory(Directory members, Map<Integer, InetAddress> seen) {
         return ByteBufUtil.getBytes(out);
     }
 
-    /** @throws CorruptedFrameException when the bytes are not a directory */
+    /** @throws CorruptedFrameException if the bytes are not a valid directory */
     static PeerDirectory decode(ByteBuf in) {
         try {
             var members = new Directory(in.readLong(), readMembers(in));
-            return new PeerDirectory(members, in.isReadable() ? readSeen(in) : Map.of()); // older builds end here
+            return new PeerDirectory(members, in.isReadable() ? readSeen(in) : Map.of()); // optional field
         } catch (IndexOutOfBoundsException tooShort) {
-            throw new CorruptedFrameException("a directory that ends too early", tooShort);
+            throw new CorruptedFrameException("Truncated directory", tooShort);
         } catch (UnknownHostException wrongLength) {
-            throw new CorruptedFrameException("a directory with an address that is none", wrongLength);
+            throw new CorruptedFrameException("Invalid IP address in a directory", wrongLength);
         }
     }
 
@@ -78,7 +81,7 @@ record PeerDirectory(Directory members, Map<Integer, InetAddress> seen) {
     private static int readCount(ByteBuf in) {
         int count = in.readUnsignedShort();
         if (count > MAX_MEMBERS) {
-            throw new CorruptedFrameException("a directory of " + count + " members");
+            throw new CorruptedFrameException("Directory with " + count + " members exceeds the limit");
         }
         return count;
     }

@@ -9,12 +9,14 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Frames between members: four bytes length of the body, four bytes CRC32C of it, the body, whose first byte is its
- * {@link Kind}. TCP's own checksum misses too much for data that is to be kept. Strangers can't make a member wait for
- * a long frame: until the other side has proved who it is, a frame is short.
+ * Splits a peer connection into frames and verifies their checksums.
+ *
+ * <p>A frame is the length of the body (4 bytes), its CRC32C (4 bytes) and the body, whose first byte is the {@link
+ * Kind}. TCP's checksum is too weak for data that is stored durably. Frames must be short until the peer is
+ * authenticated, so an unauthenticated connection cannot make this member buffer a long one.
  */
 final class PeerFrames extends LengthFieldBasedFrameDecoder {
-    /** What a body is. */
+    /** The type of a frame. The codes are part of the wire format. */
     enum Kind {
         HELLO(1),
         PROOF(2),
@@ -32,10 +34,10 @@ final class PeerFrames extends LengthFieldBasedFrameDecoder {
         }
     }
 
-    /** The longest body. It holds the longest transaction, {@link dev.quorate.ensemble.wire.TxnCodec#MAX_BYTES}. */
+    /** Large enough for the largest transaction, {@link dev.quorate.ensemble.wire.TxnCodec#MAX_BYTES}. */
     static final int MAX_BODY_BYTES = 80 << 20;
 
-    /** The longest body before the other side is authenticated. */
+    /** The maximum body length until the peer is authenticated. */
     static final int MAX_HANDSHAKE_BYTES = 1024;
 
     private static final int LENGTH_BYTES = 4;
@@ -48,7 +50,7 @@ final class PeerFrames extends LengthFieldBasedFrameDecoder {
         super(MAX_BODY_BYTES + LENGTH_BYTES + CRC_BYTES, 0, LENGTH_BYTES, CRC_BYTES, LENGTH_BYTES);
     }
 
-    /** From now on frames may be long. */
+    /** Lifts the {@link #MAX_HANDSHAKE_BYTES} limit. */
     void authenticated() {
         authenticated = true;
     }
@@ -57,7 +59,7 @@ final class PeerFrames extends LengthFieldBasedFrameDecoder {
     protected @Nullable Object decode(ChannelHandlerContext context, ByteBuf in) throws Exception {
         if (!authenticated && in.readableBytes() >= LENGTH_BYTES
                 && in.getUnsignedInt(in.readerIndex()) > MAX_HANDSHAKE_BYTES) {
-            throw new TooLongFrameException("a frame that is longer than a handshake");
+            throw new TooLongFrameException("Frame exceeds the handshake limit of " + MAX_HANDSHAKE_BYTES + " bytes");
         }
         var frame = (ByteBuf) super.decode(context, in);
         if (frame == null) {
@@ -66,17 +68,17 @@ final class PeerFrames extends LengthFieldBasedFrameDecoder {
         int expected = frame.readInt();
         if (!frame.isReadable() || expected != crc(frame, frame.readerIndex(), frame.readableBytes())) {
             frame.release();
-            throw new CorruptedFrameException("a frame with a wrong checksum");
+            throw new CorruptedFrameException("Checksum mismatch");
         }
         return frame;
     }
 
-    /** Whether a part of a frame is here that is longer than a keepalive. */
+    /** Whether a partial frame that is longer than a keepalive is buffered. */
     boolean isWithinMessage() {
         return actualReadableBytes() > LENGTH_BYTES + CRC_BYTES + 1;
     }
 
-    /** The kind of a body, which stands before the rest of it. */
+    /** Reads the first byte of a body. */
     static Kind kind(ByteBuf body) {
         int code = body.readUnsignedByte();
         for (var kind : KINDS) {
@@ -84,10 +86,10 @@ final class PeerFrames extends LengthFieldBasedFrameDecoder {
                 return kind;
             }
         }
-        throw new CorruptedFrameException("a frame of unknown kind " + code);
+        throw new CorruptedFrameException("Unknown frame kind " + code);
     }
 
-    /** Begins a frame; what is written after it is the body's rest. Gives what {@link #end} needs. */
+    /** Writes the frame header and returns the index to pass to {@link #finish}. The caller then writes the payload. */
     static int begin(Kind kind, ByteBuf out) {
         int start = out.writerIndex();
         out.writeZero(LENGTH_BYTES + CRC_BYTES);
@@ -95,12 +97,12 @@ final class PeerFrames extends LengthFieldBasedFrameDecoder {
         return start;
     }
 
-    /** Ends a frame: fills in its length and checksum. */
+    /** Fills in the length and checksum of the frame. */
     static void end(int start, ByteBuf out) {
         int body = start + LENGTH_BYTES + CRC_BYTES;
         int length = out.writerIndex() - body;
         if (length > MAX_BODY_BYTES) {
-            throw new IllegalStateException("a message of " + length + " bytes is too long for a frame");
+            throw new IllegalStateException("A message of " + length + " bytes exceeds the maximum frame size");
         }
         out.setInt(start, length);
         out.setInt(start + LENGTH_BYTES, crc(out, body, length));

@@ -8,12 +8,12 @@ import io.netty.handler.codec.CorruptedFrameException;
 import java.nio.charset.StandardCharsets;
 
 /**
- * The first thing both sides of a link say.
+ * The first frame that each side of a peer connection sends.
  *
- * @param member who speaks
- * @param start its life, with what it found on its disk
- * @param authenticates whether it has a key and so demands a proof
- * @param nonce random, different for each connection: a recorded proof is worth nothing
+ * @param member the sender's identity
+ * @param start the disk watermark with which the sender's process started
+ * @param authenticates whether the sender has a key and therefore requires a proof
+ * @param nonce random bytes for this connection, which prevent the replay of a recorded proof
  */
 record PeerHello(LocalInfo member, DiskWatermark start, boolean authenticates, byte[] nonce) {
     static final int NONCE_BYTES = 32;
@@ -37,16 +37,15 @@ record PeerHello(LocalInfo member, DiskWatermark start, boolean authenticates, b
         out.writeBytes(nonce);
     }
 
-    /** @throws CorruptedFrameException when the bytes are not a greeting of this version */
+    /** @throws CorruptedFrameException if the bytes are not a hello of this protocol version */
     static PeerHello decode(ByteBuf in) {
         try {
             if (in.readInt() != MAGIC) {
-                throw new CorruptedFrameException("bytes that are not a member's greeting");
+                throw new CorruptedFrameException("Not a Quorate peer hello");
             }
             int version = in.readUnsignedShort();
             if (version != VERSION) {
-                throw new CorruptedFrameException("version " + version + " of the peer protocol, this member knows "
-                        + VERSION + ": run builds that know a version in common");
+                throw new CorruptedFrameException("Peer protocol version " + version + " is not supported, expected "\n                        + VERSION + ". Run releases that share a protocol version");
             }
             int id = in.readInt();
             var info = new PeerInfo(in.readLong(), in.readLong(), in.readBoolean(), in.readInt());
@@ -57,14 +56,14 @@ record PeerHello(LocalInfo member, DiskWatermark start, boolean authenticates, b
             in.readBytes(nonce);
             return new PeerHello(member, start, authenticates, nonce);
         } catch (IndexOutOfBoundsException tooShort) {
-            throw new CorruptedFrameException("a greeting that ends too early", tooShort);
+            throw new CorruptedFrameException("Truncated hello", tooShort);
         }
     }
 
     private static void writeText(String text, ByteBuf out) {
         byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
         if (bytes.length > MAX_TEXT_BYTES) {
-            throw new IllegalStateException("longer than " + MAX_TEXT_BYTES + " bytes: " + text);
+            throw new IllegalStateException("Text exceeds " + MAX_TEXT_BYTES + " bytes: " + text);
         }
         out.writeShort(bytes.length);
         out.writeBytes(bytes);
@@ -73,7 +72,7 @@ record PeerHello(LocalInfo member, DiskWatermark start, boolean authenticates, b
     private static String readText(ByteBuf in) {
         int length = in.readUnsignedShort();
         if (length > MAX_TEXT_BYTES) {
-            throw new CorruptedFrameException("a greeting with a text of " + length + " bytes");
+            throw new CorruptedFrameException("Text of " + length + " bytes in a hello exceeds the limit");
         }
         return in.readString(length, StandardCharsets.UTF_8);
     }

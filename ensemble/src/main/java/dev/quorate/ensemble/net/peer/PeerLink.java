@@ -8,19 +8,19 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * The loop's end of a link: a connection that both sides agreed on. Only the loop touches it, save the count of queued
- * bytes, which the network's thread lowers.
+ * The connection that two members have agreed to use, with its send queue. Runs on the loop, except for
+ * {@link #onWritten}.
  */
-final class PeerLink {
+final class PeerLink implements PeerConnection.WriteObserver {
     private static final long HIGH_WATER_BYTES = 1 << 20;
     private static final long LOW_WATER_BYTES = 512 << 10;
 
-    final long number;
-    final LocalInfo peer;
-    final PeerConnection connection;
-    /** The place of this link among those that the member with the larger id has opened to the other. */
-    final long order;
-    final long upSinceNs = System.nanoTime();
+    private final long number;
+    private final LocalInfo peer;
+    private final PeerConnection connection;
+    /** The sequence number that the member with the larger id gave this link. A later link has a larger one. */
+    private final long order;
+    private final long upSinceNs = System.nanoTime();
 
     private final AtomicLong queuedBytes = new AtomicLong();
     private final AtomicBoolean aboveHighWater = new AtomicBoolean();
@@ -34,6 +34,22 @@ final class PeerLink {
         this.order = order;
     }
 
+    long number() {
+        return number;
+    }
+
+    LocalInfo peer() {
+        return peer;
+    }
+
+    PeerConnection connection() {
+        return connection;
+    }
+
+    long ageMs() {
+        return (System.nanoTime() - upSinceNs) / 1_000_000;
+    }
+
     int peerId() {
         return peer.id();
     }
@@ -42,7 +58,7 @@ final class PeerLink {
         return queuedBytes.get();
     }
 
-    /** Whether this is the first message of the batch. */
+    /** Queues a message and returns whether it is the first of the batch. */
     boolean add(Message message, long size) {
         boolean first = queued.isEmpty();
         queued.add(message);
@@ -53,7 +69,7 @@ final class PeerLink {
         return first;
     }
 
-    /** Hands the batch to the network's thread. */
+    /** Passes the batch to the channel's thread. */
     void flush() {
         if (!queued.isEmpty()) {
             var messages = queued;
@@ -63,27 +79,23 @@ final class PeerLink {
         }
     }
 
-    /**
-     * From the network's thread: the socket took this much. Tells whether the queue is short again after it was long.
-     */
-    boolean written(long bytes) {
+    @Override
+    public boolean onWritten(long bytes) {
         return queuedBytes.addAndGet(-bytes) < LOW_WATER_BYTES && aboveHighWater.compareAndSet(true, false);
     }
 
-    /**
-     * Whether it came up within the last {@code ageMs} and leads to the same process as a connection to {@code other}.
-     */
-    boolean isYoungAndOf(LocalInfo other, int ageMs) {
-        return System.nanoTime() - upSinceNs < ageMs * 1_000_000L
+    /** Whether this link is younger than {@code maxAgeMs} and leads to the same process as {@code other}. */
+    boolean isRecentLinkTo(LocalInfo other, int maxAgeMs) {
+        return ageMs() < maxAgeMs
                 && peer.info().incarnation() == other.info().incarnation()
                 && peer.info().boot() == other.info().boot();
     }
 
-    /** Whether the peer opened {@code this} before {@code other}, as far as can be told. */
+    /** Whether this link is known to predate {@code other}. Links to different incarnations are not comparable. */
     boolean isOlderThan(PeerLink other) {
         var mine = peer.info();
-        var its = other.peer.info();
-        return mine.incarnation() == its.incarnation()
-                && (mine.boot() < its.boot() || (mine.boot() == its.boot() && order < other.order));
+        var theirs = other.peer.info();
+        return mine.incarnation() == theirs.incarnation()
+                && (mine.boot() < theirs.boot() || (mine.boot() == theirs.boot() && order < other.order));
     }
 }

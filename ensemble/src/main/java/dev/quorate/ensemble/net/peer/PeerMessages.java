@@ -6,19 +6,19 @@ import dev.quorate.ensemble.zab.Payload;
 import java.util.ArrayList;
 import java.util.List;
 
-/** How large messages are, and how to make one that is too large into several that mean the same. */
+/** Estimates the size of peer messages and splits oversized ones. */
 final class PeerMessages {
     private static final long FIXED_BYTES = 64;
     private static final long PER_ITEM_BYTES = 24;
 
     private PeerMessages() {}
 
-    /** Whether it brings what a learner writes to its disk. */
+    /** Whether the message carries data that a learner writes to its disk. */
     static boolean isHistory(Message message) {
         return message instanceof Message.Propose || message instanceof Message.SnapshotChunk;
     }
 
-    /** About how many bytes a message takes on the wire. */
+    /** Returns the approximate size of the encoded message in bytes. */
     static long sizeOf(Message message) {
         if (message instanceof Message.Propose propose) {
             long bytes = FIXED_BYTES;
@@ -43,7 +43,10 @@ final class PeerMessages {
         return FIXED_BYTES;
     }
 
-    /** The same message as one or several, each of about {@code maxBytes} at most. */
+    /**
+     * Splits a proposal or a forward into equivalent messages of roughly {@code maxBytes} each. Other messages stay
+     * whole.
+     */
     static List<Message> split(Message message, long size, long maxBytes) {
         if (size <= maxBytes) {
             return List.of(message);

@@ -6,9 +6,10 @@ import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * How a member shows that it has the shared key: HMAC-SHA-256 over which side it is, its own greeting and the greeting
- * of the side that checks. The greetings hold both ids and both nonces, so a proof fits one connection, one direction
- * and one pair of members.
+ * Computes the proof that a member has the shared key.
+ *
+ * <p>The proof is an HMAC-SHA-256 over the prover's role (dialer or acceptor), its rollback evidence and both hellos.
+ * The hellos contain both ids and both nonces, so a proof is valid for one connection and one direction only.
  */
 final class PeerProof {
     static final int BYTES = 32;
@@ -22,8 +23,8 @@ final class PeerProof {
     }
 
     /**
-     * @param dialer whether the side that proves itself opened the connection
-     * @param evidence what it holds against the other's disk, and vouches for by this proof; usually empty
+     * @param dialer whether the prover opened the connection
+     * @param evidence the prover's evidence that the verifier's disk was rolled back; usually empty
      */
     byte[] of(boolean dialer, byte[] evidence, byte[] proverHello, byte[] verifierHello) {
         try {
@@ -37,11 +38,11 @@ final class PeerProof {
             mac.update(verifierHello);
             return mac.doFinal();
         } catch (GeneralSecurityException missing) {
-            throw new IllegalStateException("every Java has " + ALGORITHM, missing);
+            throw new IllegalStateException("The JDK does not provide " + ALGORITHM, missing);
         }
     }
 
-    /** Compares in a time that does not tell how much was right. */
+    /** Compares in constant time. */
     static boolean matches(byte[] expected, byte[] given) {
         return MessageDigest.isEqual(expected, given);
     }

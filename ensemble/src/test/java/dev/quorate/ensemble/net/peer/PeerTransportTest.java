@@ -39,7 +39,7 @@ class PeerTransportTest {
     }
 
     @Test
-    void allMembersFindEachOther() throws IOException {
+    void allMembersLinkToEachOther() throws IOException {
         start(3, KEY);
         for (var member : peers) {
             for (var other : peers) {
@@ -52,7 +52,7 @@ class PeerTransportTest {
     }
 
     @Test
-    void messagesArriveInOrderWhateverTheirSize() throws IOException {
+    void messagesOfAnySizeArriveInOrder() throws IOException {
         startPair(KEY);
         var sent = new ArrayList<Message>();
         for (int i = 0; i < 500; i++) {
@@ -63,7 +63,7 @@ class PeerTransportTest {
     }
 
     @Test
-    void aMessageTooLargeForOneFrameArrivesAsSeveral() throws IOException {
+    void oversizedMessageIsSplit() throws IOException {
         startPair(null);
         var large = propose(1, 60, 900_000);
         peers.get(1).send(1, large);
@@ -72,7 +72,7 @@ class PeerTransportTest {
     }
 
     @Test
-    void tellsWhenAQueueIsShortAgain() throws IOException {
+    void drainedQueueIsReported() throws IOException {
         startPair(null);
         peers.get(0).send(2, propose(1, 40, 100_000));
         await().untilAsserted(() -> assertThat(peers.get(0).events).contains("drained 2"));
@@ -81,7 +81,7 @@ class PeerTransportTest {
     }
 
     @Test
-    void aBrokenLinkIsReportedAndMadeAgain() throws IOException {
+    void brokenLinkIsReportedAndReestablished() throws IOException {
         startPair(KEY);
         long before = peers.get(0).link(2);
         peers.get(0).onLoop(() -> {
@@ -95,7 +95,7 @@ class PeerTransportTest {
     }
 
     @Test
-    void aMemberThatComesBackIsLinkedAgain() throws IOException {
+    void restartedMemberIsLinkedAgain() throws IOException {
         startPair(KEY);
         for (int id : new int[]{1, 2}) {
             var other = peers.get(2 - id);
@@ -107,14 +107,14 @@ class PeerTransportTest {
     }
 
     @Test
-    void aMemberWhoseLoopIsLateIsWaitedFor() throws Exception {
+    void handshakeToleratesABlockedLoop() throws Exception {
         addresses = TestPeer.addresses(2);
         var late = new TestPeer(2, addresses, KEY);
         peers.add(new TestPeer(1, addresses, KEY).start("c"));
         peers.add(late.start("c"));
         var released = new CountDownLatch(1);
         var blocked = CompletableFuture.runAsync(() -> late.onLoop(() -> released.await(5, TimeUnit.SECONDS)));
-        // Long enough for keepalives, too short for the handshake's limit.
+        // Long enough for keepalives, but shorter than the handshake timeout.
         await().during(2 * TestPeer.TIMEOUT_MS, TimeUnit.MILLISECONDS)
                 .until(() -> peers.get(0).transport.counters().refused() == 0);
         released.countDown();
@@ -124,19 +124,19 @@ class PeerTransportTest {
     }
 
     @Test
-    void aCallThatANameServerHeldUpLeavesTheLinkAlone() throws IOException {
+    void dialDelayedByDnsDoesNotReplaceTheLink() throws IOException {
         startPair(KEY);
         var caller = peers.get(0);
         long before = caller.link(2);
-        // A young link is kept in any case.
+        // A recent link is never replaced, so keep dialing until the link is older.
         await().during(3 * TestPeer.TIMEOUT_MS, TimeUnit.MILLISECONDS).until(() -> caller.onLoop(() -> {
-            caller.transport.dial(caller.members.get(1));
+            caller.transport.connector().dial(caller.members.get(1), () -> {});
             return caller.link(2) == before;
         }));
     }
 
     @Test
-    void messagesForALinkThatIsGoneAreDropped() throws IOException {
+    void messagesForAStaleLinkAreDropped() throws IOException {
         startPair(null);
         peers.get(0).onLoop(() -> {
             peers.get(0).transport.send(2, peers.get(0).link(2) + 1, new Message.SyncRequest(1));
@@ -147,7 +147,7 @@ class PeerTransportTest {
     }
 
     @Test
-    void anotherKeyIsRefused() throws IOException {
+    void peerWithADifferentKeyIsRefused() throws IOException {
         startPair(KEY, "another key, as long as it must be".getBytes(UTF_8), "c", "c");
         await().untilAsserted(() -> assertThat(peers.get(0).transport.counters().authFailures()
                 + peers.get(1).transport.counters().authFailures()).isPositive());
@@ -155,27 +155,27 @@ class PeerTransportTest {
     }
 
     @Test
-    void noKeyIsRefusedByAMemberWithOne() throws IOException {
+    void peerWithoutAKeyIsRefused() throws IOException {
         startPair(KEY, null, "c", "c");
         awaitRefusal();
         assertNeverLinked();
     }
 
     @Test
-    void anotherEnsembleIsRefused() throws IOException {
+    void peerOfAnotherEnsembleIsRefused() throws IOException {
         startPair(KEY, KEY, "c", "d");
         await().untilAsserted(() -> assertThat(peers).allMatch(member -> member.transport.counters().refused() > 0));
         assertNeverLinked();
     }
 
     @Test
-    void aMemberWithoutAnEnsembleYetIsWelcome() throws IOException {
+    void peerWithoutAClusterIdIsAccepted() throws IOException {
         startPair(KEY, KEY, "c", "");
         awaitPair();
     }
 
     @Test
-    void aMemberWhoseDiskWasPutBackToAnOlderStateIsRefusedAndTold() throws IOException {
+    void peerWithARolledBackDiskIsRefusedAndNotified() throws IOException {
         startPair(KEY);
         peers.get(1).onLoop(Executors.callable(() -> peers.get(1).transport.tellKept(0x50)));
         await().untilAsserted(() -> assertThat(peers.get(0).lives.all()).containsExactly(TestPeer.life(2).at(0x50)));
@@ -190,14 +190,14 @@ class PeerTransportTest {
     }
 
     @Test
-    void twoThatKnowLaterStatesOfEachOtherAreBothTold() throws IOException {
+    void mutualRollbackEvidenceReachesBothMembers() throws IOException {
         startWitnessesOfEachOther(KEY);
         await().untilAsserted(() -> assertThat(peers).noneMatch(member -> member.outdated.isEmpty()));
         assertNeverLinked();
     }
 
     @Test
-    void aProofFitsNoOtherEvidence() {
+    void proofCoversTheEvidence() {
         var proof = new PeerProof(KEY);
         byte[] hello = {1};
         assertThat(proof.of(true, new byte[]{1}, hello, hello))
@@ -205,14 +205,14 @@ class PeerTransportTest {
     }
 
     @Test
-    void nobodyLosesItsVoteOnTheWordOfAStranger() throws IOException {
+    void rollbackEvidenceFromAnUnauthenticatedPeerIsIgnored() throws IOException {
         startWitnessesOfEachOther("another key".getBytes(UTF_8));
         awaitRefusal();
         assertThat(peers).allMatch(member -> member.outdated.isEmpty());
     }
 
     @Test
-    void aMemberWithAnUnexpectedIdIsRefused() throws IOException {
+    void peerWithAnUnexpectedIdIsRefused() throws IOException {
         addresses = TestPeer.addresses(2);
         peers.add(new TestPeer(1, addresses, KEY).start("c"));
         peers.add(new TestPeer(2, addresses, KEY).startCallingNobody(9, "c"));
@@ -221,7 +221,7 @@ class PeerTransportTest {
     }
 
     @Test
-    void membersThatTheDnsKeepsApartFindEachOtherThroughAThirdOne() throws IOException {
+    void membersWithStaleDnsFindEachOtherThroughAThird() throws IOException {
         addresses = new ArrayList<>(TestPeer.addresses(3));
         for (int id = 1; id <= 3; id++) {
             addresses.set(id - 1, new InetSocketAddress("127.0.0." + id, addresses.get(id - 1).getPort()));
@@ -240,7 +240,7 @@ class PeerTransportTest {
     }
 
     @Test
-    void aMemberThatJoinsCallsTheOthersAndIsCalledAtItsAddressOnceTheyKnowIt() throws IOException {
+    void joiningMemberDialsFirstAndIsDialedOnceConfigured() throws IOException {
         addresses = TestPeer.addresses(3);
         var founders = addresses.subList(0, 2);
         peers.add(new TestPeer(1, founders, KEY).start("c"));
@@ -269,7 +269,7 @@ class PeerTransportTest {
     }
 
     @Test
-    void aMemberThatMovedIsCalledAtItsNewAddressAndARemovedOneNotAtAll() throws IOException {
+    void movedMemberIsDialedAtItsNewAddressAndRemovedMemberIsNotDialed() throws IOException {
         startPair(KEY);
         peers.get(1).close();
         await().untilAsserted(() -> assertThat(peers.get(0).links).doesNotContainKey(2));
@@ -293,7 +293,7 @@ class PeerTransportTest {
     }
 
     @Test
-    void strangersCostNothing() throws IOException {
+    void garbageOnThePeerPortDoesNotAffectLinks() throws IOException {
         startPair(KEY);
         var random = new Random(5);
         for (int i = 0; i < 50; i++) {
@@ -309,7 +309,7 @@ class PeerTransportTest {
     }
 
     @Test
-    void strangersAreBounded() throws IOException {
+    void unauthenticatedConnectionsAreLimited() throws IOException {
         startPair(KEY);
         var strangers = new ArrayList<Socket>();
         try {
@@ -332,7 +332,7 @@ class PeerTransportTest {
     }
 
     @Test
-    void aPeerForWhichTooMuchWaitsIsDisconnected() throws IOException {
+    void peerWithAFullSendQueueIsDisconnected() throws IOException {
         addresses = TestPeer.addresses(2);
         peers.add(new TestPeer(1, addresses, null, 8 << 20).start("c"));
         peers.add(new TestPeer(2, addresses, null).start("c"));
@@ -341,9 +341,9 @@ class PeerTransportTest {
         await().untilAsserted(() -> assertThat(peers.get(0).events).contains("down 2"));
     }
 
-    /** Everything else waits behind it, so a leader would else count as gone as often as it sends this one. */
+    /** Heartbeats queue behind a long message, so a leader would otherwise time out whenever it sends one. */
     @Test
-    void whoSendsALongMessageSlowlyIsNotSilent() throws IOException {
+    void partialMessageCountsAsActivity() throws IOException {
         addresses = TestPeer.addresses(2);
         try (var slow = new SlowRelay(addresses.get(1))) {
             var called = new TestPeer(2, addresses, KEY).startCallingNobody(2, "c");
@@ -364,12 +364,12 @@ class PeerTransportTest {
     }
 
     @Test
-    void whoIsNotListenedToWhileTheDiskIsBehindIsNotSilent() throws IOException {
+    void peerPausedByAFullDiskQueueCountsAsActive() throws IOException {
         startPair(KEY);
         peers.get(1).diskIsFull = true;
         peers.get(0).send(2, propose(1, 1, 100));
         await().untilAsserted(() -> assertThat(peers.get(1).messages).hasSize(1));
-        peers.get(1).send(1, List.of()); // runs after the first message was dealt with, so nothing more is read
+        peers.get(1).send(1, List.of()); // runs after the first message was processed, so reading is paused
         assertThat(peers.get(1).events).contains("heard 1");
         peers.get(0).send(2, propose(2, 1, 100));
         peers.get(1).send(1, propose(1, 1, 100));
@@ -381,7 +381,7 @@ class PeerTransportTest {
     }
 
     @Test
-    void aMessageThatCannotBeWrittenEndsItsLinkAndIsCounted() throws IOException {
+    void unencodableMessageClosesTheLinkAndIsCounted() throws IOException {
         addresses = TestPeer.addresses(2);
         peers.add(new TestPeer(1, addresses, null, 2L * PeerFrames.MAX_BODY_BYTES).start("c"));
         peers.add(new TestPeer(2, addresses, null).start("c"));
@@ -391,7 +391,32 @@ class PeerTransportTest {
                 "up 2 1002 7 c"));
         awaitPair();
         assertThat(peers.get(0).transport.counters().unwritable()).isOne();
-        assertThat(peers.get(1).messages).as("nothing after what was lost").doesNotContain(propose(3, 1, 100));
+        assertThat(peers.get(1).messages).as("messages after the lost one").doesNotContain(propose(3, 1, 100));
+    }
+
+    @Test
+    void unreachablePeerIsLoggedAsWarning() throws IOException {
+        addresses = TestPeer.addresses(2);
+        peers.add(new TestPeer(1, addresses, KEY).start("c"));
+        await().untilAsserted(() -> assertThat(peers.get(0).log.lines()).singleElement().asString()
+                .startsWith("WARN Cannot connect to member 2 at \"127.0.0.1:" + addresses.get(1).getPort()));
+    }
+
+    @Test
+    void unresolvablePeerIsLoggedAsWarning() throws IOException {
+        addresses = TestPeer.addresses(1);
+        peers.add(new TestPeer(1, addresses, KEY).start("c"));
+        // A malformed IPv6 literal fails to resolve without a DNS query.
+        peers.get(0).contacts(2, List.of(new PeerAddress(2, "[x]", 2888)));
+        await().untilAsserted(() -> assertThat(peers.get(0).log.lines()).containsExactly(
+                "WARN Cannot connect to member 2 at \"[x]:2888\": the host name cannot be resolved"));
+    }
+
+    @Test
+    void clusterIdOfAPeerCannotForgeALogLine() throws IOException {
+        startPair(KEY, KEY, "c", "d\nERROR forged");
+        await().untilAsserted(() -> assertThat(peers.get(0).log.lines()).anyMatch(line -> line.contains("forged")));
+        assertThat(peers.get(0).log.lines()).noneMatch(line -> line.contains("\n"));
     }
 
     private void start(int count, byte @Nullable [] key) throws IOException {

@@ -2,6 +2,7 @@ package dev.quorate.ensemble.net.peer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.ensemble.logging.RecordingLogger;
 import dev.quorate.ensemble.member.port.DiskWatermark;
 import dev.quorate.ensemble.member.port.Transport.Directory;
 import dev.quorate.ensemble.member.port.Transport.Listener;
@@ -25,7 +26,7 @@ import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
 
-/** A transport with a loop of its own and a listener that writes down what it hears. */
+/** A peer transport with its own loop and a listener that records every event. */
 public final class TestPeer implements Listener, AutoCloseable {
     static final int TIMEOUT_MS = 1000;
 
@@ -36,20 +37,21 @@ public final class TestPeer implements Listener, AutoCloseable {
     final List<PeerAddress> members;
     final Map<Integer, Directory> directories = new ConcurrentHashMap<>();
     final List<Message> messages = new CopyOnWriteArrayList<>();
+    final RecordingLogger log = new RecordingLogger();
     volatile boolean diskIsFull;
     final PeerWatermarks lives;
-    /** Who said what against this member's disk. */
+    /** The rollback reports against this member's disk, as "reporter: evidence". */
     final List<String> outdated = new CopyOnWriteArrayList<>();
     private final Network network = new Network(1);
-    /** The network's own thread, as in a member. */
+    /** The network's first thread, as in a real member. */
     private final ExecutorService loop = network.loop();
 
-    /** The life of a member unless a test gives it another. */
+    /** The default disk watermark of a member. */
     static DiskWatermark life(int id) {
         return new DiskWatermark(id, 1000 + id, 7, 70, 0);
     }
 
-    /** Addresses for members 1..count, free a moment ago. */
+    /** Returns loopback addresses with currently free ports for members 1 to count. */
     public static List<InetSocketAddress> addresses(int count) throws IOException {
         var sockets = new ArrayList<ServerSocket>();
         var addresses = new ArrayList<InetSocketAddress>();
@@ -84,7 +86,7 @@ public final class TestPeer implements Listener, AutoCloseable {
         this.transport = new PeerTransport(network,
                 new TransportSettings(id <= addresses.size() ? addresses.get(id - 1) : null, null, key, TIMEOUT_MS,
                         maxQueuedBytes),
-                lives, loop, () -> diskIsFull);
+                lives, loop, () -> diskIsFull, log);
         transport.listen();
     }
 
@@ -111,7 +113,7 @@ public final class TestPeer implements Listener, AutoCloseable {
                 new PeerInfo(lives.start().incarnation(), lives.start().boot(), true, 1));
     }
 
-    /** The configuration names these members from now on. */
+    /** Replaces the ensemble configuration. */
     void contacts(long version, List<PeerAddress> now) {
         onLoop(() -> {
             transport.setPeers(new Directory(version, now), now);
@@ -133,7 +135,7 @@ public final class TestPeer implements Listener, AutoCloseable {
         });
     }
 
-    /** The number of the link to a peer, 0 when there is none. */
+    /** Returns the number of the link to the peer, or 0 if there is none. */
     long link(int peer) {
         return links.getOrDefault(peer, 0L);
     }

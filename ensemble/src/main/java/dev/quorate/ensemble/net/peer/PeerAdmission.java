@@ -1,0 +1,140 @@
+package dev.quorate.ensemble.net.peer;
+
+import dev.quorate.ensemble.logging.LogText;
+import dev.quorate.ensemble.logging.RateLimitedLog;
+import dev.quorate.ensemble.member.port.Transport.LocalInfo;
+import dev.quorate.ensemble.net.EvictingConnectionLimit;
+import io.netty.channel.Channel;
+import java.security.SecureRandom;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/**
+ * Decides which connections may become links. It holds this member's identity and key, limits the number of
+ * unauthenticated connections, and counts and logs refusals. Thread-safe.
+ */
+final class PeerAdmission {
+    private static final int MAX_UNAUTHENTICATED_CONNECTIONS = 64;
+
+    /** Why a connection was refused. The log is rate-limited for each cause. */
+    enum Refusal {
+        TOO_MANY_UNAUTHENTICATED,
+        BAD_FRAME,
+        INCOMPATIBLE_HELLO,
+        WRONG_KEY,
+        LOCAL_DISK_ROLLBACK,
+        PEER_DISK_ROLLBACK,
+        REFUSED_BY_PEER
+    }
+
+    /** Holds the dialed id and not the id in the hello, which an unauthenticated peer can choose freely. */
+    private record LogKey(Refusal cause, int dialedId) {}
+
+    private final @Nullable PeerProof proof;
+    private final PeerWatermarks watermarks;
+    private final PeerCounters counters;
+    private final RateLimitedLog warnings;
+    private final EvictingConnectionLimit unauthenticated =
+            new EvictingConnectionLimit(MAX_UNAUTHENTICATED_CONNECTIONS);
+    private final SecureRandom random = new SecureRandom();
+    /** Null until the transport is started. */
+    private volatile @Nullable LocalInfo self;
+
+    /** @param key the shared key, or null if peers are not authenticated */
+    PeerAdmission(byte @Nullable [] key, PeerWatermarks watermarks, PeerCounters counters, Logger log) {
+        this.proof = key == null ? null : new PeerProof(key);
+        this.watermarks = watermarks;
+        this.counters = counters;
+        this.warnings = new RateLimitedLog(log);
+    }
+
+    void setLocalInfo(LocalInfo local) {
+        self = local;
+    }
+
+    boolean isStarted() {
+        return self != null;
+    }
+
+    int selfId() {
+        return local().id();
+    }
+
+    /** Returns null if peers are not authenticated. */
+    @Nullable
+    PeerProof proof() {
+        return proof;
+    }
+
+    PeerWatermarks watermarks() {
+        return watermarks;
+    }
+
+    /** Returns this member's hello with a fresh nonce. */
+    PeerHello newHello() {
+        byte[] nonce = new byte[PeerHello.NONCE_BYTES];
+        random.nextBytes(nonce);
+        return new PeerHello(local(), watermarks.start(), proof != null, nonce);
+    }
+
+    /** Returns the reason to refuse the sender of the hello, or null if the handshake may continue. */
+    @Nullable
+    String checkHello(PeerHello hello, int dialedId) {
+        var peer = hello.member();
+        var local = local();
+        if (peer.id() == local.id()) {
+            return "both sides have member id " + local.id() + ". Member ids must be unique";
+        }
+        if (dialedId != PeerConnection.ACCEPTED && peer.id() != dialedId) {
+            return "the address of server." + dialedId + " leads to member " + peer.id();
+        }
+        if (!peer.clusterId().isEmpty() && !local.clusterId().isEmpty()
+                && !peer.clusterId().equals(local.clusterId())) {
+            return "member " + peer.id() + " belongs to ensemble " + LogText.quote(peer.clusterId()) + ", but member "
+                    + local.id() + " belongs to " + LogText.quote(local.clusterId())
+                    + ". Correct the server lines of the misplaced member, or start it with the data of its own ensemble";
+        }
+        if (hello.authenticates() != (proof != null)) {
+            return "member " + (proof == null ? local.id() : peer.id())
+                    + " has no peer key, but the other side requires one. Set quorate.peerKeyFile on all members";
+        }
+        return null;
+    }
+
+    /** Counts the channel as unauthenticated, and closes the oldest such channel if there are too many. */
+    void onAccepted(Channel channel) {
+        var evicted = unauthenticated.add(channel);
+        if (evicted != null) {
+            onRefused(Refusal.TOO_MANY_UNAUTHENTICATED, PeerConnection.ACCEPTED, evicted,
+                    "more than " + MAX_UNAUTHENTICATED_CONNECTIONS
+                            + " connections are unauthenticated (fixed limit), and this is the oldest");
+        }
+    }
+
+    void onAuthenticated(Channel channel) {
+        unauthenticated.remove(channel);
+    }
+
+    /** Counts and logs a connection that this member refused. */
+    void onRefused(Refusal cause, int dialedId, String peer, String reason) {
+        if (cause == Refusal.BAD_FRAME) {
+            counters.badFrames.increment();
+        } else if (cause == Refusal.WRONG_KEY) {
+            counters.authFailures.increment();
+        }
+        counters.refused.increment();
+        warnings.warn(System.nanoTime() / 1_000_000, new LogKey(cause, dialedId),
+                "Closed the peer connection with {}: {}", peer, reason);
+    }
+
+    /** Logs that a dialed member refused this one. */
+    void onRefusedByPeer(int dialedId, String reason) {
+        warnings.warn(System.nanoTime() / 1_000_000, new LogKey(Refusal.REFUSED_BY_PEER, dialedId),
+                "Member {} refused the connection. It reports: {}", dialedId, reason);
+    }
+
+    private LocalInfo local() {
+        return Objects.requireNonNull(self);
+    }
+}

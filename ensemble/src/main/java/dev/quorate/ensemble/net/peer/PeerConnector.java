@@ -1,0 +1,106 @@
+package dev.quorate.ensemble.net.peer;
+
+import dev.quorate.ensemble.logging.LogText;
+import dev.quorate.ensemble.logging.RateLimitedLog;
+import dev.quorate.ensemble.member.port.Transport.PeerAddress;
+import dev.quorate.ensemble.net.Network;
+import io.netty.bootstrap.Bootstrap;
+import io.netty.channel.ChannelHandler;
+import io.netty.channel.ChannelOption;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.UnknownHostException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.function.IntFunction;
+import java.util.function.IntPredicate;
+import org.slf4j.Logger;
+
+/**
+ * Opens TCP connections to peers, and warns about peers that cannot be resolved or reached. It resolves the host name
+ * again for each attempt, because a restarted peer may have a new address.
+ */
+final class PeerConnector implements PeerDialer.Connector {
+    private static final long WARNING_INTERVAL_MS = 30_000;
+
+    private record LogKey(int peerId, boolean resolved) {}
+
+    private final Network network;
+    private final Executor loop;
+    private final int timeoutMs;
+    private final IntFunction<ChannelHandler> handlers;
+    private final IntPredicate isLinked;
+    private final RateLimitedLog warnings;
+    /** One thread per lookup, so that a slow DNS server delays neither a channel nor the lookup of another peer. */
+    private final ExecutorService resolver =
+            Executors.newCachedThreadPool(Thread.ofPlatform().daemon().name("resolver-", 1).factory());
+    private volatile boolean closed;
+
+    /**
+     * @param handlers creates the handler for a connection to the given member id
+     * @param isLinked whether a link to the given member is up; called on the loop
+     */
+    PeerConnector(Network network, Executor loop, int timeoutMs, IntFunction<ChannelHandler> handlers,
+            IntPredicate isLinked, Logger log) {
+        this.network = network;
+        this.loop = loop;
+        this.timeoutMs = timeoutMs;
+        this.handlers = handlers;
+        this.isLinked = isLinked;
+        this.warnings = new RateLimitedLog(log, WARNING_INTERVAL_MS);
+    }
+
+    @Override
+    public void dial(PeerAddress peer, Runnable onFailure) {
+        if (closed) {
+            return;
+        }
+        resolver.execute(() -> {
+            try {
+                var addresses = InetAddress.getAllByName(peer.host());
+                var address = addresses[ThreadLocalRandom.current().nextInt(addresses.length)];
+                loop.execute(() -> connect(peer, new InetSocketAddress(address, peer.port()), onFailure));
+            } catch (UnknownHostException e) {
+                loop.execute(() -> fail(peer, false, "the host name cannot be resolved", onFailure));
+            }
+        });
+    }
+
+    @Override
+    public Future<?> schedule(Runnable task, int delayMs) {
+        return network.peers().schedule(() -> loop.execute(task), delayMs, TimeUnit.MILLISECONDS);
+    }
+
+    void close() {
+        closed = true;
+        resolver.shutdownNow();
+    }
+
+    private void connect(PeerAddress peer, InetSocketAddress address, Runnable onFailure) {
+        // A link may have come up during the lookup, and a new connection would replace it.
+        if (closed || isLinked.test(peer.id())) {
+            return;
+        }
+        new Bootstrap().group(network.peers()).channel(network.clientChannel())
+                .option(ChannelOption.TCP_NODELAY, true).option(ChannelOption.SO_KEEPALIVE, true)
+                .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, timeoutMs).handler(handlers.apply(peer.id()))
+                .connect(address).addListener(done -> {
+                    if (!done.isSuccess()) {
+                        loop.execute(() -> fail(peer, true, String.valueOf(done.cause().getMessage()), onFailure));
+                    }
+                });
+    }
+
+    private void fail(PeerAddress peer, boolean resolved, String reason, Runnable onFailure) {
+        if (!closed && !isLinked.test(peer.id())) {
+            warnings.warn(System.nanoTime() / 1_000_000, new LogKey(peer.id(), resolved),
+                    "Cannot connect to member {} at {}: {}", peer.id(),
+                    LogText.quote(peer.host() + ":" + peer.port()), reason);
+        }
+        onFailure.run();
+    }
+}

@@ -1,0 +1,260 @@
+package dev.quorate.ensemble.net.peer;
+
+import dev.quorate.ensemble.member.port.Transport;
+import dev.quorate.ensemble.member.port.Transport.Directory;
+import dev.quorate.ensemble.zab.Message;
+import dev.quorate.ensemble.zab.Zxid;
+import java.net.InetAddress;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/**
+ * Keeps at most one link per peer and passes messages between the links and the member. The newest authenticated
+ * connection replaces an older one, whose remote side may have died without closing it. Runs on the loop.
+ */
+final class PeerLinks implements PeerConnection.Listener {
+    private static final long MAX_MESSAGE_BYTES = 1 << 20;
+
+    private final TransportSettings settings;
+    private final PeerDialers dialers;
+    private final PeerWatermarks watermarks;
+    private final BooleanSupplier diskIsFull;
+    private final PeerCounters counters;
+    private final Logger log;
+    /** The current link of each peer, by member id. */
+    private final Map<Integer, PeerLink> links = new LinkedHashMap<>();
+    /** Connections that delivered more than the disk can absorb. They are not read until the disk has caught up. */
+    private final Set<PeerConnection> paused = new LinkedHashSet<>();
+    /** Links with messages to flush at the end of the batch. */
+    private final List<PeerLink> dirty = new ArrayList<>();
+    private Directory directory = Directory.EMPTY;
+    private Transport.@Nullable Listener listener;
+    private long lastLinkNumber;
+    private long durableZxid = Zxid.NONE;
+    private volatile boolean stopped;
+
+    PeerLinks(TransportSettings settings, PeerDialers dialers, PeerWatermarks watermarks, BooleanSupplier diskIsFull,
+            PeerCounters counters, Logger log) {
+        this.settings = settings;
+        this.dialers = dialers;
+        this.watermarks = watermarks;
+        this.diskIsFull = diskIsFull;
+        this.counters = counters;
+        this.log = log;
+    }
+
+    void start(Transport.Listener listener) {
+        this.listener = listener;
+    }
+
+    /** Stops reporting closed links. Any thread may call this. */
+    void stop() {
+        stopped = true;
+    }
+
+    boolean isLinked(int peer) {
+        return links.containsKey(peer);
+    }
+
+    void setDirectory(Directory directory) {
+        this.directory = directory;
+        broadcastDirectory();
+    }
+
+    void announceDurableZxid(long zxid) {
+        if (zxid > durableZxid) {
+            durableZxid = zxid;
+            links.values().forEach(link -> link.connection().sendDurableZxid(zxid));
+        }
+    }
+
+    void send(int peer, long number, Message message) {
+        var link = find(peer, number);
+        if (link == null) {
+            return;
+        }
+        long size = PeerMessages.sizeOf(message);
+        for (var part : PeerMessages.split(message, size, MAX_MESSAGE_BYTES)) {
+            if (link.add(part, PeerMessages.sizeOf(part))) {
+                dirty.add(link);
+            }
+        }
+        if (link.queuedBytes() > settings.maxQueuedBytes()) {
+            link.connection().close("the peer reads too slowly, " + link.queuedBytes() + " bytes are queued for it");
+        }
+    }
+
+    void flush() {
+        if (!dirty.isEmpty()) {
+            dirty.forEach(PeerLink::flush);
+            dirty.clear();
+        }
+        if (paused.isEmpty()) {
+            return;
+        }
+        if (diskIsFull.getAsBoolean()) {
+            paused.forEach(this::onActivity); // a peer must not time out because this member stopped reading
+        } else {
+            paused.forEach(PeerConnection::resumeReading);
+            paused.clear();
+        }
+    }
+
+    long queuedBytes(int peer, long number) {
+        var link = find(peer, number);
+        return link == null ? 0 : link.queuedBytes();
+    }
+
+    void disconnect(int peer, long number, String reason) {
+        var link = find(peer, number);
+        if (link != null) {
+            link.flush();
+            link.connection().close(reason);
+        }
+    }
+
+    @Override
+    public void onAuthenticated(PeerConnection connection) {
+        var current = links.get(connection.peer().id());
+        if (current != null && current.isRecentLinkTo(connection.peer(), settings.timeoutMs())) {
+            connection.close("both sides dialed"); // replacing the link would make it flap at every start
+            return;
+        }
+        long order = lastLinkNumber + 1;
+        connection.sendAdopt(order);
+        addLink(connection, order);
+    }
+
+    @Override
+    public void onAdopted(PeerConnection connection, long order) {
+        addLink(connection, order);
+    }
+
+    @Override
+    public void onMessages(PeerConnection connection, List<Message> messages, long bytes) {
+        connection.onProcessed(bytes);
+        var link = currentLink(connection);
+        for (int i = 0; link != null && i < messages.size() && links.get(link.peerId()) == link; i++) {
+            listener().onMessage(link.peerId(), link.number(), messages.get(i));
+        }
+        if (diskIsFull.getAsBoolean() && messages.stream().anyMatch(PeerMessages::isHistory)) {
+            paused.add(connection);
+            connection.pauseReading();
+        }
+    }
+
+    @Override
+    public void onActivity(PeerConnection connection) {
+        var link = currentLink(connection);
+        if (link != null) {
+            listener().onPartialMessage(link.peerId(), link.number());
+        }
+    }
+
+    @Override
+    public void onDirectory(PeerConnection connection, PeerDirectory reported) {
+        var link = currentLink(connection);
+        if (link != null) {
+            dialers.onObservedAddresses(link.peerId(), reported.seen());
+            listener().onDirectory(link.peerId(), reported.members());
+        }
+    }
+
+    @Override
+    public void onDurableZxid(PeerConnection connection, long zxid) {
+        if (currentLink(connection) != null) {
+            watermarks.seen(connection.peerWatermark().at(zxid));
+        }
+    }
+
+    @Override
+    public void onDrained(PeerConnection connection) {
+        var link = currentLink(connection);
+        if (link != null) {
+            listener().onDrained(link.peerId(), link.number());
+        }
+    }
+
+    @Override
+    public void onEncodeFailure(PeerConnection connection, Throwable cause) {
+        counters.unwritable.increment();
+        log.error("Cannot encode a message for member {}; closing the link and reconnecting", connection.peer().id(),
+                cause);
+    }
+
+    @Override
+    public void onClosed(PeerConnection connection) {
+        if (stopped) {
+            return;
+        }
+        paused.remove(connection);
+        var link = currentLink(connection);
+        if (link != null) {
+            removeLink(link, connection.closeReason());
+            dialers.onLinkDown(link.peerId(), link.ageMs());
+            broadcastDirectory();
+        } else if (connection.dialedId() != PeerConnection.ACCEPTED && !connection.wasLinked()) {
+            dialers.onDialFailed(connection.dialedId());
+        }
+    }
+
+    private void addLink(PeerConnection connection, long order) {
+        var link = new PeerLink(++lastLinkNumber, connection.peer(), connection, order);
+        var previous = links.get(link.peerId());
+        if (previous != null && link.isOlderThan(previous)) {
+            connection.close("a newer connection exists");
+            return;
+        }
+        if (previous != null) {
+            removeLink(previous, "replaced by a newer connection");
+            previous.connection().close("replaced by a newer connection");
+        }
+        links.put(link.peerId(), link);
+        connection.markLinked();
+        connection.sendDurableZxid(durableZxid);
+        broadcastDirectory();
+        dialers.onLinkUp(link.peerId());
+        counters.linksUp.increment();
+        log.info("Link {} to member {} is up", link.number(), link.peerId());
+        listener().onLinkUp(link.peerId(), link.number(), link.peer().info(), link.peer().clusterId());
+    }
+
+    private void removeLink(PeerLink link, String reason) {
+        log.info("Link {} to member {} is down: {}", link.number(), link.peerId(), reason);
+        links.remove(link.peerId());
+        listener().onLinkDown(link.peerId(), link.number());
+    }
+
+    /** Also runs whenever the links change: if this member fails next, its peers may need each other's addresses. */
+    private void broadcastDirectory() {
+        var observed = new LinkedHashMap<Integer, InetAddress>();
+        for (var link : links.values()) {
+            link.connection().reachableAddress().ifPresent(address -> observed.put(link.peerId(), address));
+        }
+        byte[] encoded = new PeerDirectory(directory, observed).encode();
+        links.values().forEach(link -> link.connection().sendDirectory(encoded));
+    }
+
+    private @Nullable PeerLink find(int peer, long number) {
+        var link = links.get(peer);
+        return link != null && link.number() == number ? link : null;
+    }
+
+    /** Returns null if the connection never became a link or is no longer the peer's link. */
+    private @Nullable PeerLink currentLink(PeerConnection connection) {
+        var link = connection.wasLinked() ? links.get(connection.peer().id()) : null;
+        return link != null && link.connection() == connection ? link : null;
+    }
+
+    private Transport.Listener listener() {
+        return Objects.requireNonNull(listener);
+    }
+}
