@@ -20,10 +20,10 @@ public final class ListeningPort {
     private static final Logger LOG = LoggerFactory.getLogger(ListeningPort.class);
     private static final int RETRY_MS = 1000;
 
-    private final String whom;
-    private final ServerBootstrap sockets;
+    private final String audience;
+    private final ServerBootstrap bootstrap;
     private final Executor loop;
-    private volatile @Nullable InetSocketAddress wanted;
+    private volatile @Nullable InetSocketAddress target;
     private volatile @Nullable Channel listening;
     private volatile boolean closed;
 
@@ -31,9 +31,9 @@ public final class ListeningPort {
      * @param audience "clients" or "members", for messages
      * @param bootstrap creates the server socket and the accepted channels
      */
-    public ListeningPort(String whom, ServerBootstrap sockets, Executor loop) {
-        this.whom = whom;
-        this.sockets = sockets.option(ChannelOption.SO_REUSEADDR, true);
+    public ListeningPort(String audience, ServerBootstrap bootstrap, Executor loop) {
+        this.audience = audience;
+        this.bootstrap = bootstrap.option(ChannelOption.SO_REUSEADDR, true);
         this.loop = loop;
     }
 
@@ -45,14 +45,14 @@ public final class ListeningPort {
      * @throws IOException if the address is in use or is not local
      */
     public InetSocketAddress listen(InetSocketAddress address) throws IOException {
-        var bound = sockets.bind(address).awaitUninterruptibly();
+        var bound = bootstrap.bind(address).awaitUninterruptibly();
         if (!bound.isSuccess()) {
-            throw new IOException("Cannot listen for " + whom + " on " + address + ": " + bound.cause().getMessage(),
+            throw new IOException("Cannot listen for " + audience + " on " + address + ": " + bound.cause().getMessage(),
                     bound.cause());
         }
         listening = bound.channel();
         var local = (InetSocketAddress) bound.channel().localAddress();
-        wanted = local;
+        target = local;
         return local;
     }
 
@@ -60,25 +60,25 @@ public final class ListeningPort {
      * Moves to the address, retrying until the bind succeeds. The old socket stays open until then, unless it conflicts
      * with the new address.
      */
-    public void follow(InetSocketAddress address) {
-        var former = wanted;
-        if (former == null || !covers(former, address)) {
-            wanted = address;
-            move(address);
+    public void moveTo(InetSocketAddress address) {
+        var previous = target;
+        if (previous == null || !covers(previous, address)) {
+            target = address;
+            rebind(address);
         }
     }
 
     /** Moves to another port of the same address. */
-    public void follow(int port) {
-        var former = wanted;
-        if (former != null && former.getPort() != port) {
-            follow(new InetSocketAddress(former.getAddress(), port));
+    public void moveTo(int port) {
+        var previous = target;
+        if (previous != null && previous.getPort() != port) {
+            moveTo(new InetSocketAddress(previous.getAddress(), port));
         }
     }
 
     /** Returns the port number, or 0 if there is no address yet. */
     public int number() {
-        var address = wanted;
+        var address = target;
         return address == null ? 0 : address.getPort();
     }
 
@@ -91,52 +91,52 @@ public final class ListeningPort {
         }
     }
 
-    private void move(InetSocketAddress address) {
-        if (closed || !address.equals(wanted)) {
+    private void rebind(InetSocketAddress address) {
+        if (closed || !address.equals(target)) {
             return;
         }
-        var former = listening;
-        if (former == null || !excludes((InetSocketAddress) former.localAddress(), address)) {
+        var previous = listening;
+        if (previous == null || !conflicts((InetSocketAddress) previous.localAddress(), address)) {
             open(address);
         } else {
             listening = null;
-            former.close().addListener(closed -> loop.execute(() -> open(address)));
+            previous.close().addListener(closed -> loop.execute(() -> open(address)));
         }
     }
 
     private void open(InetSocketAddress address) {
-        sockets.bind(address).addListener((ChannelFuture bound) -> loop.execute(() -> moved(address, bound)));
+        bootstrap.bind(address).addListener((ChannelFuture bound) -> loop.execute(() -> onBindComplete(address, bound)));
     }
 
     /**
      * Whether the bound socket must be closed first. A wildcard address conflicts with any address on the same port.
      */
-    private static boolean excludes(InetSocketAddress listened, InetSocketAddress address) {
-        return listened.getPort() == address.getPort() && address.getAddress().isAnyLocalAddress();
+    private static boolean conflicts(InetSocketAddress boundAddress, InetSocketAddress address) {
+        return boundAddress.getPort() == address.getPort() && address.getAddress().isAnyLocalAddress();
     }
 
     @SuppressWarnings("FutureReturnValueIgnored") // nothing waits for the close to complete
-    private void moved(InetSocketAddress address, ChannelFuture bound) {
+    private void onBindComplete(InetSocketAddress address, ChannelFuture bound) {
         if (bound.isSuccess()) {
-            LOG.info("Listening for {} on {}", whom, address);
-            var former = listening;
+            LOG.info("Listening for {} on {}", audience, address);
+            var previous = listening;
             listening = bound.channel();
-            if (former != null) {
-                former.close();
+            if (previous != null) {
+                previous.close();
             }
             if (closed) {
                 bound.channel().close();
             }
         } else {
-            LOG.warn("Cannot listen for {} on the configured address {}, retrying: {}", whom,
+            LOG.warn("Cannot listen for {} on the configured address {}, retrying: {}", audience,
                     address, bound.cause().getMessage());
-            sockets.config().group().schedule(() -> loop.execute(() -> move(address)), RETRY_MS,
+            bootstrap.config().group().schedule(() -> loop.execute(() -> rebind(address)), RETRY_MS,
                     TimeUnit.MILLISECONDS);
         }
     }
 
-    private static boolean covers(InetSocketAddress listened, InetSocketAddress address) {
-        return listened.equals(address)
-                || (listened.getPort() == address.getPort() && listened.getAddress().isAnyLocalAddress());
+    private static boolean covers(InetSocketAddress boundAddress, InetSocketAddress address) {
+        return boundAddress.equals(address)
+                || (boundAddress.getPort() == address.getPort() && boundAddress.getAddress().isAnyLocalAddress());
     }
 }

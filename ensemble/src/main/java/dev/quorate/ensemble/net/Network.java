@@ -24,15 +24,15 @@ import java.util.concurrent.TimeUnit;
  * per member. Clients use the other threads, or the first if it is the only one.
  */
 public final class Network implements AutoCloseable {
-    private final EventLoopGroup home;
+    private final EventLoopGroup loopGroup;
     private final EventLoopGroup clients;
     private final boolean epoll;
 
     /** @param threads the number of threads, at least 1 */
     public Network(int threads) {
         this.epoll = Epoll.isAvailable();
-        this.home = group(1, "loop");
-        this.clients = threads == 1 ? home : group(threads - 1, "net");
+        this.loopGroup = group(1, "loop");
+        this.clients = threads == 1 ? loopGroup : group(threads - 1, "net");
     }
 
     private EventLoopGroup group(int threads, String name) {
@@ -42,11 +42,11 @@ public final class Network implements AutoCloseable {
 
     /** Returns the thread that the loop shares with the peer links. */
     public ScheduledExecutorService loop() {
-        return home.next();
+        return loopGroup.next();
     }
 
     public EventLoop peers() {
-        return home.next();
+        return loopGroup.next();
     }
 
     public EventLoopGroup clients() {
@@ -64,8 +64,8 @@ public final class Network implements AutoCloseable {
     /** Closes all remaining channels and stops the threads. */
     @Override
     public void close() {
-        var clientsEnded = clients.shutdownGracefully(0, 500, TimeUnit.MILLISECONDS);
-        home.shutdownGracefully(0, 500, TimeUnit.MILLISECONDS).awaitUninterruptibly(1, TimeUnit.SECONDS);
-        clientsEnded.awaitUninterruptibly(1, TimeUnit.SECONDS);
+        var clientsStopped = clients.shutdownGracefully(0, 500, TimeUnit.MILLISECONDS);
+        loopGroup.shutdownGracefully(0, 500, TimeUnit.MILLISECONDS).awaitUninterruptibly(1, TimeUnit.SECONDS);
+        clientsStopped.awaitUninterruptibly(1, TimeUnit.SECONDS);
     }
 }

@@ -43,14 +43,14 @@ class ListeningPortTest {
 
     @Test
     void listensEverywhereWhereTheSamePortOfOneAddressWasListenedOnBefore() {
-        loop.execute(() -> port.follow(new InetSocketAddress(number)));
+        loop.execute(() -> port.moveTo(new InetSocketAddress(number)));
         await().ignoreExceptions().until(() -> isReached("127.0.0.2", number));
     }
 
     @Test
     void listensOnAnotherPort() throws IOException {
         int other = TestPeer.addresses(1).getFirst().getPort();
-        loop.execute(() -> port.follow(other));
+        loop.execute(() -> port.moveTo(other));
         await().ignoreExceptions().until(() -> isReached("127.0.0.1", other));
     }
 

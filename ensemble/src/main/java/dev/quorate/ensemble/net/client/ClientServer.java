@@ -87,7 +87,7 @@ public final class ClientServer implements AutoCloseable {
 
     /** On the loop: listens on this port of the same address from now on; open connections stay. */
     public void follow(int number) {
-        port.follow(number);
+        port.moveTo(number);
     }
 
     /**

@@ -181,7 +181,7 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
         var frame = (ByteBuf) message;
         try {
             if (phase != Phase.CLOSED) {
-                read(PeerFrames.kind(frame), frame);
+                read(PeerFrames.readKind(frame), frame);
             }
         } finally {
             frame.release();
@@ -208,7 +208,7 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
     private void reportPartialMessage() {
         long now = System.nanoTime();
         boolean due = now - lastActivityReportNs > TimeUnit.MILLISECONDS.toNanos(timeoutMs) / 4;
-        if (due && phase == Phase.OPEN && frames.isWithinMessage()) {
+        if (due && phase == Phase.OPEN && frames.hasPartialMessage()) {
             lastActivityReportNs = now;
             loop.execute(() -> listener.onActivity(this));
         }
@@ -357,7 +357,7 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
     /** The proof covers any rollback evidence, which costs the peer its vote. Both sides may have evidence. */
     private void sendProof(byte[] sentEvidence) {
         var proof = admission.proof();
-        byte[] own = proof == null ? new byte[PeerProof.BYTES] : proof.of(dialedId != ACCEPTED, sentEvidence, ownHelloBytes, peerHelloBytes);
+        byte[] own = proof == null ? new byte[PeerProof.BYTES] : proof.compute(dialedId != ACCEPTED, sentEvidence, ownHelloBytes, peerHelloBytes);
         send(PeerFrames.Kind.PROOF, ByteBufUtil.getBytes(Unpooled.buffer().writeBytes(own).writeBytes(sentEvidence)));
     }
 
@@ -366,7 +366,7 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
         byte[] given = ByteBufUtil.getBytes(body.readSlice(PeerProof.BYTES));
         byte[] sentEvidence = ByteBufUtil.getBytes(body);
         var proof = admission.proof();
-        if (proof != null && !PeerProof.matches(proof.of(dialedId == ACCEPTED, sentEvidence, peerHelloBytes, ownHelloBytes), given)) {
+        if (proof != null && !PeerProof.matches(proof.compute(dialedId == ACCEPTED, sentEvidence, peerHelloBytes, ownHelloBytes), given)) {
             refuse(Refusal.WRONG_KEY, "the peer keys differ. Give all members the same quorate.peerKeyFile");
         } else if (sentEvidence.length > 0) {
             var against = text(body);
@@ -381,7 +381,7 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
     }
 
     private void open() {
-        frames.authenticated();
+        frames.onAuthenticated();
         admission.onAuthenticated(channel);
         if (admission.selfId() > peer().id()) {
             phase = Phase.OPEN;
@@ -434,7 +434,7 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
         try {
             int start = PeerFrames.begin(PeerFrames.Kind.MESSAGE, out);
             PeerCodec.encode(message, out);
-            PeerFrames.end(start, out);
+            PeerFrames.finish(start, out);
         } catch (Throwable failed) {
             out.release();
             throw failed;
@@ -453,7 +453,7 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
         var out = channel.alloc().ioBuffer(body.length + 16);
         int start = PeerFrames.begin(kind, out);
         out.writeBytes(body);
-        PeerFrames.end(start, out);
+        PeerFrames.finish(start, out);
         channel.writeAndFlush(out);
     }
 

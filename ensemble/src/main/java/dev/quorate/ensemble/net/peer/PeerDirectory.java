@@ -21,7 +21,7 @@ import java.util.Map;
  * @param observed the remote addresses of the reporter's current links. DNS may return stale addresses, so two members
  *     that both moved can find each other through a third.
  */
-record PeerDirectory(Directory members, Map<Integer, InetAddress> seen) {
+record PeerDirectory(Directory members, Map<Integer, InetAddress> observed) {
     private static final int MAX_MEMBERS = 1000;
 
     /**
@@ -37,8 +37,8 @@ record PeerDirectory(Directory members, Map<Integer, InetAddress> seen) {
             out.writeShort(member.port());
             writeBytes(member.host().getBytes(StandardCharsets.UTF_8), out);
         }
-        out.writeShort(seen.size());
-        seen.forEach((id, address) -> {
+        out.writeShort(observed.size());
+        observed.forEach((id, address) -> {
             out.writeInt(id);
             writeBytes(address.getAddress(), out);
         });
@@ -49,7 +49,7 @@ record PeerDirectory(Directory members, Map<Integer, InetAddress> seen) {
     static PeerDirectory decode(ByteBuf in) {
         try {
             var members = new Directory(in.readLong(), readMembers(in));
-            return new PeerDirectory(members, in.isReadable() ? readSeen(in) : Map.of()); // optional field
+            return new PeerDirectory(members, in.isReadable() ? readObserved(in) : Map.of()); // optional field
         } catch (IndexOutOfBoundsException tooShort) {
             throw new CorruptedFrameException("Truncated directory", tooShort);
         } catch (UnknownHostException wrongLength) {
@@ -68,14 +68,14 @@ record PeerDirectory(Directory members, Map<Integer, InetAddress> seen) {
         return members;
     }
 
-    private static Map<Integer, InetAddress> readSeen(ByteBuf in) throws UnknownHostException {
+    private static Map<Integer, InetAddress> readObserved(ByteBuf in) throws UnknownHostException {
         int count = readCount(in);
-        var seen = new LinkedHashMap<Integer, InetAddress>();
+        var observed = new LinkedHashMap<Integer, InetAddress>();
         for (int i = 0; i < count; i++) {
             int id = in.readInt();
-            seen.put(id, InetAddress.getByAddress(ByteBufUtil.getBytes(in.readSlice(in.readUnsignedShort()))));
+            observed.put(id, InetAddress.getByAddress(ByteBufUtil.getBytes(in.readSlice(in.readUnsignedShort()))));
         }
-        return seen;
+        return observed;
     }
 
     private static int readCount(ByteBuf in) {

@@ -51,7 +51,7 @@ final class PeerFrames extends LengthFieldBasedFrameDecoder {
     }
 
     /** Lifts the {@link #MAX_HANDSHAKE_BYTES} limit. */
-    void authenticated() {
+    void onAuthenticated() {
         authenticated = true;
     }
 
@@ -74,12 +74,12 @@ final class PeerFrames extends LengthFieldBasedFrameDecoder {
     }
 
     /** Whether a partial frame that is longer than a keepalive is buffered. */
-    boolean isWithinMessage() {
+    boolean hasPartialMessage() {
         return actualReadableBytes() > LENGTH_BYTES + CRC_BYTES + 1;
     }
 
     /** Reads the first byte of a body. */
-    static Kind kind(ByteBuf body) {
+    static Kind readKind(ByteBuf body) {
         int code = body.readUnsignedByte();
         for (var kind : KINDS) {
             if (kind.code == code) {
@@ -98,7 +98,7 @@ final class PeerFrames extends LengthFieldBasedFrameDecoder {
     }
 
     /** Fills in the length and checksum of the frame. */
-    static void end(int start, ByteBuf out) {
+    static void finish(int start, ByteBuf out) {
         int body = start + LENGTH_BYTES + CRC_BYTES;
         int length = out.writerIndex() - body;
         if (length > MAX_BODY_BYTES) {

@@ -45,7 +45,8 @@ record PeerHello(LocalInfo member, DiskWatermark start, boolean authenticates, b
             }
             int version = in.readUnsignedShort();
             if (version != VERSION) {
-                throw new CorruptedFrameException("Peer protocol version " + version + " is not supported, expected "\n                        + VERSION + ". Run releases that share a protocol version");
+                throw new CorruptedFrameException("Peer protocol version " + version + " is not supported, expected "
+                        + VERSION + ". Run releases that share a protocol version");
             }
             int id = in.readInt();
             var info = new PeerInfo(in.readLong(), in.readLong(), in.readBoolean(), in.readInt());

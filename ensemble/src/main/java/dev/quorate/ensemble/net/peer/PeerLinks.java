@@ -163,7 +163,7 @@ final class PeerLinks implements PeerConnection.Listener {
     public void onDirectory(PeerConnection connection, PeerDirectory reported) {
         var link = currentLink(connection);
         if (link != null) {
-            dialers.onObservedAddresses(link.peerId(), reported.seen());
+            dialers.onObservedAddresses(link.peerId(), reported.observed());
             listener().onDirectory(link.peerId(), reported.members());
         }
     }

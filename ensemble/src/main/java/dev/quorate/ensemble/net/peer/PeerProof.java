@@ -26,7 +26,7 @@ final class PeerProof {
      * @param dialer whether the prover opened the connection
      * @param evidence the prover's evidence that the verifier's disk was rolled back; usually empty
      */
-    byte[] of(boolean dialer, byte[] evidence, byte[] proverHello, byte[] verifierHello) {
+    byte[] compute(boolean dialer, byte[] evidence, byte[] proverHello, byte[] verifierHello) {
         try {
             var mac = Mac.getInstance(ALGORITHM);
             mac.init(new SecretKeySpec(key, ALGORITHM));
@@ -37,8 +37,8 @@ final class PeerProof {
             mac.update(proverHello);
             mac.update(verifierHello);
             return mac.doFinal();
-        } catch (GeneralSecurityException missing) {
-            throw new IllegalStateException("The JDK does not provide " + ALGORITHM, missing);
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException("The JDK does not provide " + ALGORITHM, e);
         }
     }
 

@@ -85,7 +85,7 @@ public final class PeerTransport implements Transport, AutoCloseable {
     public void setPeers(Directory own, List<PeerAddress> peers) {
         for (var member : own.members()) {
             if (member.id() == admission.selfId()) {
-                port.follow(bindAddress(member));
+                port.moveTo(bindAddress(member));
             }
         }
         links.setDirectory(own);

@@ -19,7 +19,7 @@ class PeerFramesTest {
         var out = Unpooled.buffer(PeerCodec.sizeHint(longest) + 64);
         int start = PeerFrames.begin(PeerFrames.Kind.MESSAGE, out);
         PeerCodec.encode(longest, out);
-        PeerFrames.end(start, out);
+        PeerFrames.finish(start, out);
         assertThat(out.getInt(start)).isGreaterThan(TxnCodec.MAX_BYTES);
     }
 }

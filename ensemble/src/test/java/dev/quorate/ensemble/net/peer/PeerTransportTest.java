@@ -178,10 +178,10 @@ class PeerTransportTest {
     void peerWithARolledBackDiskIsRefusedAndNotified() throws IOException {
         startPair(KEY);
         peers.get(1).onLoop(Executors.callable(() -> peers.get(1).transport.tellKept(0x50)));
-        await().untilAsserted(() -> assertThat(peers.get(0).lives.all()).containsExactly(TestPeer.life(2).at(0x50)));
+        await().untilAsserted(() -> assertThat(peers.get(0).watermarks.all()).containsExactly(TestPeer.defaultWatermark(2).at(0x50)));
         peers.removeLast().close();
         var older = start(new DiskWatermark(2, 1002, 8, 80, 0x4f), List.of(), KEY);
-        await().untilAsserted(() -> assertThat(older.outdated).first().asString().contains("1: ", "0x50", "0x4f"));
+        await().untilAsserted(() -> assertThat(older.rollbackReports).first().asString().contains("1: ", "0x50", "0x4f"));
         awaitRefusal();
         assertThat(older.events).isEmpty();
         peers.removeLast().close();
@@ -191,8 +191,8 @@ class PeerTransportTest {
 
     @Test
     void mutualRollbackEvidenceReachesBothMembers() throws IOException {
-        startWitnessesOfEachOther(KEY);
-        await().untilAsserted(() -> assertThat(peers).noneMatch(member -> member.outdated.isEmpty()));
+        startWithMutualRollbackEvidence(KEY);
+        await().untilAsserted(() -> assertThat(peers).noneMatch(member -> member.rollbackReports.isEmpty()));
         assertNeverLinked();
     }
 
@@ -200,22 +200,22 @@ class PeerTransportTest {
     void proofCoversTheEvidence() {
         var proof = new PeerProof(KEY);
         byte[] hello = {1};
-        assertThat(proof.of(true, new byte[]{1}, hello, hello))
-                .isNotEqualTo(proof.of(true, new byte[]{2}, hello, hello));
+        assertThat(proof.compute(true, new byte[]{1}, hello, hello))
+                .isNotEqualTo(proof.compute(true, new byte[]{2}, hello, hello));
     }
 
     @Test
     void rollbackEvidenceFromAnUnauthenticatedPeerIsIgnored() throws IOException {
-        startWitnessesOfEachOther("another key".getBytes(UTF_8));
+        startWithMutualRollbackEvidence("another key".getBytes(UTF_8));
         awaitRefusal();
-        assertThat(peers).allMatch(member -> member.outdated.isEmpty());
+        assertThat(peers).allMatch(member -> member.rollbackReports.isEmpty());
     }
 
     @Test
     void peerWithAnUnexpectedIdIsRefused() throws IOException {
         addresses = TestPeer.addresses(2);
         peers.add(new TestPeer(1, addresses, KEY).start("c"));
-        peers.add(new TestPeer(2, addresses, KEY).startCallingNobody(9, "c"));
+        peers.add(new TestPeer(2, addresses, KEY).startWithoutDialing(9, "c"));
         awaitRefusal();
         assertNeverLinked();
     }
@@ -227,14 +227,14 @@ class PeerTransportTest {
             addresses.set(id - 1, new InetSocketAddress("127.0.0." + id, addresses.get(id - 1).getPort()));
         }
         for (int id = 1; id <= 3; id++) {
-            peers.add(new TestPeer(id, addresses, KEY).startCallingNobody(id, "c"));
+            peers.add(new TestPeer(id, addresses, KEY).startWithoutDialing(id, "c"));
         }
         var members = peers.get(0).members;
-        var misled = members.stream().map(it -> new PeerAddress(it.id(), "gone.invalid", it.port())).toList();
-        peers.get(0).contacts(5, misled);
-        peers.get(1).contacts(5, misled);
+        var staleAddresses = members.stream().map(it -> new PeerAddress(it.id(), "gone.invalid", it.port())).toList();
+        peers.get(0).setPeers(5, staleAddresses);
+        peers.get(1).setPeers(5, staleAddresses);
         assertThat(peers.get(0).links).isEmpty();
-        peers.get(2).contacts(5, members);
+        peers.get(2).setPeers(5, members);
         peers.get(0).awaitLink(2);
         peers.get(1).awaitLink(1);
     }
@@ -242,19 +242,19 @@ class PeerTransportTest {
     @Test
     void joiningMemberDialsFirstAndIsDialedOnceConfigured() throws IOException {
         addresses = TestPeer.addresses(3);
-        var founders = addresses.subList(0, 2);
-        peers.add(new TestPeer(1, founders, KEY).start("c"));
-        peers.add(new TestPeer(2, founders, KEY).start("c"));
-        var joiner = new TestPeer(3, founders, KEY);
+        var initialMembers = addresses.subList(0, 2);
+        peers.add(new TestPeer(1, initialMembers, KEY).start("c"));
+        peers.add(new TestPeer(2, initialMembers, KEY).start("c"));
+        var joiner = new TestPeer(3, initialMembers, KEY);
         peers.add(joiner);
         joiner.start("");
         peers.get(0).awaitLink(3);
         peers.get(1).awaitLink(3);
         var members = new ArrayList<>(joiner.members);
         members.add(new PeerAddress(3, "127.0.0.1", addresses.get(2).getPort()));
-        peers.forEach(member -> member.contacts(9, members));
+        peers.forEach(member -> member.setPeers(9, members));
         await().untilAsserted(() -> assertThat(peers.get(1).directories.get(3)).isEqualTo(new Directory(9, members)));
-        joiner.contacts(9, List.of(members.get(2)));
+        joiner.setPeers(9, List.of(members.get(2)));
         for (int id = 1; id <= 2; id++) {
             long link = joiner.link(id);
             int other = id;
@@ -276,10 +276,10 @@ class PeerTransportTest {
         var elsewhere = TestPeer.addresses(1).getFirst();
         peers.set(1, new TestPeer(2, List.of(addresses.get(0), elsewhere), KEY));
         var moved = List.of(peers.get(0).members.get(0), peers.get(1).members.get(1));
-        peers.get(0).contacts(5, moved);
-        peers.get(1).startCallingNobody(2, "c");
+        peers.get(0).setPeers(5, moved);
+        peers.get(1).startWithoutDialing(2, "c");
         peers.get(0).awaitLink(2);
-        peers.get(0).contacts(6, List.of(moved.get(0)));
+        peers.get(0).setPeers(6, List.of(moved.get(0)));
         long link = peers.get(0).link(2);
         peers.get(0).onLoop(() -> {
             peers.get(0).transport.disconnect(2, link, "test");
@@ -288,7 +288,7 @@ class PeerTransportTest {
         await().untilAsserted(() -> assertThat(peers.get(0).links).doesNotContainKey(2));
         await().during(Duration.ofMillis(3 * TestPeer.TIMEOUT_MS)).atMost(Duration.ofSeconds(10))
                 .until(() -> !peers.get(0).links.containsKey(2));
-        peers.get(1).contacts(6, moved);
+        peers.get(1).setPeers(6, moved);
         peers.get(0).awaitLink(2);
     }
 
@@ -311,10 +311,10 @@ class PeerTransportTest {
     @Test
     void unauthenticatedConnectionsAreLimited() throws IOException {
         startPair(KEY);
-        var strangers = new ArrayList<Socket>();
+        var sockets = new ArrayList<Socket>();
         try {
             for (int i = 0; i < 100; i++) {
-                strangers.add(new Socket(addresses.get(0).getAddress(), addresses.get(0).getPort()));
+                sockets.add(new Socket(addresses.get(0).getAddress(), addresses.get(0).getPort()));
             }
             await().untilAsserted(() -> assertThat(peers.get(0).transport.counters().refused()).isGreaterThan(30));
             assertThat(peers.get(0).events).doesNotContain("down 2");
@@ -325,8 +325,8 @@ class PeerTransportTest {
             await().untilAsserted(() -> assertThat(peers.get(0).events).contains("down 2"));
             peers.get(0).awaitLink(2);
         } finally {
-            for (var stranger : strangers) {
-                stranger.close();
+            for (var socket : sockets) {
+                socket.close();
             }
         }
     }
@@ -346,7 +346,7 @@ class PeerTransportTest {
     void partialMessageCountsAsActivity() throws IOException {
         addresses = TestPeer.addresses(2);
         try (var slow = new SlowRelay(addresses.get(1))) {
-            var called = new TestPeer(2, addresses, KEY).startCallingNobody(2, "c");
+            var called = new TestPeer(2, addresses, KEY).startWithoutDialing(2, "c");
             peers.add(new TestPeer(1, List.of(addresses.get(0), slow.address()), KEY).start("c"));
             peers.add(called);
             awaitPair();
@@ -407,7 +407,7 @@ class PeerTransportTest {
         addresses = TestPeer.addresses(1);
         peers.add(new TestPeer(1, addresses, KEY).start("c"));
         // A malformed IPv6 literal fails to resolve without a DNS query.
-        peers.get(0).contacts(2, List.of(new PeerAddress(2, "[x]", 2888)));
+        peers.get(0).setPeers(2, List.of(new PeerAddress(2, "[x]", 2888)));
         await().untilAsserted(() -> assertThat(peers.get(0).log.lines()).containsExactly(
                 "WARN Cannot connect to member 2 at \"[x]:2888\": the host name cannot be resolved"));
     }
@@ -438,14 +438,14 @@ class PeerTransportTest {
         peers.add(new TestPeer(2, addresses, key2).start(cluster2));
     }
 
-    private void startWitnessesOfEachOther(byte[] secondKey) throws IOException {
+    private void startWithMutualRollbackEvidence(byte[] secondKey) throws IOException {
         addresses = TestPeer.addresses(2);
-        start(TestPeer.life(1), List.of(new DiskWatermark(2, 1002, 9, 90, 0)), KEY);
-        start(TestPeer.life(2), List.of(new DiskWatermark(1, 1001, 9, 90, 0)), secondKey);
+        start(TestPeer.defaultWatermark(1), List.of(new DiskWatermark(2, 1002, 9, 90, 0)), KEY);
+        start(TestPeer.defaultWatermark(2), List.of(new DiskWatermark(1, 1001, 9, 90, 0)), secondKey);
     }
 
-    private TestPeer start(DiskWatermark life, List<DiskWatermark> remembered, byte[] key) throws IOException {
-        peers.add(new TestPeer(life, remembered, addresses, key, 1 << 20).start("c"));
+    private TestPeer start(DiskWatermark watermark, List<DiskWatermark> remembered, byte[] key) throws IOException {
+        peers.add(new TestPeer(watermark, remembered, addresses, key, 1 << 20).start("c"));
         return peers.getLast();
     }
 

@@ -39,15 +39,15 @@ public final class TestPeer implements Listener, AutoCloseable {
     final List<Message> messages = new CopyOnWriteArrayList<>();
     final RecordingLogger log = new RecordingLogger();
     volatile boolean diskIsFull;
-    final PeerWatermarks lives;
+    final PeerWatermarks watermarks;
     /** The rollback reports against this member's disk, as "reporter: evidence". */
-    final List<String> outdated = new CopyOnWriteArrayList<>();
+    final List<String> rollbackReports = new CopyOnWriteArrayList<>();
     private final Network network = new Network(1);
     /** The network's first thread, as in a real member. */
     private final ExecutorService loop = network.loop();
 
     /** The default disk watermark of a member. */
-    static DiskWatermark life(int id) {
+    static DiskWatermark defaultWatermark(int id) {
         return new DiskWatermark(id, 1000 + id, 7, 70, 0);
     }
 
@@ -68,7 +68,7 @@ public final class TestPeer implements Listener, AutoCloseable {
 
     TestPeer(int id, List<InetSocketAddress> addresses, byte @Nullable [] key, long maxQueuedBytes)
             throws IOException {
-        this(life(id), List.of(), addresses, key, maxQueuedBytes);
+        this(defaultWatermark(id), List.of(), addresses, key, maxQueuedBytes);
     }
 
     TestPeer(DiskWatermark start, List<DiskWatermark> remembered, List<InetSocketAddress> addresses,
@@ -76,8 +76,8 @@ public final class TestPeer implements Listener, AutoCloseable {
             long maxQueuedBytes)
             throws IOException {
         this.id = start.id();
-        this.lives = new PeerWatermarks(start, remembered,
-                (witness, evidence) -> outdated.add(witness + ": " + evidence));
+        this.watermarks = new PeerWatermarks(start, remembered,
+                (reporter, evidence) -> rollbackReports.add(reporter + ": " + evidence));
         this.members = new ArrayList<>();
         for (int member = 1; member <= addresses.size(); member++) {
             var address = addresses.get(member - 1);
@@ -86,7 +86,7 @@ public final class TestPeer implements Listener, AutoCloseable {
         this.transport = new PeerTransport(network,
                 new TransportSettings(id <= addresses.size() ? addresses.get(id - 1) : null, null, key, TIMEOUT_MS,
                         maxQueuedBytes),
-                lives, loop, () -> diskIsFull, log);
+                watermarks, loop, () -> diskIsFull, log);
         transport.listen();
     }
 
@@ -95,12 +95,12 @@ public final class TestPeer implements Listener, AutoCloseable {
     }
 
     TestPeer start(String clusterId) {
-        startCallingNobody(id, clusterId);
-        contacts(id, members);
+        startWithoutDialing(id, clusterId);
+        setPeers(id, members);
         return this;
     }
 
-    TestPeer startCallingNobody(int claimedId, String clusterId) {
+    TestPeer startWithoutDialing(int claimedId, String clusterId) {
         onLoop(() -> {
             transport.start(this, self(claimedId, clusterId));
             return 0;
@@ -110,11 +110,11 @@ public final class TestPeer implements Listener, AutoCloseable {
 
     private LocalInfo self(int claimedId, String clusterId) {
         return new LocalInfo(claimedId, clusterId,
-                new PeerInfo(lives.start().incarnation(), lives.start().boot(), true, 1));
+                new PeerInfo(watermarks.start().incarnation(), watermarks.start().boot(), true, 1));
     }
 
     /** Replaces the ensemble configuration. */
-    void contacts(long version, List<PeerAddress> now) {
+    void setPeers(long version, List<PeerAddress> now) {
         onLoop(() -> {
             transport.setPeers(new Directory(version, now), now);
             return 0;
