@@ -38,7 +38,7 @@ class PeerDirectoryTest {
     @Test
     void anAddressThatIsNoneIsRefused() {
         var broken = Unpooled.buffer().writeLong(1).writeShort(0).writeShort(1).writeInt(3).writeShort(5).writeZero(5);
-        assertThatThrownBy(() -> PeerDirectory.decode(broken)).hasMessageContaining("an address that is none");
+        assertThatThrownBy(() -> PeerDirectory.decode(broken)).hasMessageContaining("Invalid IP address");
     }
 
     @Test
