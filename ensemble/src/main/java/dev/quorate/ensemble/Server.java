@@ -2,11 +2,11 @@ package dev.quorate.ensemble;
 
 import dev.quorate.ensemble.admin.AdminCommands;
 import dev.quorate.ensemble.admin.AdminPages;
-import dev.quorate.ensemble.admin.AskLoop;
+import dev.quorate.ensemble.admin.LoopGateway;
 import dev.quorate.ensemble.admin.FourLetterWords;
 import dev.quorate.ensemble.admin.MembershipCommands;
-import dev.quorate.ensemble.admin.Metrics;
-import dev.quorate.ensemble.admin.Observation;
+import dev.quorate.ensemble.admin.MetricsPage;
+import dev.quorate.ensemble.admin.MemberView;
 import dev.quorate.ensemble.admin.RecoverCommand;
 import dev.quorate.ensemble.admin.SettingsCommand;
 import dev.quorate.ensemble.config.Config;
@@ -112,7 +112,7 @@ public final class Server implements AutoCloseable {
         loop = new Loop(member, network.loop(), failure -> fatal.exit(ExitCode.forUncaught(failure), "The loop failed", failure));
         posted.bind(loop::post);
         storage.setListener(member.disk());
-        var ask = new AskLoop(posted, this::observe, ANSWER_TIMEOUT_MS);
+        var ask = new LoopGateway(posted, this::observe, ANSWER_TIMEOUT_MS);
         var words = new FourLetterWords(ask, live::words, () -> config.settings(live.now(), clientPort()),
                 build.zooKeeperText());
         clients = new ClientServer(network, config.clients(), posted, member.clients(), words::answer);
@@ -209,13 +209,13 @@ public final class Server implements AutoCloseable {
         return loop;
     }
 
-    private HttpServer.Pages pages(AskLoop ask, String adminToken) {
-        var metrics = new Metrics();
+    private HttpServer.Pages pages(LoopGateway ask, String adminToken) {
+        var metrics = new MetricsPage();
         metrics.addTiming("fsynctime", fsyncNs);
         metrics.addCounter("peer_messages_unwritable",
                 "Messages to other members that could not be encoded. Each one closed its connection.",
                 transport.counters()::unwritable);
-        var pages = new AdminPages(ask, metrics, live::given, build.version(), FeatureLevels.SUPPORTED.highest());
+        var pages = new AdminPages(ask, metrics, live::overrides, build.version(), FeatureLevels.SUPPORTED.highest());
         var membership = new MembershipCommands(member::submit);
         var commands = new AdminCommands(ask, adminToken, COMMAND_LIMIT_MS,
                 Map.of("/v1/handover", AdminCommands.handOver(member::handOver), "/v1/reconfig", membership::reconfig,
@@ -276,10 +276,10 @@ public final class Server implements AutoCloseable {
     }
 
     /** Must be called on the loop. */
-    Observation observe() {
+    MemberView observe() {
         var traffic = clients.traffic();
-        return new Observation(member.status(),
-                new Observation.Traffic(traffic.connections(), clients.outstanding(), traffic.packetsReceived(),
+        return new MemberView(member.status(),
+                new MemberView.Traffic(traffic.connections(), clients.outstanding(), traffic.packetsReceived(),
                         traffic.packetsSent(), traffic.rejected(), traffic.malformed(), traffic.tooLarge(),
                         traffic.slowClosed(), traffic.latencyNs()),
                 shuttingDown);

@@ -2,7 +2,7 @@ package dev.quorate.ensemble;
 
 import static org.awaitility.Awaitility.await;
 
-import dev.quorate.ensemble.admin.Observation;
+import dev.quorate.ensemble.admin.MemberView;
 import dev.quorate.ensemble.config.Config;
 import dev.quorate.ensemble.storage.io.NioDisk;
 import dev.quorate.ensemble.zab.PeerView;
@@ -121,9 +121,9 @@ public final class TestEnsemble implements AutoCloseable {
     }
 
     /** What the loop says, which has to say it soon. */
-    public Observation observe(int id) {
+    public MemberView observe(int id) {
         var server = server(id);
-        var seen = new CompletableFuture<Observation>();
+        var seen = new CompletableFuture<MemberView>();
         server.loop().post(() -> seen.complete(server.observe()));
         return seen.orTimeout(20, TimeUnit.SECONDS).join();
     }

@@ -3,7 +3,7 @@ package dev.quorate.ensemble;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.quorate.ensemble.admin.Observation;
+import dev.quorate.ensemble.admin.MemberView;
 import dev.quorate.ensemble.config.Config;
 import dev.quorate.ensemble.zab.ConfigMember;
 import java.io.IOException;
@@ -48,15 +48,15 @@ class WildcardHostTest {
                         throw new AssertionError(what, cause);
                     }));
         }
-        await().atMost(60, TimeUnit.SECONDS).until(() -> servers.stream().allMatch(server -> observe(server).serves()));
+        await().atMost(60, TimeUnit.SECONDS).until(() -> servers.stream().allMatch(server -> observe(server).isServing()));
         assertThat(observe(servers.getFirst()).status().membership().configuration().members())
                 .extracting(ConfigMember::address)
                 .containsExactly("localhost:%d:1:participant".formatted(ports[3]),
                         "localhost:%d:1:participant".formatted(ports[4]));
     }
 
-    private static Observation observe(Server server) {
-        var seen = new CompletableFuture<Observation>();
+    private static MemberView observe(Server server) {
+        var seen = new CompletableFuture<MemberView>();
         server.loop().post(() -> seen.complete(server.observe()));
         return seen.orTimeout(20, TimeUnit.SECONDS).join();
     }

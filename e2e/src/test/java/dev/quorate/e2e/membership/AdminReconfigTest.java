@@ -15,23 +15,23 @@ class AdminReconfigTest extends Reconfigurable {
     void aMemberIsReplacedAndTheLeaderHandsOver() throws Exception {
         var leader = ensemble.leader();
         var follower = ensemble.members().stream().filter(member -> !member.equals(leader)).findFirst().orElseThrow();
-        try (var client = new AdminClient(follower)) {
+        try (var client = new ZooKeeperAdminClient(follower)) {
             var joiner = ensemble.join();
             var swap = "{\"add\":[\"" + joiner.serverLine() + "\"],\"remove\":[" + leader.id() + "]}";
             assertThat(post(follower, "/v1/reconfig", swap, "wrong").statusCode()).isEqualTo(401);
-            await().atMost(AdminClient.LIMIT).pollInterval(Duration.ofMillis(100)).until(() -> {
+            await().atMost(ZooKeeperAdminClient.LIMIT).pollInterval(Duration.ofMillis(100)).until(() -> {
                 var answer = post(follower, "/v1/reconfig", swap, TOKEN);
                 assertThat(answer.statusCode()).as(answer.body()).isIn(200, 409);
                 return answer.statusCode() == 200;
             });
-            await().atMost(AdminClient.LIMIT).until(() -> follower.status().orElse("").contains("\"change\":null"));
+            await().atMost(ZooKeeperAdminClient.LIMIT).until(() -> follower.status().orElse("").contains("\"change\":null"));
             assertThat(follower.status().orElseThrow()).contains(joiner.serverLine().split("=", 2)[1])
                     .doesNotContain("{\"id\":" + leader.id() + ",\"role\"");
-            await().atMost(AdminClient.LIMIT).ignoreExceptions()
+            await().atMost(ZooKeeperAdminClient.LIMIT).ignoreExceptions()
                     .until(() -> !ensembleWithout(leader).equals(leader));
             var handedOver = post(ensembleWithout(leader), "/v1/handover", "", TOKEN);
             assertThat(handedOver.statusCode()).as(handedOver.body()).isEqualTo(202);
-            await().atMost(AdminClient.LIMIT).ignoreExceptions().until(
+            await().atMost(ZooKeeperAdminClient.LIMIT).ignoreExceptions().until(
                     () -> client.client.setData("/zookeeper/quota", new byte[0], -1).getVersion() >= 0);
             assertThat(client.wasDisconnected()).as("a client of a member that stays").isFalse();
         }
@@ -42,16 +42,16 @@ class AdminReconfigTest extends Reconfigurable {
         ensemble.close();
         ensemble = start(1);
         var lone = ensemble.member(1);
-        try (var client = new AdminClient(lone)) {
+        try (var client = new ZooKeeperAdminClient(lone)) {
             var early = post(lone, "/v1/reconfig", "{\"add\":\"server.2=127.0.0.1:1:2;3\"}", TOKEN);
             assertThat(early.statusCode()).as(early.body()).isEqualTo(400);
             assertThat(early.body()).contains("has no address yet");
             var named = post(lone, "/v1/reconfig", "{\"members\":\"" + lone.serverLine() + "\"}", TOKEN);
             assertThat(named.statusCode()).as(named.body()).isEqualTo(200);
             var lines = ensemble.join().serverLine() + "\",\"" + ensemble.join().serverLine();
-            await().atMost(AdminClient.LIMIT).pollInterval(Duration.ofMillis(100)).until(() -> post(lone,
+            await().atMost(ZooKeeperAdminClient.LIMIT).pollInterval(Duration.ofMillis(100)).until(() -> post(lone,
                     "/v1/reconfig", "{\"add\":[\"" + lines + "\"]}", TOKEN).statusCode() == 200);
-            ensemble.awaitServing(AdminClient.LIMIT);
+            ensemble.awaitServing(ZooKeeperAdminClient.LIMIT);
             assertThat(lone.status().orElseThrow()).contains("\"voters\":[1,2,3]");
             assertThat(client.wasDisconnected()).isFalse();
         }

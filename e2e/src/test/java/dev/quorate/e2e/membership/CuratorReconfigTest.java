@@ -23,7 +23,7 @@ class CuratorReconfigTest extends Reconfigurable {
     void aTrackerFollowsTheMembersToWhereTheyAre() throws Exception {
         try (var client = client(ensemble.member(1))) {
             var joiner = ensemble.join();
-            await().atMost(AdminClient.LIMIT).pollInterval(Duration.ofMillis(100)).until(() -> {
+            await().atMost(ZooKeeperAdminClient.LIMIT).pollInterval(Duration.ofMillis(100)).until(() -> {
                 try {
                     client.reconfig().joining(joiner.serverLine()).leaving("2").forEnsemble();
                     return true;
@@ -32,7 +32,7 @@ class CuratorReconfigTest extends Reconfigurable {
                 }
             });
             assertThat(new String(client.getConfig().forEnsemble(), UTF_8)).contains(joiner.serverLine());
-            await().atMost(AdminClient.LIMIT).until(
+            await().atMost(ZooKeeperAdminClient.LIMIT).until(
                     () -> client.getZookeeperClient().getCurrentConnectionString().contains(joiner.clientAddress()));
             assertThat(client.getZookeeperClient().getCurrentConnectionString())
                     .doesNotContain(ensemble.member(2).clientAddress());
@@ -43,12 +43,12 @@ class CuratorReconfigTest extends Reconfigurable {
     @Test
     void zkCliAddsAMemberAndShowsTheConfiguration() throws Exception {
         var joiner = ensemble.join();
-        try (var admin = AdminClient.superuser(ensemble.member(1))) {
-            await().atMost(AdminClient.LIMIT).until(() -> zkCli("addauth digest " + AdminClient.SUPER_USER,
+        try (var admin = ZooKeeperAdminClient.superuser(ensemble.member(1))) {
+            await().atMost(ZooKeeperAdminClient.LIMIT).until(() -> zkCli("addauth digest " + ZooKeeperAdminClient.SUPER_USER,
                     "reconfig -add " + joiner.serverLine()).contains("Committed new configuration:"));
             assertThat(zkCli("config")).contains(joiner.serverLine());
             assertThat(zkCli("config -c")).contains(joiner.clientAddress());
-            assertThat(zkCli("addauth digest " + AdminClient.SUPER_USER, "reconfig -remove 4 -v 7"))
+            assertThat(zkCli("addauth digest " + ZooKeeperAdminClient.SUPER_USER, "reconfig -remove 4 -v 7"))
                     .contains("version No is not valid");
             assertThat(admin.config()).contains(joiner.serverLine());
         }
@@ -70,7 +70,7 @@ class CuratorReconfigTest extends Reconfigurable {
 
     private static CuratorFramework client(MemberProcess member) throws InterruptedException {
         var client = CuratorFrameworkFactory.builder().connectString(member.clientAddress()).ensembleTracker(true)
-                .authorization("digest", AdminClient.SUPER_USER.getBytes(UTF_8)).sessionTimeoutMs(10_000)
+                .authorization("digest", ZooKeeperAdminClient.SUPER_USER.getBytes(UTF_8)).sessionTimeoutMs(10_000)
                 .connectionTimeoutMs(15_000).retryPolicy(new ExponentialBackoffRetry(100, 5)).build();
         client.start();
         client.blockUntilConnected();

@@ -30,7 +30,7 @@ class ReconfigTest extends Reconfigurable {
 
     @Test
     void threeMembersBecomeFiveAndThreeAgain() throws Exception {
-        try (var admin = AdminClient.superuser(ensemble.member(1)); var other = new AdminClient(ensemble.member(2))) {
+        try (var admin = ZooKeeperAdminClient.superuser(ensemble.member(1)); var other = new ZooKeeperAdminClient(ensemble.member(2))) {
             other.client.create("/before", bytes("1"), Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
             var changes = new CopyOnWriteArrayList<WatchedEvent>();
             long before = version(other, changes);
@@ -40,11 +40,11 @@ class ReconfigTest extends Reconfigurable {
             assertThat(text.lines()).contains(fourth.serverLine(), fifth.serverLine()).hasSize(6);
             assertThat(admin.config()).isEqualTo(text);
             assertThat(admin.version()).isGreaterThan(before);
-            await().atMost(AdminClient.LIMIT).until(() -> !changes.isEmpty());
+            await().atMost(ZooKeeperAdminClient.LIMIT).until(() -> !changes.isEmpty());
             assertThat(changes.getFirst().getType()).isEqualTo(EventType.NodeDataChanged);
             assertThat(changes.getFirst().getPath()).isEqualTo("/zookeeper/config");
-            ensemble.awaitServing(AdminClient.LIMIT);
-            try (var joined = new AdminClient(fifth)) {
+            ensemble.awaitServing(ZooKeeperAdminClient.LIMIT);
+            try (var joined = new ZooKeeperAdminClient(fifth)) {
                 assertThat(joined.client.getData("/before", false, null)).isEqualTo(bytes("1"));
                 joined.client.create("/after", bytes("2"), Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
             }
@@ -62,12 +62,12 @@ class ReconfigTest extends Reconfigurable {
     void theLeaderIsReplacedInOneStep() throws Exception {
         var leader = ensemble.leader();
         var follower = follower(leader);
-        try (var admin = AdminClient.superuser(follower); var other = new AdminClient(follower)) {
+        try (var admin = ZooKeeperAdminClient.superuser(follower); var other = new ZooKeeperAdminClient(follower)) {
             var path = other.client.create("/owned", bytes(""), Ids.OPEN_ACL_UNSAFE, CreateMode.EPHEMERAL);
             var joiner = ensemble.join();
             changeUnlessDisconnected(admin, joiner.serverLine(), Integer.toString(leader.id()));
             leader.kill();
-            await().atMost(AdminClient.LIMIT).ignoreExceptions()
+            await().atMost(ZooKeeperAdminClient.LIMIT).ignoreExceptions()
                     .until(() -> other.client.setData(path, bytes("1"), -1).getVersion() > 0);
             assertThat(admin.config()).contains(joiner.serverLine()).doesNotContain("server." + leader.id() + "=");
             if (OURS) {
@@ -79,7 +79,7 @@ class ReconfigTest extends Reconfigurable {
     @Test
     void allMembersStartAgainWithWhatTheyDecidedAndNotWithTheirFiles() throws Exception {
         var joiner = ensemble.join();
-        try (var admin = AdminClient.superuser(ensemble.member(2))) {
+        try (var admin = ZooKeeperAdminClient.superuser(ensemble.member(2))) {
             admin.change(joiner.serverLine(), null);
             admin.change(null, "1");
         }
@@ -90,9 +90,9 @@ class ReconfigTest extends Reconfigurable {
             member.start();
         }
         for (var member : left) {
-            await().atMost(AdminClient.LIMIT).until(() -> member.role().isPresent());
+            await().atMost(ZooKeeperAdminClient.LIMIT).until(() -> member.role().isPresent());
         }
-        try (var joined = new AdminClient(joiner)) {
+        try (var joined = new ZooKeeperAdminClient(joiner)) {
             assertThat(joined.config().lines().map(line -> line.split("=")[0])).containsExactly("server.2", "server.3",
                     "server.4", "version");
             joined.client.create("/again", bytes(""), Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
@@ -105,13 +105,13 @@ class ReconfigTest extends Reconfigurable {
     @Test
     void rolesAndAddressesChangeUnderTheSameNumber() throws Exception {
         var leader = ensemble.leader();
-        try (var admin = AdminClient.superuser(leader)) {
+        try (var admin = ZooKeeperAdminClient.superuser(leader)) {
             var follower = follower(leader);
             var observing = follower.serverLine().replace(":participant", ":observer");
             assertThat(admin.change(observing, null).lines()).contains(observing);
-            await().atMost(AdminClient.LIMIT).until(() -> follower.role().filter("observer"::equals).isPresent());
+            await().atMost(ZooKeeperAdminClient.LIMIT).until(() -> follower.role().filter("observer"::equals).isPresent());
             assertThat(admin.change(follower.serverLine(), null).lines()).contains(follower.serverLine());
-            await().atMost(AdminClient.LIMIT).until(() -> follower.role().filter("follower"::equals).isPresent());
+            await().atMost(ZooKeeperAdminClient.LIMIT).until(() -> follower.role().filter("follower"::equals).isPresent());
         }
     }
 
@@ -119,16 +119,16 @@ class ReconfigTest extends Reconfigurable {
     void aMemberListensOnTheClientPortThatItIsGiven() throws Exception {
         var leader = ensemble.leader();
         var moved = follower(leader);
-        try (var admin = AdminClient.superuser(leader); var before = new AdminClient(moved)) {
+        try (var admin = ZooKeeperAdminClient.superuser(leader); var before = new ZooKeeperAdminClient(moved)) {
             var address = "127.0.0.1:" + new FreePorts().next();
             var line = moved.serverLine().replaceFirst(";.*", ";" + address);
             assertThat(admin.change(line, null).lines()).contains(line);
-            try (var after = new AdminClient(address)) {
+            try (var after = new ZooKeeperAdminClient(address)) {
                 assertThat(after.config()).isEqualTo(before.config());
             }
             assertThat(before.wasDisconnected()).isFalse();
             if (OURS) {
-                await().atMost(AdminClient.LIMIT).until(() -> !isListenedOn(moved.clientAddress()));
+                await().atMost(ZooKeeperAdminClient.LIMIT).until(() -> !isListenedOn(moved.clientAddress()));
             }
         }
     }
@@ -144,7 +144,7 @@ class ReconfigTest extends Reconfigurable {
 
     @Test
     void allMembersAreNamedInTheBulkForm() throws Exception {
-        try (var admin = AdminClient.superuser(ensemble.leader())) {
+        try (var admin = ZooKeeperAdminClient.superuser(ensemble.leader())) {
             var observer = ensemble.members().getLast().equals(ensemble.leader())
                     ? ensemble.member(1)
                     : ensemble.members().getLast();
@@ -162,7 +162,7 @@ class ReconfigTest extends Reconfigurable {
 
     @Test
     void whatIsRefusedIsRefusedWithZooKeepersErrors() throws Exception {
-        try (var admin = AdminClient.superuser(ensemble.leader()); var nobody = new AdminClient(ensemble.leader())) {
+        try (var admin = ZooKeeperAdminClient.superuser(ensemble.leader()); var nobody = new ZooKeeperAdminClient(ensemble.leader())) {
             var before = admin.config();
             var two = ensemble.member(2).serverLine();
             assertThatThrownBy(() -> admin.client.reconfigure(two, null, null, 7, null))
@@ -191,8 +191,8 @@ class ReconfigTest extends Reconfigurable {
     }
 
     /** ZooKeeper disconnects its clients when the leader goes, and the answer is lost. */
-    private static void changeUnlessDisconnected(AdminClient admin, String joining, String leaving) throws Exception {
-        await().atMost(AdminClient.LIMIT).pollInterval(Duration.ofMillis(100)).until(() -> {
+    private static void changeUnlessDisconnected(ZooKeeperAdminClient admin, String joining, String leaving) throws Exception {
+        await().atMost(ZooKeeperAdminClient.LIMIT).pollInterval(Duration.ofMillis(100)).until(() -> {
             try {
                 return admin.config().contains(joining) || !admin.change(joining, leaving).isEmpty();
             } catch (org.awaitility.core.ConditionTimeoutException | KeeperException.ConnectionLossException lost) {
@@ -204,7 +204,7 @@ class ReconfigTest extends Reconfigurable {
         });
     }
 
-    private static long version(AdminClient client, List<WatchedEvent> changes) throws Exception {
+    private static long version(ZooKeeperAdminClient client, List<WatchedEvent> changes) throws Exception {
         client.client.getConfig(changes::add, null);
         return client.version();
     }

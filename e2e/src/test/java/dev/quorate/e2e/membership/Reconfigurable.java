@@ -48,7 +48,7 @@ abstract class Reconfigurable {
     EnsembleProcesses start(int size) throws IOException, InterruptedException {
         var settings = new LinkedHashMap<String, String>();
         settings.put("reconfigEnabled", "true");
-        settings.put("DigestAuthenticationProvider.superDigest", AdminClient.superDigest());
+        settings.put("DigestAuthenticationProvider.superDigest", ZooKeeperAdminClient.superDigest());
         if (ServerKind.chosen() == ServerKind.QUORATE) {
             var token = Files.writeString(folder.resolve("admin.token"), TOKEN + "\n");
             settings.put("quorate.adminTokenFile", token.toString());
@@ -63,7 +63,7 @@ abstract class Reconfigurable {
 
     /** Asks often: what a member says must hold from the first moment. */
     void awaitStatus(int id, String pattern) {
-        await().atMost(AdminClient.LIMIT).pollInterval(Duration.ofMillis(1))
+        await().atMost(ZooKeeperAdminClient.LIMIT).pollInterval(Duration.ofMillis(1))
                 .untilAsserted(() -> assertThat(ensemble.member(id).status().orElse("")).containsPattern(pattern));
     }
 

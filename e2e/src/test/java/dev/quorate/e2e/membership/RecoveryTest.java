@@ -22,14 +22,14 @@ class RecoveryTest extends Reconfigurable {
     @Test
     void theLastOfThreeGoesOnWithItsDataAndTheEnsembleGrowsAgain() throws Exception {
         var last = ensemble.member(3);
-        try (var client = new AdminClient(last)) {
+        try (var client = new ZooKeeperAdminClient(last)) {
             create(client, "/kept", "1");
             assertRefused(last, "[1,2]", "QuorumLeft", "change the members by /v1/reconfig");
             lose(ensemble.member(1));
             lose(ensemble.member(2));
             assertThat(recover(last, "[3]")).startsWith("400").contains("member 3 is this one");
             assertThat(recover(last, "[4]")).startsWith("400").contains("there never was a member 4");
-            await().atMost(AdminClient.LIMIT).until(() -> !recover(last, "[1]").contains("leads it"));
+            await().atMost(ZooKeeperAdminClient.LIMIT).until(() -> !recover(last, "[1]").contains("leads it"));
             assertRefused(last, "[1]", "QuorumLeft", "a quorum is left: start its members");
 
             var done = recover(last, "[1,2]");
@@ -38,13 +38,13 @@ class RecoveryTest extends Reconfigurable {
             assertThat(client.client.getData("/kept", false, null)).isEqualTo("1".getBytes(UTF_8));
 
             var lines = ensemble.join().serverLine() + "\",\"" + ensemble.join().serverLine();
-            await().atMost(AdminClient.LIMIT).pollInterval(Duration.ofMillis(100)).until(() -> post(last,
+            await().atMost(ZooKeeperAdminClient.LIMIT).pollInterval(Duration.ofMillis(100)).until(() -> post(last,
                     "/v1/reconfig", "{\"add\":[\"" + lines + "\"]}", TOKEN).statusCode() == 200);
             assertThat(last.status().orElseThrow()).contains("\"voters\":[3,4,5]");
             create(client, "/after", "2");
         }
         last.kill();
-        try (var joined = new AdminClient(ensemble.member(5))) {
+        try (var joined = new ZooKeeperAdminClient(ensemble.member(5))) {
             assertThat(joined.client.getChildren("/", false)).contains("kept", "after");
         }
     }
@@ -52,31 +52,31 @@ class RecoveryTest extends Reconfigurable {
     /** They were cut off with their clients, went on as a quorum, and committed what nobody else has. */
     @Test
     void twoThatWereGivenUpComeBackAndWinNothing() throws Exception {
-        var leader = ensemble.awaitLeader(AdminClient.LIMIT);
+        var leader = ensemble.awaitLeader(ZooKeeperAdminClient.LIMIT);
         var last = ensemble.members().stream().filter(member -> !member.equals(leader)).findFirst().orElseThrow();
         var others = ensemble.members().stream().filter(member -> !member.equals(last)).toList();
-        try (var before = new AdminClient(last)) {
+        try (var before = new ZooKeeperAdminClient(last)) {
             create(before, "/kept", "1");
         }
         last.pause();
         // What is sent to it until then it would still find in its socket.
-        await().atMost(AdminClient.LIMIT).ignoreExceptions().until(() -> !ensemble.leader().status().orElseThrow()
+        await().atMost(ZooKeeperAdminClient.LIMIT).ignoreExceptions().until(() -> !ensemble.leader().status().orElseThrow()
                 .split("\"learners\":")[1].contains("{\"id\":" + last.id() + ","));
-        try (var theirs = new AdminClient(others.getFirst())) {
+        try (var theirs = new ZooKeeperAdminClient(others.getFirst())) {
             create(theirs, "/theirs", "2");
             for (var other : others) {
                 other.pause();
             }
             last.resume();
             var lost = others.stream().map(MemberProcess::id).toList();
-            await().atMost(AdminClient.LIMIT).until(() -> recover(last, lost.toString()).startsWith("200"));
-            try (var client = new AdminClient(last)) {
+            await().atMost(ZooKeeperAdminClient.LIMIT).until(() -> recover(last, lost.toString()).startsWith("200"));
+            try (var client = new ZooKeeperAdminClient(last)) {
                 create(client, "/ours", "3");
                 for (var other : others) {
                     other.resume();
                 }
                 for (var other : others) {
-                    await().atMost(AdminClient.LIMIT).until(
+                    await().atMost(ZooKeeperAdminClient.LIMIT).until(
                             () -> other.status().orElse("").contains("is not part of the ensemble any more"));
                     other.checkAlive();
                 }
@@ -92,19 +92,19 @@ class RecoveryTest extends Reconfigurable {
         var last = ensemble.member(3);
         var observer = ensemble.join();
         var line = observer.serverLine().replace(":participant", ":observer");
-        await().atMost(AdminClient.LIMIT).pollInterval(Duration.ofMillis(100)).until(() -> post(last, "/v1/reconfig",
+        await().atMost(ZooKeeperAdminClient.LIMIT).pollInterval(Duration.ofMillis(100)).until(() -> post(last, "/v1/reconfig",
                 "{\"add\":[\"" + line + "\"]}", TOKEN).statusCode() == 200);
         observer.kill();
         lose(ensemble.member(1));
         lose(ensemble.member(2));
-        await().atMost(AdminClient.LIMIT).until(() -> !recover(last, "[1,2]").contains("leads it"));
+        await().atMost(ZooKeeperAdminClient.LIMIT).until(() -> !recover(last, "[1,2]").contains("leads it"));
         assertRefused(last, "[1,2]", "MemberMissing", "members [4] are not linked");
         observer.start();
-        await().atMost(AdminClient.LIMIT).until(() -> observer.status().orElse("").contains("\"role\":\"looking\""));
-        await().atMost(AdminClient.LIMIT).until(() -> !recover(last, "[1,2]").contains("MemberMissing"));
+        await().atMost(ZooKeeperAdminClient.LIMIT).until(() -> observer.status().orElse("").contains("\"role\":\"looking\""));
+        await().atMost(ZooKeeperAdminClient.LIMIT).until(() -> !recover(last, "[1,2]").contains("MemberMissing"));
         assertThat(recover(last, "[1,2]")).startsWith("200").contains(line);
-        await().atMost(AdminClient.LIMIT).until(() -> observer.role().filter("observer"::equals).isPresent());
-        try (var client = new AdminClient(observer)) {
+        await().atMost(ZooKeeperAdminClient.LIMIT).until(() -> observer.role().filter("observer"::equals).isPresent());
+        try (var client = new ZooKeeperAdminClient(observer)) {
             create(client, "/after", "1");
         }
     }
@@ -113,14 +113,14 @@ class RecoveryTest extends Reconfigurable {
     void anObserverGoesOnWhenNoVoterIsLeft() throws Exception {
         var observer = ensemble.join();
         var line = observer.serverLine().replace(":participant", ":observer");
-        await().atMost(AdminClient.LIMIT).pollInterval(Duration.ofMillis(100)).until(() -> post(ensemble.member(1),
+        await().atMost(ZooKeeperAdminClient.LIMIT).pollInterval(Duration.ofMillis(100)).until(() -> post(ensemble.member(1),
                 "/v1/reconfig", "{\"add\":[\"" + line + "\"]}", TOKEN).statusCode() == 200);
-        try (var client = new AdminClient(observer)) {
+        try (var client = new ZooKeeperAdminClient(observer)) {
             create(client, "/kept", "1");
             for (int id = 1; id <= 3; id++) {
                 lose(ensemble.member(id));
             }
-            await().atMost(AdminClient.LIMIT).until(() -> recover(observer, "[1,2,3]").startsWith("200"));
+            await().atMost(ZooKeeperAdminClient.LIMIT).until(() -> recover(observer, "[1,2,3]").startsWith("200"));
             assertThat(observer.status().orElseThrow()).contains("\"voters\":[4]");
             create(client, "/after", "2");
             assertThat(client.client.getChildren("/", false)).contains("kept", "after");
@@ -129,7 +129,7 @@ class RecoveryTest extends Reconfigurable {
         }
     }
 
-    private static void create(AdminClient client, String path, String data)
+    private static void create(ZooKeeperAdminClient client, String path, String data)
             throws KeeperException, InterruptedException {
         client.client.create(path, data.getBytes(UTF_8), Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
     }

@@ -25,8 +25,8 @@ class RestoreTest extends Reconfigurable {
     @BeforeEach
     void writeUnderTheFirstClaims() throws Exception {
         startUnder("first", 1, 2, 3);
-        ensemble.awaitServing(AdminClient.LIMIT);
-        try (var client = new AdminClient(ensemble.member(1))) {
+        ensemble.awaitServing(ZooKeeperAdminClient.LIMIT);
+        try (var client = new ZooKeeperAdminClient(ensemble.member(1))) {
             client.client.create("/kept", "1".getBytes(UTF_8), Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
             // The other two are a quorum, but it is the second that goes on.
             DataFolders.awaitPeerWatermark(data(1), 2, client.client.exists("/kept", false).getCzxid());
@@ -42,33 +42,33 @@ class RestoreTest extends Reconfigurable {
             assertThat(status(member)).contains("\"role\":\"founding\"", "\"damage\":null");
         }
         assertThat(recover(chosen, "[]")).startsWith("202").contains("send the same again");
-        await().atMost(AdminClient.LIMIT).ignoreExceptions().until(() -> recover(chosen, "[]").startsWith("200"));
+        await().atMost(ZooKeeperAdminClient.LIMIT).ignoreExceptions().until(() -> recover(chosen, "[]").startsWith("200"));
         chosen.checkAlive();
         assertThat(status(chosen)).contains("\"voters\":[2]", "\"observers\":[1,3]",
                 "\"setAside\":null");
 
         var lines = ensemble.members().stream().filter(member -> !member.equals(chosen))
                 .map(MemberProcess::serverLine).collect(Collectors.joining("\",\""));
-        await().atMost(AdminClient.LIMIT).pollInterval(Duration.ofMillis(100)).until(() -> post(chosen,
+        await().atMost(ZooKeeperAdminClient.LIMIT).pollInterval(Duration.ofMillis(100)).until(() -> post(chosen,
                 "/v1/reconfig", "{\"add\":[\"" + lines + "\"]}", TOKEN).statusCode() == 200);
         assertThat(status(chosen)).contains("\"voters\":[1,2,3]");
         chosen.kill();
-        try (var client = new AdminClient(ensemble.member(3))) {
+        try (var client = new ZooKeeperAdminClient(ensemble.member(3))) {
             assertThat(client.client.getData("/kept", false, null)).isEqualTo("1".getBytes(UTF_8));
         }
         startUnder("second", 1, 2, 3);
-        ensemble.awaitServing(AdminClient.LIMIT);
+        ensemble.awaitServing(ZooKeeperAdminClient.LIMIT);
     }
 
     @Test
     void whoStillHasItsOwnDataGoesOnInstead() throws Exception {
         startUnder("second", 2, 3);
         var survivor = ensemble.member(1);
-        await().atMost(AdminClient.LIMIT).ignoreExceptions()
+        await().atMost(ZooKeeperAdminClient.LIMIT).ignoreExceptions()
                 .until(() -> recover(ensemble.member(2), "[]").contains("member 1 has data"));
-        await().atMost(AdminClient.LIMIT).until(() -> recover(survivor, "[]").startsWith("200"));
+        await().atMost(ZooKeeperAdminClient.LIMIT).until(() -> recover(survivor, "[]").startsWith("200"));
         assertThat(status(survivor)).contains("\"voters\":[1]", "\"observers\":[2,3]");
-        await().atMost(AdminClient.LIMIT).until(() -> ensemble.member(2).role().filter("observer"::equals).isPresent());
+        await().atMost(ZooKeeperAdminClient.LIMIT).until(() -> ensemble.member(2).role().filter("observer"::equals).isPresent());
         assertThat(status(ensemble.member(2))).contains("\"setAside\":null");
     }
 
@@ -85,7 +85,7 @@ class RestoreTest extends Reconfigurable {
 
     /** A busy machine may leave one question unanswered. */
     private static String status(MemberProcess member) {
-        return await().atMost(AdminClient.LIMIT).until(member::status, Optional::isPresent).orElseThrow();
+        return await().atMost(ZooKeeperAdminClient.LIMIT).until(member::status, Optional::isPresent).orElseThrow();
     }
 
     /** These members are killed, and started on volumes that are the same in all but their claims. */

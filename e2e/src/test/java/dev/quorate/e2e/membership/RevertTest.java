@@ -46,7 +46,7 @@ class RevertTest extends Reconfigurable {
         ensemble.member(3).start();
         awaitStatus(1, "\"setAside\":\\{");
         awaitStatus(2, "\"setAside\":\\{");
-        await().atMost(AdminClient.LIMIT).until(() -> recover(ensemble.member(3), "[]").startsWith("200"));
+        await().atMost(ZooKeeperAdminClient.LIMIT).until(() -> recover(ensemble.member(3), "[]").startsWith("200"));
         assertThat(children(1)).contains("seen").doesNotContain("apart");
     }
 
@@ -56,7 +56,7 @@ class RevertTest extends Reconfigurable {
         revertTwoBehindTheThird();
         assertThat(post(ensemble.member(1), "/v1/reconfig", "{\"remove\":[3]}", TOKEN).statusCode()).isEqualTo(200);
         ensemble.member(3).start();
-        await().atMost(AdminClient.LIMIT).untilAsserted(
+        await().atMost(ZooKeeperAdminClient.LIMIT).untilAsserted(
                 () -> assertThat(ensemble.member(1).log()).content().contains("it knows a later state"));
         create(1, "/after");
         assertThat(children(2)).contains("apart", "after");
@@ -96,7 +96,7 @@ class RevertTest extends Reconfigurable {
     }
 
     private long create(int id, String path) throws Exception {
-        try (var admin = new AdminClient(ensemble.member(id))) {
+        try (var admin = new ZooKeeperAdminClient(ensemble.member(id))) {
             var stat = new Stat();
             admin.client.create(path, new byte[0], Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT, stat);
             return stat.getCzxid();
@@ -104,7 +104,7 @@ class RevertTest extends Reconfigurable {
     }
 
     private List<String> children(int id) throws Exception {
-        try (var admin = new AdminClient(ensemble.member(id))) {
+        try (var admin = new ZooKeeperAdminClient(ensemble.member(id))) {
             return admin.client.getChildren("/", false);
         }
     }

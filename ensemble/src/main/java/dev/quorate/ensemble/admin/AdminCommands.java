@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
 public final class AdminCommands {
     private static final Logger LOG = LoggerFactory.getLogger(AdminCommands.class);
 
-    private final AskLoop loop;
+    private final LoopGateway loop;
     private final byte[] token;
     private final int limitMs;
     private final Map<String, Command> commands;
@@ -30,7 +30,7 @@ public final class AdminCommands {
          * @param seen the member as it is now
          * @return what becomes of it, told on the loop
          */
-        CompletionStage<CommandResult> run(Observation seen, String body);
+        CompletionStage<CommandResult> run(MemberView seen, String body);
     }
 
     /**
@@ -38,7 +38,7 @@ public final class AdminCommands {
      * @param limitMs how long what becomes of a command is waited for
      * @param commands by path
      */
-    public AdminCommands(AskLoop loop, String token, int limitMs, Map<String, Command> commands) {
+    public AdminCommands(LoopGateway loop, String token, int limitMs, Map<String, Command> commands) {
         this.loop = loop;
         this.token = token.getBytes(StandardCharsets.UTF_8);
         this.limitMs = limitMs;
@@ -85,7 +85,7 @@ public final class AdminCommands {
         return (seen, body) -> CompletableFuture.completedStage(handOver(seen, handOver));
     }
 
-    private static CommandResult handOver(Observation seen, Consumer<String> handOver) {
+    private static CommandResult handOver(MemberView seen, Consumer<String> handOver) {
         var peer = seen.status().peer();
         if (!seen.role().equals("leader")) {
             return CommandResult.refused(409, peer.leader() == 0

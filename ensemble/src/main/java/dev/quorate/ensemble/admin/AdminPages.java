@@ -9,9 +9,9 @@ import java.util.function.Supplier;
 public final class AdminPages {
     private static final String TEXT = "text/plain; charset=utf-8";
 
-    private final AskLoop loop;
+    private final LoopGateway loop;
     private final StatusPage statusPage;
-    private final Metrics metrics;
+    private final MetricsPage metrics;
 
     /** Takes an answer as the HTTP port sends it. */
     public interface Reply {
@@ -23,7 +23,7 @@ public final class AdminPages {
      * @param version of this build, as the status page tells it
      * @param supportedLevel the highest level of rules and formats that this build knows
      */
-    public AdminPages(AskLoop loop, Metrics metrics, Supplier<SortedMap<String, String>> settings, String version,
+    public AdminPages(LoopGateway loop, MetricsPage metrics, Supplier<SortedMap<String, String>> settings, String version,
             int supportedLevel) {
         this.loop = loop;
         this.metrics = metrics;
@@ -34,16 +34,16 @@ public final class AdminPages {
     public void get(String path, Reply reply) {
         switch (path) {
             case "/livez" -> ask(reply, seen -> page(200, TEXT, "ok\n"));
-            case "/readyz" -> ask(reply, seen -> seen.serves() && !seen.leaving()
+            case "/readyz" -> ask(reply, seen -> seen.isServing() && !seen.shuttingDown()
                     ? page(200, TEXT, seen.status().disk().isLow() ? "ok, but the disk is short of room\n" : "ok\n")
-                    : page(503, TEXT, seen.reasonNotServing() + "\n"));
+                    : page(503, TEXT, seen.notServingReason() + "\n"));
             case "/v1/status" -> ask(reply, seen -> page(200, "application/json", statusPage.render(seen)));
-            case "/metrics" -> ask(reply, seen -> page(200, Metrics.CONTENT_TYPE, metrics.render(seen)));
+            case "/metrics" -> ask(reply, seen -> page(200, MetricsPage.CONTENT_TYPE, metrics.render(seen)));
             default -> reply.send(404, TEXT, "there is no such page: /livez, /readyz, /v1/status, /metrics\n");
         }
     }
 
-    private void ask(Reply reply, Function<Observation, Consumer<Reply>> page) {
+    private void ask(Reply reply, Function<MemberView, Consumer<Reply>> page) {
         loop.ask(seen -> page.apply(seen).accept(reply),
                 () -> reply.send(503, TEXT, "the member's loop does not answer\n"));
     }

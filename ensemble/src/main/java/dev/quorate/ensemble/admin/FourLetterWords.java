@@ -19,7 +19,7 @@ public final class FourLetterWords {
     private static final String NOT_SERVING = "This ZooKeeper instance is not currently serving requests\n";
     private static final Set<String> WORDS = Set.of("ruok", "srvr", "stat", "mntr", "conf", "isro");
 
-    private final AskLoop loop;
+    private final LoopGateway loop;
     private final Supplier<Set<String>> allowed;
     private final Supplier<Map<String, String>> settings;
     private final String version;
@@ -29,7 +29,7 @@ public final class FourLetterWords {
      * @param settings what {@code conf} tells now, in its order
      * @param version of this build, as ZooKeeper's readers expect it: {@code 3.9.5-..., built on MM/dd/yyyy HH:mm UTC}
      */
-    public FourLetterWords(AskLoop loop, Supplier<Set<String>> allowed, Supplier<Map<String, String>> settings,
+    public FourLetterWords(LoopGateway loop, Supplier<Set<String>> allowed, Supplier<Map<String, String>> settings,
             String version) {
         this.loop = loop;
         this.allowed = allowed;
@@ -49,11 +49,11 @@ public final class FourLetterWords {
         }
     }
 
-    private String render(String word, Observation seen) {
+    private String render(String word, MemberView seen) {
         if (word.equals("ruok")) {
             return "imok";
         }
-        if (!seen.serves()) {
+        if (!seen.isServing()) {
             return NOT_SERVING;
         }
         return switch (word) {
@@ -65,7 +65,7 @@ public final class FourLetterWords {
         };
     }
 
-    private String server(Observation seen, String clients) {
+    private String server(MemberView seen, String clients) {
         var traffic = seen.traffic();
         var tree = seen.status().tree();
         return "Zookeeper version: " + version + "\n" + clients
@@ -79,14 +79,14 @@ public final class FourLetterWords {
                 + "Node count: " + tree.znodes() + "\n";
     }
 
-    private String conf(Observation seen) {
+    private String conf(MemberView seen) {
         var text = new StringBuilder();
         settings.get().forEach((key, value) -> text.append(key).append('=').append(value).append('\n'));
         return text.append("membership: \n").append(ConfigText.of(seen.status().membership().configuration()))
                 .append('\n').toString();
     }
 
-    private String monitor(Observation seen) {
+    private String monitor(MemberView seen) {
         var text = new StringBuilder();
         var latency = latency(seen.traffic().latencyNs());
         var tree = seen.status().tree();
@@ -117,7 +117,7 @@ public final class FourLetterWords {
         return text.toString();
     }
 
-    private static void leader(Observation seen, StringBuilder text) {
+    private static void leader(MemberView seen, StringBuilder text) {
         var learners = seen.status().peer().learners();
         line(text, "learners", learners.size());
         line(text, "synced_followers", learners.stream().filter(one -> one.inSync() && one.voter()).count());
@@ -125,7 +125,7 @@ public final class FourLetterWords {
         line(text, "pending_syncs", learners.stream().filter(one -> !one.inSync()).count());
     }
 
-    private static String peerState(Observation seen) {
+    private static String peerState(MemberView seen) {
         return switch (seen.status().peer().role()) {
             case LEADING -> "leading - broadcast";
             case FOLLOWING -> "following - broadcast";

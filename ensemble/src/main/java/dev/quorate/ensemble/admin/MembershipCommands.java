@@ -29,14 +29,14 @@ public final class MembershipCommands {
     private static final String FROM_VERSION = "fromVersion";
     private static final String LEVEL = "level";
 
-    private final Ordering ensemble;
+    private final CommandSubmitter ensemble;
 
     /** Orders a command on behalf of the ensemble; called on the loop. */
-    public interface Ordering {
+    public interface CommandSubmitter {
         void submit(Command command, OutcomeCallback awaiting);
     }
 
-    public MembershipCommands(Ordering ensemble) {
+    public MembershipCommands(CommandSubmitter ensemble) {
         this.ensemble = ensemble;
     }
 
@@ -44,7 +44,7 @@ public final class MembershipCommands {
      * {@code POST /v1/reconfig}: {@code {"add": ["server.4=..."], "remove": [2], "fromVersion": "0x100000001"}}, or
      * {@code {"members": ["server.1=...", ...]}} for all of them. Answered when the change is done.
      */
-    public CompletionStage<CommandResult> reconfig(Observation seen, String body) {
+    public CompletionStage<CommandResult> reconfig(MemberView seen, String body) {
         try {
             var asked = CommandBody.parse(body, Set.of(ADD, REMOVE, MEMBERS, FROM_VERSION));
             if (asked.has(MEMBERS) == (asked.has(ADD) || asked.has(REMOVE))) {
@@ -63,7 +63,7 @@ public final class MembershipCommands {
      * {@code POST /v1/level}: {@code {"level": 2}} raises the level by one, once every member supports it. It never
      * goes down again.
      */
-    public CompletionStage<CommandResult> raiseLevel(Observation seen, String body) {
+    public CompletionStage<CommandResult> raiseLevel(MemberView seen, String body) {
         try {
             var asked = CommandBody.parse(body, Set.of(LEVEL));
             int next = seen.status().membership().level() + 1;
@@ -76,10 +76,10 @@ public final class MembershipCommands {
         }
     }
 
-    private CompletionStage<CommandResult> submit(Observation seen, Command command) {
-        if (!seen.serves()) {
+    private CompletionStage<CommandResult> submit(MemberView seen, Command command) {
+        if (!seen.isServing()) {
             return CompletableFuture.completedStage(CommandResult.refused(503,
-                    "this member is in no quorum now (" + seen.reasonNotServing() + "): send it to one that is"));
+                    "this member is in no quorum now (" + seen.notServingReason() + "): send it to one that is"));
         }
         var result = new CompletableFuture<CommandResult>();
         ensemble.submit(command, (zxid, outcome) -> result.complete(result(zxid, outcome)));

@@ -19,20 +19,20 @@ import java.util.concurrent.CompletionStage;
 public final class RecoverCommand {
     private static final String LOST = "lost";
 
-    private final Survivor member;
+    private final RecoveryTarget member;
 
     /** The member that is asked; called on the loop. */
-    public interface Survivor {
+    public interface RecoveryTarget {
         /** @param answer what becomes of it; nothing is begun any more once this is done */
         void recover(List<Integer> lost, CompletableFuture<ForcedRecoveryResult> answer);
     }
 
-    public RecoverCommand(Survivor member) {
+    public RecoverCommand(RecoveryTarget member) {
         this.member = member;
     }
 
     /** Answered when it is done, or when it is clear that it can't be. */
-    public CompletionStage<CommandResult> recover(Observation seen, String body) {
+    public CompletionStage<CommandResult> recover(MemberView seen, String body) {
         try {
             var lost = lost(seen, CommandBody.parse(body, Set.of(LOST)));
             var decided = new CompletableFuture<ForcedRecoveryResult>();
@@ -47,7 +47,7 @@ public final class RecoverCommand {
         }
     }
 
-    private static List<Integer> lost(Observation seen, CommandBody asked) throws CommandBody.Malformed {
+    private static List<Integer> lost(MemberView seen, CommandBody asked) throws CommandBody.Malformed {
         if (!asked.has(LOST)) {
             throw new CommandBody.Malformed("name the members whose data is given up: {\"lost\": [1, 3]}");
         }

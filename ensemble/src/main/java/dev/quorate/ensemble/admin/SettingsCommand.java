@@ -9,25 +9,25 @@ import java.util.concurrent.CompletionStage;
 
 /** The command that changes settings of the member that is asked, and of no other, while it runs. */
 public final class SettingsCommand {
-    private final Live live;
+    private final SettingsStore live;
 
     /** The settings that may be changed, by their names in zoo.cfg. */
-    public interface Live {
+    public interface SettingsStore {
         /** All of them. */
         Set<String> keys();
 
         /** Those that are given now; the others have their defaults. Called from any thread. */
-        SortedMap<String, String> given();
+        SortedMap<String, String> overrides();
 
         /**
          * From now on these are given and no others.
          *
          * @return what is wrong with them, and then nothing is changed; empty when they are in force
          */
-        String give(Map<String, String> settings);
+        String replace(Map<String, String> settings);
     }
 
-    public SettingsCommand(Live live) {
+    public SettingsCommand(SettingsStore live) {
         this.live = live;
     }
 
@@ -35,7 +35,7 @@ public final class SettingsCommand {
      * {@code POST /v1/settings}: {@code {"snapCount": 50000}}. What is left out has its default from then on. Answered
      * with what is given.
      */
-    public CompletionStage<CommandResult> set(Observation seen, String body) {
+    public CompletionStage<CommandResult> set(MemberView seen, String body) {
         return CompletableFuture.completedStage(set(body));
     }
 
@@ -49,8 +49,8 @@ public final class SettingsCommand {
                     settings.put(key, text);
                 }
             }
-            var problem = live.give(settings);
-            return problem.isEmpty() ? CommandResult.done(200, live.given()) : CommandResult.refused(400, problem);
+            var problem = live.replace(settings);
+            return problem.isEmpty() ? CommandResult.done(200, live.overrides()) : CommandResult.refused(400, problem);
         } catch (CommandBody.Malformed bad) {
             return CommandResult.refused(400, String.valueOf(bad.getMessage()));
         }

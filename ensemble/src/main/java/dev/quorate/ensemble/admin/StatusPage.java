@@ -32,7 +32,7 @@ final class StatusPage {
         this.settings = settings;
     }
 
-    String render(Observation seen) {
+    String render(MemberView seen) {
         var text = new StringWriter();
         try (var json = JSON.createGenerator(text)) {
             json.writeStartObject();
@@ -47,7 +47,7 @@ final class StatusPage {
         return text.append('\n').toString();
     }
 
-    private void identity(Observation seen, JsonGenerator json) throws IOException {
+    private void identity(MemberView seen, JsonGenerator json) throws IOException {
         var who = seen.status().identity();
         json.writeStringField("apiVersion", "v1");
         json.writeStringField("version", version);
@@ -59,7 +59,7 @@ final class StatusPage {
         json.writeNumberField("supportedLevel", supportedLevel);
     }
 
-    private static void protocol(Observation seen, JsonGenerator json) throws IOException {
+    private static void protocol(MemberView seen, JsonGenerator json) throws IOException {
         var peer = seen.status().peer();
         var membership = seen.status().membership();
         json.writeStringField("role", seen.role());
@@ -86,7 +86,7 @@ final class StatusPage {
     }
 
     /** The committed members, and what they are to be while a change is under way. */
-    private static void members(Observation seen, JsonGenerator json) throws IOException {
+    private static void members(MemberView seen, JsonGenerator json) throws IOException {
         var membership = seen.status().membership();
         json.writeFieldName("members");
         members(membership.configuration().members(), json);
@@ -112,7 +112,7 @@ final class StatusPage {
         json.writeEndArray();
     }
 
-    private static void data(Observation seen, JsonGenerator json) throws IOException {
+    private static void data(MemberView seen, JsonGenerator json) throws IOException {
         var who = seen.status().identity();
         var tree = seen.status().tree();
         json.writeBooleanField("founded", who.bootstrapped());
@@ -156,7 +156,7 @@ final class StatusPage {
     }
 
     /** How many entries a learner has not acknowledged; over the end of an epoch all that this epoch holds. */
-    static long lag(Observation seen, LearnerView learner) {
+    static long lag(MemberView seen, LearnerView learner) {
         long last = seen.status().peer().lastLoggedZxid();
         long acked = learner.ackedZxid();
         return Zxid.epoch(last) == Zxid.epoch(acked) ? Math.max(0, last - acked) : Zxid.counter(last);

@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
  * The settings that may be changed while a member runs: only such on which no member relies in another. A member that
  * starts again has those of its zoo.cfg.
  */
-public final class LiveSettings implements SettingsCommand.Live {
+public final class LiveSettings implements SettingsCommand.SettingsStore {
     private static final Set<ConfigKey> KEYS = EnumSet.of(ConfigKey.MAX_CLIENT_CNXNS, ConfigKey.SNAP_COUNT,
             ConfigKey.WORDS);
 
@@ -73,12 +73,12 @@ public final class LiveSettings implements SettingsCommand.Live {
     }
 
     @Override
-    public SortedMap<String, String> given() {
+    public SortedMap<String, String> overrides() {
         return now.given();
     }
 
     @Override
-    public String give(Map<String, String> settings) {
+    public String replace(Map<String, String> settings) {
         try {
             var file = new ConfigFile(settings);
             var next = read(file);

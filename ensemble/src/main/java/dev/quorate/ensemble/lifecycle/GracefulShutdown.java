@@ -1,6 +1,6 @@
 package dev.quorate.ensemble.lifecycle;
 
-import dev.quorate.ensemble.admin.Observation;
+import dev.quorate.ensemble.admin.MemberView;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
@@ -23,7 +23,7 @@ public final class GracefulShutdown {
     private static final int POLL_MS = 5;
 
     private final Executor loop;
-    private final Supplier<Observation> observe;
+    private final Supplier<MemberView> observe;
     private final Consumer<String> handOver;
 
     /**
@@ -31,7 +31,7 @@ public final class GracefulShutdown {
      * @param observe called on the loop
      * @param handOver called on the loop, with the reason for the log
      */
-    public GracefulShutdown(Executor loop, Supplier<Observation> observe, Consumer<String> handOver) {
+    public GracefulShutdown(Executor loop, Supplier<MemberView> observe, Consumer<String> handOver) {
         this.loop = loop;
         this.observe = observe;
         this.handOver = handOver;
@@ -52,7 +52,7 @@ public final class GracefulShutdown {
     }
 
     /** Returns whether the member is in sync with another leader, or has no voter to hand over to. */
-    private static boolean isHandOverDone(Observation observed) {
+    private static boolean isHandOverDone(MemberView observed) {
         var peer = observed.status().peer();
         return switch (peer.role()) {
             case LEADING -> peer.learners().stream().noneMatch(learner -> learner.voter() && learner.inSync());
@@ -62,10 +62,10 @@ public final class GracefulShutdown {
         };
     }
 
-    private void await(Predicate<Observation> condition, int limitMs) throws InterruptedException {
+    private void await(Predicate<MemberView> condition, int limitMs) throws InterruptedException {
         long deadlineNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(limitMs);
         while (System.nanoTime() < deadlineNs) {
-            var observed = new CompletableFuture<Observation>();
+            var observed = new CompletableFuture<MemberView>();
             loop.execute(() -> observed.complete(observe.get()));
             try {
                 if (condition.test(observed.get(LOOP_LIMIT_MS, TimeUnit.MILLISECONDS))) {

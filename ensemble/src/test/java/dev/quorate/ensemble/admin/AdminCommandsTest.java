@@ -26,17 +26,17 @@ class AdminCommandsTest {
     private String post(PeerView peer, String token, String path, String bearer) throws Exception {
         var seen = observation(peer);
         var answer = new CompletableFuture<String>();
-        new AdminCommands(new AskLoop(Runnable::run, () -> seen, 1000), token, 1000,
+        new AdminCommands(new LoopGateway(Runnable::run, () -> seen, 1000), token, 1000,
                 Map.of("/v1/handover", AdminCommands.handOver(handedOver::add)))
                 .post(path, bearer, "", (code, type, text) -> answer.complete(code + " " + text));
         return answer.get(10, TimeUnit.SECONDS);
     }
 
-    private static Observation observation(PeerView peer) {
+    private static MemberView observation(PeerView peer) {
         var status = new Status(new Status.MemberInfo(1, "c", 1, 1, true, "h:2181", 5), peer,
                 new Status.MembershipInfo(peer.configuration(), null), new Status.Tree(1, 1, 1, 1, 1, 1, 1),
                 new Status.Work(1, 1, 1, 1, 1, 1), new Status.Disk(1, false, false, 1));
-        return new Observation(status, new Observation.Traffic(0, 0, 0, 0, 0, 0, 0, 0, new Histogram()), false);
+        return new MemberView(status, new MemberView.Traffic(0, 0, 0, 0, 0, 0, 0, 0, new Histogram()), false);
     }
 
     private static PeerView view(RoleName role, int leader, boolean voterInSync) {
@@ -61,20 +61,20 @@ class AdminCommandsTest {
         assertThat(set(live, "{\"snapCount\": 0}")).isEqualTo("400 {\"error\":\"no\"}\n");
         assertThat(set(live, "{\"tickTime\": 500}")).startsWith("400 {\"error\":\"the field tickTime is not known");
         assertThat(set(live, "snapCount=5")).startsWith("400 ");
-        assertThat(live.given()).containsExactly(Map.entry("snapCount", "600"));
+        assertThat(live.overrides()).containsExactly(Map.entry("snapCount", "600"));
         assertThat(set(live, "{}")).isEqualTo("200 {}\n");
     }
 
-    private static String set(SettingsCommand.Live live, String body) {
+    private static String set(SettingsCommand.SettingsStore live, String body) {
         var answer = new CompletableFuture<String>();
-        new AdminCommands(new AskLoop(Runnable::run, () -> observation(view(RoleName.FOLLOWING, 3, true)), 1000),
+        new AdminCommands(new LoopGateway(Runnable::run, () -> observation(view(RoleName.FOLLOWING, 3, true)), 1000),
                 "secret", 1000, Map.of("/v1/settings", new SettingsCommand(live)::set))
                 .post("/v1/settings", "secret", body, (code, type, text) -> answer.complete(code + " " + text));
         return answer.orTimeout(10, TimeUnit.SECONDS).join();
     }
 
     /** Takes everything but a zero. */
-    private static final class FakeSettings implements SettingsCommand.Live {
+    private static final class FakeSettings implements SettingsCommand.SettingsStore {
         private SortedMap<String, String> given = new TreeMap<>();
 
         @Override
@@ -83,12 +83,12 @@ class AdminCommandsTest {
         }
 
         @Override
-        public SortedMap<String, String> given() {
+        public SortedMap<String, String> overrides() {
             return given;
         }
 
         @Override
-        public String give(Map<String, String> settings) {
+        public String replace(Map<String, String> settings) {
             if (settings.containsValue("0")) {
                 return "no";
             }

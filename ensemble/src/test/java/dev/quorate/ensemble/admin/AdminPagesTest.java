@@ -198,14 +198,14 @@ class AdminPagesTest {
     }
 
     private String get(Executor loop, Status status, String path) throws Exception {
-        var metrics = new Metrics();
+        var metrics = new MetricsPage();
         var fsyncNs = new Histogram();
         fsyncNs.record(1000);
         metrics.addTiming("fsynctime", fsyncNs);
         metrics.addCounter("peer_messages_unwritable",
                 "Messages to other members that could not be written; each ended its link.", () -> 3);
         var answer = new CompletableFuture<String>();
-        new AdminPages(new AskLoop(loop, () -> observation(status), 50), metrics,
+        new AdminPages(new LoopGateway(loop, () -> observation(status), 50), metrics,
                 () -> new TreeMap<>(Map.of("snapCount", "500")), "1.2.3", 2).get(path,
                         (code, type, body) -> answer.complete(code + " " + type + " " + body));
         return answer.get(10, TimeUnit.SECONDS);
@@ -219,14 +219,14 @@ class AdminPagesTest {
         var settings = new LinkedHashMap<>(Map.of("clientPort", "2181"));
         settings.put("serverId", "1");
         var answer = new CompletableFuture<String>();
-        new FourLetterWords(new AskLoop(Runnable::run, () -> observation(status), 50), () -> allowed, () -> settings,
+        new FourLetterWords(new LoopGateway(Runnable::run, () -> observation(status), 50), () -> allowed, () -> settings,
                 VERSION)
                 .answer(word, answer::complete);
         return answer.get(10, TimeUnit.SECONDS);
     }
 
-    private Observation observation(Status status) {
-        return new Observation(status, new Observation.Traffic(5, 1, 11, 12, 0, 0, 0, 0, latencyNs), leaving);
+    private MemberView observation(Status status) {
+        return new MemberView(status, new MemberView.Traffic(5, 1, 11, 12, 0, 0, 0, 0, latencyNs), leaving);
     }
 
     private Status leader() {

@@ -90,13 +90,13 @@ class RecoverCommandTest {
         var status = new Status(new Status.MemberInfo(1, "c", 1, 1, true, "h:2181", 5), view,
                 new Status.MembershipInfo(PRESENT, null), new Status.Tree(1, 1, 1, 1, 1, 1, 1),
                 new Status.Work(1, 1, 1, 1, 1, 1), new Status.Disk(1, false, false, 1));
-        var seen = new Observation(status, new Observation.Traffic(0, 0, 0, 0, 0, 0, 0, 0, new Histogram()), false);
+        var seen = new MemberView(status, new MemberView.Traffic(0, 0, 0, 0, 0, 0, 0, 0, new Histogram()), false);
         var command = new RecoverCommand((lost, answer) -> {
             asked.add(lost);
             deciding.add(answer);
         });
         var answer = new CompletableFuture<String>();
-        new AdminCommands(new AskLoop(Runnable::run, () -> seen, 1000), "secret", limitMs,
+        new AdminCommands(new LoopGateway(Runnable::run, () -> seen, 1000), "secret", limitMs,
                 Map.of("/v1/recover", command::recover)).post("/v1/recover", "secret", body,
                         (code, type, text) -> answer.complete(code + " " + text));
         return answer;

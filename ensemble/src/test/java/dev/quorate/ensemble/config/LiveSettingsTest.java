@@ -29,11 +29,11 @@ class LiveSettingsTest {
         try (var ensemble = new TestEnsemble(folder, 1, "snapCount=100000", "4lw.commands.whitelist=ruok, conf");
                 var clients = new TestClients()) {
             var settings = ensemble.server(1).settings();
-            assertThat(settings.given()).containsOnlyKeys("snapCount", "4lw.commands.whitelist");
+            assertThat(settings.overrides()).containsOnlyKeys("snapCount", "4lw.commands.whitelist");
             var client = clients.connect(ensemble.address(1));
             assertThat(word(ensemble.socketAddress(1), "isro")).contains("not in the whitelist");
 
-            assertThat(settings.give(Map.of("4lw.commands.whitelist", "isro, conf", "snapCount", "100"))).isEmpty();
+            assertThat(settings.replace(Map.of("4lw.commands.whitelist", "isro, conf", "snapCount", "100"))).isEmpty();
             assertThat(word(ensemble.socketAddress(1), "isro")).isEqualTo("rw");
             assertThat(word(ensemble.socketAddress(1), "ruok")).contains("not in the whitelist");
             assertThat(word(ensemble.socketAddress(1), "conf")).contains("snapCount=100\n", "maxClientCnxns=60\n");
@@ -42,10 +42,10 @@ class LiveSettingsTest {
             }
             await().atMost(LIMIT).until(() -> ensemble.observe(1).status().work().snapshots() > 0);
 
-            assertThat(settings.give(Map.of("maxClientCnxns", "1"))).isEmpty();
+            assertThat(settings.replace(Map.of("maxClientCnxns", "1"))).isEmpty();
             assertThat(word(ensemble.socketAddress(1), "ruok")).as("the client has the one connection").isEmpty();
-            assertThat(settings.give(Map.of())).isEmpty();
-            assertThat(settings.given()).isEmpty();
+            assertThat(settings.replace(Map.of())).isEmpty();
+            assertThat(settings.overrides()).isEmpty();
             assertThat(word(ensemble.socketAddress(1), "ruok")).isEqualTo("imok");
             assertThat(clients.losses()).isZero();
         }
@@ -57,7 +57,7 @@ class LiveSettingsTest {
         var settings = new LiveSettings(start, now -> {
             throw new IllegalStateException("changed");
         });
-        assertThat(settings.give(Map.of("snapCount", "99", "4lw.commands.whitelist", "all")))
+        assertThat(settings.replace(Map.of("snapCount", "99", "4lw.commands.whitelist", "all")))
                 .contains("write a number from 100").contains("\"all\" is not a four-letter word").doesNotContain("\n");
         assertThat(settings.now()).isEqualTo(start);
     }

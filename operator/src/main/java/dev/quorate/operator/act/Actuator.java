@@ -54,7 +54,7 @@ public final class Actuator {
     private final ObjectMapper mapper = new ObjectMapper();
 
     /** The client stays open; it belongs to the caller. */
-    public Actuator(KubernetesClient client, AdminClient admin) {
+    public Actuator(KubernetesClient client, MemberClient admin) {
         this.client = client;
         this.api = new ApiCalls(client);
         this.notes = new PvcAnnotations(api);

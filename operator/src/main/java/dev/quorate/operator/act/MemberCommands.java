@@ -29,10 +29,10 @@ final class MemberCommands {
     private static final long LIMIT_SECONDS = 12;
 
     private final KubernetesClient client;
-    private final AdminClient admin;
+    private final MemberClient admin;
     private final ObjectMapper mapper = new ObjectMapper();
 
-    MemberCommands(KubernetesClient client, AdminClient admin) {
+    MemberCommands(KubernetesClient client, MemberClient admin) {
         this.client = client;
         this.admin = admin;
     }

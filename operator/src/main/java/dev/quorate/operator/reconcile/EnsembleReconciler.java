@@ -3,7 +3,7 @@ package dev.quorate.operator.reconcile;
 import dev.quorate.crds.Ensemble;
 import dev.quorate.crds.EnsembleStatus;
 import dev.quorate.operator.act.Actuator;
-import dev.quorate.operator.act.AdminClient;
+import dev.quorate.operator.act.MemberClient;
 import dev.quorate.operator.act.RoleLabels;
 import dev.quorate.operator.desired.Names;
 import dev.quorate.operator.plan.Roles;
@@ -54,7 +54,7 @@ public final class EnsembleReconciler implements Reconciler<Ensemble>, AutoClose
     private final Steps steps;
     private final RoleLabels roles;
     private final Events events;
-    private final Metrics metrics;
+    private final OperatorMetrics metrics;
     private final EnsembleMetrics ensembles;
     private final MemberReports answers;
     private final MemberStateTimers spells = new MemberStateTimers();
@@ -71,10 +71,10 @@ public final class EnsembleReconciler implements Reconciler<Ensemble>, AutoClose
         this.client = client;
         this.secrets = new Secrets((namespace, name) -> Optional.ofNullable(
                 client.secrets().inNamespace(namespace).withName(name).get()), EnsembleReconciler::monotonicMs);
-        var admin = new AdminClient();
+        var admin = new MemberClient();
         this.roles = new RoleLabels(client);
         this.events = new Events(client);
-        this.metrics = new Metrics(registry);
+        this.metrics = new OperatorMetrics(registry);
         this.steps = new Steps(new Actuator(client, admin), metrics);
         this.ensembles = new EnsembleMetrics(EnsembleReconciler::monotonicMs).register(registry);
         this.answers = new MemberReports(admin, EnsembleReconciler::monotonicMs,

@@ -1,7 +1,7 @@
 package dev.quorate.operator.reconcile;
 
 import dev.quorate.crds.Ensemble;
-import dev.quorate.operator.act.AdminClient;
+import dev.quorate.operator.act.MemberClient;
 import dev.quorate.operator.desired.Desired;
 import dev.quorate.operator.plan.state.MemberReport;
 import dev.quorate.operator.plan.state.MemberReport.Role;
@@ -52,7 +52,7 @@ final class MemberReports extends AbstractEventSource<MemberReport, Ensemble> im
 
     private static final Logger LOG = LoggerFactory.getLogger(MemberReports.class);
 
-    private final AdminClient admin;
+    private final MemberClient admin;
     private final LongSupplier clockMs;
     private final Pace pace;
     private final Consumer<Ensemble> gone;
@@ -61,7 +61,7 @@ final class MemberReports extends AbstractEventSource<MemberReport, Ensemble> im
             .newSingleThreadScheduledExecutor(Thread.ofPlatform().name("member-answers").daemon().factory());
 
     /** @param gone hears of every Ensemble that was deleted */
-    MemberReports(AdminClient admin, LongSupplier clockMs, Pace pace, Consumer<Ensemble> gone) {
+    MemberReports(MemberClient admin, LongSupplier clockMs, Pace pace, Consumer<Ensemble> gone) {
         super(MemberReport.class, "member-answers");
         this.gone = gone;
         this.admin = admin;

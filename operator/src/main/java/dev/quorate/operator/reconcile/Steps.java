@@ -43,9 +43,9 @@ final class Steps {
     private static final Logger LOG = LoggerFactory.getLogger(Steps.class);
 
     private final Actuator actuator;
-    private final Metrics metrics;
+    private final OperatorMetrics metrics;
 
-    Steps(Actuator actuator, Metrics metrics) {
+    Steps(Actuator actuator, OperatorMetrics metrics) {
         this.actuator = actuator;
         this.metrics = metrics;
     }

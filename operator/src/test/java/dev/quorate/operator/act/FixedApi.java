@@ -57,7 +57,7 @@ final class FixedApi implements AutoCloseable {
     }
 
     void perform(Step step) {
-        new Actuator(client, new AdminClient()).perform(step, new Names("ns", "zk"), new Owner("zk", "cr"));
+        new Actuator(client, new MemberClient()).perform(step, new Names("ns", "zk"), new Owner("zk", "cr"));
     }
 
     @Override

@@ -8,7 +8,7 @@ import com.sun.net.httpserver.HttpServer;
 import dev.quorate.crds.EnsembleSpec;
 import dev.quorate.crds.StorageSpec;
 import dev.quorate.operator.act.Actuator;
-import dev.quorate.operator.act.AdminClient;
+import dev.quorate.operator.act.MemberClient;
 import dev.quorate.operator.desired.Credentials;
 import dev.quorate.operator.desired.Desired;
 import dev.quorate.operator.desired.Identity;
@@ -89,7 +89,7 @@ class HeldFieldTest {
         var config = new ConfigBuilder().withAutoConfigure(false)
                 .withMasterUrl("http://127.0.0.1:" + api.getAddress().getPort()).build();
         try (var client = new KubernetesClientBuilder().withConfig(config).build()) {
-            return new Steps(new Actuator(client, new AdminClient()), new Metrics(new CollectorRegistry()))
+            return new Steps(new Actuator(client, new MemberClient()), new OperatorMetrics(new CollectorRegistry()))
                     .next(seen(budget));
         } finally {
             api.stop(0);

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.sun.net.httpserver.HttpServer;
-import dev.quorate.operator.act.AdminClient;
+import dev.quorate.operator.act.MemberClient;
 import dev.quorate.operator.plan.state.MemberReport;
 import dev.quorate.operator.plan.state.MemberReport.Role;
 import dev.quorate.operator.plan.state.ObservedPod;
@@ -28,7 +28,7 @@ class MemberReportsTest {
     private static final String NETWORK = "127.76." + ProcessHandle.current().pid() % 250 + ".";
 
     private final AtomicInteger events = new AtomicInteger();
-    private final MemberReports answers = new MemberReports(new AdminClient(),
+    private final MemberReports answers = new MemberReports(new MemberClient(),
             () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()),
             new MemberReports.Pace(Duration.ofMillis(20), Duration.ofHours(1)), ensemble -> {});
     private final List<Member> members = List.of(new Member(1), new Member(2), new Member(3));

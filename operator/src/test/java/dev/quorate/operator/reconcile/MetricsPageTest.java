@@ -21,7 +21,7 @@ class MetricsPageTest {
     @Test
     void thePageListsEveryMetric() throws IOException {
         var registry = new CollectorRegistry();
-        var unused = new Metrics(registry);
+        var unused = new OperatorMetrics(registry);
         new EnsembleMetrics(() -> 0).register(registry);
         var text = new StringWriter();
         TextFormat.write004(text, registry.metricFamilySamples());

@@ -5,13 +5,13 @@ import io.prometheus.client.Counter;
 import io.prometheus.client.Histogram;
 
 /** What the operator counts of itself, for Prometheus. */
-final class Metrics {
+final class OperatorMetrics {
     private final Histogram rounds;
     private final Counter errors;
     private final Counter steps;
     private final Counter failures;
 
-    Metrics(CollectorRegistry registry) {
+    OperatorMetrics(CollectorRegistry registry) {
         rounds = Histogram.build("quorate_operator_reconcile_seconds", "Duration of a round, in seconds.")
                 .buckets(0.001, 0.003, 0.01, 0.03, 0.1, 0.3, 1, 3).register(registry);
         errors = Counter.build("quorate_operator_reconcile_errors_total",

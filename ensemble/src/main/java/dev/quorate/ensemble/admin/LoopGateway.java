@@ -14,11 +14,11 @@ import org.slf4j.LoggerFactory;
  * Asks the loop how the member is. That the loop answers is itself what liveness means, so nothing is remembered
  * between two questions.
  */
-public final class AskLoop {
-    private static final Logger LOG = LoggerFactory.getLogger(AskLoop.class);
+public final class LoopGateway {
+    private static final Logger LOG = LoggerFactory.getLogger(LoopGateway.class);
 
     private final Executor loop;
-    private final Supplier<Observation> onLoop;
+    private final Supplier<MemberView> onLoop;
     private final long timeoutMs;
 
     /**
@@ -26,19 +26,19 @@ public final class AskLoop {
      * @param onLoop called on the loop
      * @param timeoutMs how long to wait for the loop
      */
-    public AskLoop(Executor loop, Supplier<Observation> onLoop, long timeoutMs) {
+    public LoopGateway(Executor loop, Supplier<MemberView> onLoop, long timeoutMs) {
         this.loop = loop;
         this.onLoop = onLoop;
         this.timeoutMs = timeoutMs;
     }
 
     /** Calls exactly one of the two, from any thread. */
-    void ask(Consumer<Observation> answer, Runnable silence) {
+    void ask(Consumer<MemberView> answer, Runnable silence) {
         ask(seen -> seen, answer, silence);
     }
 
     /** The same for something that is done on the loop, where the member is as {@code work} sees it. */
-    <T> void ask(Function<Observation, T> work, Consumer<T> answer, Runnable silence) {
+    <T> void ask(Function<MemberView, T> work, Consumer<T> answer, Runnable silence) {
         var asked = new CompletableFuture<T>();
         loop.execute(() -> asked.complete(work.apply(onLoop.get())));
         // The answer is made of the observation on another thread: the loop has better things to do.

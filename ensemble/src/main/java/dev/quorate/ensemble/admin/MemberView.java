@@ -10,9 +10,9 @@ import dev.quorate.ensemble.zab.PeerView;
  *
  * @param status the loop's part
  * @param traffic the client port's part
- * @param leaving whether this member was told to end, and serves its clients for a last moment
+ * @param shuttingDown whether this member was told to end, and serves its clients for a last moment
  */
-public record Observation(Status status, Traffic traffic, boolean leaving) {
+public record MemberView(Status status, Traffic traffic, boolean shuttingDown) {
 
     /**
      * What the client port counts.
@@ -31,7 +31,7 @@ public record Observation(Status status, Traffic traffic, boolean leaving) {
             long tooLarge, long slowClosed, Histogram latencyNs) {}
 
     /** Whether this member serves clients as part of a quorum. */
-    public boolean serves() {
+    public boolean isServing() {
         return status.peer().inSync() && status.peer().exclusion() == null;
     }
 
@@ -43,8 +43,8 @@ public record Observation(Status status, Traffic traffic, boolean leaving) {
     }
 
     /** Why it does not serve, or soon will not, in one line. */
-    public String reasonNotServing() {
-        if (leaving) {
+    public String notServingReason() {
+        if (shuttingDown) {
             return "this member ends";
         }
         var reason = status.peer().exclusion();

@@ -19,18 +19,18 @@ import org.apache.zookeeper.server.auth.DigestAuthenticationProvider;
 import org.jspecify.annotations.Nullable;
 
 /** ZooKeeper's own admin client, connected to one member, with what it saw. */
-final class AdminClient implements AutoCloseable {
+final class ZooKeeperAdminClient implements AutoCloseable {
     static final String SUPER_USER = "super:secret";
     static final Duration LIMIT = Duration.ofSeconds(60);
 
     final ZooKeeperAdmin client;
     final List<WatchedEvent> events = new CopyOnWriteArrayList<>();
 
-    AdminClient(MemberProcess member) throws Exception {
+    ZooKeeperAdminClient(MemberProcess member) throws Exception {
         this(member.clientAddress());
     }
 
-    AdminClient(String address) throws Exception {
+    ZooKeeperAdminClient(String address) throws Exception {
         var connected = new CountDownLatch(1);
         client = new ZooKeeperAdmin(address, 10_000, event -> {
             events.add(event);
@@ -41,8 +41,8 @@ final class AdminClient implements AutoCloseable {
         assertThat(connected.await(30, TimeUnit.SECONDS)).as("connected to %s", address).isTrue();
     }
 
-    static AdminClient superuser(MemberProcess member) throws Exception {
-        var admin = new AdminClient(member);
+    static ZooKeeperAdminClient superuser(MemberProcess member) throws Exception {
+        var admin = new ZooKeeperAdminClient(member);
         admin.client.addAuthInfo("digest", SUPER_USER.getBytes(UTF_8));
         return admin;
     }

@@ -13,10 +13,10 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-class AdminClientTest {
+class MemberClientTest {
     @Test
     void theStatusOfAMemberIsRead() {
-        try (var admin = new AdminClient()) {
+        try (var admin = new MemberClient()) {
             MemberReport answer = admin.parse(
                     """
                             {"apiVersion":"v1","version":"0.1.0","id":2,"clusterId":"c","incarnation":"ab","boot":3,"level":1,"supportedLevel":2,
@@ -35,7 +35,7 @@ class AdminClientTest {
 
     @Test
     void aMemberThatHasAllDataButStaysOutIsInNoQuorum() {
-        try (var admin = new AdminClient()) {
+        try (var admin = new MemberClient()) {
             MemberReport answer = admin.parse("""
                     {"inSync":true,"stayOutReason":"another disk","awaitsReadmission":true}""", "uid", 0);
             assertThat(answer.inSync()).isFalse();
@@ -45,14 +45,14 @@ class AdminClientTest {
 
     @Test
     void aRoleOfALaterReleaseIsUnknown() {
-        try (var admin = new AdminClient()) {
+        try (var admin = new MemberClient()) {
             assertThat(admin.parse("{\"role\":\"witness\"}", "uid", 0).role()).isEqualTo(Role.UNKNOWN);
         }
     }
 
     @Test
     void whatIsNoJsonIsNoAnswer() {
-        try (var admin = new AdminClient()) {
+        try (var admin = new MemberClient()) {
             assertThatThrownBy(() -> admin.parse("<html>", "uid", 0)).isInstanceOf(UncheckedIOException.class);
         }
     }

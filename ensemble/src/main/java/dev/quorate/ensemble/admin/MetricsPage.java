@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * {@code GET /metrics}: Prometheus text, under ZooKeeper's names where its dashboards use them. Labels are bounded by
  * the number of members. Values are read when they are asked for; nothing is counted for metrics alone.
  */
-public final class Metrics {
+public final class MetricsPage {
     static final String CONTENT_TYPE = TextFormat.CONTENT_TYPE_004;
 
     private static final double[] QUANTILES = {0.5, 0.9, 0.99, 0.999};
@@ -53,7 +53,7 @@ public final class Metrics {
         counts.put(name, new Count(help, value));
     }
 
-    String render(Observation seen) {
+    String render(MemberView seen) {
         var text = new StringWriter();
         try {
             TextFormat.write004(text, Collections.enumeration(member(seen)));
@@ -75,7 +75,7 @@ public final class Metrics {
         return registry;
     }
 
-    private List<MetricFamilySamples> member(Observation seen) {
+    private List<MetricFamilySamples> member(MemberView seen) {
         var families = new ArrayList<MetricFamilySamples>();
         protocol(seen, families);
         learners(seen, families);
@@ -87,7 +87,7 @@ public final class Metrics {
         return families;
     }
 
-    private static void protocol(Observation seen, List<MetricFamilySamples> families) {
+    private static void protocol(MemberView seen, List<MetricFamilySamples> families) {
         var peer = seen.status().peer();
         var roles = new ArrayList<Sample>();
         for (var role : List.of("leader", "follower", "observer", "looking", "founding", "stopped")) {
@@ -106,7 +106,7 @@ public final class Metrics {
         families.add(counter("looking_count", "The same under ZooKeeper's name.", peer.elections()));
     }
 
-    private static void learners(Observation seen, List<MetricFamilySamples> families) {
+    private static void learners(MemberView seen, List<MetricFamilySamples> families) {
         var learners = seen.status().peer().learners();
         var lag = new ArrayList<Sample>();
         var inSync = new ArrayList<Sample>();
@@ -126,7 +126,7 @@ public final class Metrics {
                 learners.stream().filter(one -> one.inSync() && !one.voter()).count()));
     }
 
-    private static void data(Observation seen, List<MetricFamilySamples> families) {
+    private static void data(MemberView seen, List<MetricFamilySamples> families) {
         var tree = seen.status().tree();
         var work = seen.status().work();
         families.add(gauge("znode_count", "Znodes.", tree.znodes()));
@@ -150,7 +150,7 @@ public final class Metrics {
                 work.sessionsExpired()));
     }
 
-    private static void traffic(Observation.Traffic traffic, List<MetricFamilySamples> families) {
+    private static void traffic(MemberView.Traffic traffic, List<MetricFamilySamples> families) {
         var latency = traffic.latencyNs();
         long count = latency.count();
         families.add(gauge("num_alive_connections", "Client connections.", traffic.connections()));
