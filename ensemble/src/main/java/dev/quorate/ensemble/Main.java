@@ -3,6 +3,7 @@ package dev.quorate.ensemble;
 import dev.quorate.ensemble.config.Config;
 import dev.quorate.ensemble.config.ConfigException;
 import dev.quorate.ensemble.logging.Logging;
+import dev.quorate.ensemble.settings.Settings;
 import dev.quorate.ensemble.storage.UnusableDataDirException;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -32,7 +33,7 @@ public final class Main {
         runOrExit(() -> {
             var config = Config.load(Path.of(args[0]), System.getenv(), System.getProperty("quorate.bind"),
                     System.getProperties());
-            Logging.configure(Logging.Level.INFO, Logging.Format.TEXT);
+            Logging.configure(config.get(Settings.LOG_LEVEL), config.get(Settings.LOG_FORMAT));
             // Recovery can take long, so handle SIGTERM before it begins. The data on disk is always crash-safe.
             var running = new AtomicReference<@Nullable Server>();
             Runtime.getRuntime().addShutdownHook(new Thread(() -> shutDown(running), "shutdown"));

@@ -2,13 +2,14 @@ package dev.quorate.ensemble;
 
 import dev.quorate.ensemble.admin.AdminCommands;
 import dev.quorate.ensemble.admin.AdminPages;
-import dev.quorate.ensemble.admin.LoopGateway;
 import dev.quorate.ensemble.admin.FourLetterWords;
+import dev.quorate.ensemble.admin.LoopGateway;
+import dev.quorate.ensemble.admin.MemberView;
 import dev.quorate.ensemble.admin.MembershipCommands;
 import dev.quorate.ensemble.admin.MetricsPage;
-import dev.quorate.ensemble.admin.MemberView;
 import dev.quorate.ensemble.admin.RecoverCommand;
 import dev.quorate.ensemble.admin.SettingsCommand;
+import dev.quorate.ensemble.config.ComponentSettings;
 import dev.quorate.ensemble.config.Config;
 import dev.quorate.ensemble.config.LiveSettings;
 import dev.quorate.ensemble.lifecycle.DeferredExecutor;
@@ -16,25 +17,22 @@ import dev.quorate.ensemble.lifecycle.GracefulShutdown;
 import dev.quorate.ensemble.member.Loop;
 import dev.quorate.ensemble.member.Member;
 import dev.quorate.ensemble.member.port.DiskWatermark;
-import dev.quorate.ensemble.member.port.MemberSettings.ServerLine;
-import dev.quorate.ensemble.member.port.MemberSettings;
 import dev.quorate.ensemble.metrics.Histogram;
 import dev.quorate.ensemble.net.Network;
 import dev.quorate.ensemble.net.client.ClientServer;
 import dev.quorate.ensemble.net.http.HttpServer;
 import dev.quorate.ensemble.net.peer.PeerTransport;
+import dev.quorate.ensemble.settings.SettingValues;
+import dev.quorate.ensemble.settings.Settings;
 import dev.quorate.ensemble.storage.FileStorage;
 import dev.quorate.ensemble.storage.io.Disk;
 import dev.quorate.ensemble.storage.io.LogThread;
 import dev.quorate.ensemble.storage.io.NioDisk;
-import dev.quorate.ensemble.storage.io.StorageSettings;
 import dev.quorate.ensemble.storage.meta.PeerWatermarkFile;
 import dev.quorate.ensemble.system.SystemClock;
 import dev.quorate.ensemble.system.SystemRandom;
 import dev.quorate.ensemble.tree.FeatureLevels;
-import dev.quorate.ensemble.wire.TxnCodec;
 import dev.quorate.ensemble.zab.ForcedRecoveryResult;
-import dev.quorate.ensemble.zab.PeerSettings;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -42,7 +40,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.IntConsumer;
 import java.util.function.LongConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -53,8 +50,6 @@ public final class Server implements AutoCloseable {
     private static final int ANSWER_TIMEOUT_MS = 5000;
     private static final int COMMAND_LIMIT_MS = 30_000;
     private static final int RESTART_DELAY_MS = 200;
-    /** Connected clients can have twice the outstanding limit in flight. Any more is from closed connections. */
-    private static final int UNAPPLIED_PER_OUTSTANDING = 3;
 
     private final BuildInfo build;
     private final Histogram fsyncNs = new Histogram();
@@ -66,7 +61,6 @@ public final class Server implements AutoCloseable {
     private final ClientServer clients;
     private final HttpServer http;
     private final LiveSettings live;
-    private final int drainMs;
     private final DiskRollbackDetector witness;
     private final CompletableFuture<Restart> restart = new CompletableFuture<>();
     private volatile boolean shuttingDown;
@@ -96,16 +90,16 @@ public final class Server implements AutoCloseable {
         // The loop and the member depend on each other. No component posts before the loop exists.
         var posted = new DeferredExecutor();
         var files = disk.apply(fsyncNs::record);
-        storage = FileStorage.open(files, new LogThread("log"), posted::execute, storageSettings(config, random));
-        witness = new DiskRollbackDetector(new PeerWatermarkFile(files, config.data().dataDir().toString()),
+        storage = FileStorage.open(files, new LogThread("log"), posted::execute, ComponentSettings.storage(config, random));
+        witness = new DiskRollbackDetector(new PeerWatermarkFile(files, config.get(Settings.DATA_DIR).toString()),
                 DiskWatermark.begun(config.identity().id(), storage.identity(), random.nextLong()),
                 () -> posted.execute(this::tellKept), this::outdated);
-        network = new Network(config.networkThreads());
+        network = new Network(config.get(Settings.NETWORK_THREADS));
         transport = new PeerTransport(network, config.peers(), witness.lives(), posted, storage::isFull);
         live = new LiveSettings(config.live(), this::onSettingsChanged);
-        member = new Member(memberSettings(config, live, this::clientPort), peerSettings(config), storage, transport,
-                new SystemClock(),
-                random,
+        member = new Member(ComponentSettings.member(config, live, this::clientPort),
+                ComponentSettings.protocol(config, storage.identity().incarnation()), storage, transport,
+                new SystemClock(), random,
                 // Queue the exit behind the member's last messages to its peers.
                 (what, cause) -> network.loop()
                         .execute(() -> fatal.exit(ExitCode.STORAGE_FAULT, "Disk failure: " + what, cause)));
@@ -113,11 +107,10 @@ public final class Server implements AutoCloseable {
         posted.bind(loop::post);
         storage.setListener(member.disk());
         var ask = new LoopGateway(posted, this::observe, ANSWER_TIMEOUT_MS);
-        var words = new FourLetterWords(ask, live::words, () -> config.settings(live.now(), clientPort()),
-                build.zooKeeperText());
+        var words = new FourLetterWords(ask, () -> live.get(Settings.WORDS),
+                () -> config.conf(live.values(), clientPort()), build.zooKeeperText());
         clients = new ClientServer(network, config.clients(), posted, member.clients(), words::answer);
         http = new HttpServer(network, pages(ask, config.adminToken()));
-        drainMs = config.sessions().drainMs();
     }
 
     /**
@@ -153,7 +146,7 @@ public final class Server implements AutoCloseable {
         try {
             LOG.info("Shutting down");
             shuttingDown = true;
-            new GracefulShutdown(loop::post, this::observe, member::handOver).run(drainMs);
+            new GracefulShutdown(loop::post, this::observe, member::handOver).run(live.get(Settings.DRAIN_MS));
             stop();
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
@@ -192,8 +185,8 @@ public final class Server implements AutoCloseable {
         return live;
     }
 
-    private void onSettingsChanged(Config.Live now) {
-        clients.connectionsPerAddress(now.maxClientCnxns());
+    private void onSettingsChanged(SettingValues values) {
+        clients.connectionsPerAddress(values.get(Settings.MAX_CLIENT_CNXNS));
     }
 
     private int clientPort() {
@@ -248,7 +241,7 @@ public final class Server implements AutoCloseable {
     private void restore(Config config) throws IOException {
         LOG.warn("Restarting with the quarantined data restored");
         close();
-        FileStorage.restoreQuarantined(new NioDisk(unusedNs -> {}), storageSettings(config, new SystemRandom()));
+        FileStorage.restoreQuarantined(new NioDisk(unusedNs -> {}), ComponentSettings.storage(config, new SystemRandom()));
     }
 
     private void tellKept() {
@@ -266,7 +259,7 @@ public final class Server implements AutoCloseable {
     private void setAside(Config config, String why) throws IOException {
         LOG.warn("{}: this member sets it aside, and starts again without a vote", why);
         stop(); // with such data it hands nothing over, and serves nobody a last moment
-        FileStorage.quarantineOutdated(new NioDisk(unusedNs -> {}), storageSettings(config, new SystemRandom()), why);
+        FileStorage.quarantineOutdated(new NioDisk(unusedNs -> {}), ComponentSettings.storage(config, new SystemRandom()), why);
     }
 
     /** Calls {@code run} on a non-daemon thread when the member must restart with different data. */
@@ -283,38 +276,5 @@ public final class Server implements AutoCloseable {
                         traffic.packetsSent(), traffic.rejected(), traffic.malformed(), traffic.tooLarge(),
                         traffic.slowClosed(), traffic.latencyNs()),
                 shuttingDown);
-    }
-
-    private static StorageSettings storageSettings(Config config, SystemRandom random) {
-        var identity = config.identity();
-        var usual = StorageSettings.Limits.DEFAULT;
-        var limits = new StorageSettings.Limits(usual.segmentBytes(), usual.allocateBytes(), usual.sectorBytes(),
-                usual.batchBytes(), config.data().snapshotsKept(), usual.logKeptBytes(),
-                config.data().reserveBytes());
-        return new StorageSettings(config.data().dataDir().toString(), config.data().dataLogDir().toString(),
-                identity.id(), identity.clusterId(), identity.claimUid(), identity.mustBeFounded(), limits,
-                random::nextLong);
-    }
-
-    private PeerSettings peerSettings(Config config) {
-        return PeerSettings.defaults(config.identity().id(), storage.identity().incarnation())
-                .withPeerTimeoutMs(config.peers().timeoutMs()).withConfigurations(TxnCodec::configuration);
-    }
-
-    private static MemberSettings memberSettings(Config config, LiveSettings live, IntConsumer clientPort) {
-        int timeoutMs = config.peers().timeoutMs();
-        List<ServerLine> lines = config.servers().stream()
-                .map(server -> new ServerLine(server.id(), !server.observer(), server.peerText(),
-                        server.clientAddress()))
-                .toList();
-        if (lines.isEmpty()) {
-            lines = List.of(new ServerLine(config.identity().id(), true, "", ""));
-        }
-        return new MemberSettings(config.identity().id(), lines, config.clientAddress(),
-                config.identity().clusterId(), config.sessions().minTimeoutMs(), config.sessions().maxTimeoutMs(),
-                Math.max(1, timeoutMs / 10), timeoutMs, config.sessions().noQuorumLimitMs(),
-                live::snapCount, config.sessions().containerCheckMs(), config.sessions().maxUnapplied(),
-                UNAPPLIED_PER_OUTSTANDING * config.clients().requests().totalBytes(),
-                config.sessions().reads(), config.reconfigEnabled(), clientPort, config.superDigest(), FeatureLevels.SUPPORTED);
     }
 }

@@ -24,8 +24,7 @@ class BoundariesTest {
     @Test
     void dependenciesPointInward() {
         layeredArchitecture().consideringOnlyDependenciesInLayers().withOptionalLayers(true)
-                .layer("main").definedBy(ROOT, ROOT + ".lifecycle..", ROOT + ".system..", ROOT + ".logging..",
-                        ROOT + ".config..")
+                .layer("main").definedBy(ROOT, ROOT + ".lifecycle..", ROOT + ".system..", ROOT + ".config..")
                 .layer("net").definedBy(ROOT + ".net..")
                 .layer("storage").definedBy(ROOT + ".storage..")
                 .layer("admin").definedBy(ROOT + ".admin..")
@@ -33,6 +32,8 @@ class BoundariesTest {
                 .layer("wire").definedBy(ROOT + ".wire..")
                 .layer("tree").definedBy(ROOT + ".tree..")
                 .layer("zab").definedBy(ROOT + ".zab..")
+                .layer("settings").definedBy(ROOT + ".settings..", ROOT + ".logging..")
+                .whereLayer("settings").mayNotAccessAnyLayer()
                 .whereLayer("main").mayNotBeAccessedByAnyLayer()
                 .whereLayer("net").mayOnlyBeAccessedByLayers("main")
                 .whereLayer("storage").mayOnlyBeAccessedByLayers("main")

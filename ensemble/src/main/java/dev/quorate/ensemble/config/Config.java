@@ -2,97 +2,59 @@ package dev.quorate.ensemble.config;
 
 import dev.quorate.ensemble.net.client.ClientLimits;
 import dev.quorate.ensemble.net.peer.TransportSettings;
-import dev.quorate.ensemble.tree.model.ReadLimits;
+import dev.quorate.ensemble.settings.Setting;
+import dev.quorate.ensemble.settings.SettingValues;
+import dev.quorate.ensemble.settings.Settings;
 import dev.quorate.ensemble.tree.model.ServerLine;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
-import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
-import java.util.Set;
 import java.util.SortedMap;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Every setting and every limit of a member; each part is handed its own piece. Made by {@link #load}.
+ * The validated configuration of a member: the values of all {@link Settings}, and what is derived from several of
+ * them or from the environment. {@link #load} creates it.
  *
- * @param identity who this member is
- * @param servers the founding members as zoo.cfg lists them, ascending by id; empty for an ensemble of one
- * @param ports where it listens
- * @param data where and how it keeps its data
- * @param sessions bounds of session timeouts
- * @param clients limits on clients
- * @param peers how members reach each other
- * @param reconfigEnabled whether clients may ask for a change of the members
- * @param superDigest {@code user:hash} of the superuser; empty for none
- * @param adminToken what admin commands that change something must bring; empty when none are taken
- * @param live what may be changed while the member runs, as it is at the start
- * @param networkThreads how many threads move bytes
- * @param warnings what is to be logged at the start, loudly
+ * @param servers the {@code server.N} lines in the order of their ids; empty for a standalone member
+ * @param adminToken the bearer token for admin commands that change state; empty if those commands are disabled
+ * @param warnings problems that do not prevent a start, to be logged once logging is configured
  */
-public record Config(Identity identity, List<ServerLine> servers, Ports ports, Data data, Sessions sessions,
-        ClientLimits clients, TransportSettings peers, boolean reconfigEnabled, String superDigest, String adminToken,
-        Live live, int networkThreads, List<String> warnings) {
+public record Config(Identity identity, Live live, List<ServerLine> servers, Ports ports, ClientLimits clients,
+        TransportSettings peers, String adminToken, List<String> warnings) {
 
     /**
-     * Who a member is.
+     * Identifies a member and its ensemble.
      *
      * @param id positive
-     * @param clusterId the ensemble's id as given from outside; empty when it is derived from the founding set
-     * @param claimUid uid of the claim that holds the data; empty when there is none
-     * @param mustBeFounded whether an operator says that the ensemble exists already, so an empty disk founds nothing
+     * @param clusterId {@code QUORATE_CLUSTER_ID}; empty if the id is derived from the initial members
+     * @param pvcUid {@code QUORATE_CLAIM_UID}, the UID of the PVC that holds the data; empty if there is none
+     * @param ensembleExists {@code QUORATE_FOUNDED}; if true, a member with an empty disk does not bootstrap
      */
-    public record Identity(int id, String clusterId, String claimUid, boolean mustBeFounded) {}
+    public record Identity(int id, String clusterId, String pvcUid, boolean ensembleExists) {}
 
     /**
-     * Where a member listens. The peer port stands in {@link TransportSettings}.
+     * The listen addresses. The peer port is in {@link TransportSettings}.
      *
-     * @param client port 0 takes a free one
-     * @param admin null when there is no admin port
-     * @param advertisedHost the host under which clients reach the client port
+     * @param admin null if the admin port is disabled
+     * @param advertisedHost the host at which clients reach the client port
      */
     public record Ports(InetSocketAddress client, @Nullable InetSocketAddress admin, String advertisedHost) {}
 
     /**
-     * Where and how data is kept.
+     * The state of {@link LiveSettings}: the values of all settings, and which live ones are set explicitly.
      *
-     * @param dataDir snapshots, epoch file
-     * @param dataLogDir the log
-     * @param snapshotsKept how many snapshots are kept
-     * @param reserveBytes the room on its disks below which a member counts as short of it
+     * @param effective all values, with the defaults that depend on other settings or on the machine resolved
+     * @param given the text of each live setting that is set explicitly, by key
      */
-    public record Data(Path dataDir, Path dataLogDir, int snapshotsKept, long reserveBytes) {}
+    public record Live(SettingValues effective, SortedMap<String, String> given) {}
 
-    /**
-     * How sessions are served.
-     *
-     * @param tickTimeMs the unit from which the bounds are derived where they are not given
-     * @param minTimeoutMs the shortest session timeout
-     * @param maxTimeoutMs the longest session timeout
-     * @param noQuorumLimitMs how long clients are kept while there is no quorum
-     * @param containerCheckMs how often empty containers are looked for
-     * @param maxUnapplied writes of this member that may wait for the quorum; above it no session begins here
-     * @param drainMs how long clients are still served after the end was asked for
-     * @param reads what one client may read at once
-     */
-    public record Sessions(int tickTimeMs, int minTimeoutMs, int maxTimeoutMs, int noQuorumLimitMs,
-            int containerCheckMs, int maxUnapplied, int drainMs, ReadLimits reads) {}
-
-    /**
-     * What may be changed while a member runs. None of it decides the outcome of a write, so members may differ in it.
-     *
-     * @param snapCount entries from one snapshot to the next
-     * @param maxClientCnxns how many connections one address may have; 0 for no limit
-     * @param words the four-letter words that are answered; {@code *} stands for all
-     * @param given the texts of those keys that are given; the others have their defaults
-     */
-    public record Live(int snapCount, int maxClientCnxns, Set<String> words, SortedMap<String, String> given) {
-        public Live {
-            given = Collections.unmodifiableSortedMap(new TreeMap<>(given));
-        }
+    /** Returns the value at start-up. {@link LiveSettings} has the current value of a live setting. */
+    public <T> T get(Setting<T> setting) {
+        return live.effective().get(setting);
     }
 
     /** Describes the settings that an administrator looks for first, for the start-up log line. Has no secrets. */
@@ -103,47 +65,43 @@ public record Config(Identity identity, List<ServerLine> servers, Ports ports, D
                 + ", clientAddress=" + clientAddress()
                 + ", peerPort=" + (peer == null ? "none" : peer.getPort())
                 + ", adminPort=" + (admin == null ? "none" : admin.getPort())
-                + ", dataDir=" + data.dataDir() + ", dataLogDir=" + data.dataLogDir()
+                + ", dataDir=" + get(Settings.DATA_DIR) + ", dataLogDir=" + get(Settings.DATA_LOG_DIR)
                 + ", maxHeapMiB=" + (Runtime.getRuntime().maxMemory() >> 20)
-                + ", sessionTimeoutMs=" + sessions.minTimeoutMs() + ".." + sessions.maxTimeoutMs()
-                + ", peerTimeoutMs=" + peers.timeoutMs() + ", noQuorumLimitMs=" + sessions.noQuorumLimitMs();
+                + ", sessionTimeoutMs=" + get(Settings.MIN_SESSION_TIMEOUT_MS)
+                + ".." + get(Settings.MAX_SESSION_TIMEOUT_MS)
+                + ", peerTimeoutMs=" + get(Settings.PEER_TIMEOUT_MS)
+                + ", noQuorumLimitMs=" + get(Settings.NO_QUORUM_LIMIT_MS);
     }
 
-    /** {@code host:port} at which clients reach this member. */
+    /** Returns the {@code host:port} at which clients reach this member. */
     public String clientAddress() {
         return ServerLine.address(ports.advertisedHost(), ports.client().getPort());
     }
 
     /**
-     * What the four-letter word {@code conf} tells, in ZooKeeper's order.
+     * Returns the lines of the four-letter word {@code conf}, in ZooKeeper's order.
      *
-     * @param now what is in force of that which may be changed
-     * @param clientPort where clients reach it now
+     * @param current the values now in effect
+     * @param clientPort the current client port, which a reconfig can change
      */
-    public Map<String, String> settings(Live now, int clientPort) {
-        var settings = new LinkedHashMap<String, String>();
-        settings.put("clientPort", Integer.toString(clientPort));
-        settings.put("secureClientPort", "-1");
-        settings.put("dataDir", data.dataDir().toString());
-        settings.put("dataLogDir", data.dataLogDir().toString());
-        settings.put("tickTime", Integer.toString(sessions.tickTimeMs()));
-        settings.put("maxClientCnxns", Integer.toString(now.maxClientCnxns()));
-        settings.put("minSessionTimeout", Integer.toString(sessions.minTimeoutMs()));
-        settings.put("maxSessionTimeout", Integer.toString(sessions.maxTimeoutMs()));
-        settings.put("maxCnxns", Integer.toString(clients.connections().total()));
-        settings.put("snapCount", Integer.toString(now.snapCount()));
-        settings.put("jute.maxbuffer", Integer.toString(clients.requests().maxPacketBytes()));
-        settings.put("serverId", Integer.toString(identity.id()));
-        return settings;
+    public Map<String, String> conf(SettingValues current, int clientPort) {
+        var lines = new LinkedHashMap<String, String>();
+        lines.put(Settings.CLIENT_PORT.key(), Integer.toString(clientPort));
+        lines.put("secureClientPort", "-1");
+        for (var setting : Settings.all(Setting.Trait.IN_CONF)) {
+            lines.putIfAbsent(setting.key(), String.valueOf(current.get(setting)));
+        }
+        lines.put("serverId", Integer.toString(identity.id()));
+        return lines;
     }
 
     /**
-     * Reads a configuration.
+     * Reads and validates a configuration.
      *
      * @param file a zoo.cfg
-     * @param environment variables of the process: QUORATE_ID, QUORATE_CLUSTER_ID, QUORATE_CLAIM_UID, QUORATE_FOUNDED
-     * @param bind the address that every port listens on, whatever the file says; null when the file decides
-     * @throws ConfigException when no member can run with it, naming all problems
+     * @param environment the environment of the process, of which the {@code QUORATE_*} variables are read
+     * @param bind the listen address for every port, which overrides the file; null to use the file
+     * @throws ConfigException listing all problems, if the configuration is invalid
      */
     public static Config load(Path file, Map<String, String> environment, @Nullable String bind)
             throws ConfigException {
@@ -151,10 +109,10 @@ public record Config(Identity identity, List<ServerLine> servers, Ports ports, D
     }
 
     /**
-     * The same with flags of the JVM.
+     * Like {@link #load(Path, Map, String)}, and also takes settings from system properties, as ZooKeeper does.
      *
-     * @param flags its properties: ZooKeeper takes {@code jute.maxbuffer} and {@code zookeeper.*} for settings
-     * @throws ConfigException when no member can run with it, naming all problems
+     * @param flags the system properties, of which {@code zookeeper.*} and {@code jute.maxbuffer} are settings
+     * @throws ConfigException listing all problems, if the configuration is invalid
      */
     public static Config load(Path file, Map<String, String> environment, @Nullable String bind, Properties flags)
             throws ConfigException {

@@ -2,7 +2,7 @@ package dev.quorate.ensemble.config;
 
 import java.util.List;
 
-/** A configuration that no member can run with. Each problem is a sentence that says what to do. */
+/** Thrown for an invalid configuration. The message has one line per problem, each with the fix. */
 public final class ConfigException extends Exception {
     private static final long serialVersionUID = 1;
 

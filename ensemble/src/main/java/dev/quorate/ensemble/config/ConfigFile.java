@@ -1,5 +1,8 @@
 package dev.quorate.ensemble.config;
 
+import dev.quorate.ensemble.settings.Setting;
+import dev.quorate.ensemble.settings.SettingValues;
+import dev.quorate.ensemble.settings.Settings;
 import dev.quorate.ensemble.tree.model.InvalidServerLineException;
 import dev.quorate.ensemble.tree.model.ServerLine;
 import java.io.IOException;
@@ -9,93 +12,104 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A zoo.cfg as written. Values are checked when they are asked for; all problems are gathered, so that one run shows
- * them all.
+ * Holds the lines of a zoo.cfg and parses their values. It collects problems and warnings instead of failing at the
+ * first, so that one run reports them all.
  */
 final class ConfigFile {
-    private static final String FLAG = "zookeeper.";
+    private static final String FLAG_PREFIX = "zookeeper.";
 
     private final Properties lines = new Properties();
-    /** Each once, though some settings are read by several. */
+    /** A set, so that a problem that is detected twice is reported once. */
     private final Set<String> problems = new LinkedHashSet<>();
     private final List<String> warnings = new ArrayList<>();
 
-    /** @param flags properties of the JVM; of interest are those that ZooKeeper takes for settings */
+    /** @param flags the system properties, of which {@code zookeeper.*} and {@code jute.maxbuffer} are settings */
     ConfigFile(Path file, Properties flags) throws ConfigException {
         try {
             lines.load(new StringReader(Files.readString(file, StandardCharsets.UTF_8)));
         } catch (NoSuchFileException missing) {
-            throw new ConfigException("there is no file " + file + ": name a zoo.cfg");
+            throw new ConfigException("The file " + file + " does not exist: pass the path of a zoo.cfg");
         } catch (IOException unreadable) {
-            throw new ConfigException("can't read the configuration " + file + ": " + unreadable.getMessage());
+            throw new ConfigException("Cannot read the configuration " + file + ": " + unreadable.getMessage());
         } catch (IllegalArgumentException malformed) {
-            throw new ConfigException("the configuration " + file + " is malformed: " + malformed.getMessage());
+            throw new ConfigException("The configuration " + file + " is malformed: " + malformed.getMessage());
         }
         lines.stringPropertyNames().stream().sorted().forEach(this::checkKnown);
         flags.stringPropertyNames().stream().sorted()
-                .filter(flag -> flag.startsWith(FLAG) || flag.equals(ConfigKey.JUTE_MAXBUFFER.text()))
-                .forEach(flag -> take(flag, flags.getProperty(flag)));
+                .filter(flag -> flag.startsWith(FLAG_PREFIX) || flag.equals(Settings.JUTE_MAXBUFFER.key()))
+                .forEach(flag -> addFlag(flag, flags.getProperty(flag)));
     }
 
-    /** Lines that stand in no file. */
+    /** Creates a configuration from key-value pairs instead of a file. */
     ConfigFile(Map<String, String> lines) {
         this.lines.putAll(lines);
         lines.keySet().stream().sorted().forEach(this::checkKnown);
     }
 
-    /** The value without blanks around it; null without the key or when it is empty. */
+    /** Returns the value without surrounding whitespace, or null if the key is absent or its value is blank. */
     @Nullable
-    String text(ConfigKey key) {
-        var value = lines.getProperty(key.text());
+    String text(Setting<?> setting) {
+        var value = lines.getProperty(setting.key());
         return value == null || value.isBlank() ? null : value.strip();
     }
 
-    boolean has(ConfigKey key) {
-        return text(key) != null;
+    boolean has(Setting<?> setting) {
+        return text(setting) != null;
     }
 
-    /** The number, or its default; a problem when it is not one or is out of range. */
-    long number(ConfigKey key) {
-        var value = text(key);
-        if (value == null) {
-            return key.standard().isEmpty() ? 0 : Long.parseLong(key.standard());
+    /** Returns the configured value, or the default if it is unset or invalid. An invalid value is a problem. */
+    <T> T parse(Setting<T> setting) {
+        var text = text(setting);
+        return text == null ? SettingValues.DEFAULTS.get(setting) : parse(setting, setting.key(), text);
+    }
+
+    /** @param source the key or the environment variable that the text comes from */
+    <T> T parse(Setting<T> setting, String source, String text) {
+        T value = setting.parse(text);
+        if (value != null) {
+            return value;
         }
-        try {
-            // ZooKeeper's documents write jute.maxbuffer as 0xfffff.
-            long number = value.startsWith("0x") ? Long.decode(value) : Long.parseLong(value);
-            if (number >= key.min() && number <= key.max()) {
-                return number;
+        problem(source + (setting.is(Setting.Trait.SECRET) ? "" : "=" + text) + ": expected " + setting.accepted());
+        return SettingValues.DEFAULTS.get(setting);
+    }
+
+    /** Returns {@code base} with the values of {@code settings} replaced by those of this file. */
+    SettingValues parse(List<Setting<?>> settings, SettingValues base) {
+        var values = base;
+        for (var setting : settings) {
+            values = parseInto(values, setting);
+        }
+        return values;
+    }
+
+    private <T> SettingValues parseInto(SettingValues values, Setting<T> setting) {
+        return values.with(setting, parse(setting));
+    }
+
+    /** Returns the text of each live setting that this file sets, by key. */
+    SortedMap<String, String> liveTexts() {
+        var texts = new TreeMap<String, String>();
+        for (var setting : Settings.all(Setting.Trait.LIVE)) {
+            var text = text(setting);
+            if (text != null) {
+                texts.put(setting.key(), text);
             }
-        } catch (NumberFormatException notANumber) {
-            // told below, like a number out of range
         }
-        problem(key.text() + "=" + value + ": write a number from " + key.min() + " to " + key.max() + " (" + key.unit()
-                + ")");
-        return key.min();
+        return Collections.unmodifiableSortedMap(texts);
     }
 
-    int count(ConfigKey key) {
-        return Math.toIntExact(number(key));
-    }
-
-    boolean flag(ConfigKey key) {
-        var value = text(key);
-        if (value != null && !value.equals("true") && !value.equals("false")) {
-            problem(key.text() + "=" + value + ": write true or false");
-        }
-        return Boolean.parseBoolean(value == null ? key.standard() : value);
-    }
-
-    /** All {@code server.N}, ascending by id. */
+    /** Returns the {@code server.N} lines in the order of their ids. */
     List<ServerLine> servers() {
         var servers = new TreeMap<Integer, ServerLine>();
         for (var key : lines.stringPropertyNames()) {
@@ -103,7 +117,7 @@ final class ConfigFile {
                 try {
                     var server = ServerLine.parse(key, lines.getProperty(key));
                     if (servers.put(server.id(), server) != null) {
-                        problem("server." + server.id() + " is there twice");
+                        problem("server." + server.id() + " is defined twice");
                     }
                 } catch (InvalidServerLineException malformed) {
                     problem(String.valueOf(malformed.getMessage()));
@@ -125,7 +139,7 @@ final class ConfigFile {
         return List.copyOf(warnings);
     }
 
-    /** @throws ConfigException when there was any problem */
+    /** @throws ConfigException if any problem was recorded */
     void throwProblems() throws ConfigException {
         if (!problems.isEmpty()) {
             throw new ConfigException(List.copyOf(problems));
@@ -133,24 +147,24 @@ final class ConfigFile {
     }
 
     private void checkKnown(String key) {
-        var refusal = UnsupportedSettings.of(key, lines.getProperty(key), lines::getProperty);
-        if (refusal != null) {
-            problem(key + ": " + refusal);
-        } else if (!key.startsWith("server.") && ConfigKey.of(key) == null) {
-            warning("the key " + key + " is not known and has no effect");
+        var rejection = UnsupportedSettings.rejection(key, lines.getProperty(key), lines::getProperty);
+        if (rejection != null) {
+            problem(key + ": " + rejection);
+        } else if (!key.startsWith("server.") && !Settings.isDeclared(key)) {
+            warning("The key " + key + " is not known and has no effect");
         }
     }
 
-    /** A setting that was given as a flag: the file counts first, as it does in ZooKeeper. */
-    private void take(String flag, String value) {
-        var key = flag.startsWith(FLAG) ? flag.substring(FLAG.length()) : flag;
-        var refusal = lines.containsKey(key) ? null : UnsupportedSettings.of(key, value, lines::getProperty);
-        if (refusal != null) {
-            problem("-D" + flag + ": " + refusal);
-        } else if (ConfigKey.of(key) == null) {
-            warning("the flag -D" + flag + " is not known and has no effect");
+    /** Adds a setting from a system property. The file takes precedence, as in ZooKeeper. */
+    private void addFlag(String flag, String value) {
+        var key = flag.startsWith(FLAG_PREFIX) ? flag.substring(FLAG_PREFIX.length()) : flag;
+        var rejection = lines.containsKey(key) ? null : UnsupportedSettings.rejection(key, value, lines::getProperty);
+        if (rejection != null) {
+            problem("-D" + flag + ": " + rejection);
+        } else if (!Settings.isDeclared(key)) {
+            warning("The flag -D" + flag + " is not known and has no effect");
         } else if (lines.putIfAbsent(key, value) != null) {
-            warning("the flag -D" + flag + " has no effect: the configuration file has " + key);
+            warning("The flag -D" + flag + " has no effect: the configuration file sets " + key);
         }
     }
 }

@@ -2,19 +2,22 @@ package dev.quorate.ensemble.config;
 
 import dev.quorate.ensemble.net.client.ClientLimits;
 import dev.quorate.ensemble.net.peer.TransportSettings;
-import dev.quorate.ensemble.tree.model.ReadLimits;
+import dev.quorate.ensemble.settings.Setting;
+import dev.quorate.ensemble.settings.SettingValues;
+import dev.quorate.ensemble.settings.Settings;
 import dev.quorate.ensemble.tree.model.ServerLine;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Makes a {@link Config} of a zoo.cfg and the environment, or says everything that is wrong with them. */
+/** Builds a {@link Config} from a zoo.cfg and the environment, and checks the rules that span several settings. */
 final class ConfigReader {
     private static final int MIN_KEY_BYTES = 16;
     private static final int MAX_NETWORK_THREADS = 8;
@@ -23,33 +26,67 @@ final class ConfigReader {
     private final Map<String, String> environment;
     private final @Nullable String bind;
     private final List<ServerLine> servers;
+    private final SettingValues values;
 
     ConfigReader(ConfigFile file, Map<String, String> environment, @Nullable String bind) {
         this.file = file;
         this.environment = environment;
         this.bind = bind;
         this.servers = file.servers();
+        this.values = resolveDefaults(parseSettings());
     }
 
     Config read() throws ConfigException {
-        var data = data();
-        var identity = identity(data.dataDir());
+        if (!file.has(Settings.DATA_DIR)) {
+            file.problem("dataDir is missing: set it to the directory for this member's data");
+        }
+        var identity = identity(values.get(Settings.DATA_DIR));
         var own = servers.stream().filter(server -> server.id() == identity.id()).findFirst().orElse(null);
         checkServers(identity.id(), own);
-        var config = new Config(identity, servers, ports(own), data, sessions(), clients(), peers(own),
-                file.flag(ConfigKey.RECONFIG_ENABLED), superDigest(), adminToken(),
-                LiveSettings.read(file), networkThreads(), warnings());
+        checkSessionTimeouts();
+        var config = new Config(identity, new Config.Live(values, file.liveTexts()), servers, ports(own),
+                clients(), peers(own), adminToken(), warnings());
         file.throwProblems();
         return config;
     }
 
-    private Config.Data data() {
-        if (!file.has(ConfigKey.DATA_DIR)) {
-            file.problem("dataDir is missing: name the folder that holds this member's data");
+    private SettingValues parseSettings() {
+        var settings = new ArrayList<>(Settings.all());
+        if (!file.parse(Settings.ADMIN_ENABLED)) {
+            settings.remove(Settings.ADMIN_PORT); // any value is accepted for a disabled port
         }
-        var dataDir = path(ConfigKey.DATA_DIR, Path.of("."));
-        return new Config.Data(dataDir, path(ConfigKey.DATA_LOG_DIR, dataDir),
-                file.count(ConfigKey.SNAP_RETAIN_COUNT), file.number(ConfigKey.DISK_RESERVE));
+        var parsed = file.parse(settings, SettingValues.DEFAULTS);
+        parsed = overrideFromEnvironment(parsed, Settings.LOG_LEVEL, "QUORATE_LOG_LEVEL");
+        return overrideFromEnvironment(parsed, Settings.LOG_FORMAT, "QUORATE_LOG_FORMAT");
+    }
+
+    private <T> SettingValues overrideFromEnvironment(SettingValues parsed, Setting<T> setting, String variable) {
+        var text = environment.getOrDefault(variable, "").strip();
+        return text.isEmpty() ? parsed : parsed.with(setting, file.parse(setting, variable, text));
+    }
+
+    /** Fills in the defaults that depend on another setting or on the machine. */
+    private SettingValues resolveDefaults(SettingValues parsed) {
+        int tickMs = parsed.get(Settings.TICK_TIME_MS);
+        int threads = Math.clamp(Runtime.getRuntime().availableProcessors() / 2, 1, MAX_NETWORK_THREADS);
+        var resolved = file.has(Settings.DATA_LOG_DIR)
+                ? parsed
+                : parsed.with(Settings.DATA_LOG_DIR, parsed.get(Settings.DATA_DIR));
+        resolved = unlessPositive(resolved, Settings.MIN_SESSION_TIMEOUT_MS, 2 * tickMs);
+        resolved = unlessPositive(resolved, Settings.MAX_SESSION_TIMEOUT_MS, 20 * tickMs);
+        resolved = unlessPositive(resolved, Settings.NETWORK_THREADS, threads);
+        resolved = capDefaultByHeap(resolved, Settings.OUTSTANDING_BYTES, 16);
+        // Peer queues use direct memory, whose limit equals the maximum heap size.
+        return capDefaultByHeap(resolved, Settings.PEER_QUEUE_BYTES, 4);
+    }
+
+    private static SettingValues unlessPositive(SettingValues parsed, Setting<Integer> setting, int fallback) {
+        return parsed.get(setting) > 0 ? parsed : parsed.with(setting, fallback);
+    }
+
+    private SettingValues capDefaultByHeap(SettingValues parsed, Setting<Long> setting, int divisor) {
+        long capBytes = Runtime.getRuntime().maxMemory() / divisor;
+        return file.has(setting) ? parsed : parsed.with(setting, Math.min(parsed.get(setting), capBytes));
     }
 
     private Config.Identity identity(Path dataDir) {
@@ -74,13 +111,13 @@ final class ConfigReader {
                 return 1;
             }
         } catch (IOException unreadable) {
-            file.problem("can't read " + myid + ": " + unreadable.getMessage());
+            file.problem("Cannot read " + myid + ": " + unreadable.getMessage());
             return 1;
         } catch (NumberFormatException notANumber) {
-            // told below, like a number that is missing
+            // reported below, like a missing id
         }
-        file.problem("write this member's number, the N of its server.N line, into " + myid + " or set QUORATE_ID"
-                + (given == null ? "" : "; \"" + given.strip() + "\" is not one"));
+        file.problem("Write this member's id, the N of its server.N line, to " + myid + " or set QUORATE_ID"
+                + (given == null ? "" : "; \"" + given.strip() + "\" is not a valid id"));
         return 1;
     }
 
@@ -89,13 +126,12 @@ final class ConfigReader {
             return;
         }
         if (own == null) {
-            file.warning("this member, number " + id
-                    + ", is not among the server lines: it founds nothing, looks for an "
-                    + "ensemble there, and takes part as soon as a reconfiguration adds it; if it should be a founder, "
-                    + "correct myid or QUORATE_ID");
+            file.warning("Member " + id + " has no server.N line, so it does not bootstrap an ensemble. It connects to"
+                    + " the listed members and joins when a reconfig adds it. If it is meant to be an initial member,"
+                    + " correct myid or QUORATE_ID");
         }
         if (servers.stream().allMatch(ServerLine::observer)) {
-            file.problem("every server.N is an observer: an ensemble needs at least one participant");
+            file.problem("Every server.N is an observer: an ensemble needs at least one participant");
         }
         checkWildcards(id);
         var addresses = new HashSet<String>();
@@ -108,39 +144,39 @@ final class ConfigReader {
     }
 
     /**
-     * Many config files for containers have a wildcard in the member's own line. That is no address that the others could
-     * be told; they know a better one, and bring it along to the founding.
+     * Many configuration files for containers have a wildcard address in the member's own line. That is accepted if
+     * there is another voter, because the other voters supply the real address during bootstrap.
      */
     private void checkWildcards(int id) {
         boolean alone = servers.stream().noneMatch(server -> server.id() != id && !server.observer());
         for (var server : servers) {
             if (ServerLine.isWildcard(server.host()) && (alone || server.id() != id)) {
-                file.problem("server." + server.id() + ": nobody can reach a member at " + server.host()
-                        + ": write the name of its host; it listens on all of its addresses anyway");
+                file.problem("server." + server.id() + ": peers cannot connect to " + server.host()
+                        + ": use the host name; the member still listens on all addresses");
             }
         }
     }
 
     private Config.Ports ports(@Nullable ServerLine own) {
-        int specPort = own == null ? 0 : own.clientPort();
-        int keyPort = file.has(ConfigKey.CLIENT_PORT) ? file.count(ConfigKey.CLIENT_PORT) : -1;
-        if (specPort == 0 && keyPort < 0) {
-            file.problem("clientPort is missing: name the port that clients connect to, usually 2181");
+        int linePort = own == null ? 0 : own.clientPort();
+        int keyPort = file.has(Settings.CLIENT_PORT) ? values.get(Settings.CLIENT_PORT) : -1;
+        if (linePort == 0 && keyPort < 0) {
+            file.problem("clientPort is missing: set the port that clients connect to, usually 2181");
         }
-        if (specPort != 0 && keyPort >= 0 && keyPort != specPort) {
-            file.problem("clientPort=" + keyPort + " is not the client port of this member's server line, " + specPort
-                    + ": write the same, or only one of them");
+        if (linePort != 0 && keyPort >= 0 && keyPort != linePort) {
+            file.problem("clientPort=" + keyPort + " differs from the client port " + linePort
+                    + " in this member's server.N line: make them equal or remove one");
         }
-        var specHost = own == null || own.clientHost().isEmpty() ? null : own.clientHost();
-        var clientHost = specHost == null ? file.text(ConfigKey.CLIENT_PORT_ADDRESS) : specHost;
-        var client = address(clientHost, specPort == 0 ? Math.max(0, keyPort) : specPort);
-        var admin = file.flag(ConfigKey.ADMIN_ENABLE)
-                ? address(file.text(ConfigKey.ADMIN_ADDRESS), file.count(ConfigKey.ADMIN_PORT))
+        var lineHost = own == null || own.clientHost().isEmpty() ? null : own.clientHost();
+        var clientHost = lineHost == null ? file.text(Settings.CLIENT_PORT_ADDRESS) : lineHost;
+        var client = address(clientHost, linePort == 0 ? Math.max(0, keyPort) : linePort);
+        var admin = values.get(Settings.ADMIN_ENABLED)
+                ? address(file.text(Settings.ADMIN_ADDRESS), values.get(Settings.ADMIN_PORT))
                 : null;
         return new Config.Ports(client, admin, advertisedHost(own, client));
     }
 
-    /** What a client can reach: never the wildcard address. */
+    /** Prefers the listen address, unless that is the wildcard address, which a client cannot connect to. */
     private static String advertisedHost(@Nullable ServerLine own, InetSocketAddress client) {
         if (client.getAddress() != null && !client.getAddress().isAnyLocalAddress()) {
             return client.getHostString();
@@ -148,73 +184,49 @@ final class ConfigReader {
         return own == null ? "localhost" : own.host();
     }
 
-    private Config.Sessions sessions() {
-        int tickMs = file.count(ConfigKey.TICK_TIME);
-        int minMs = file.count(ConfigKey.MIN_SESSION_TIMEOUT);
-        int maxMs = file.count(ConfigKey.MAX_SESSION_TIMEOUT);
-        var sessions = new Config.Sessions(tickMs, minMs <= 0 ? 2 * tickMs : minMs, maxMs <= 0 ? 20 * tickMs : maxMs,
-                file.count(ConfigKey.NO_QUORUM_LIMIT), file.count(ConfigKey.CONTAINER_CHECK),
-                file.count(ConfigKey.UNAPPLIED_LIMIT), file.count(ConfigKey.DRAIN), reads());
-        if (sessions.minTimeoutMs() > sessions.maxTimeoutMs()) {
-            file.problem("minSessionTimeout (" + sessions.minTimeoutMs() + " ms) is above maxSessionTimeout ("
-                    + sessions.maxTimeoutMs() + " ms): set both, the first not above the second");
+    private void checkSessionTimeouts() {
+        int minMs = values.get(Settings.MIN_SESSION_TIMEOUT_MS);
+        int maxMs = values.get(Settings.MAX_SESSION_TIMEOUT_MS);
+        if (minMs > maxMs) {
+            file.problem("minSessionTimeout (" + minMs + " ms) is above maxSessionTimeout (" + maxMs
+                    + " ms): lower the first or raise the second");
         }
-        return sessions;
-    }
-
-    private ReadLimits reads() {
-        return new ReadLimits(file.count(ConfigKey.REPLY_BYTES), file.number(ConfigKey.WATCH_BYTES));
     }
 
     private ClientLimits clients() {
         return new ClientLimits(
-                new ClientLimits.Connections(file.count(ConfigKey.MAX_CLIENT_CNXNS), file.count(ConfigKey.MAX_CNXNS),
-                        file.count(ConfigKey.HANDSHAKE_TIMEOUT), file.count(ConfigKey.SLOW_CLIENT_TIMEOUT),
-                        file.count(ConfigKey.CLIENT_QUEUE), file.number(ConfigKey.CLIENT_QUEUE_BYTES),
-                        file.number(ConfigKey.UNREAD_BYTES)),
-                new ClientLimits.Requests(file.count(ConfigKey.JUTE_MAXBUFFER),
-                        file.count(ConfigKey.CONNECTION_OUTSTANDING), file.count(ConfigKey.GLOBAL_OUTSTANDING_LIMIT),
-                        ofHeap(ConfigKey.OUTSTANDING_BYTES, 16)));
+                new ClientLimits.Connections(values.get(Settings.MAX_CLIENT_CNXNS), values.get(Settings.MAX_CNXNS),
+                        values.get(Settings.HANDSHAKE_TIMEOUT_MS), values.get(Settings.SLOW_CLIENT_TIMEOUT_MS),
+                        values.get(Settings.CLIENT_QUEUE_LIMIT), values.get(Settings.CLIENT_QUEUE_BYTES),
+                        values.get(Settings.UNREAD_BYTES)),
+                new ClientLimits.Requests(values.get(Settings.JUTE_MAXBUFFER),
+                        values.get(Settings.CONNECTION_OUTSTANDING_LIMIT),
+                        values.get(Settings.GLOBAL_OUTSTANDING_LIMIT), values.get(Settings.OUTSTANDING_BYTES)));
     }
 
     private TransportSettings peers(@Nullable ServerLine own) {
-        // Without a bind address a member that is known by a loopback address is not offered to the whole network.
+        // A member with a loopback address listens only there, unless a bind address overrides that.
         var listen = own == null ? null : address(own.isLoopback() ? own.host() : null, own.peerPort());
-        return new TransportSettings(listen, bind, peerKey(own), file.count(ConfigKey.PEER_TIMEOUT),
-                peerQueueBytes());
-    }
-
-    /** What waits for a peer takes memory outside of the heap, of which there is as much as may be in it. */
-    private long peerQueueBytes() {
-        return ofHeap(ConfigKey.PEER_QUEUE, 4);
-    }
-
-    /** A limit that is no more than such a part of the heap unless it was set. */
-    private long ofHeap(ConfigKey key, int part) {
-        long bytes = file.number(key);
-        return file.has(key) ? bytes : Math.min(bytes, Runtime.getRuntime().maxMemory() / part);
+        return new TransportSettings(listen, bind, peerKey(own), values.get(Settings.PEER_TIMEOUT_MS),
+                values.get(Settings.PEER_QUEUE_BYTES));
     }
 
     private byte @Nullable [] peerKey(@Nullable ServerLine own) {
-        var auth = file.text(ConfigKey.PEER_AUTH);
-        if (auth != null && !auth.equals("none")) {
-            file.problem("quorate.peerAuth=" + auth + ": write none, or remove it and set quorate.peerKeyFile");
-        }
-        if (file.has(ConfigKey.PEER_KEY_FILE)) {
-            if (auth != null) {
-                file.problem("quorate.peerKeyFile and quorate.peerAuth=none exclude each other: remove one of them");
+        boolean authDisabled = file.has(Settings.PEER_AUTH);
+        if (file.has(Settings.PEER_KEY_FILE)) {
+            if (authDisabled) {
+                file.problem("quorate.peerKeyFile and quorate.peerAuth=none are mutually exclusive: remove one");
             }
-            return readKey(path(ConfigKey.PEER_KEY_FILE, Path.of("")));
+            return readKey(values.get(Settings.PEER_KEY_FILE));
         }
-        if (auth == null && !servers.stream().allMatch(ServerLine::isLoopback)) {
-            file.problem(
-                    "members would believe anybody who reaches their peer ports: write a secret into a file, the same "
-                            + "for all members (head -c 32 /dev/urandom | base64 > peer.key), and set quorate.peerKeyFile to it; "
-                            + "or set quorate.peerAuth=none where nobody else can reach those ports");
+        if (!authDisabled && !servers.stream().allMatch(ServerLine::isLoopback)) {
+            file.problem("Peer authentication is not configured: give all members the same secret (head -c 32"
+                    + " /dev/urandom | base64 > peer.key) and set quorate.peerKeyFile to that file, or set"
+                    + " quorate.peerAuth=none if only members can reach the peer ports");
         } else if (servers.size() > 1 || (own == null && !servers.isEmpty())) {
             file.warning("MEMBERS DO NOT AUTHENTICATE EACH OTHER"
-                    + (auth == null ? ", since every server.N is a loopback address" : " (quorate.peerAuth=none)")
-                    + ": whoever reaches a peer port can change the data");
+                    + (authDisabled ? " (quorate.peerAuth=none)" : ", since every server.N is a loopback address")
+                    + ": any process that reaches a peer port can change the data");
         }
         return null;
     }
@@ -225,27 +237,19 @@ final class ConfigReader {
             if (key.length() >= MIN_KEY_BYTES) {
                 return key.getBytes(StandardCharsets.ISO_8859_1);
             }
-            file.problem("the key in " + keyFile + " is shorter than " + MIN_KEY_BYTES
+            file.problem("The key in " + keyFile + " is shorter than " + MIN_KEY_BYTES
                     + " bytes: head -c 32 /dev/urandom | base64 > " + keyFile);
         } catch (IOException unreadable) {
-            file.problem("can't read quorate.peerKeyFile " + keyFile + ": " + unreadable.getMessage());
+            file.problem("Cannot read quorate.peerKeyFile " + keyFile + ": " + unreadable.getMessage());
         }
         return null;
     }
 
-    private String superDigest() {
-        var digest = file.text(ConfigKey.SUPER_DIGEST);
-        if (digest != null && digest.indexOf(':') <= 0) {
-            file.problem(ConfigKey.SUPER_DIGEST.text() + ": write user:hash");
-        }
-        return digest == null ? "" : digest;
-    }
-
     private String adminToken() {
-        if (!file.has(ConfigKey.ADMIN_TOKEN_FILE)) {
+        if (!file.has(Settings.ADMIN_TOKEN_FILE)) {
             return "";
         }
-        var tokenFile = path(ConfigKey.ADMIN_TOKEN_FILE, Path.of(""));
+        var tokenFile = values.get(Settings.ADMIN_TOKEN_FILE);
         try {
             var token = Files.readString(tokenFile, StandardCharsets.UTF_8).strip();
             if (token.isEmpty()) {
@@ -254,23 +258,15 @@ final class ConfigReader {
             }
             return token;
         } catch (IOException unreadable) {
-            file.problem("can't read quorate.adminTokenFile " + tokenFile + ": " + unreadable.getMessage());
+            file.problem("Cannot read quorate.adminTokenFile " + tokenFile + ": " + unreadable.getMessage());
             return "";
         }
     }
 
-    private int networkThreads() {
-        int threads = file.count(ConfigKey.NETWORK_THREADS);
-        return threads > 0
-                ? threads
-                : Math.clamp(Runtime.getRuntime().availableProcessors() / 2, 1, MAX_NETWORK_THREADS);
-    }
-
     private List<String> warnings() {
-        for (var key : List.of(ConfigKey.INIT_LIMIT, ConfigKey.SYNC_LIMIT, ConfigKey.PURGE_INTERVAL)) {
-            if (file.has(key)) {
-                file.number(key);
-                file.warning(key.text() + " is accepted and has no effect. " + key.meaning());
+        for (var setting : Settings.all(Setting.Trait.IGNORED)) {
+            if (file.has(setting)) {
+                file.warning(setting.key() + " is accepted and has no effect. " + setting.description());
             }
         }
         return file.warnings();
@@ -280,14 +276,8 @@ final class ConfigReader {
         var listenOn = bind == null ? host : bind;
         var address = listenOn == null ? new InetSocketAddress(port) : new InetSocketAddress(listenOn, port);
         if (address.isUnresolved()) {
-            file.problem(
-                    "the address " + listenOn + " to listen on can't be resolved: write an address of this machine");
+            file.problem("Cannot resolve the listen address " + listenOn + ": use an address of this machine");
         }
         return address;
-    }
-
-    private Path path(ConfigKey key, Path otherwise) {
-        var text = file.text(key);
-        return text == null ? otherwise : Path.of(text);
     }
 }

@@ -8,62 +8,62 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Settings of ZooKeeper that a member must not pass over: without them it would count quorums in another way, or let
- * anybody in where it was told to ask who comes.
+ * Rejects ZooKeeper settings that are not supported and would be unsafe to ignore. Ignoring them would change how
+ * quorums are counted, or would turn off security that the administrator asked for.
  */
 final class UnsupportedSettings {
-    private static final String CLIENTS = "clients can't be made to prove who they are, for SASL is not supported: let"
-            + " only whom you trust reach the client port, protect znodes by access lists, and remove this";
-    private static final String TLS = "TLS is not supported: let only whom you trust reach the port, or put a proxy before"
-            + " it that ends TLS, and remove this";
-    private static final String MEMBERS = "members prove to each other that they have the same key: set quorate.peerKeyFile"
-            + " and remove this";
+    private static final String NO_SASL = "client authentication cannot be enforced, because SASL is not supported:"
+            + " restrict access to the client port, protect znodes with ACLs, and remove this setting";
+    private static final String NO_TLS = "TLS is not supported: restrict access to the port or terminate TLS in a"
+            + " proxy, and remove this setting";
+    private static final String USE_PEER_KEY = "members authenticate with a shared key: set quorate.peerKeyFile and"
+            + " remove this setting";
 
-    private static final Map<String, String> ALWAYS = Map.of(
+    private static final Map<String, String> ALWAYS_REJECTED = Map.of(
             "dynamicConfigFile", "put the server.N lines of that file into this one",
-            "group", "quorums of groups are not supported: remove the group lines",
+            "group", "hierarchical quorums are not supported: remove the group lines",
             "weight", "weighted quorums are not supported: remove the weight lines",
             "oraclePath", "quorums with an oracle are not supported: remove it");
 
-    /** What a demand says when it is none. */
+    /** Values that turn a security setting off. */
     private static final Set<String> OFF = Set.of("", "false", "no", "none", "-1");
 
     /**
-     * Settings that demand security.
+     * Settings that turn on a security feature.
      *
-     * @param key as it begins
-     * @param unless another setting that switches this one off; empty when there is none
+     * @param keyPrefix the start of their keys
+     * @param masterSwitch the key that turns the whole feature off; empty if there is none
      */
-    private record Demand(String key, String unless, String refusal) {}
+    private record SecuritySetting(String keyPrefix, String masterSwitch, String rejection) {}
 
-    private static final List<Demand> DEMANDS = List.of(
-            new Demand("enforce.auth.", "enforce.auth.enabled", CLIENTS),
-            new Demand("sessionRequireClientSASLAuth", "", CLIENTS),
-            new Demand("requireClientAuthScheme", "", CLIENTS),
-            new Demand("secureClientPort", "secureClientPort", TLS),
-            new Demand("ssl.clientAuth", "", TLS),
-            new Demand("admin.forceHttps", "", TLS),
-            new Demand("admin.needClientAuth", "", TLS),
-            new Demand("sslQuorum", "sslQuorum", MEMBERS + "; what they send is not encrypted"),
-            new Demand("ssl.quorum.clientAuth", "sslQuorum", MEMBERS),
-            new Demand("quorum.auth.", "quorum.auth.enableSasl", MEMBERS));
+    private static final List<SecuritySetting> SECURITY_SETTINGS = List.of(
+            new SecuritySetting("enforce.auth.", "enforce.auth.enabled", NO_SASL),
+            new SecuritySetting("sessionRequireClientSASLAuth", "", NO_SASL),
+            new SecuritySetting("requireClientAuthScheme", "", NO_SASL),
+            new SecuritySetting("secureClientPort", "secureClientPort", NO_TLS),
+            new SecuritySetting("ssl.clientAuth", "", NO_TLS),
+            new SecuritySetting("admin.forceHttps", "", NO_TLS),
+            new SecuritySetting("admin.needClientAuth", "", NO_TLS),
+            new SecuritySetting("sslQuorum", "sslQuorum", USE_PEER_KEY + "; peer traffic is not encrypted"),
+            new SecuritySetting("ssl.quorum.clientAuth", "sslQuorum", USE_PEER_KEY),
+            new SecuritySetting("quorum.auth.", "quorum.auth.enableSasl", USE_PEER_KEY));
 
     private UnsupportedSettings() {}
 
     /**
-     * Why a member can't run with a setting, and what to do; null when it can.
+     * Returns why the setting is rejected and what to do instead, or null if it is acceptable.
      *
-     * @param others the value of any other setting, null for one that is not given
+     * @param others looks up the value of another key, and returns null if it is unset
      */
-    static @Nullable String of(String key, String value, Function<String, @Nullable String> others) {
-        var always = ALWAYS.get(key.replaceFirst("\\.\\d+$", ""));
+    static @Nullable String rejection(String key, String value, Function<String, @Nullable String> others) {
+        var always = ALWAYS_REJECTED.get(key.replaceFirst("\\.\\d+$", ""));
         if (always != null || isOff(value)) {
             return always;
         }
-        for (var demand : DEMANDS) {
-            if (key.startsWith(demand.key())) {
-                var unless = others.apply(demand.unless());
-                return unless != null && isOff(unless) ? null : demand.refusal();
+        for (var setting : SECURITY_SETTINGS) {
+            if (key.startsWith(setting.keyPrefix())) {
+                var masterSwitch = others.apply(setting.masterSwitch());
+                return masterSwitch != null && isOff(masterSwitch) ? null : setting.rejection();
             }
         }
         return null;

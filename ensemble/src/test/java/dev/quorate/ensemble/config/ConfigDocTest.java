@@ -2,21 +2,22 @@ package dev.quorate.ensemble.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.ensemble.settings.Setting;
+import dev.quorate.ensemble.settings.Settings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** docs/configuration.md lists every key as the code has it. {@code -Dquorate.update=true} writes the table anew. */
+/** Compares the table in docs/configuration.md with {@link Settings}. {@code -Dquorate.update=true} rewrites it. */
 class ConfigDocTest {
     private static final Path PAGE = Path.of("..", "docs", "configuration.md");
     private static final String BEGIN = "<!-- keys -->\n";
     private static final String END = "<!-- end of keys -->\n";
 
     @Test
-    void thePageListsEveryKey() throws IOException {
+    void manualListsEverySetting() throws IOException {
         var page = Files.readString(PAGE);
         int from = page.indexOf(BEGIN) + BEGIN.length();
         int to = page.indexOf(END);
@@ -28,8 +29,13 @@ class ConfigDocTest {
     }
 
     private static String table() {
-        return "| key | unit | default | meaning |\n|---|---|---|---|\n"
-                + Stream.of(ConfigKey.values()).map(key -> "| `" + key.text() + "` | " + key.unit() + " | "
-                        + key.standard() + " | " + key.meaning() + " |\n").collect(Collectors.joining());
+        return "| Key | Values | Default | Description |\n|---|---|---|---|\n"
+                + Settings.all().stream().map(ConfigDocTest::row).collect(Collectors.joining());
+    }
+
+    private static String row(Setting<?> setting) {
+        return "| `" + setting.key() + "` | " + setting.accepted() + " | " + setting.defaultText() + " | "
+                + (setting.is(Setting.Trait.IGNORED) ? "No effect. " : "") + setting.description()
+                + (setting.is(Setting.Trait.LIVE) ? " Can change at run time." : "") + " |\n";
     }
 }

@@ -3,15 +3,19 @@ package dev.quorate.ensemble.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.quorate.ensemble.tree.model.ReadLimits;
+import dev.quorate.ensemble.logging.Logging;
+import dev.quorate.ensemble.net.client.ClientLimits;
+import dev.quorate.ensemble.settings.Setting;
+import dev.quorate.ensemble.settings.Settings;
 import dev.quorate.ensemble.tree.model.ServerLine;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import java.util.Set;
-import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -19,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+/** Tests how zoo.cfg, system properties and the environment are read and validated. */
 class ConfigTest {
     private static final String THREE = """
             server.1=127.0.0.1:2801:3801;2181
@@ -37,13 +42,13 @@ class ConfigTest {
     }
 
     @Test
-    void aLoneMemberNeedsTwoLines() throws Exception {
+    void standaloneMemberNeedsOnlyDataDirAndClientPort() throws Exception {
         var config = load("clientPort=2181\n");
         assertThat(config.identity()).isEqualTo(new Config.Identity(1, "", "", false));
         assertThat(config.servers()).isEmpty();
-        assertThat(config.data()).isEqualTo(new Config.Data(folder, folder, 3, 64 << 20));
-        assertThat(config.sessions()).isEqualTo(new Config.Sessions(3000, 6000, 60_000, 5000, 60_000, 20_000, 500,
-                new ReadLimits(32 << 20, 16 << 20)));
+        assertThat(storageValues(config)).containsExactly(folder, folder, 3, 64L << 20);
+        assertThat(sessionValues(config)).containsExactly(3000, 6000, 60_000, 5000, 60_000, 20_000, 500, 32 << 20,
+                16L << 20);
         assertThat(config.ports().client().getPort()).isEqualTo(2181);
         assertThat(config.ports().client().getAddress().isAnyLocalAddress()).isTrue();
         assertThat(config.ports().admin()).isNotNull().extracting("port").isEqualTo(8080);
@@ -51,14 +56,14 @@ class ConfigTest {
         assertThat(config.clients().connections().perAddress()).isEqualTo(60);
         assertThat(config.clients().connections().total()).isPositive();
         assertThat(config.clients().requests().maxPacketBytes()).isEqualTo(1_048_575);
-        assertThat(config.live().snapCount()).isEqualTo(100_000);
+        assertThat(config.get(Settings.SNAP_COUNT)).isEqualTo(100_000);
         assertThat(config.live().given()).isEmpty();
-        assertThat(config.live().words()).containsExactlyInAnyOrder("srvr", "stat", "mntr", "conf", "isro", "ruok");
+        assertThat(config.get(Settings.WORDS)).containsExactlyInAnyOrder("srvr", "stat", "mntr", "conf", "isro", "ruok");
         assertThat(config.warnings()).isEmpty();
     }
 
     @Test
-    void everySettingIsTaken() throws Exception {
+    void everySettingIsRead() throws Exception {
         var config = load("""
                 dataLogDir=/logs
                 clientPort=5
@@ -95,25 +100,73 @@ class ConfigTest {
                 quorate.diskReserveBytes=70
                 quorate.unreadBytesLimit=9000000
                 """);
-        assertThat(config.data()).isEqualTo(new Config.Data(folder, Path.of("/logs"), 9, 70));
+        assertThat(storageValues(config)).containsExactly(folder, Path.of("/logs"), 9, 70L);
         assertThat(config.ports().client()).hasToString("/127.0.0.7:5");
         assertThat(config.ports().admin()).hasToString("/127.0.0.8:9");
-        assertThat(config.sessions()).isEqualTo(new Config.Sessions(100, 150, 5000, 1100, 1200, 1300, 1700,
-                new ReadLimits(70_000, 80_000)));
-        assertThat(config.clients()).hasToString("ClientLimits[connections=Connections[perAddress=0, total=7, "
-                + "handshakeTimeoutMs=120, slowTimeoutMs=130, maxQueued=1400, maxUnreadBytes=90000, maxUnreadInAllBytes=9000000], requests=Requests[maxPacketBytes=4096, "
-                + "perConnection=11, total=8, totalBytes=2000000]]");
+        assertThat(sessionValues(config)).containsExactly(100, 150, 5000, 1100, 1200, 1300, 1700, 70_000, 80_000L);
+        assertThat(config.clients()).isEqualTo(new ClientLimits(
+                new ClientLimits.Connections(0, 7, 120, 130, 1400, 90_000, 9_000_000),
+                new ClientLimits.Requests(4096, 11, 8, 2_000_000)));
         assertThat(config.peers().timeoutMs()).isEqualTo(77);
         assertThat(config.peers().maxQueuedBytes()).isEqualTo(3_000_000);
-        assertThat(config.networkThreads()).isEqualTo(3);
-        assertThat(config.superDigest()).isEqualTo("super:x");
-        assertThat(config.reconfigEnabled()).isTrue();
-        assertThat(config.live()).isEqualTo(new Config.Live(500, 0, Set.of("*"),
-                new TreeMap<>(Map.of("snapCount", "500", "maxClientCnxns", "0", "4lw.commands.whitelist", "*"))));
+        assertThat(config.get(Settings.NETWORK_THREADS)).isEqualTo(3);
+        assertThat(config.get(Settings.SUPER_DIGEST)).isEqualTo("super:x");
+        assertThat(config.get(Settings.RECONFIG_ENABLED)).isTrue();
+        assertThat(values(config, Settings.SNAP_COUNT, Settings.MAX_CLIENT_CNXNS, Settings.WORDS))
+                .containsExactly(500, 0, Set.of("*"));
+        assertThat(config.live().given())
+                .isEqualTo(Map.of("snapCount", "500", "maxClientCnxns", "0", "4lw.commands.whitelist", "*"));
+    }
+
+    private static List<Object> storageValues(Config config) {
+        return values(config, Settings.DATA_DIR, Settings.DATA_LOG_DIR, Settings.SNAP_RETAIN_COUNT,
+                Settings.DISK_RESERVE_BYTES);
+    }
+
+    private static List<Object> sessionValues(Config config) {
+        return values(config, Settings.TICK_TIME_MS, Settings.MIN_SESSION_TIMEOUT_MS, Settings.MAX_SESSION_TIMEOUT_MS,
+                Settings.NO_QUORUM_LIMIT_MS, Settings.CONTAINER_CHECK_MS, Settings.UNAPPLIED_LIMIT, Settings.DRAIN_MS,
+                Settings.REPLY_BYTES, Settings.WATCH_BYTES);
+    }
+
+    private static List<Object> values(Config config, Setting<?>... settings) {
+        return Stream.of(settings).<Object>map(config::get).toList();
     }
 
     @Test
-    void anEnsembleOnLoopbackNeedsNoKeyAndSaysSo() throws Exception {
+    void confReportsSettingsInZooKeepersOrder() throws Exception {
+        var config = load("clientPort=2181\n");
+        assertThat(config.conf(config.live().effective(), 2182)).hasToString("{clientPort=2182, secureClientPort=-1, "
+                + "dataDir=" + folder + ", dataLogDir=" + folder + ", tickTime=3000, maxClientCnxns=60, "
+                + "minSessionTimeout=6000, maxSessionTimeout=60000, maxCnxns=10000, snapCount=100000, "
+                + "jute.maxbuffer=1048575, serverId=1}");
+    }
+
+    @Test
+    void portOfDisabledAdminServerIsNotValidated() throws Exception {
+        assertThat(load("clientPort=1\nadmin.enableServer=false\nadmin.serverPort=0\n").ports().admin()).isNull();
+    }
+
+    @Test
+    void environmentOverridesLogSettings() throws Exception {
+        var lines = "clientPort=1\nquorate.logLevel=debug\nquorate.logFormat=json\n";
+        assertThat(values(load(lines), Settings.LOG_LEVEL, Settings.LOG_FORMAT))
+                .containsExactly(Logging.Level.DEBUG, Logging.Format.JSON);
+        var config = load(lines, Map.of("QUORATE_LOG_LEVEL", "WARN", "QUORATE_LOG_FORMAT", "text"), null);
+        assertThat(values(config, Settings.LOG_LEVEL, Settings.LOG_FORMAT))
+                .containsExactly(Logging.Level.WARN, Logging.Format.TEXT);
+        assertThatThrownBy(() -> load(lines, Map.of("QUORATE_LOG_FORMAT", "xml"), null))
+                .hasMessage("QUORATE_LOG_FORMAT=xml: expected one of text, json");
+    }
+
+    @Test
+    void invalidSecretIsNotQuoted() {
+        assertThatThrownBy(() -> load("clientPort=1\nDigestAuthenticationProvider.superDigest=hunter2\n"))
+                .hasMessage("DigestAuthenticationProvider.superDigest: expected user:hash");
+    }
+
+    @Test
+    void loopbackEnsembleNeedsNoKeyAndWarns() throws Exception {
         Files.writeString(folder.resolve("myid"), "2\n");
         var config = load(THREE);
         assertThat(config.identity().id()).isEqualTo(2);
@@ -126,14 +179,14 @@ class ConfigTest {
     }
 
     @Test
-    void theClientAddressOfAServerLineIsListenedOn() throws Exception {
+    void memberListensOnClientAddressOfItsServerLine() throws Exception {
         var config = load(THREE, Map.of("QUORATE_ID", "3"), null);
         assertThat(config.ports().client()).hasToString("/127.0.0.3:2183");
         assertThat(config.ports().advertisedHost()).isEqualTo("127.0.0.3");
     }
 
     @Test
-    void aBindAddressRulesEveryPort() throws Exception {
+    void bindAddressAppliesToEveryPort() throws Exception {
         var config = load(THREE, Map.of("QUORATE_ID", "1"), "127.0.5.5");
         assertThat(config.ports().client()).hasToString("/127.0.5.5:2181");
         assertThat(config.ports().admin()).hasToString("/127.0.5.5:8080");
@@ -141,7 +194,7 @@ class ConfigTest {
     }
 
     @Test
-    void anEnsembleOverANetworkNeedsAKey() throws Exception {
+    void networkedEnsembleNeedsPeerKey() throws Exception {
         var environment = Map.of("QUORATE_ID", "1");
         assertThatThrownBy(() -> load(REMOTE, environment, null)).isInstanceOf(ConfigException.class)
                 .hasMessageContaining("quorate.peerKeyFile").hasMessageContaining("quorate.peerAuth=none");
@@ -159,19 +212,19 @@ class ConfigTest {
     }
 
     @Test
-    void aMemberThatIsNotAmongTheFoundersTakesThemAsSeeds() throws Exception {
+    void memberWithoutServerLineUsesTheLinesAsSeeds() throws Exception {
         var config = load(THREE + "clientPort=2184\n", Map.of("QUORATE_ID", "4"), null);
         assertThat(config.identity().id()).isEqualTo(4);
         assertThat(config.peers().listen()).isNull();
         assertThat(config.servers()).extracting(ServerLine::id).containsExactly(1, 2, 3);
-        assertThat(config.warnings()).anyMatch(line -> line.contains("number 4, is not among the server lines"))
+        assertThat(config.warnings()).anyMatch(line -> line.contains("Member 4 has no server.N line"))
                 .anyMatch(line -> line.contains("DO NOT AUTHENTICATE"));
         assertThatThrownBy(() -> load(THREE, Map.of("QUORATE_ID", "4"), null))
                 .hasMessageContaining("clientPort is missing");
     }
 
     @Test
-    void theEnvironmentNamesClusterAndClaim() throws Exception {
+    void environmentSetsClusterIdAndPvcUid() throws Exception {
         var config = load("clientPort=1\n",
                 Map.of("QUORATE_ID", "4", "QUORATE_CLUSTER_ID", "c", "QUORATE_CLAIM_UID", "u",
                         "QUORATE_FOUNDED", "true"),
@@ -180,7 +233,7 @@ class ConfigTest {
     }
 
     @Test
-    void anUnknownKeyIsWarnedAbout() throws Exception {
+    void unknownAndIgnoredKeysCauseWarnings() throws Exception {
         assertThat(load("clientPort=1\nfsync.warningthresholdms=5\ninitLimit=10\n").warnings())
                 .anyMatch(line -> line.contains("fsync.warningthresholdms"))
                 .anyMatch(line -> line.startsWith("initLimit is accepted and has no effect"));
@@ -189,53 +242,53 @@ class ConfigTest {
     @ParameterizedTest
     @CsvSource(delimiterString = "=>", quoteCharacter = '`', textBlock = """
             tickTime=2000 => clientPort is missing
-            clientPort=70000 => clientPort=70000: write a number from 1 to 65535
-            clientPort=x => clientPort=x: write a number
-            clientPort=1\\ntickTime=0 => tickTime=0: write a number from 1
+            clientPort=70000 => clientPort=70000: expected 1 to 65535
+            clientPort=x => clientPort=x: expected 1 to
+            clientPort=1\\ntickTime=0 => tickTime=0: expected 1
             clientPort=1\\nminSessionTimeout=70000 => minSessionTimeout (70000 ms) is above
-            clientPort=1\\nadmin.enableServer=yes => admin.enableServer=yes: write true or false
-            clientPort=1\\n4lw.commands.whitelist=srvr,foo => "foo" is not a four-letter word
+            clientPort=1\\nadmin.enableServer=yes => admin.enableServer=yes: expected true or false
+            clientPort=1\\n4lw.commands.whitelist=srvr,foo => whitelist=srvr,foo: expected four-letter words
             clientPort=1\\ndynamicConfigFile=x => put the server.N lines
             clientPort=1\\nweight.1=2 => weighted quorums are not supported
-            clientPort=1\\nenforce.auth.enabled=true => enforce.auth.enabled: clients can't be made to prove
-            clientPort=1\\nenforce.auth.schemes=sasl => enforce.auth.schemes: clients can't be made to prove
-            clientPort=1\\nsessionRequireClientSASLAuth=true => clients can't be made to prove
-            clientPort=1\\nrequireClientAuthScheme=sasl => clients can't be made to prove
+            clientPort=1\\nenforce.auth.enabled=true => enforce.auth.enabled: client authentication cannot be enforced
+            clientPort=1\\nenforce.auth.schemes=sasl => enforce.auth.schemes: client authentication cannot be enforced
+            clientPort=1\\nsessionRequireClientSASLAuth=true => client authentication cannot be enforced
+            clientPort=1\\nrequireClientAuthScheme=sasl => client authentication cannot be enforced
             clientPort=1\\nsecureClientPort=2281 => secureClientPort: TLS is not supported
             clientPort=1\\nssl.clientAuth=need => ssl.clientAuth: TLS is not supported
             clientPort=1\\nadmin.forceHttps=true => admin.forceHttps: TLS is not supported
-            clientPort=1\\nsslQuorum=true => sslQuorum: members prove to each other
+            clientPort=1\\nsslQuorum=true => sslQuorum: members authenticate with a shared key
             clientPort=1\\nquorum.auth.enableSasl=true => set quorate.peerKeyFile
             clientPort=1\\nquorum.auth.serverRequireSasl=true => set quorate.peerKeyFile
-            clientPort=1\\nserver.1=0.0.0.0:1:2 => server.1: nobody can reach a member at 0.0.0.0: write the name
-            clientPort=1\\nserver.1=a:1:2\\nserver.2=0.0.0.0:1:2 => server.2: nobody can reach a member at 0.0.0.0
-            clientPort=1\\nquorate.peerAuth=tls => quorate.peerAuth=tls: write none
-            clientPort=1\\nclientPortAddress=no.such.invalid => can't be resolved
+            clientPort=1\\nserver.1=0.0.0.0:1:2 => server.1: peers cannot connect to 0.0.0.0: use the host name
+            clientPort=1\\nserver.1=a:1:2\\nserver.2=0.0.0.0:1:2 => server.2: peers cannot connect to 0.0.0.0
+            clientPort=1\\nquorate.peerAuth=tls => quorate.peerAuth=tls: expected none
+            clientPort=1\\nclientPortAddress=no.such.invalid => Cannot resolve the listen address
             clientPort=1\\nserver.1=a => server.1=a is not understood: write host:peerPort
             clientPort=1\\nserver.x=a:1:2 => "x" is not a member's number
             clientPort=1\\nserver.1=a:1:2:boss => neither participant nor observer
             clientPort=1\\nserver.1=a:99999:2 => port 99999 is not between
             clientPort=1\\nserver.1=a:1:2:observer => needs at least one participant
             clientPort=1\\nserver.1=a|b:1:2 => several addresses for one member
-            clientPort=1\\nserver.1=a:1:2;7 => write the same, or only one of them
+            clientPort=1\\nserver.1=a:1:2;7 => make them equal or remove one
             clientPort=1\\nserver.1=a:1:2\\nserver.2=a:1:3 => has the peer address of another member
-            clientPort=1\\nquorate.adminTokenFile=/no/such => can't read quorate.adminTokenFile
-            clientPort=1\\nquorate.peerKeyFile=/no/such => can't read quorate.peerKeyFile""")
-    void badLinesAreToldWithWhatToDo(String lines, String expected) {
+            clientPort=1\\nquorate.adminTokenFile=/no/such => Cannot read quorate.adminTokenFile
+            clientPort=1\\nquorate.peerKeyFile=/no/such => Cannot read quorate.peerKeyFile""")
+    void invalidLineIsReportedWithItsFix(String lines, String expected) {
         assertThatThrownBy(
                 () -> load(lines.replace("\\n", "\n") + "\n", Map.of("QUORATE_ID", "1"), null))
                 .isInstanceOf(ConfigException.class).hasMessageContaining(expected);
     }
 
     @Test
-    void allProblemsAreToldAtOnce() {
+    void allProblemsAreReportedTogether() {
         assertThatThrownBy(() -> load("clientPort=x\ntickTime=y\n")).message().hasLineCount(2);
         assertThatThrownBy(() -> load("clientPort=1\njute.maxbuffer=x\nmaxClientCnxns=y\n")).message()
-                .as("those that several parts read").hasLineCount(2);
+                .as("settings that several components use").hasLineCount(2);
     }
 
     @Test
-    void aDemandForSecurityThatIsSwitchedOffIsNoReasonToRefuse() throws Exception {
+    void disabledSecuritySettingsAreAccepted() throws Exception {
         assertThat(load("""
                 clientPort=1
                 enforce.auth.enabled=false
@@ -250,7 +303,7 @@ class ConfigTest {
     }
 
     @Test
-    void aWildcardInTheOwnLineIsLeftToThePeers() throws Exception {
+    void wildcardInOwnServerLineIsAccepted() throws Exception {
         var config = load("clientPort=5\nquorate.peerAuth=none\nserver.1=0.0.0.0:1:2\nserver.2=zoo2:1:2\n",
                 Map.of("QUORATE_ID", "1"), null);
         assertThat(config.peers().listen()).hasToString("0.0.0.0/0.0.0.0:1");
@@ -258,7 +311,7 @@ class ConfigTest {
     }
 
     @Test
-    void settingsThatZooKeeperTakesAsFlagsAreTakenOrToldOf() throws Exception {
+    void zooKeeperSystemPropertiesAreAppliedOrReported() throws Exception {
         var flags = new Properties();
         flags.putAll(Map.of("jute.maxbuffer", "0xfffff0", "zookeeper.DigestAuthenticationProvider.superDigest",
                 "super:x",
@@ -266,15 +319,15 @@ class ConfigTest {
                 "java.version", "25"));
         var config = load("clientPort=1\nsnapCount=600\n", flags);
         assertThat(config.clients().requests().maxPacketBytes()).isEqualTo(0xfffff0);
-        assertThat(config.superDigest()).isEqualTo("super:x");
-        assertThat(config.live().words()).containsExactly("ruok");
-        assertThat(config.live().snapCount()).as("the file counts first").isEqualTo(600);
+        assertThat(config.get(Settings.SUPER_DIGEST)).isEqualTo("super:x");
+        assertThat(config.get(Settings.WORDS)).containsExactly("ruok");
+        assertThat(config.get(Settings.SNAP_COUNT)).as("the file takes precedence").isEqualTo(600);
         assertThat(config.warnings()).containsExactlyInAnyOrder(
-                "the flag -Dzookeeper.forceSync is not known and has no effect",
-                "the flag -Dzookeeper.snapCount has no effect: the configuration file has snapCount");
+                "The flag -Dzookeeper.forceSync is not known and has no effect",
+                "The flag -Dzookeeper.snapCount has no effect: the configuration file sets snapCount");
         flags.setProperty("zookeeper.enforce.auth.enabled", "true");
         assertThatThrownBy(() -> load("clientPort=1\n", flags))
-                .hasMessageContaining("-Dzookeeper.enforce.auth.enabled: clients can't be made to prove");
+                .hasMessageContaining("-Dzookeeper.enforce.auth.enabled: client authentication cannot be enforced");
     }
 
     private Config load(String lines, Properties flags) throws Exception {
@@ -282,14 +335,14 @@ class ConfigTest {
     }
 
     @Test
-    void aMemberOfAnEnsembleNeedsItsId() throws IOException {
+    void ensembleMemberNeedsAnId() throws IOException {
         assertThatThrownBy(() -> load(THREE)).hasMessageContaining("myid").hasMessageContaining("QUORATE_ID");
         Files.writeString(folder.resolve("myid"), "one");
-        assertThatThrownBy(() -> load(THREE)).hasMessageContaining("\"one\" is not one");
+        assertThatThrownBy(() -> load(THREE)).hasMessageContaining("\"one\" is not a valid id");
     }
 
     @Test
-    void aMissingFileIsTold() {
+    void missingFileIsReported() {
         assertThatThrownBy(() -> Config.load(folder.resolve("none.cfg"), Map.of(), null))
                 .isInstanceOf(ConfigException.class).hasMessageContaining("none.cfg");
     }

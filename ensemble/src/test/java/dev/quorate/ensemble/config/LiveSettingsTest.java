@@ -3,21 +3,23 @@ package dev.quorate.ensemble.config;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-
 import dev.quorate.ensemble.TestClients;
 import dev.quorate.ensemble.TestEnsemble;
+import dev.quorate.ensemble.settings.SettingValues;
+import dev.quorate.ensemble.settings.Settings;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
+import java.util.TreeMap;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.ZooDefs;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A real member whose settings change while it runs. */
+/** Tests changes of settings at run time. */
 class LiveSettingsTest {
     private static final Duration LIMIT = Duration.ofSeconds(30);
 
@@ -25,7 +27,7 @@ class LiveSettingsTest {
     Path folder;
 
     @Test
-    void whatIsGivenIsInForceAtOnceAndNothingIsRestarted() throws Exception {
+    void changesTakeEffectWithoutDisconnectingClients() throws Exception {
         try (var ensemble = new TestEnsemble(folder, 1, "snapCount=100000", "4lw.commands.whitelist=ruok, conf");
                 var clients = new TestClients()) {
             var settings = ensemble.server(1).settings();
@@ -43,7 +45,7 @@ class LiveSettingsTest {
             await().atMost(LIMIT).until(() -> ensemble.observe(1).status().work().snapshots() > 0);
 
             assertThat(settings.replace(Map.of("maxClientCnxns", "1"))).isEmpty();
-            assertThat(word(ensemble.socketAddress(1), "ruok")).as("the client has the one connection").isEmpty();
+            assertThat(word(ensemble.socketAddress(1), "ruok")).as("the client holds the only allowed connection").isEmpty();
             assertThat(settings.replace(Map.of())).isEmpty();
             assertThat(settings.overrides()).isEmpty();
             assertThat(word(ensemble.socketAddress(1), "ruok")).isEqualTo("imok");
@@ -52,17 +54,20 @@ class LiveSettingsTest {
     }
 
     @Test
-    void whatTheFileCouldNotHoldIsRefusedAndChangesNothing() {
-        var start = LiveSettings.read(new ConfigFile(Map.of("snapCount", "500")));
+    void invalidValuesAreRejectedAndChangeNothing() {
+        var start = new Config.Live(SettingValues.DEFAULTS.with(Settings.SNAP_COUNT, 500),
+                new TreeMap<>(Map.of("snapCount", "500")));
         var settings = new LiveSettings(start, now -> {
             throw new IllegalStateException("changed");
         });
         assertThat(settings.replace(Map.of("snapCount", "99", "4lw.commands.whitelist", "all")))
-                .contains("write a number from 100").contains("\"all\" is not a four-letter word").doesNotContain("\n");
-        assertThat(settings.now()).isEqualTo(start);
+                .contains("snapCount=99: expected 100 to").contains("=all: expected four-letter words")
+                .doesNotContain("\n");
+        assertThat(settings.values()).isSameAs(start.effective());
+        assertThat(settings.overrides()).isEqualTo(start.given());
     }
 
-    /** The whole answer; empty when the connection is closed without one. */
+    /** Sends a four-letter word and returns the response, which is empty if the connection is refused. */
     private static String word(InetSocketAddress address, String word) throws IOException {
         try (var socket = new Socket()) {
             socket.connect(address, (int) LIMIT.toMillis());

@@ -6,8 +6,10 @@ import dev.quorate.ensemble.member.client.RecordedConnection;
 import dev.quorate.ensemble.member.port.MemberSettings;
 import dev.quorate.ensemble.member.port.RandomSource;
 import dev.quorate.ensemble.member.port.Transport;
-import dev.quorate.ensemble.storage.io.LogExecutor;
+import dev.quorate.ensemble.settings.SettingValues;
+import dev.quorate.ensemble.settings.Settings;
 import dev.quorate.ensemble.storage.FileStorage;
+import dev.quorate.ensemble.storage.io.LogExecutor;
 import dev.quorate.ensemble.storage.io.NioDisk;
 import dev.quorate.ensemble.storage.io.StorageSettings;
 import dev.quorate.ensemble.tree.DataTree;
@@ -16,7 +18,6 @@ import dev.quorate.ensemble.tree.model.Bytes;
 import dev.quorate.ensemble.tree.model.Caller;
 import dev.quorate.ensemble.tree.model.Command;
 import dev.quorate.ensemble.tree.model.Origin;
-import dev.quorate.ensemble.tree.model.ReadLimits;
 import dev.quorate.ensemble.tree.model.Txn;
 import dev.quorate.ensemble.wire.MalformedPacketException;
 import dev.quorate.ensemble.wire.SnapshotCodec;
@@ -64,9 +65,14 @@ class MemberTest {
         String dir = folder.toString();
         storage = FileStorage.open(new NioDisk(), log, loop::add,
                 new StorageSettings(dir, dir, ID, "", "", false, StorageSettings.Limits.DEFAULT, () -> INCARNATION));
-        MemberSettings settings = new MemberSettings(ID, seeds(), "127.0.0.1:2181", "", 4000, 40_000, 100, 1000,
-                5000, () -> 100_000, 60_000, 10_000, 1 << 30, new ReadLimits(1 << 20, 1 << 20), false, port -> {},
-                "", FeatureLevels.SUPPORTED);
+        SettingValues values = SettingValues.DEFAULTS
+                .with(Settings.MIN_SESSION_TIMEOUT_MS, 4000)
+                .with(Settings.MAX_SESSION_TIMEOUT_MS, 40_000)
+                .with(Settings.UNAPPLIED_LIMIT, 10_000)
+                .with(Settings.REPLY_BYTES, 1 << 20)
+                .with(Settings.WATCH_BYTES, 1L << 20);
+        MemberSettings settings = MemberSettings.builder(ID, "127.0.0.1:2181", () -> values).servers(seeds())
+                .maxUnappliedBytes(1 << 30).build();
         PeerSettings peers = PeerSettings.defaults(ID, INCARNATION).withConfigurations(TxnCodec::configuration);
         member = new Member(settings, peers, storage, transport, clock, new Zeros(), (what, cause) -> {
             throw new IllegalStateException(what, cause);

@@ -6,11 +6,12 @@ import dev.quorate.ensemble.member.port.ClientListener;
 import dev.quorate.ensemble.member.port.MemberSettings;
 import dev.quorate.ensemble.member.port.RandomSource;
 import dev.quorate.ensemble.member.port.Storage;
+import dev.quorate.ensemble.settings.SettingValues;
+import dev.quorate.ensemble.settings.Settings;
 import dev.quorate.ensemble.storage.FileStorage;
 import dev.quorate.ensemble.storage.io.StorageSettings;
 import dev.quorate.ensemble.tree.model.Command;
 import dev.quorate.ensemble.tree.model.Outcome;
-import dev.quorate.ensemble.tree.model.ReadLimits;
 import dev.quorate.ensemble.tree.model.UnknownFeatureLevelException;
 import dev.quorate.ensemble.wire.TxnCodec;
 import dev.quorate.ensemble.zab.Configuration;
@@ -97,10 +98,20 @@ public final class SimProcess implements NetworkHost {
 
     private MemberSettings memberSettings() {
         EnsembleSettings settings = context.settings();
-        return new MemberSettings(id(), owner.serverLines(), EnsembleSettings.clientAddress(id()), settings.clusterId(),
-                1_000, 60_000, 200, settings.peerTimeoutMs(), 10_000, settings::snapCount, 60_000, 10_000,
-                1 << 30, new ReadLimits(1 << 20, 1 << 20), true, port -> {}, SUPER_DIGEST,
-                SimBuilds.levels(owner.build()));
+        SettingValues values = SettingValues.DEFAULTS
+                .with(Settings.MIN_SESSION_TIMEOUT_MS, 1_000)
+                .with(Settings.MAX_SESSION_TIMEOUT_MS, 60_000)
+                .with(Settings.PEER_TIMEOUT_MS, settings.peerTimeoutMs())
+                .with(Settings.NO_QUORUM_LIMIT_MS, 10_000)
+                .with(Settings.SNAP_COUNT, settings.snapCount())
+                .with(Settings.UNAPPLIED_LIMIT, 10_000)
+                .with(Settings.REPLY_BYTES, 1 << 20)
+                .with(Settings.WATCH_BYTES, 1L << 20)
+                .with(Settings.RECONFIG_ENABLED, true)
+                .with(Settings.SUPER_DIGEST, SUPER_DIGEST);
+        return MemberSettings.builder(id(), EnsembleSettings.clientAddress(id()), () -> values)
+                .servers(owner.serverLines()).clusterId(settings.clusterId()).heartbeatMs(200)
+                .maxUnappliedBytes(1 << 30).levels(SimBuilds.levels(owner.build())).build();
     }
 
     private PeerSettings peerSettings(long incarnation) {

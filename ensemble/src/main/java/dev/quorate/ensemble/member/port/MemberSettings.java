@@ -1,80 +1,230 @@
 package dev.quorate.ensemble.member.port;
 
-import dev.quorate.ensemble.member.PeerAddressBook;
+import dev.quorate.ensemble.settings.Setting;
+import dev.quorate.ensemble.settings.SettingValues;
+import dev.quorate.ensemble.settings.Settings;
 import dev.quorate.ensemble.tree.FeatureLevels;
+import dev.quorate.ensemble.tree.model.InvalidServerLineException;
 import dev.quorate.ensemble.tree.model.ReadLimits;
 import dev.quorate.ensemble.zab.ConfigMember;
 import java.util.List;
 import java.util.function.IntConsumer;
 import java.util.function.IntSupplier;
+import java.util.function.Supplier;
 
-/**
- * What a member needs to know of its configuration.
- *
- * @param id this member's id
- * @param servers the lines {@code server.N=...} that this member was told, in the order of ids: who founds the
- *     ensemble, or where to find it; once there is one, its own configuration counts instead
- * @param clientAddress {@code host:port} at which clients reach this member
- * @param clusterId the id that the ensemble was given; empty when it is derived from the founding set
- * @param minSessionTimeoutMs lower bound of negotiated session timeouts
- * @param maxSessionTimeoutMs upper bound of negotiated session timeouts
- * @param heartbeatMs how often members report their sessions to the leader
- * @param peerTimeoutMs silence after which a peer counts as lost
- * @param noQuorumLimitMs how long clients are kept while this member is in no quorum
- * @param snapCount entries between two snapshots, asked each time
- * @param containerCheckMs how often the leader looks for empty containers
- * @param maxUnapplied writes of this member that may wait for the quorum; above it no session begins here
- * @param maxUnappliedBytes what these may take; above it no session begins here, and who writes is let go
- * @param reads what one client may read at once
- * @param reconfigEnabled whether clients may ask for a change of the members
- * @param clientPort told, on the loop, on which port clients find this member by the configuration in force
- * @param superDigest {@code user:hash} that makes a digest user the superuser; empty for none
- * @param levels the levels of rules and formats that its build knows
- */
-public record MemberSettings(
-        int id,
-        List<ServerLine> servers,
-        String clientAddress,
-        String clusterId,
-        int minSessionTimeoutMs,
-        int maxSessionTimeoutMs,
-        int heartbeatMs,
-        int peerTimeoutMs,
-        int noQuorumLimitMs,
-        IntSupplier snapCount,
-        int containerCheckMs,
-        int maxUnapplied,
-        long maxUnappliedBytes,
-        ReadLimits reads,
-        boolean reconfigEnabled,
-        IntConsumer clientPort,
-        String superDigest,
-        FeatureLevels levels) {
+/** The identity of a member and the settings that it runs with. Use {@link #get} to read any of the {@link Settings}. */
+public final class MemberSettings {
+    private static final int HEARTBEATS_PER_PEER_TIMEOUT = 10;
+    /** Connected clients can have twice the outstanding limit in flight. Any more is from closed connections. */
+    private static final int UNAPPLIED_PER_OUTSTANDING = 3;
+
+    private final int id;
+    private final String clientAddress;
+    private final Supplier<SettingValues> values;
+    private final List<ServerLine> servers;
+    private final String clusterId;
+    private final int heartbeatMs;
+    private final long maxUnappliedBytes;
+    private final IntConsumer clientPortListener;
+    private final FeatureLevels levels;
+
+    private MemberSettings(Builder builder) {
+        id = builder.id;
+        clientAddress = builder.clientAddress;
+        values = builder.values;
+        servers = builder.servers;
+        clusterId = builder.clusterId;
+        heartbeatMs = builder.heartbeatMs;
+        maxUnappliedBytes = builder.maxUnappliedBytes;
+        clientPortListener = builder.clientPortListener;
+        levels = builder.levels;
+    }
+
+    /**
+     * @param clientAddress the {@code host:port} at which clients reach this member
+     * @param values returns the current values, with the session timeout bounds resolved; called for every lookup
+     */
+    public static Builder builder(int id, String clientAddress, Supplier<SettingValues> values) {
+        return new Builder(id, clientAddress, values);
+    }
 
     /**
      * One member as {@code /zookeeper/config} shows it.
      *
-     * @param voter whether its role is to vote
-     * @param text {@code host:peerPort:electionPort:role}, without the client address; empty for a single member
-     * @param clientAddress {@code host:port} for clients; empty when only that member knows it
+     * @param text {@code host:peerPort:electionPort:role}, without the client address; empty for a standalone member
+     * @param clientAddress {@code host:port} for clients; empty if only that member knows it
      */
     public record ServerLine(int id, boolean voter, String text, String clientAddress) {
-        ConfigMember member() {
+        private ConfigMember member() {
             return new ConfigMember(id, 0, voter, clientAddress.isEmpty() ? text : text + ';' + clientAddress);
+        }
+
+        private Transport.PeerAddress peerAddress() {
+            try {
+                var line = dev.quorate.ensemble.tree.model.ServerLine.parse("server." + id, text);
+                return new Transport.PeerAddress(id, line.host(), line.peerPort());
+            } catch (InvalidServerLineException invalid) {
+                throw new IllegalArgumentException("Invalid server line for member " + id + ": " + text, invalid);
+            }
         }
     }
 
-    /** What the lines say, as a configuration would. */
+    /** Returns the current value of a setting. */
+    public <T> T get(Setting<T> setting) {
+        return values.get().get(setting);
+    }
+
+    public int id() {
+        return id;
+    }
+
+    public String clientAddress() {
+        return clientAddress;
+    }
+
+    /**
+     * Returns the {@code server.N} lines in the order of their ids. They name the initial members, or where to find
+     * the ensemble. Once a configuration is committed, it takes precedence.
+     */
+    public List<ServerLine> servers() {
+        return servers;
+    }
+
+    /** Returns the server lines as members of a configuration. */
     public List<ConfigMember> founders() {
         return servers.stream().map(ServerLine::member).toList();
     }
 
-    /** Where the members that the config file names can be reached. */
+    /** Returns the peer addresses in the server lines. */
     public List<Transport.PeerAddress> seeds() {
-        return PeerAddressBook.addresses(founders());
+        return servers.stream().filter(line -> !line.text().isEmpty()).map(ServerLine::peerAddress).toList();
     }
 
-    public int negotiate(int askedMs) {
-        return Math.clamp(askedMs, minSessionTimeoutMs, maxSessionTimeoutMs);
+    /** Returns the configured id of the ensemble, or an empty string if it is derived from the initial members. */
+    public String clusterId() {
+        return clusterId;
+    }
+
+    /** Returns the interval at which members report their sessions to the leader. */
+    public int heartbeatMs() {
+        return heartbeatMs;
+    }
+
+    /**
+     * Returns the limit on the size of this member's writes that wait for the quorum. Above it, new sessions are
+     * refused and clients that write are disconnected.
+     */
+    public long maxUnappliedBytes() {
+        return maxUnappliedBytes;
+    }
+
+    /** Returns the listener that receives, on the loop, this member's client port in the current configuration. */
+    public IntConsumer clientPort() {
+        return clientPortListener;
+    }
+
+    /** Returns the feature levels that this build supports. */
+    public FeatureLevels levels() {
+        return levels;
+    }
+
+    public ReadLimits reads() {
+        return new ReadLimits(get(Settings.REPLY_BYTES), get(Settings.WATCH_BYTES));
+    }
+
+    /** Returns the session timeout that a client is granted when it requests {@code requestedMs}. */
+    public int negotiate(int requestedMs) {
+        return Math.clamp(requestedMs, get(Settings.MIN_SESSION_TIMEOUT_MS), get(Settings.MAX_SESSION_TIMEOUT_MS));
+    }
+
+    public int minSessionTimeoutMs() {
+        return get(Settings.MIN_SESSION_TIMEOUT_MS);
+    }
+
+    public int maxSessionTimeoutMs() {
+        return get(Settings.MAX_SESSION_TIMEOUT_MS);
+    }
+
+    public int peerTimeoutMs() {
+        return get(Settings.PEER_TIMEOUT_MS);
+    }
+
+    public int noQuorumLimitMs() {
+        return get(Settings.NO_QUORUM_LIMIT_MS);
+    }
+
+    public IntSupplier snapCount() {
+        return () -> get(Settings.SNAP_COUNT);
+    }
+
+    public int containerCheckMs() {
+        return get(Settings.CONTAINER_CHECK_MS);
+    }
+
+    public int maxUnapplied() {
+        return get(Settings.UNAPPLIED_LIMIT);
+    }
+
+    public boolean reconfigEnabled() {
+        return get(Settings.RECONFIG_ENABLED);
+    }
+
+    public String superDigest() {
+        return get(Settings.SUPER_DIGEST);
+    }
+
+    /** Collects the parts that are not keys of zoo.cfg. Each has a default. */
+    public static final class Builder {
+        private final int id;
+        private final String clientAddress;
+        private final Supplier<SettingValues> values;
+        private List<ServerLine> servers = List.of();
+        private String clusterId = "";
+        private int heartbeatMs;
+        private long maxUnappliedBytes;
+        private IntConsumer clientPortListener = port -> {};
+        private FeatureLevels levels = FeatureLevels.SUPPORTED;
+
+        private Builder(int id, String clientAddress, Supplier<SettingValues> values) {
+            this.id = id;
+            this.clientAddress = clientAddress;
+            this.values = values;
+            heartbeatMs = Math.max(1, values.get().get(Settings.PEER_TIMEOUT_MS) / HEARTBEATS_PER_PEER_TIMEOUT);
+            maxUnappliedBytes = UNAPPLIED_PER_OUTSTANDING * values.get().get(Settings.OUTSTANDING_BYTES);
+        }
+
+        public Builder servers(List<ServerLine> servers) {
+            this.servers = servers;
+            return this;
+        }
+
+        public Builder clusterId(String clusterId) {
+            this.clusterId = clusterId;
+            return this;
+        }
+
+        public Builder heartbeatMs(int heartbeatMs) {
+            this.heartbeatMs = heartbeatMs;
+            return this;
+        }
+
+        public Builder maxUnappliedBytes(long maxUnappliedBytes) {
+            this.maxUnappliedBytes = maxUnappliedBytes;
+            return this;
+        }
+
+        public Builder clientPortListener(IntConsumer clientPortListener) {
+            this.clientPortListener = clientPortListener;
+            return this;
+        }
+
+        public Builder levels(FeatureLevels levels) {
+            this.levels = levels;
+            return this;
+        }
+
+        public MemberSettings build() {
+            return new MemberSettings(this);
+        }
     }
 }

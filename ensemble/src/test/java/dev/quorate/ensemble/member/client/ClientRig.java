@@ -6,6 +6,8 @@ import dev.quorate.ensemble.member.port.ClientListener.ClientRequest;
 import dev.quorate.ensemble.member.port.MemberSettings;
 import dev.quorate.ensemble.member.replica.Forwarder;
 import dev.quorate.ensemble.member.replica.Replica;
+import dev.quorate.ensemble.settings.SettingValues;
+import dev.quorate.ensemble.settings.Settings;
 import dev.quorate.ensemble.tree.FeatureLevels;
 import dev.quorate.ensemble.tree.model.Acl;
 import dev.quorate.ensemble.tree.model.Bytes;
@@ -43,9 +45,15 @@ abstract class ClientRig {
     long lastZxid = Zxid.of(1, 0);
 
     static MemberSettings settings(boolean reconfigEnabled) {
-        return new MemberSettings(1, List.of(), "127.0.0.1:2181", "", 4000,
-                40_000, 100, 1000, 10_000, () -> 100_000, 60_000, 10_000, MAX_BYTES, LIMITS, reconfigEnabled,
-                port -> {}, "", FeatureLevels.SUPPORTED);
+        SettingValues values = SettingValues.DEFAULTS
+                .with(Settings.MIN_SESSION_TIMEOUT_MS, 4000)
+                .with(Settings.MAX_SESSION_TIMEOUT_MS, 40_000)
+                .with(Settings.UNAPPLIED_LIMIT, 10_000)
+                .with(Settings.NO_QUORUM_LIMIT_MS, 10_000)
+                .with(Settings.REPLY_BYTES, LIMITS.maxReplyBytes())
+                .with(Settings.WATCH_BYTES, LIMITS.maxWatchBytes())
+                .with(Settings.RECONFIG_ENABLED, reconfigEnabled);
+        return MemberSettings.builder(1, "127.0.0.1:2181", () -> values).maxUnappliedBytes(MAX_BYTES).build();
     }
 
     void fired(WatchEvent event) {

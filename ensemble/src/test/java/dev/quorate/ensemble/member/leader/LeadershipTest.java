@@ -4,13 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.ensemble.member.port.MemberSettings;
 import dev.quorate.ensemble.member.replica.Replica;
+import dev.quorate.ensemble.settings.SettingValues;
+import dev.quorate.ensemble.settings.Settings;
 import dev.quorate.ensemble.tree.FeatureLevels;
 import dev.quorate.ensemble.tree.model.Bytes;
 import dev.quorate.ensemble.tree.model.Caller;
 import dev.quorate.ensemble.tree.model.Command;
 import dev.quorate.ensemble.tree.model.Origin;
 import dev.quorate.ensemble.tree.model.Outcome;
-import dev.quorate.ensemble.tree.model.ReadLimits;
 import dev.quorate.ensemble.tree.model.Txn;
 import dev.quorate.ensemble.wire.MalformedPacketException;
 import dev.quorate.ensemble.wire.TxnCodec;
@@ -34,9 +35,17 @@ class LeadershipTest {
     private Outcome last = new Outcome.Skipped();
 
     private static MemberSettings settings() {
-        return new MemberSettings(1, List.of(), "127.0.0.1:2181", "", 4000,
-                40_000, 100, 10_000, 10_000, () -> 100_000, 600_000, 10_000, 1 << 30, new ReadLimits(1 << 20, 1 << 20),
-                false, port -> {}, "", FeatureLevels.SUPPORTED);
+        SettingValues values = SettingValues.DEFAULTS
+                .with(Settings.MIN_SESSION_TIMEOUT_MS, 4000)
+                .with(Settings.MAX_SESSION_TIMEOUT_MS, 40_000)
+                .with(Settings.UNAPPLIED_LIMIT, 10_000)
+                .with(Settings.REPLY_BYTES, 1 << 20)
+                .with(Settings.WATCH_BYTES, 1L << 20)
+                .with(Settings.PEER_TIMEOUT_MS, 10_000)
+                .with(Settings.NO_QUORUM_LIMIT_MS, 10_000)
+                .with(Settings.CONTAINER_CHECK_MS, 600_000);
+        return MemberSettings.builder(1, "127.0.0.1:2181", () -> values).heartbeatMs(100).maxUnappliedBytes(1 << 30)
+                .build();
     }
 
     private void commit(Payload payload) {

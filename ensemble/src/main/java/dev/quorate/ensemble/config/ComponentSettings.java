@@ -1,0 +1,43 @@
+package dev.quorate.ensemble.config;
+
+import dev.quorate.ensemble.member.port.MemberSettings;
+import dev.quorate.ensemble.member.port.MemberSettings.ServerLine;
+import dev.quorate.ensemble.member.port.RandomSource;
+import dev.quorate.ensemble.settings.Settings;
+import dev.quorate.ensemble.storage.io.StorageSettings;
+import dev.quorate.ensemble.wire.TxnCodec;
+import dev.quorate.ensemble.zab.PeerSettings;
+import java.util.List;
+import java.util.function.IntConsumer;
+
+/** Derives the settings of the storage, the protocol and the member from a {@link Config}. */
+public final class ComponentSettings {
+    private ComponentSettings() {}
+
+    public static StorageSettings storage(Config config, RandomSource random) {
+        var identity = config.identity();
+        var defaults = StorageSettings.Limits.DEFAULT;
+        var limits = new StorageSettings.Limits(defaults.segmentBytes(), defaults.allocateBytes(),
+                defaults.sectorBytes(), defaults.batchBytes(), config.get(Settings.SNAP_RETAIN_COUNT),
+                defaults.logKeptBytes(), config.get(Settings.DISK_RESERVE_BYTES));
+        return new StorageSettings(config.get(Settings.DATA_DIR).toString(),
+                config.get(Settings.DATA_LOG_DIR).toString(), identity.id(), identity.clusterId(), identity.pvcUid(),
+                identity.ensembleExists(), limits, random::nextLong);
+    }
+
+    public static PeerSettings protocol(Config config, long incarnation) {
+        return PeerSettings.defaults(config.identity().id(), incarnation)
+                .withPeerTimeoutMs(config.get(Settings.PEER_TIMEOUT_MS)).withConfigurations(TxnCodec::configuration);
+    }
+
+    public static MemberSettings member(Config config, LiveSettings live, IntConsumer clientPortListener) {
+        int id = config.identity().id();
+        List<ServerLine> lines = config.servers().stream()
+                .map(server -> new ServerLine(server.id(), !server.observer(), server.peerText(),
+                        server.clientAddress()))
+                .toList();
+        return MemberSettings.builder(id, config.clientAddress(), live::values)
+                .servers(lines.isEmpty() ? List.of(new ServerLine(id, true, "", "")) : lines)
+                .clusterId(config.identity().clusterId()).clientPortListener(clientPortListener).build();
+    }
+}

@@ -1,0 +1,61 @@
+package dev.quorate.ensemble.settings;
+
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.Locale;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The values that a setting accepts, and how they are parsed.
+ *
+ * @param accepted describes the accepted values, for error messages and the manual
+ * @param parser returns null for text that is not accepted
+ */
+record SettingType<T>(String accepted, Function<String, @Nullable T> parser) {
+    static final SettingType<Path> PATH = new SettingType<>("a path", Path::of);
+    static final SettingType<String> HOST = new SettingType<>("a host name or address", text -> text);
+    static final SettingType<Integer> PORT = integer(1, 65_535, "port");
+    static final SettingType<Boolean> BOOLEAN = new SettingType<>("true or false",
+            text -> text.equals("true") || text.equals("false") ? Boolean.valueOf(text) : null);
+    static final SettingType<Set<String>> FOUR_LETTER_WORDS = new SettingType<>(
+            "four-letter words separated by commas, or *", SettingType::parseWords);
+
+    static SettingType<Long> number(long min, long max, String unit) {
+        return new SettingType<>(min + " to " + max + " (" + unit + ")", text -> parseNumber(text, min, max));
+    }
+
+    static SettingType<Integer> integer(int min, int max, String unit) {
+        return new SettingType<>(number(min, max, unit).accepted(), text -> {
+            Long number = parseNumber(text, min, max);
+            return number == null ? null : number.intValue();
+        });
+    }
+
+    /** Accepts the names of the constants in any case. */
+    static <E extends Enum<E>> SettingType<E> oneOf(Class<E> type) {
+        E[] constants = type.getEnumConstants();
+        String names = Arrays.stream(constants).map(constant -> constant.name().toLowerCase(Locale.ROOT))
+                .collect(Collectors.joining(", "));
+        return new SettingType<>("one of " + names, text -> Arrays.stream(constants)
+                .filter(constant -> constant.name().equalsIgnoreCase(text)).findFirst().orElse(null));
+    }
+
+    private static @Nullable Long parseNumber(String text, long min, long max) {
+        try {
+            // ZooKeeper's documentation writes jute.maxbuffer as 0xfffff.
+            long number = text.startsWith("0x") ? Long.decode(text) : Long.parseLong(text);
+            return number >= min && number <= max ? number : null;
+        } catch (NumberFormatException notANumber) {
+            return null;
+        }
+    }
+
+    private static @Nullable Set<String> parseWords(String text) {
+        Set<String> words = Arrays.stream(text.split(",")).map(String::strip).filter(word -> !word.isEmpty())
+                .collect(Collectors.toUnmodifiableSet());
+        return words.stream().allMatch(word -> word.matches("\\*|[a-z]{4}")) ? words : null;
+    }
+}
