@@ -1,17 +1,36 @@
 package dev.quorate.ensemble.storage;
 
-import dev.quorate.ensemble.storage.log.Segment;
-import dev.quorate.ensemble.storage.io.StorageSettings;
 import dev.quorate.ensemble.storage.io.Disk;
+import dev.quorate.ensemble.storage.io.StorageSettings;
+import dev.quorate.ensemble.storage.log.Segment;
 import java.io.IOException;
 import java.util.List;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 
-/** Where things are: each history has a directory for its log and one for its snapshots, which may be the same. */
+/**
+ * Maps histories to directories. Each history has a directory for its snapshots and one for its log. They are the same
+ * directory if {@code dataLogDir} equals {@code dataDir}.
+ *
+ * <pre>
+ * dataDir/
+ *   lock                      locked while a process uses the directory
+ *   epoch.0, epoch.1          the epoch file, which names the current history N
+ *   lives                     the disk watermarks of the other members
+ *   history-N/                N is decimal
+ *     snapshot-ZXID           16 hex digits
+ *     snapshot.tmp            a snapshot that is being written
+ *     log-is-in-dataLogDir    present only with a separate dataLogDir
+ *     epoch.0, epoch.1        present only in a quarantined history
+ * dataLogDir/
+ *   lock
+ *   history-N/
+ *     log-NUMBER              a log segment; 16 hex digits
+ * </pre>
+ */
 record DataDirLayout(Disk disk, String dataDir, String dataLogDir) {
     private static final String PREFIX = "history-";
-    /** An empty file beside the snapshots of a history whose log is below another root. */
+    /** An empty marker file in the snapshot directory of a history whose log is in a separate {@code dataLogDir}. */
     static final String SEPARATE_LOG_MARKER = "log-is-in-dataLogDir";
     private static final Pattern NAME = Pattern.compile(PREFIX + "[0-9]{1,18}");
 
@@ -27,12 +46,12 @@ record DataDirLayout(Disk disk, String dataDir, String dataLogDir) {
         return dataDir + "/" + PREFIX + history;
     }
 
-    /** The different ones of the two roots. */
+    /** Returns the distinct root directories. */
     List<String> roots() {
         return isSingleRoot() ? List.of(dataDir) : List.of(dataDir, dataLogDir);
     }
 
-    /** Numbers of all histories that have a directory. */
+    /** Returns the numbers of all histories that have a directory. */
     TreeSet<Long> histories() throws IOException {
         TreeSet<Long> numbers = new TreeSet<>();
         for (String root : roots()) {
@@ -45,14 +64,14 @@ record DataDirLayout(Disk disk, String dataDir, String dataLogDir) {
         return numbers;
     }
 
-    /** Whether the log is where it was written: on a disk of its own, or beside the other data. */
+    /** Returns true if the log is where the current settings expect it: in {@code dataLogDir} or in {@code dataDir}. */
     boolean isLogInPlace(long history) throws IOException {
         return isSingleRoot()
                 ? !disk.list(snapshotDir(history)).contains(SEPARATE_LOG_MARKER)
                 : disk.list(dataLogDir).contains(PREFIX + history);
     }
 
-    /** Whether the log went on beside the other data after this one was left where it is. */
+    /** Returns true if {@code dataLogDir} holds a stale log, and the newest segment is in {@code dataDir}. */
     boolean hasStaleLog(long history, long newestSegment) throws IOException {
         String newest = Segment.name(newestSegment);
         return !disk.list(logDir(history)).contains(newest) && disk.list(snapshotDir(history)).contains(newest);
@@ -62,7 +81,7 @@ record DataDirLayout(Disk disk, String dataDir, String dataLogDir) {
         return dataDir.equals(dataLogDir);
     }
 
-    /** Makes the directories, or sees to it that those which are there will stay there. */
+    /** Creates the directories of a history. Existing directories are made durable. */
     void create(long history) throws IOException {
         disk.createDirs(logDir(history));
         disk.createDirs(snapshotDir(history));
@@ -76,7 +95,7 @@ record DataDirLayout(Disk disk, String dataDir, String dataLogDir) {
         }
     }
 
-    /** Deletes all histories but one. */
+    /** Deletes all histories except the given one. */
     void deleteOthers(long history) throws IOException {
         for (Long number : histories()) {
             if (number != history) {

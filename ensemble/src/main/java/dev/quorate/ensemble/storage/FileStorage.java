@@ -1,13 +1,13 @@
 package dev.quorate.ensemble.storage;
 
-import dev.quorate.ensemble.storage.log.TxnLog;
-import dev.quorate.ensemble.storage.io.ReadWindow;
-import dev.quorate.ensemble.storage.io.StorageSettings;
-import dev.quorate.ensemble.storage.io.FreeSpace;
-import dev.quorate.ensemble.storage.io.LogExecutor;
-import dev.quorate.ensemble.storage.io.Disk;
 import dev.quorate.ensemble.member.port.QuarantinedData;
 import dev.quorate.ensemble.member.port.Storage;
+import dev.quorate.ensemble.storage.io.Disk;
+import dev.quorate.ensemble.storage.io.FreeSpace;
+import dev.quorate.ensemble.storage.io.LogExecutor;
+import dev.quorate.ensemble.storage.io.ReadWindow;
+import dev.quorate.ensemble.storage.io.StorageSettings;
+import dev.quorate.ensemble.storage.log.TxnLog;
 import dev.quorate.ensemble.zab.Entry;
 import dev.quorate.ensemble.zab.Hole;
 import dev.quorate.ensemble.zab.InitialMember;
@@ -19,9 +19,12 @@ import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** The disk of a member: hands what the loop asks to the log's thread, and the answers back to the loop. */
+/**
+ * Implements the member's {@link Storage} port on files. It queues each request from the event loop for the log thread
+ * and posts the result back to the loop.
+ */
 public final class FileStorage implements Storage {
-    /** Under load the end of the log is marked once in so many ticks, about a second. */
+    /** Under load, the end of the log is recorded in the epoch file at this interval, about once a second. */
     private static final int TICKS_PER_MARK = 100;
 
     private final LogExecutor executor;
@@ -34,7 +37,7 @@ public final class FileStorage implements Storage {
     private boolean appendedSinceTick;
     private boolean markRequested = true;
     private int ticks;
-    /** Set by the loop, and taken back by the log's thread. */
+    /** Set by the loop and cleared by the log thread. */
     private volatile boolean markIsDue;
     private @Nullable QuarantinedData setAside;
 
@@ -51,12 +54,12 @@ public final class FileStorage implements Storage {
     }
 
     /**
-     * Opens a member's data: takes the lock, recovers, raises the boot number. Runs in the calling thread; everything
-     * later runs on {@code exec}.
+     * Locks and recovers the data directory and increments the boot number. This runs on the calling thread; all later
+     * disk work runs on {@code executor}.
      *
-     * @param loop posts a task to the loop: all calls of the listener are made that way
-     * @throws UnusableDataDirException when the data is not this member's to use
-     * @throws IOException when the disk fails
+     * @param loop posts a task to the event loop; every listener call goes through it
+     * @throws UnusableDataDirException if this member must not use the directory
+     * @throws IOException if the disk fails
      */
     public static FileStorage open(Disk disk, LogExecutor executor, Consumer<Runnable> loop, StorageSettings settings)
             throws IOException {
@@ -66,27 +69,30 @@ public final class FileStorage implements Storage {
     }
 
     /**
-     * Sets the data aside: the member has another incarnation and an empty history when it is opened next. Until then
-     * nobody may have it open. What is interrupted has happened altogether or not at all.
+     * Atomically quarantines the data. When it is opened next, the member has a new incarnation and an empty history.
+     * The data directory must not be open.
      *
-     * @param why as the beginning of a sentence
-     * @throws IOException when the disk fails, or somebody uses the data
+     * @param reason the sentence to store in the epoch file, see {@code DataLoss}
+     * @throws UnusableDataDirException if the directory is in use
+     * @throws IOException if the disk fails
      */
-    public static void quarantineOutdated(Disk disk, StorageSettings settings, String why) throws IOException {
-        RecoveredDataDir.open(disk, settings, new ReadWindow(), why).close();
+    public static void quarantineOutdated(Disk disk, StorageSettings settings, String reason) throws IOException {
+        RecoveredDataDir.open(disk, settings, new ReadWindow(), reason).close();
     }
 
     /**
-     * Puts the data that was set aside back in its place, where the member has no other by now: it has that, and no vote,
-     * when it is opened next. Until then nobody may have it open. What is interrupted can be done again.
+     * Restores the quarantined data, unless the member has received another history since. When it is opened next, the
+     * member has the restored history but no vote. The data directory must not be open. An interrupted call can be
+     * repeated.
      *
-     * @throws IOException when the disk fails, or somebody uses the data
+     * @throws UnusableDataDirException if the directory is in use
+     * @throws IOException if the disk fails
      */
     public static void restoreQuarantined(Disk disk, StorageSettings settings) throws IOException {
         RecoveredDataDir.restoreQuarantined(disk, settings);
     }
 
-    /** Names the listener; before any other call but {@link #identity}. */
+    /** Must be called before any other method except {@link #identity}. */
     public void setListener(Listener newListener) {
         listener = newListener;
     }
@@ -109,7 +115,7 @@ public final class FileStorage implements Storage {
         });
     }
 
-    /** Reads the next piece only when the loop took the last one, so a long log never piles up in memory. */
+    /** Reads the next piece only after the loop has consumed the previous one, which bounds memory use. */
     private void loadNextPiece() throws IOException {
         switch (reader.nextPiece()) {
             case HistoryReader.Piece.OfSnapshot piece -> notifyListener(to -> {
@@ -162,7 +168,7 @@ public final class FileStorage implements Storage {
 
     @Override
     public void checkFreeSpace() {
-        submit("ask how much room is left", this::refreshFreeSpace);
+        submit("check the free space", this::refreshFreeSpace);
     }
 
     private void refreshFreeSpace() throws IOException {
@@ -186,12 +192,15 @@ public final class FileStorage implements Storage {
         return work.queuedBytes();
     }
 
-    /** Each batch proves the one before; only the last ones may be lost together with all that proves them. */
+    /**
+     * Schedules a mark: the end of the log is recorded in the epoch file. Each batch proves that the previous one was
+     * durable, but without a mark the loss of the last batches would go unnoticed.
+     */
     @Override
     public void tick() {
         if (!appendedSinceTick && !markRequested && work.hasNoPendingAppends()) {
             markRequested = true;
-            submit("mark what is durable", this::mark);
+            submit("record the end of the log", this::mark);
         }
         if (++ticks % TICKS_PER_MARK == 0) {
             markIsDue = true;
@@ -207,7 +216,7 @@ public final class FileStorage implements Storage {
         });
         if (setAside != null && currentEpoch != identity().recovered().currentEpoch()) {
             setAside = null;
-            submit("forget what was set aside", () -> store().forgetQuarantine());
+            submit("clear the quarantine", () -> store().forgetQuarantine());
         }
     }
 
@@ -221,7 +230,7 @@ public final class FileStorage implements Storage {
 
     @Override
     public void fence(long generation) {
-        submit("drop what is staged", () -> {
+        submit("drop staged data", () -> {
             store().dropStaged();
             long durable = store().log().end().zxid();
             notifyListener(to -> to.onFenced(generation, durable));
@@ -230,12 +239,12 @@ public final class FileStorage implements Storage {
 
     @Override
     public void beginLogResync(long generation, long afterZxid) {
-        submit("refill the log", () -> store().beginResync(afterZxid));
+        submit("resynchronize the log", () -> store().beginResync(afterZxid));
     }
 
     @Override
     public void fillHole(long generation, List<Entry> entries) {
-        submit("refill the log", () -> {
+        submit("repair the log", () -> {
             List<Hole> holes = store().fill(entries);
             Recovered whole = holes.isEmpty() ? store().recovered() : null;
             notifyListener(to -> to.onHoleFilled(generation, holes, whole));
@@ -252,7 +261,7 @@ public final class FileStorage implements Storage {
 
     @Override
     public void saveInitialMembers(String clusterId, List<InitialMember> founding) {
-        submit("save the founding set", () -> {
+        submit("save the initial members", () -> {
             store().saveInitialMembers(clusterId, founding);
             notifyListener(Listener::onInitialMembersSaved);
         });
@@ -276,7 +285,7 @@ public final class FileStorage implements Storage {
 
     @Override
     public void endRead(long token) {
-        submit("end a read", () -> reader.endRead(store().current(), token));
+        submit("finish a read", () -> reader.endRead(store().current(), token));
     }
 
     @Override
@@ -294,7 +303,7 @@ public final class FileStorage implements Storage {
 
     @Override
     public void endSnapshot() {
-        submit("end a snapshot", () -> {
+        submit("finish a snapshot", () -> {
             Long zxid = store().endSnapshot(reader.lowestZxidInUse());
             long floor = store().current().log().floor().zxid();
             if (zxid != null) {
@@ -304,7 +313,7 @@ public final class FileStorage implements Storage {
         });
     }
 
-    /** A few files at a time: whatever else was asked for comes in between. */
+    /** Deletes a few segments per task, so that other queued work can run in between. */
     private void deletePurged() throws IOException {
         if (store().current().log().deletePurged()) {
             submit("purge the log", this::deletePurged);
@@ -319,7 +328,7 @@ public final class FileStorage implements Storage {
     @Override
     public void beginStaging(long zxid) {
         submit("stage a snapshot", () -> {
-            reclaimSpace(); // all of this history is about to be replaced
+            reclaimSpace(); // this history is about to be replaced
             store().beginStaging(zxid);
         });
     }
@@ -339,7 +348,7 @@ public final class FileStorage implements Storage {
 
     @Override
     public void close() {
-        submit("mark what is durable", this::mark);
+        submit("record the end of the log", this::mark);
         executor.close();
         dataDir.close();
     }
@@ -357,7 +366,7 @@ public final class FileStorage implements Storage {
     }
 
     private void notifyListener(Consumer<Listener> call) {
-        Listener to = Objects.requireNonNull(listener, "no listener yet");
+        Listener to = Objects.requireNonNull(listener, "No listener has been set");
         loop.accept(() -> call.accept(to));
     }
 

@@ -1,13 +1,13 @@
 package dev.quorate.ensemble.storage;
 
-import dev.quorate.ensemble.storage.snapshot.SnapshotStore;
-import dev.quorate.ensemble.storage.snapshot.SnapshotReader;
-import dev.quorate.ensemble.storage.log.TxnLog;
-import dev.quorate.ensemble.storage.log.Segment;
-import dev.quorate.ensemble.storage.log.LogRun;
-import dev.quorate.ensemble.storage.log.LogCursor;
-import dev.quorate.ensemble.storage.io.ReadWindow;
 import dev.quorate.ensemble.storage.io.Disk;
+import dev.quorate.ensemble.storage.io.ReadWindow;
+import dev.quorate.ensemble.storage.log.LogCursor;
+import dev.quorate.ensemble.storage.log.LogRun;
+import dev.quorate.ensemble.storage.log.Segment;
+import dev.quorate.ensemble.storage.log.TxnLog;
+import dev.quorate.ensemble.storage.snapshot.SnapshotReader;
+import dev.quorate.ensemble.storage.snapshot.SnapshotStore;
 import dev.quorate.ensemble.zab.Entry;
 import dev.quorate.ensemble.zab.Payload;
 import dev.quorate.ensemble.zab.Zxid;
@@ -19,7 +19,10 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Reads pieces of a history, for learners and for the tree after a start. Owned by the log's thread. */
+/**
+ * Reads a history in bounded pieces, to catch up learners, to repair other members' logs and to load the tree at
+ * startup. Confined to the log thread.
+ */
 final class HistoryReader implements Closeable {
     private static final int LOAD_BYTES = 1 << 20;
     private static final int LOAD_ENTRIES = 8192;
@@ -29,7 +32,7 @@ final class HistoryReader implements Closeable {
     private final Map<Long, Long> reads = new HashMap<>();
     private @Nullable Load load;
 
-    /** A load under way: first a snapshot, then the log up to where it ended when the load began. */
+    /** A load in progress: first a snapshot, then the log up to where it ended when the load began. */
     private static final class Load {
         final StoredHistory history;
         final long endZxid;
@@ -45,17 +48,17 @@ final class HistoryReader implements Closeable {
         }
     }
 
-    /** A piece of a load. */
+    /** One step of a load. */
     sealed interface Piece {
         record OfSnapshot(Payload bytes) implements Piece {}
 
         record OfLog(List<Entry> entries) implements Piece {}
 
-        /** There is no more: this is where the history ends. */
+        /** The load is complete, and the history ends at {@code lastZxid}. */
         record End(long lastZxid) implements Piece {}
     }
 
-    /** A piece of a snapshot for a learner; at {@code Zxid.NONE} when there is none. */
+    /** A chunk of a snapshot for a learner. The zxid is {@code Zxid.NONE} if there is no snapshot. */
     record SnapshotPiece(long zxid, Payload bytes, boolean last) {}
 
     HistoryReader(Disk disk, ReadWindow window) {
@@ -63,7 +66,7 @@ final class HistoryReader implements Closeable {
         this.window = window;
     }
 
-    /** Entries after {@code afterZxid}; none when the log does not reach back there. */
+    /** Returns the entries after {@code afterZxid}, or none if the log no longer reaches back that far. */
     List<Entry> readHistory(StoredHistory history, long token, long afterZxid, long toZxid, int maxBytes)
             throws IOException {
         if (afterZxid < history.log().floor().zxid()) {
@@ -74,12 +77,13 @@ final class HistoryReader implements Closeable {
     }
 
     /**
-     * Entries for a damaged member that has {@code afterZxid} and needs what follows up to {@code toZxid}: none when
-     * this log does not hold both ends of what it gives, or may belong to another branch of the history.
+     * Returns entries for a member whose damaged log has a hole from {@code afterZxid} to {@code toZxid}. Returns none
+     * if this log lacks {@code afterZxid} or its successor, or may belong to another branch of the history.
      */
     List<Entry> readRecords(HistoryStore store, long afterZxid, long toZxid, int maxBytes) throws IOException {
         List<LogRun> runs = store.readableRuns();
-        // Entries of one epoch are the same everywhere. Which ones precede an epoch is known to those who are in it.
+        // Entries of one epoch are the same everywhere. Only a log that includes an epoch shows which entries precede
+        // it.
         boolean sameBranch = Zxid.epoch(afterZxid) == Zxid.epoch(toZxid) || contains(runs, toZxid)
                 || contains(runs, Zxid.of(Zxid.epoch(toZxid), 1));
         for (LogRun run : runs) {
@@ -130,7 +134,7 @@ final class HistoryReader implements Closeable {
         history.snapshots().closeRead(token);
     }
 
-    /** The lowest zxid after which somebody reads the log. */
+    /** Returns the lowest zxid after which a read or load still needs the log. */
     long lowestZxidInUse() {
         long lowest = load == null ? Long.MAX_VALUE : load.afterZxid;
         for (long each : reads.values()) {
@@ -139,7 +143,7 @@ final class HistoryReader implements Closeable {
         return lowest;
     }
 
-    /** Starts to load; a load that is under way is given up. */
+    /** Starts a load, abandoning any load in progress. */
     void beginLoad(StoredHistory history) throws IOException {
         close();
         long endZxid = history.log().end().zxid();
@@ -151,7 +155,7 @@ final class HistoryReader implements Closeable {
         }
     }
 
-    /** The next piece; null when no load is under way. */
+    /** Returns the next piece, or null if no load is in progress. */
     @Nullable
     Piece nextPiece() throws IOException {
         Load loading = load;
@@ -168,7 +172,7 @@ final class HistoryReader implements Closeable {
             List<Entry> entries = entries(loading.history.log(), loading.afterZxid, loading.endZxid, LOAD_BYTES,
                     LOAD_ENTRIES);
             if (entries.isEmpty()) {
-                throw new IOException(loading.history.log() + " was cut while it was read");
+                throw new IOException("The " + loading.history.log() + " was truncated while it was loaded");
             }
             loading.afterZxid = entries.getLast().zxid();
             return new Piece.OfLog(entries);

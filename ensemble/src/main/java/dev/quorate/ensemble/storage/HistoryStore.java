@@ -1,17 +1,17 @@
 package dev.quorate.ensemble.storage;
 
-import dev.quorate.ensemble.storage.snapshot.SnapshotStore;
-import dev.quorate.ensemble.storage.snapshot.SnapshotWriter;
-import dev.quorate.ensemble.storage.meta.EpochFile;
-import dev.quorate.ensemble.storage.meta.DiskState;
-import dev.quorate.ensemble.storage.log.TxnLog;
-import dev.quorate.ensemble.storage.log.LogRun;
-import dev.quorate.ensemble.storage.log.LogPoint;
-import dev.quorate.ensemble.storage.log.LogFormat;
+import dev.quorate.ensemble.storage.io.Disk;
+import dev.quorate.ensemble.storage.io.FreeSpace;
 import dev.quorate.ensemble.storage.io.ReadWindow;
 import dev.quorate.ensemble.storage.io.StorageSettings;
-import dev.quorate.ensemble.storage.io.FreeSpace;
-import dev.quorate.ensemble.storage.io.Disk;
+import dev.quorate.ensemble.storage.log.LogFormat;
+import dev.quorate.ensemble.storage.log.LogPoint;
+import dev.quorate.ensemble.storage.log.LogRun;
+import dev.quorate.ensemble.storage.log.TxnLog;
+import dev.quorate.ensemble.storage.meta.DiskState;
+import dev.quorate.ensemble.storage.meta.EpochFile;
+import dev.quorate.ensemble.storage.snapshot.SnapshotStore;
+import dev.quorate.ensemble.storage.snapshot.SnapshotWriter;
 import dev.quorate.ensemble.zab.Entry;
 import dev.quorate.ensemble.zab.Hole;
 import dev.quorate.ensemble.zab.InitialMember;
@@ -25,8 +25,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a member changes on its disk: the epoch file, the history, and what is to replace it or the damaged end of it.
- * Everything is durable when a method returns, unless it says otherwise. Owned by the log's thread.
+ * Performs all writes to an open data directory: the epoch file, the current history, and the staged data that will
+ * replace that history or its damaged part. Changes are durable when a method returns, unless documented otherwise.
+ * Confined to the log thread.
  */
 final class HistoryStore implements Closeable {
     private final Disk disk;
@@ -39,15 +40,15 @@ final class HistoryStore implements Closeable {
     private StoredHistory current;
     private RecoveredLog recoveredLog;
     private @Nullable Staged staged;
-    /** What a leader's entries are appended to; the next epochs put it in the place of the damaged log. */
+    /** Receives the leader's entries. It replaces the damaged log when the epochs are saved next. */
     private @Nullable LogResync resync;
-    /** What others lend to make the damaged log what it was; in its place as soon as it is complete. */
+    /** Receives the missing entries from other members. It replaces the damaged log as soon as it has no holes. */
     private @Nullable LogResync repair;
     private @Nullable SnapshotWriter snapshot;
     private long snapshotTimeMs;
     private boolean snapshotDidNotFit;
 
-    /** A history in the making; it has a log as soon as its snapshot is complete. */
+    /** A history that is being received from the leader. It gets a log once its snapshot is complete. */
     private static final class Staged {
         final long number;
         final SnapshotWriter snapshot;
@@ -74,7 +75,7 @@ final class HistoryStore implements Closeable {
         current.log().setSegmentListener(this::onSegmentCreated);
     }
 
-    /** What this disk holds, as the protocol is told. */
+    /** Describes the stored state for the protocol. */
     Recovered recovered() {
         LogPoint end = current.log().end();
         List<Hole> holes = recoveredLog.holesAfter(end.zxid());
@@ -84,17 +85,15 @@ final class HistoryStore implements Closeable {
                 end.timeMs(), state.owner().initialMembers(), holes, state.owner().lossReason());
     }
 
-    /** What is left for all this. */
     FreeSpace freeSpace() {
         return freeSpace;
     }
 
-    /** The history in force. */
     StoredHistory current() {
         return current;
     }
 
-    /** All that can be read of the log; the history in force is one piece unless it is damaged. */
+    /** Returns all readable parts of the log. An undamaged log is a single run. */
     List<LogRun> readableRuns() {
         List<LogRun> runs = new ArrayList<>(recoveredLog.earlier());
         runs.add(new LogRun(current.log().segments(), current.log().end(), List.of()));
@@ -102,7 +101,7 @@ final class HistoryStore implements Closeable {
         return runs;
     }
 
-    /** The log to which entries are appended now. */
+    /** Returns the log that receives appends: a resynchronized or staged one if there is any, else the current one. */
     TxnLog log() {
         if (resync != null) {
             return resync.log();
@@ -120,8 +119,8 @@ final class HistoryStore implements Closeable {
     }
 
     /**
-     * Notes in the epoch file how far the log reaches, unless it does not count yet or is damaged. What proves it in the
-     * log itself may get lost with its end.
+     * Records the end of the current log in the epoch file, unless the log is damaged. The proof inside the log could
+     * be lost together with the log's tail.
      */
     void mark() throws IOException {
         LogPoint end = current.log().end();
@@ -136,7 +135,7 @@ final class HistoryStore implements Closeable {
                 owner.incarnation(), owner.pvcUid(), owner.lossReason())));
     }
 
-    /** Saves the epochs; what is staged to replace the history, or its damaged end, does so in the same moment. */
+    /** Saves the epochs. The same write atomically commits a staged history or a resynchronized log. */
     void saveEpochs(long acceptedEpoch, long currentEpoch) throws IOException {
         boolean first = state.currentEpoch() == 0 && currentEpoch > 0;
         DiskState saved = state.withEpochs(acceptedEpoch, currentEpoch);
@@ -166,7 +165,7 @@ final class HistoryStore implements Closeable {
         layout.delete(old.number());
     }
 
-    /** The damaged log is not needed any more, nor are snapshots that could not be read. */
+    /** Switches to the repaired log, then deletes the damaged segments and the unreadable snapshots. */
     private void commitResync(DiskState saved, LogResync done) throws IOException {
         TxnLog log = done.log();
         save(saved.withLog(current.number(), log.newestHeader(), log.end()));
@@ -180,7 +179,7 @@ final class HistoryStore implements Closeable {
         log.deleteOthers(recoveredLog.earlier());
     }
 
-    /** Starts to replace the damaged log from {@code afterZxid} on: what is appended from now on goes on from there. */
+    /** Starts to replace the damaged log after {@code afterZxid}. Later appends continue from there. */
     void beginResync(long afterZxid) throws IOException {
         dropStaged();
         resync = branchAfter(afterZxid);
@@ -188,25 +187,25 @@ final class HistoryStore implements Closeable {
 
     private LogResync branchAfter(long afterZxid) throws IOException {
         if (recoveredLog.isComplete()) {
-            throw new IllegalStateException(current.log() + " is not damaged");
+            throw new IllegalStateException("The " + current.log() + " is not damaged");
         }
-        current.snapshots().purgeOlder(); // a copy of what follows the damage may need the room
+        current.snapshots().purgeOlder(); // frees space for the copy of the entries after the damage
         TxnLog log = current.log();
         long floor = log.floor().zxid();
         boolean reachable = afterZxid == log.end().zxid()
                 || (afterZxid >= floor && (floor == Zxid.NONE || current.snapshotBefore(afterZxid) != null));
         LogPoint point = reachable ? log.find(afterZxid, window) : null;
         if (point == null) {
-            throw new IllegalStateException(log + " cannot be refilled from " + Zxid.text(afterZxid));
+            throw new IllegalStateException("The " + log + " cannot be resynchronized from " + Zxid.text(afterZxid));
         }
         return new LogResync(disk, window, settings.limits().batchBytes(), recoveredLog, log, point, state.mark());
     }
 
     /**
-     * Fills the first hole with entries that others have; once all holes are filled the log is what it was before the
-     * damage.
+     * Fills the first hole with entries from another member. Once all holes are filled, the repaired log replaces the
+     * damaged one.
      *
-     * @return what is still missing
+     * @return the remaining holes
      */
     List<Hole> fill(List<Entry> entries) throws IOException {
         LogResync pending = repair == null ? branchAfter(current.log().end().zxid()) : repair;
@@ -222,7 +221,7 @@ final class HistoryStore implements Closeable {
         return holes;
     }
 
-    /** What was set aside once and put back is a history like any other from now on. */
+    /** Deletes the quarantine state of a restored history, which makes it an ordinary one. */
     void forgetQuarantine() throws IOException {
         new QuarantinedHistory(disk, layout).forget(current.number());
     }
@@ -230,7 +229,7 @@ final class HistoryStore implements Closeable {
     /** Drops all entries after {@code zxid}. */
     void truncate(long zxid) throws IOException {
         if (staged != null || !recoveredLog.isComplete()) {
-            throw new IllegalStateException("a history that is staged or damaged cannot be cut");
+            throw new IllegalStateException("A staged or damaged history cannot be truncated");
         }
         TxnLog log = current.log();
         if (zxid == log.end().zxid()) {
@@ -240,17 +239,17 @@ final class HistoryStore implements Closeable {
         boolean reachable = zxid >= floor && (floor == Zxid.NONE || current.snapshotBefore(zxid) != null);
         LogPoint point = reachable && zxid < log.end().zxid() ? log.find(zxid, window) : null;
         if (point == null) {
-            throw new IllegalStateException(log + " cannot be cut at " + Zxid.text(zxid));
+            throw new IllegalStateException("The " + log + " cannot be truncated at " + Zxid.text(zxid));
         }
         if (snapshot != null && snapshot.zxid() > zxid) {
             abandonSnapshot();
         }
         current.snapshots().deleteAfter(zxid);
-        recoveredLog = recoveredLog.withEarlier(List.of()); // they may be in files that go now
+        recoveredLog = recoveredLog.withEarlier(List.of()); // the earlier runs may be in segments that are deleted now
         log.truncate(point, this::onSegmentCreated);
     }
 
-    /** Drops what is staged. */
+    /** Discards a staged history and an unfinished resynchronization or repair. */
     void dropStaged() throws IOException {
         if (resync != null) {
             resync.drop(current.log());
@@ -276,7 +275,7 @@ final class HistoryStore implements Closeable {
         }
     }
 
-    /** Starts to stage; nothing is durable before {@link #endStaging}. */
+    /** Starts to receive a snapshot as a new history. Nothing is durable before {@link #endStaging}. */
     void beginStaging(long zxid) throws IOException {
         dropStaged();
         long number = current.number() + 1;
@@ -287,14 +286,14 @@ final class HistoryStore implements Closeable {
 
     void writeStaged(Payload bytes) throws IOException {
         if (staged == null || staged.history != null) {
-            throw new IllegalStateException("no snapshot is being staged");
+            throw new IllegalStateException("No snapshot is being staged");
         }
         staged.snapshot.write(bytes);
     }
 
     void endStaging(long lastTimeMs) throws IOException {
         if (staged == null || staged.history != null) {
-            throw new IllegalStateException("no snapshot is being staged");
+            throw new IllegalStateException("No snapshot is being staged");
         }
         SnapshotWriter writer = staged.snapshot;
         writer.finish(lastTimeMs);
@@ -304,7 +303,7 @@ final class HistoryStore implements Closeable {
         staged.history = new StoredHistory(staged.number, log, new SnapshotStore(disk, layout.snapshotDir(staged.number)));
     }
 
-    /** Starts a snapshot; nothing of it is durable before {@link #endSnapshot}. */
+    /** Starts a snapshot. Nothing is durable before {@link #endSnapshot}. */
     void beginSnapshot(long zxid, long timeMs) throws IOException {
         abandonSnapshot();
         snapshotDidNotFit = false;
@@ -313,7 +312,8 @@ final class HistoryStore implements Closeable {
     }
 
     /**
-     * Nothing happens when the history that the snapshot belongs to was replaced in the meantime, or it does not fit.
+     * Appends to the snapshot, or abandons it if it does not fit. Does nothing if it was already abandoned, for example
+     * because its history was replaced.
      */
     void writeSnapshot(Payload bytes) throws IOException {
         if (snapshot == null) {
@@ -328,12 +328,11 @@ final class HistoryStore implements Closeable {
     }
 
     /**
-     * Completes the snapshot and purges what is not needed any more; and if there was no room for it, what can be
-     * spared.
+     * Completes the snapshot and purges obsolete snapshots and segments. The purge also runs if the snapshot did not
+     * fit.
      *
-     * @param readFrom the lowest zxid after which somebody still reads the log
-     * @return where it is exact, {@code Zxid.NONE} when there was no room for it; null when the history that it belongs
-     *     to was replaced in the meantime
+     * @param readFrom the lowest zxid after which a reader still needs the log
+     * @return the snapshot's zxid; {@code Zxid.NONE} if it did not fit; null if its history has been replaced
      */
     @Nullable
     Long endSnapshot(long readFrom) throws IOException {
@@ -346,7 +345,7 @@ final class HistoryStore implements Closeable {
             return Zxid.NONE;
         }
         if (finished.zxid() > current.log().end().zxid()) {
-            throw new IllegalStateException("a snapshot at " + Zxid.text(finished.zxid()) + " is beyond the durable "
+            throw new IllegalStateException("The snapshot at " + Zxid.text(finished.zxid()) + " is beyond the durable "
                     + current.log());
         }
         snapshot = null;
@@ -356,7 +355,7 @@ final class HistoryStore implements Closeable {
         return finished.zxid();
     }
 
-    /** Short of room, only what is needed to start again is kept. */
+    /** Applies the retention limits. When disk space is low, keeps only what a restart needs. */
     private void purge(long readFrom) throws IOException {
         StorageSettings.Limits limits = settings.limits();
         Long oldest = current.snapshots().purge(freeSpace.isLow() ? 1 : limits.snapshotsKept());
@@ -371,10 +370,10 @@ final class HistoryStore implements Closeable {
     }
 
     /**
-     * Gives up what is not needed to start again. While a member catches up it takes no snapshots, with which such things
-     * would go otherwise.
+     * Purges everything that a restart does not need. A member takes no snapshots while it catches up, so the regular
+     * purge does not run then.
      *
-     * @param readFrom the lowest zxid after which somebody still reads the log
+     * @param readFrom the lowest zxid after which a reader still needs the log
      */
     void reclaimSpace(long readFrom) throws IOException {
         Long start = current.snapshots().purgeOlder();

@@ -1,11 +1,11 @@
 package dev.quorate.ensemble.storage;
 
-import dev.quorate.ensemble.storage.log.TxnLog;
-import dev.quorate.ensemble.storage.log.LogRun;
-import dev.quorate.ensemble.storage.log.LogPoint;
-import dev.quorate.ensemble.storage.log.LogCursor;
-import dev.quorate.ensemble.storage.io.ReadWindow;
 import dev.quorate.ensemble.storage.io.Disk;
+import dev.quorate.ensemble.storage.io.ReadWindow;
+import dev.quorate.ensemble.storage.log.LogCursor;
+import dev.quorate.ensemble.storage.log.LogPoint;
+import dev.quorate.ensemble.storage.log.LogRun;
+import dev.quorate.ensemble.storage.log.TxnLog;
 import dev.quorate.ensemble.zab.Entry;
 import dev.quorate.ensemble.zab.Hole;
 import dev.quorate.ensemble.zab.Zxid;
@@ -15,8 +15,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A log in the making that is to replace a damaged one. It shares what precedes the damage and goes on in segments of
- * its own; the damaged log stays as it is, and what it claims with it, until this one takes its place.
+ * Builds the replacement for a damaged log. It shares the segments before the damage and continues in new ones. The
+ * damaged log stays untouched, and keeps determining the member's last zxid, until it is replaced.
  */
 final class LogResync implements Closeable {
     private final Disk disk;
@@ -29,9 +29,9 @@ final class LogResync implements Closeable {
     private int runsCopied;
 
     /**
-     * @param damaged the log as far as it is intact
-     * @param point where it goes on
-     * @param durableMark a point of the damaged log that is known to be right
+     * @param damaged the intact prefix of the damaged log
+     * @param point where the replacement branches off
+     * @param durableMark a point of the damaged log that is known to be correct
      */
     LogResync(Disk disk, ReadWindow window, int batchBytes, RecoveredLog recoveredLog, TxnLog damaged, LogPoint point,
             LogPoint durableMark)
@@ -61,9 +61,9 @@ final class LogResync implements Closeable {
     }
 
     /**
-     * Fills the damaged log with entries that others have, and goes on with its own ones where it can be read again.
+     * Appends entries fetched from another member, then copies each readable local run that they reach.
      *
-     * @return false when the entries are not those that were here: they do not fit what is known of the log
+     * @return false if the checksum chain shows that the entries differ from the lost ones
      */
     boolean fill(List<Entry> entries) throws IOException {
         append(entries);
@@ -122,7 +122,7 @@ final class LogResync implements Closeable {
         return recoveredLog.holesAfter(log.end().zxid());
     }
 
-    /** Drops it: the damaged log is still what counts. */
+    /** Deletes the replacement. The damaged log remains the current one. */
     void drop(TxnLog damaged) throws IOException {
         close();
         log.deleteBranch(damaged);

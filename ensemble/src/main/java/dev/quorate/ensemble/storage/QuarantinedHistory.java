@@ -1,19 +1,21 @@
 package dev.quorate.ensemble.storage;
 
-import dev.quorate.ensemble.storage.snapshot.SnapshotStore;
-import dev.quorate.ensemble.storage.meta.EpochFile;
-import dev.quorate.ensemble.storage.meta.DiskState;
-import dev.quorate.ensemble.storage.log.LogRecovery;
-import dev.quorate.ensemble.storage.io.ReadWindow;
-import dev.quorate.ensemble.storage.io.Disk;
 import dev.quorate.ensemble.member.port.QuarantinedData;
+import dev.quorate.ensemble.storage.io.Disk;
+import dev.quorate.ensemble.storage.io.ReadWindow;
+import dev.quorate.ensemble.storage.log.LogRecovery;
+import dev.quorate.ensemble.storage.meta.DiskState;
+import dev.quorate.ensemble.storage.meta.EpochFile;
+import dev.quorate.ensemble.storage.snapshot.SnapshotStore;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A history that was written under another claim, or of which others know a later state. The member begins anew beside it, and votes with nothing of it. What
- * the epoch file said of it is kept in its folder, and goes with that: so it can be put back when people say that nobody
- * has anything newer, and is gone as soon as the member has a leader's history.
+ * Manages a history that may be outdated, because it was written to another PVC or other members have seen a later
+ * state of this disk. The member restarts with an empty history next to it and never votes with it.
+ *
+ * <p>The old content of the epoch file is saved in the history's own directory. An administrator can therefore restore
+ * the history if no member has newer data. The directory is deleted once the member has received a leader's history.
  */
 final class QuarantinedHistory {
     private final Disk disk;
@@ -24,7 +26,10 @@ final class QuarantinedHistory {
         this.layout = layout;
     }
 
-    /** Before the epoch file says something else. An empty history is not worth it: an older one may be beside it. */
+    /**
+     * Saves {@code state} in its history's directory. Call it before the epoch file is reset. An empty history is
+     * skipped, so that it does not hide an older quarantined one.
+     */
     void quarantine(DiskState state) throws IOException {
         if (state.currentEpoch() == 0) {
             return;
@@ -40,7 +45,7 @@ final class QuarantinedHistory {
         return new EpochFile(disk, layout.snapshotDir(history));
     }
 
-    /** What was kept last; null when there is nothing, or it can't be read. */
+    /** Returns the most recently quarantined state, or null if there is no readable one. */
     private @Nullable DiskState saved() throws IOException {
         for (long number : layout.histories().descendingSet()) {
             try (EpochFile file = epochFile(number)) {
@@ -53,10 +58,11 @@ final class QuarantinedHistory {
     }
 
     /**
-     * What people are told of it, after a look at all of its log. It is still told of one that was put back, until the
-     * member has come to a later epoch.
+     * Scans the quarantined log and describes it for the status page. A restored history is still reported until the
+     * member reaches a later epoch.
      *
-     * @param store what the member has opened
+     * @param store the member's open data
+     * @return null if nothing is quarantined
      */
     @Nullable
     QuarantinedData describe(String reason, HistoryStore store) throws IOException {
@@ -77,13 +83,13 @@ final class QuarantinedHistory {
     private static QuarantinedData describe(String reason, DiskState saved, long lastZxid, boolean complete) {
         return new QuarantinedData(reason, saved.currentEpoch(), lastZxid, complete
                 ? null
-                : "the data that was set aside is damaged, entries are missing: ask another member, or put back"
-                        + " another copy");
+                : "The quarantined data is damaged and lacks log entries: recover from another member, or restore"
+                        + " another backup");
     }
 
     /**
-     * Puts it back in its place. The member keeps its present incarnation, to which nobody gave a vote. Nothing happens
-     * where it has a history by now: it is that one already, or a leader's.
+     * Makes the quarantined history the current one. The member keeps its new incarnation, which has no vote. Does
+     * nothing if the member already has a history, whether restored or received from a leader.
      */
     void restore(EpochFile epochFile) throws IOException {
         DiskState saved = saved();
@@ -92,7 +98,7 @@ final class QuarantinedHistory {
         }
     }
 
-    /** The member has gone on from the history that was put back: it is one like any other. */
+    /** Deletes the saved state once the member has advanced past the restored history. */
     void forget(long history) throws IOException {
         epochFile(history).delete();
     }

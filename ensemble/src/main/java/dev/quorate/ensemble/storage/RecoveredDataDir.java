@@ -1,11 +1,11 @@
 package dev.quorate.ensemble.storage;
 
-import dev.quorate.ensemble.storage.meta.EpochFile;
-import dev.quorate.ensemble.storage.io.ReadWindow;
-import dev.quorate.ensemble.storage.io.StorageSettings;
-import dev.quorate.ensemble.storage.io.Disk;
 import dev.quorate.ensemble.member.port.QuarantinedData;
 import dev.quorate.ensemble.member.port.Storage;
+import dev.quorate.ensemble.storage.io.Disk;
+import dev.quorate.ensemble.storage.io.ReadWindow;
+import dev.quorate.ensemble.storage.io.StorageSettings;
+import dev.quorate.ensemble.storage.meta.EpochFile;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -14,19 +14,17 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A data folder that was opened and recovered.
+ * A data directory that has been locked and recovered. Closing it releases the locks.
  *
- * @param identity what is on it
- * @param store what can be changed
- * @param locks held until the end
- * @param quarantined what else is there and was set aside; null without it
+ * @param identity the disk's identity and recovered state
+ * @param quarantined describes the quarantined data; null if there is none
  */
 record RecoveredDataDir(Storage.DiskIdentity identity, HistoryStore store, List<Closeable> locks,
         @Nullable QuarantinedData quarantined)
         implements
             Closeable {
 
-    /** @param quarantineReason null, or why the data that is there is to be set aside */
+    /** @param quarantineReason why the existing data must be quarantined; null for a normal start */
     static RecoveredDataDir open(Disk disk, StorageSettings settings, ReadWindow window, @Nullable String quarantineReason)
             throws IOException {
         DataDirLayout layout = new DataDirLayout(disk, settings);
@@ -50,7 +48,7 @@ record RecoveredDataDir(Storage.DiskIdentity identity, HistoryStore store, List<
         }
     }
 
-    /** Puts what was set aside back in its place, for the next start; while nobody uses the folder. */
+    /** Restores the quarantined history for the next start. Fails if the directory is in use. */
     static void restoreQuarantined(Disk disk, StorageSettings settings) throws IOException {
         DataDirLayout layout = new DataDirLayout(disk, settings);
         List<Closeable> locks = new ArrayList<>();
@@ -69,8 +67,8 @@ record RecoveredDataDir(Storage.DiskIdentity identity, HistoryStore store, List<
     private static Closeable lock(Disk disk, String dir) throws IOException {
         Closeable lock = disk.lock(dir + "/lock");
         if (lock == null) {
-            throw new UnusableDataDirException("Another process uses " + dir
-                    + ": end it, or give this member a folder of its own (dataDir, dataLogDir).");
+            throw new UnusableDataDirException("Another process is using " + dir
+                    + ". Stop it, or give this member its own dataDir and dataLogDir.");
         }
         return lock;
     }

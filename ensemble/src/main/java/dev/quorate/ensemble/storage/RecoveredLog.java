@@ -1,9 +1,9 @@
 package dev.quorate.ensemble.storage;
 
-import dev.quorate.ensemble.storage.snapshot.SnapshotStore;
-import dev.quorate.ensemble.storage.log.LogRun;
-import dev.quorate.ensemble.storage.log.LogRecovery;
 import dev.quorate.ensemble.storage.log.LogPoint;
+import dev.quorate.ensemble.storage.log.LogRecovery;
+import dev.quorate.ensemble.storage.log.LogRun;
+import dev.quorate.ensemble.storage.snapshot.SnapshotStore;
 import dev.quorate.ensemble.zab.Hole;
 import dev.quorate.ensemble.zab.Zxid;
 import java.io.IOException;
@@ -11,17 +11,17 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What is left of a history after damage, or all of it when there was none.
+ * The readable runs of a recovered log, classified relative to the newest intact snapshot. The gaps between them are
+ * the holes that must be repaired.
  *
- * @param earlier what can be read besides of what a snapshot covers: others may lack it
- * @param intact what can be loaded together with a snapshot, and is whole up to its end
- * @param later what else can be read; before each of these runs records are missing
- * @param reachedZxid how far the history once reached, by its records, the marks and the snapshots: the member votes with
- *     it
+ * @param earlier runs that the snapshot already covers, kept because other members may need them for a repair
+ * @param intact the run that continues from the snapshot without a gap
+ * @param later runs after the first hole; records are missing before each of them
+ * @param reachedZxid the highest zxid that the records, marks and snapshots prove; the member votes with it
  */
 record RecoveredLog(List<LogRun> earlier, LogRun intact, List<LogRun> later, long reachedZxid) {
 
-    /** Brings together what is left of the log and of the snapshots; {@code reached} was durable once. */
+    /** Combines a log scan with the snapshots. The log is known to have been durable up to {@code durableMark}. */
     static RecoveredLog of(LogRecovery.Result result, SnapshotStore snapshots, LogPoint durableMark) throws IOException {
         List<LogRun> runs = result.runs();
         long reachedZxid = Math.max(runs.isEmpty() ? Zxid.NONE : runs.getLast().end().zxid(), durableMark.zxid());
@@ -45,12 +45,12 @@ record RecoveredLog(List<LogRun> earlier, LogRun intact, List<LogRun> later, lon
         return new RecoveredLog(List.copyOf(earlier), intact, List.copyOf(later), reachedZxid);
     }
 
-    /** A history that lost nothing. */
+    /** Describes a log without holes. */
     static RecoveredLog complete(LogRun log) {
         return new RecoveredLog(List.of(), log, List.of(), log.end().zxid());
     }
 
-    /** The same with these runs before it. */
+    /** Returns a copy with the given earlier runs. */
     RecoveredLog withEarlier(List<LogRun> runs) {
         return new RecoveredLog(runs, intact, later, reachedZxid);
     }
@@ -63,7 +63,7 @@ record RecoveredLog(List<LogRun> earlier, LogRun intact, List<LogRun> later, lon
         return holesAfter(intact.end().zxid());
     }
 
-    /** What is still missing when everything up to {@code zxid} is there. */
+    /** Returns the holes that remain once everything up to {@code zxid} is present. */
     List<Hole> holesAfter(long zxid) {
         List<Hole> holes = new ArrayList<>();
         long end = zxid;
@@ -79,7 +79,10 @@ record RecoveredLog(List<LogRun> earlier, LogRun intact, List<LogRun> later, lon
         return holes;
     }
 
-    /** Whether checksums can be compared over the first hole: they cannot where a snapshot is all that precedes it. */
+    /**
+     * Returns true if the checksum chain can verify a repair of the first hole. It cannot if only a snapshot precedes
+     * the hole.
+     */
     boolean isChained() {
         return !intact.segments().isEmpty() || intact.end().equals(LogPoint.START);
     }

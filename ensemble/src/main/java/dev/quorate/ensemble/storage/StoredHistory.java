@@ -1,14 +1,14 @@
 package dev.quorate.ensemble.storage;
 
-import dev.quorate.ensemble.storage.snapshot.SnapshotStore;
 import dev.quorate.ensemble.storage.log.TxnLog;
+import dev.quorate.ensemble.storage.snapshot.SnapshotStore;
 import java.io.Closeable;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
-/** A log and the snapshots from which it goes on. */
+/** One history on disk: a transaction log and the snapshots that it continues from. */
 record StoredHistory(long number, TxnLog log, SnapshotStore snapshots) implements Closeable {
-    /** The newest intact snapshot that the log reaches and that is not beyond {@code zxid}. */
+    /** Returns the zxid of the newest intact snapshot between the log's floor and {@code zxid}, or null. */
     @Nullable
     Long snapshotBefore(long zxid) throws IOException {
         return snapshots.newestIntact(log.floor().zxid(), zxid);

@@ -1,6 +1,8 @@
 package dev.quorate.ensemble.storage;
 
-/** The data folder is not this member's to use. The message is a sentence that says what to do. */
+/**
+ * Thrown when this member must not use the configured data directory. The message tells the administrator what to do.
+ */
 public final class UnusableDataDirException extends RuntimeException {
     private static final long serialVersionUID = 1;
 

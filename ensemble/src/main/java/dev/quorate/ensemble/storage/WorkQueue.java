@@ -12,9 +12,9 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the loop asked of the disk, in order. It is worked off on the log's thread, one piece a task; appends that
- * waited together become one batch. After the first error nothing more is done: what a failed write or fsync left on
- * disk is unknown.
+ * The ordered queue of disk requests from the event loop. The log thread runs one item per task and merges adjacent
+ * appends into one batch (group commit). After the first error all work is dropped, because the state on disk is
+ * unknown after a failed write or fsync.
  */
 final class WorkQueue {
     private final LogExecutor executor;
@@ -26,9 +26,9 @@ final class WorkQueue {
     private volatile boolean appending;
     private boolean failed;
 
-    /** A piece of work. */
+    /** A queued request. */
     sealed interface Work {
-        /** What it keeps in memory until it is done. */
+        /** Returns the payload bytes that this item holds in memory. */
         long bytes();
 
         record Append(long generation, List<Entry> entries, long bytes) implements Work {
@@ -48,12 +48,12 @@ final class WorkQueue {
         record Task(String operation, long bytes, DiskAction action) implements Work {}
     }
 
-    /** Something done to the disk. */
+    /** A disk operation other than an append. */
     interface DiskAction {
         void run() throws IOException;
     }
 
-    /** Takes {@code first} and what it wants from the queue's head. */
+    /** Writes {@code first} in one batch with any further appends that it takes by {@link #pollAppend}. */
     interface BatchAppender {
         void append(Work.Append first) throws IOException;
     }
@@ -64,7 +64,7 @@ final class WorkQueue {
         this.failure = failure;
     }
 
-    /** Any thread may call this. */
+    /** Thread-safe. */
     void add(Work work) {
         queuedBytes.addAndGet(work.bytes());
         queue.add(work);
@@ -73,17 +73,17 @@ final class WorkQueue {
         }
     }
 
-    /** Whether no append waits or is at work, whatever else there is to do. Any thread may call this. */
+    /** Returns true if no payload is queued and no append is running. Thread-safe. */
     boolean hasNoPendingAppends() {
         return queuedBytes.get() == 0 && !appending;
     }
 
-    /** What the queue keeps in memory, but for what is at work now. Any thread may call this. */
+    /** Returns the queued payload bytes, excluding the running item. Thread-safe. */
     long queuedBytes() {
         return queuedBytes.get();
     }
 
-    /** Takes the head of the queue if it is an append of this generation. */
+    /** Removes and returns the head of the queue if it is an append of this generation. */
     Work.@Nullable Append pollAppend(long generation) {
         if (!(queue.peek() instanceof Work.Append append) || append.generation != generation) {
             return null;
@@ -95,7 +95,7 @@ final class WorkQueue {
 
     private void step() {
         Work work = queue.poll();
-        appending = work instanceof Work.Append; // before it stops to count as queued
+        appending = work instanceof Work.Append; // set before its bytes leave the count
         if (work != null) {
             queuedBytes.addAndGet(-work.bytes());
         }

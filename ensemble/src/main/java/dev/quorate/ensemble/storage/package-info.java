@@ -1,7 +1,7 @@
 /**
- * The disk: log with group fsync, snapshots, epoch file, recovery. All of its input and output goes through the port
- * {@code Disk} and all of its work runs on the port {@code Exec}, so that the simulator runs this very code over a disk
- * of its own. It knows no transaction: what is logged and snapshotted are opaque bytes.
+ * A member's persistent state: opens and recovers the data directory, and combines the log, the snapshots and the epoch
+ * file behind {@link dev.quorate.ensemble.storage.FileStorage}. All I/O goes through {@code Disk} and runs on a {@code
+ * LogExecutor}, so the simulator runs this code on a simulated disk. Log entries and snapshots are opaque bytes here.
  */
 @org.jspecify.annotations.NullMarked
 package dev.quorate.ensemble.storage;

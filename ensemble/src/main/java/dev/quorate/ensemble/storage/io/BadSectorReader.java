@@ -5,33 +5,33 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads files some of whose sectors the disk can't read any more. What they held reads as zeros, and so is found damaged
- * like all that is not what was written: from others it comes back. Where nothing of a file can be read it is not a
- * sector that fails but the disk, perhaps for a while.
+ * Reads a file that may have unreadable sectors. Unreadable pages are returned as zeros, so they fail their checksum
+ * like any other damage and can be repaired from other members. If no part of the file is readable, the read fails: the
+ * whole disk is assumed to be at fault, perhaps only temporarily.
  */
 public final class BadSectorReader {
-    /** What an operating system reads at once, at least. */
+    /** The smallest unit that the operating system reads. */
     private static final int PAGE_BYTES = 4096;
 
-    /** A disk that fails may take seconds for each. */
+    /** Kept low, because each probe can take seconds on a failing disk. */
     private static final int PROBES = 8;
 
     private @Nullable IOException failure;
     private long lastFailurePosition;
 
-    /** Forgets what could not be read: the file is another one. */
+    /** Forgets earlier read errors. Call it before reading another file. */
     void clear() {
         failure = null;
     }
 
-    /** @throws IOException what the disk said, when something from {@code position} on could not be read */
+    /** Rethrows the last read error if it occurred at or after {@code position}. */
     void check(long position) throws IOException {
         if (failure != null && lastFailurePosition >= position) {
             throw failure;
         }
     }
 
-    /** Like {@link DiskFile#read}. */
+    /** Like {@link DiskFile#read}, but fills unreadable pages with zeros. */
     public int read(DiskFile file, ByteBuffer target, long position) throws IOException {
         int start = target.position();
         try {
@@ -63,7 +63,7 @@ public final class BadSectorReader {
         return (int) Math.max(0, end - position);
     }
 
-    /** Looks at places all over the file: sectors that fail are seldom alone. */
+    /** Probes positions spread over the whole file, because bad sectors tend to be adjacent. */
     private static boolean canReadAnything(DiskFile file) throws IOException {
         for (int i = 0; i <= PROBES; i++) {
             if (canRead(file, ByteBuffer.allocate(1), (file.size() - 1) * i / PROBES)) {

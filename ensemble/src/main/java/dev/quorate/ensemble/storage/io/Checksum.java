@@ -4,14 +4,14 @@ import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
 /**
- * CRC32C over a part of a buffer that has a slot for its own checksum: while it is computed, the slot holds a seed.
- * With the checksum of the part before as the seed the parts form a chain, in which none can be missing, doubled or
- * out of place.
+ * Computes and verifies the CRC32C of a buffer range that contains a 4-byte slot for its own checksum. During the
+ * computation the slot holds a big-endian seed. Seeding each range with the checksum of the previous one forms a chain
+ * that detects missing, duplicated and reordered ranges.
  */
 public final class Checksum {
     private final CRC32C crc = new CRC32C();
 
-    /** Computes the checksum and leaves it in the slot. */
+    /** Computes the checksum, stores it in the slot and returns it. */
     public int seal(ByteBuffer buffer, int from, int length, int slot, int seed) {
         buffer.putInt(slot, seed);
         int sum = of(buffer, from, length);
@@ -19,7 +19,7 @@ public final class Checksum {
         return sum;
     }
 
-    /** Whether the slot holds the right checksum; the buffer is as before when this returns. */
+    /** Returns true if the slot holds the correct checksum. The buffer is unchanged on return. */
     public boolean matches(ByteBuffer buffer, int from, int length, int slot, int seed) {
         int stored = buffer.getInt(slot);
         buffer.putInt(slot, seed);

@@ -6,39 +6,39 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Files and directories, synchronously. Paths are {@code /}-separated strings below whatever root the caller was
- * configured with. What is written is durable only after {@link DiskFile#force}; a name that was created, renamed or
- * deleted is durable only after {@link #syncDir} of its directory.
+ * A synchronous file system, implemented by {@link NioDisk} and by the simulator. Paths are {@code /}-separated
+ * strings. File content is durable only after {@link DiskFile#force}. Creating, renaming or deleting a file is durable
+ * only after {@link #syncDir} on its directory.
  */
 public interface Disk {
-    /** Names in a directory, sorted; empty when there is no such directory. */
+    /** Returns the sorted names in a directory, or an empty list if the directory does not exist. */
     List<String> list(String dir) throws IOException;
 
-    /** Makes a directory and those above it durably; nothing happens when it is there. */
+    /** Durably creates a directory and its missing parents. Does nothing if it exists. */
     void createDirs(String dir) throws IOException;
 
-    /** Makes a new, empty file, open for reading and writing; fails when the name is taken. */
+    /** Creates an empty file and opens it for reading and writing. Fails if the file exists. */
     DiskFile create(String path) throws IOException;
 
-    /** Opens a file that exists, for reading and writing. */
+    /** Opens an existing file for reading and writing. */
     DiskFile open(String path) throws IOException;
 
-    /** Renames a file within a directory; an existing target is replaced in one step. */
+    /** Renames a file within a directory, atomically replacing an existing target. */
     void rename(String from, String to) throws IOException;
 
-    /** Deletes a file, or an empty directory; nothing happens when it is not there. */
+    /** Deletes a file or an empty directory. Does nothing if it does not exist. */
     void delete(String path) throws IOException;
 
-    /** How much more this process may write below a directory that exists. */
+    /** Returns the free space available to this process in an existing directory. */
     long usableBytes(String dir) throws IOException;
 
-    /** Makes the names in a directory durable. */
+    /** Makes the entries of a directory durable (fsync). */
     void syncDir(String dir) throws IOException;
 
     /**
-     * Takes the lock on a file, which is created when missing, until the result is closed or the process ends.
+     * Locks a file exclusively until the result is closed or the process exits. Creates the file if it is missing.
      *
-     * @return null when somebody else holds it
+     * @return null if the lock is already held
      */
     @Nullable
     Closeable lock(String path) throws IOException;

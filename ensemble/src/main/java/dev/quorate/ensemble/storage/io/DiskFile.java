@@ -4,23 +4,23 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/** An open file. Positions and sizes are in bytes. */
+/** An open file of a {@link Disk}. Positions and sizes are in bytes. */
 public interface DiskFile extends Closeable {
     long size() throws IOException;
 
-    /** Writes all that remains in {@code source} at {@code position}; the file grows when needed. */
+    /** Writes the remaining bytes of {@code source} at {@code position}, growing the file if needed. */
     void write(ByteBuffer source, long position) throws IOException;
 
     /**
-     * Reads into {@code target} from {@code position} until it is full or the file ends.
+     * Reads from {@code position} until {@code target} is full or the file ends.
      *
-     * @return how many bytes were read, 0 at the end of the file
+     * @return the number of bytes read, 0 at the end of the file
      */
     int read(ByteBuffer target, long position) throws IOException;
 
-    /** Grows the file to {@code size} with zeros; nothing happens when it is that large already. */
+    /** Extends the file with zeros to {@code size}. Does nothing if it is already that large. */
     void preallocate(long size) throws IOException;
 
-    /** Makes content and size durable. After an error nothing is known of the file, and it must not be tried again. */
+    /** Makes the content and size durable (fsync). After a failure the content is undefined, so never retry. */
     void force() throws IOException;
 }

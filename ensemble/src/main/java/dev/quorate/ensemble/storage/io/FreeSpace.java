@@ -3,11 +3,11 @@ package dev.quorate.ensemble.storage.io;
 import java.io.IOException;
 
 /**
- * The room that is left for a member's data. Below the reserve it is short: what is left is for what makes room again.
- * It is enough again only well above the reserve, so that it does not change to and fro.
+ * Tracks the free space of the data and log directories. Space is low when it falls below the reserve, which is kept
+ * for the work that frees space again. To avoid flapping, it stays low until it reaches 1.25 times the reserve.
  */
 public final class FreeSpace {
-    /** A look costs a system call: after so many parts of the reserve were written one is worth it. */
+    /** A refresh costs a system call, so one is due only after this fraction of the reserve has been written. */
     private static final int REFRESHES_PER_RESERVE = 16;
 
     private final Disk disk;
@@ -23,14 +23,14 @@ public final class FreeSpace {
         reserveBytes = settings.limits().reserveBytes();
     }
 
-    /** Asks the disk. */
+    /** Queries the disk. */
     public void refresh() throws IOException {
         usableBytes = Math.min(disk.usableBytes(settings.dataDir()), disk.usableBytes(settings.dataLogDir()));
         bytesSinceRefresh = 0;
         isLow = usableBytes < (isLow ? reserveBytes + reserveBytes / 4 : reserveBytes);
     }
 
-    /** So much was written; whether it was so much that it is time to {@link #refresh}. */
+    /** Records a write, and returns true if a {@link #refresh} is due. */
     public boolean recordWrite(long bytes) {
         bytesSinceRefresh += bytes;
         return reserveBytes > 0 && bytesSinceRefresh > reserveBytes / REFRESHES_PER_RESERVE;
@@ -45,8 +45,8 @@ public final class FreeSpace {
     }
 
     /**
-     * Whether a snapshot may take so much more: the last quarter of the reserve is left to the log. Where that has a disk
-     * of its own it does not matter how full that is; a snapshot is what makes room there.
+     * Returns true if a snapshot may grow by {@code bytes}. The last quarter of the reserve is left for the log. A
+     * separate log disk is ignored, because only a snapshot can free space there.
      */
     public boolean canWriteSnapshotBytes(long bytes) throws IOException {
         refresh();

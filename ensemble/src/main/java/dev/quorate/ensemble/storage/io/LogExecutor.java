@@ -1,13 +1,13 @@
 package dev.quorate.ensemble.storage.io;
 
 /**
- * The log's thread: runs tasks one after the other, in the order in which they were given. Tasks are short: one batch,
- * one piece. Any thread may give tasks.
+ * The executor for all disk work: runs tasks one at a time, in submission order. Tasks are short, such as writing one
+ * batch or reading one chunk. Any thread may submit tasks.
  */
 public interface LogExecutor extends AutoCloseable {
     void execute(Runnable task);
 
-    /** Returns when all tasks that were given, and those that they gave, have run; later ones are dropped. */
+    /** Waits for all submitted tasks, including those that they submit. Tasks submitted later are dropped. */
     @Override
     void close();
 }

@@ -3,7 +3,7 @@ package dev.quorate.ensemble.storage.io;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 
-/** The log's thread of a real member. */
+/** The production {@link LogExecutor}: one dedicated thread with an unbounded task queue. */
 public final class LogThread implements LogExecutor {
     private final BlockingQueue<Runnable> tasks = new LinkedBlockingQueue<>();
     private final Thread thread;

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The real disk, through {@code java.nio}. */
+/** The production {@link Disk}, implemented with {@code java.nio}. */
 public final class NioDisk implements Disk {
     private static final Logger LOG = LoggerFactory.getLogger(NioDisk.class);
     private static final int ZEROS_BYTES = 256 << 10;
@@ -32,7 +32,7 @@ public final class NioDisk implements Disk {
     }
 
     /**
-     * @param fsyncListener told how long each {@link DiskFile#force} took, in nanoseconds, on the thread that asked for it
+     * @param fsyncListener receives the duration of each {@link DiskFile#force} in nanoseconds, on the calling thread
      */
     public NioDisk(LongConsumer fsyncListener) {
         this.fsyncListener = fsyncListener;
@@ -43,7 +43,7 @@ public final class NioDisk implements Disk {
         try (Stream<Path> files = Files.list(Path.of(dir))) {
             return files.map(Path::getFileName).map(Path::toString).sorted().toList();
         } catch (NoSuchFileException e) {
-            return List.of(); // any other error must not look like lost data
+            return List.of(); // only for a missing directory: other errors must not look like lost data
         } catch (UncheckedIOException e) {
             throw e.getCause();
         }
@@ -81,7 +81,7 @@ public final class NioDisk implements Disk {
         Files.move(Path.of(from), Path.of(to), StandardCopyOption.ATOMIC_MOVE);
     }
 
-    /** The name goes at once. What a large file took is given back by another thread, for that can take a second. */
+    /** Unlinks the file at once. Another thread releases the space of a large file, because that can take a second. */
     @Override
     public void delete(String path) throws IOException {
         File file = new File(path);
@@ -102,13 +102,13 @@ public final class NioDisk implements Disk {
         try {
             content.close();
         } catch (IOException e) {
-            LOG.warn("a deleted file may still take its space until this process ends", e);
+            LOG.warn("Could not close a deleted file; its disk space may stay in use until the process exits", e);
         }
     }
 
     @Override
     public long usableBytes(String dir) {
-        return new File(dir).getUsableSpace(); // unlike FileStore it need not read the table of mounts each time
+        return new File(dir).getUsableSpace(); // unlike FileStore, this does not read the mount table on each call
     }
 
     @Override
@@ -126,7 +126,7 @@ public final class NioDisk implements Disk {
                 return channel;
             }
         } catch (OverlappingFileLockException e) {
-            // This process holds it.
+            // This process already holds the lock.
         }
         channel.close();
         return null;
@@ -163,7 +163,7 @@ public final class NioDisk implements Disk {
 
         @Override
         public void preallocate(long size) throws IOException {
-            // Real zeros: an overwrite of written blocks changes no metadata, so fdatasync writes the data alone.
+            // Write real zeros: overwriting allocated blocks changes no metadata, so fdatasync flushes only data.
             for (long at = channel.size(); at < size;) {
                 ByteBuffer zeros = ZEROS.duplicate().limit((int) Math.min(ZEROS_BYTES, size - at));
                 at += channel.write(zeros, at);

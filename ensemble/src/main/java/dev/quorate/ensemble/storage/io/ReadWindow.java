@@ -3,7 +3,7 @@ package dev.quorate.ensemble.storage.io;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/** A part of a file in memory, in a buffer that all readers of a log take turns to use. */
+/** A read-ahead buffer over a range of a file. All log readers share one instance and use it one at a time. */
 public final class ReadWindow {
     private static final int DEFAULT_BYTES = 128 << 10;
 
@@ -16,7 +16,7 @@ public final class ReadWindow {
         return buffer;
     }
 
-    /** Forgets what was read: the file is another one, or has changed. */
+    /** Discards the buffered range. Call it when the file has changed or another file is read. */
     public void clear() {
         length = 0;
         badSectors.clear();
@@ -26,7 +26,8 @@ public final class ReadWindow {
     }
 
     /**
-     * Where in the buffer the file's bytes from {@code position} stand; negative when the file ends before their end.
+     * Buffers {@code bytes} bytes from {@code position} and returns their offset in the buffer, or -1 if the file is
+     * too short.
      */
     public int require(DiskFile file, long position, int bytes) throws IOException {
         if (position >= from && position + bytes <= from + length) {
@@ -46,7 +47,7 @@ public final class ReadWindow {
         return length < bytes ? -1 : 0;
     }
 
-    /** @throws IOException when something of the file, from {@code position} on, was required and could not be read */
+    /** Rethrows the read error if a bad sector was encountered at or after {@code position}. */
     public void checkReadable(long position) throws IOException {
         badSectors.check(position);
     }

@@ -3,16 +3,16 @@ package dev.quorate.ensemble.storage.io;
 import java.util.function.LongSupplier;
 
 /**
- * What the disk of a member is told when it is opened.
+ * The settings with which a member opens its data directory.
  *
- * @param dataDir folder of the epoch file and the snapshots
- * @param dataLogDir folder of the log; may be the same
+ * @param dataDir the directory for the epoch file and the snapshots
+ * @param dataLogDir the directory for the log; may equal {@code dataDir}
  * @param memberId this member's id, positive
- * @param clusterId the ensemble's id as given from outside; empty when it is derived from the founding set
- * @param pvcUid uid of the claim that holds the data; empty when there is none
- * @param ensembleBootstrapped whether an operator says that the ensemble exists already, so that an empty disk founds nothing
- * @param limits sizes and counts
- * @param random source of the incarnation and of salts
+ * @param clusterId the configured cluster id; empty if it is derived from the initial members
+ * @param pvcUid the UID of the PVC that holds the data; empty if there is none
+ * @param ensembleBootstrapped true if the ensemble is known to exist, so that an empty disk must not bootstrap a new
+ *     one
+ * @param random the source of incarnations and segment salts
  */
 public record StorageSettings(
         String dataDir,
@@ -25,16 +25,16 @@ public record StorageSettings(
         LongSupplier random) {
 
     /**
-     * Sizes and counts; all may differ between two starts.
+     * Sizes and retention limits. All of them may change between restarts.
      *
-     * @param segmentBytes a segment of the log that has reached this size is followed by a new one
-     * @param allocateBytes how far a segment is preallocated ahead of what is written, a multiple of the sector size
-     * @param sectorBytes what the disk writes in one piece; each batch starts on a new one. A power of two from 512 on
-     * @param batchBytes about how many bytes of the log are written and made durable at once
-     * @param snapshotsKept how many snapshots are kept, at least 1
-     * @param logKeptBytes how much log is kept at least, so that a learner that comes back gets what it lacks instead
-     *     of a snapshot
-     * @param reserveBytes with less room than this left on its disk the member asks for no new data; 0 for none
+     * @param segmentBytes the size at which a new log segment is started
+     * @param allocateBytes the step in which a segment is preallocated; a multiple of the sector size
+     * @param sectorBytes the disk's atomic write unit, to which batches are aligned; a power of two, at least 512
+     * @param batchBytes the approximate maximum number of log bytes per fsync
+     * @param snapshotsKept the number of snapshots to retain, at least 1
+     * @param logKeptBytes the minimum amount of log to retain, so that a returning learner can catch up without a
+     *     snapshot
+     * @param reserveBytes the free space below which the disk counts as low on space; 0 for no reserve
      */
     public record Limits(
             long segmentBytes,
@@ -49,7 +49,9 @@ public record StorageSettings(
         public Limits {
             if (Integer.bitCount(sectorBytes) != 1 || sectorBytes < 512 || allocateBytes % sectorBytes != 0
                     || segmentBytes < sectorBytes || batchBytes < 1 || snapshotsKept < 1 || reserveBytes < 0) {
-                throw new IllegalArgumentException("sizes of the log do not fit each other");
+                throw new IllegalArgumentException("Invalid storage limits: segmentBytes=" + segmentBytes
+                        + ", allocateBytes=" + allocateBytes + ", sectorBytes=" + sectorBytes + ", batchBytes="
+                        + batchBytes + ", snapshotsKept=" + snapshotsKept + ", reserveBytes=" + reserveBytes);
             }
         }
     }

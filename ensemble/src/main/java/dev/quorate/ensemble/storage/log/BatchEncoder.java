@@ -7,7 +7,7 @@ import java.nio.ByteBuffer;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Gathers entries into the bytes of one batch, in a buffer that is used again and again. */
+/** Encodes log entries into one batch in the {@link LogFormat}, reusing its buffer from batch to batch. */
 public final class BatchEncoder {
     private static final int INITIAL_CAPACITY_BYTES = 8 << 10;
     private static final byte[] ZEROS = new byte[4 << 10];
@@ -26,7 +26,7 @@ public final class BatchEncoder {
         buffer = ByteBuffer.allocateDirect(INITIAL_CAPACITY_BYTES);
     }
 
-    /** Starts a batch that follows {@code point}, at the end of {@code to}. */
+    /** Starts a batch that follows {@code point} and will be written at the end of segment {@code to}. */
     public void begin(LogPoint point, Segment to) {
         if (buffer.capacity() > Math.max(INITIAL_CAPACITY_BYTES, maxRetainedBytes)) {
             buffer = ByteBuffer.allocateDirect(INITIAL_CAPACITY_BYTES);
@@ -41,7 +41,7 @@ public final class BatchEncoder {
 
     public void add(Entry entry) {
         if (!Zxid.follows(zxid, entry.zxid())) {
-            throw new IllegalStateException("entry " + Zxid.text(entry.zxid()) + " cannot follow " + Zxid.text(zxid));
+            throw new IllegalStateException("Log entry " + Zxid.text(entry.zxid()) + " cannot follow " + Zxid.text(zxid));
         }
         ensureCapacity(LogFormat.RECORD_HEADER_BYTES + entry.payload().size());
         crc = LogFormat.putRecord(buffer, entry, crc, seed(buffer.position()), checksum);
@@ -49,7 +49,7 @@ public final class BatchEncoder {
         timeMs = entry.timeMs();
     }
 
-    /** Whether the batch holds entries, and this one begins another epoch. */
+    /** Returns true if the batch is not empty and {@code next} belongs to a different epoch. */
     boolean isOfEarlierEpochThan(Entry next) {
         return zxid != start.zxid() && Zxid.epoch(next.zxid()) != Zxid.epoch(zxid);
     }
@@ -58,7 +58,7 @@ public final class BatchEncoder {
         return buffer.position();
     }
 
-    /** The log's point after the entries so far. */
+    /** Returns the log point after the entries added so far. */
     LogPoint end() {
         return new LogPoint(zxid, timeMs, crc);
     }
@@ -68,10 +68,10 @@ public final class BatchEncoder {
     }
 
     private Segment segment() {
-        return Objects.requireNonNull(segment, "no batch was begun");
+        return Objects.requireNonNull(segment, "No batch has been started");
     }
 
-    /** The whole batch, filled up to the end of its last sector. */
+    /** Returns the encoded batch, padded with zeros to a sector boundary. */
     public ByteBuffer finish() {
         int bytes = buffer.position();
         int padding = (int) LogFormat.roundUp(bytes, segment().header.sectorBytes()) - bytes;

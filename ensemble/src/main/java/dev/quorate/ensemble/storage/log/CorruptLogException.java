@@ -2,11 +2,11 @@ package dev.quorate.ensemble.storage.log;
 
 import java.io.IOException;
 
-/** Something that was durable once cannot be read any more. */
+/** Thrown when a part of the log that was durable can no longer be read. */
 final class CorruptLogException extends IOException {
     private static final long serialVersionUID = 1;
 
     CorruptLogException(Segment segment, long position) {
-        super(segment.path + " is damaged at byte " + position);
+        super(segment.path + "Log segment " + segment.path + " is damaged at byte " + position);
     }
 }

@@ -1,7 +1,7 @@
 package dev.quorate.ensemble.storage.log;
 
-import dev.quorate.ensemble.storage.io.ReadWindow;
 import dev.quorate.ensemble.storage.io.Disk;
+import dev.quorate.ensemble.storage.io.ReadWindow;
 import dev.quorate.ensemble.zab.Entry;
 import java.io.Closeable;
 import java.io.IOException;
@@ -9,8 +9,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads entries of a log in order, across segments, checking each. For use in one go: the log must not change
- * meanwhile.
+ * Iterates over log entries in order, across segments, and verifies each one. The log must not change while the cursor
+ * is open.
  */
 public final class LogCursor implements Closeable {
     private final Disk disk;
@@ -22,10 +22,10 @@ public final class LogCursor implements Closeable {
     private SegmentReader reader;
 
     /**
-     * A cursor before the entry that follows {@code afterZxid}, which is not below the base of the first segment.
+     * Opens a cursor before the entry that follows {@code afterZxid}, which must not be below the first segment's base.
      *
-     * @param segments what is read, at least one
-     * @param endZxid where it ends
+     * @param segments the segments to read, oldest first; at least one
+     * @param endZxid the last zxid to read
      */
     public LogCursor(Disk disk, List<Segment> segments, long endZxid, long afterZxid, ReadWindow window) throws IOException {
         this.disk = disk;
@@ -45,7 +45,7 @@ public final class LogCursor implements Closeable {
         }
     }
 
-    /** The next entry; null at the end of the log. */
+    /** Returns the next entry, or null at the end of the log. */
     public @Nullable
     Entry next() throws IOException {
         while (true) {
@@ -66,7 +66,10 @@ public final class LogCursor implements Closeable {
         }
     }
 
-    /** The point after the entry {@code zxid}, at which this cursor was made; null when there is no such entry. */
+    /**
+     * Returns the point after entry {@code zxid}, or null if there is no such entry. The cursor must have been opened
+     * at that zxid.
+     */
     public @Nullable
     LogPoint pointAt(long zxid) throws IOException {
         while (reader.point().zxid() < zxid && !atEndOfSegment()) {

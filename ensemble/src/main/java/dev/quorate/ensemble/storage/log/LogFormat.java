@@ -7,22 +7,39 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The bytes of a log segment. All numbers are big-endian.
+ * Defines and encodes the format of a log segment file. Numbers are big-endian, and sizes are in bytes.
  *
  * <pre>
- * segment = header, then batches; the header and each batch start on a sector of their own
- * header  = magic 8, crc 4, what is said of this segment, and the same of the one before
- * said    = sector size 4, number 8 (0: there is none), number of the segment before 8, base 20, salt 8
- * base    = zxid 8, time 8, crc 4: the log's point at which this segment goes on. It ends the segment before, whatever
- *           follows there: so a history is cut without touching a byte that was acknowledged
- * batch   = magic 4, crc 4, mark 20, body length 4, body
- * mark    = zxid 8, time 8, crc 4: the point that was durable when the batch was written; the batch follows it. The
- *           checksum is seeded with the salt and with its place, so client data is never taken for a mark
- * body    = records, one after the other
- * record  = seal 4, payload length 4, crc 4, crc of the record before 4, zxid 8, time 8, payload. The crc covers all but
- *           the seal. The seal covers what precedes the payload, and is seeded as a mark is: so each record can be found
- *           and checked without the others
+ * segment     = firstSector, batch*; each starts on a sector boundary and is padded with zeros
+ * firstSector = magic 8 ("QUORLOG1"), crc 4, header of this segment, header of the previous one (zeros if none)
+ * header      = sectorBytes 4, segment number 8, previous segment's number 8 (0 if none), base point, salt 8
+ * point       = zxid 8, timeMs 8, crc 4 of the preceding record; all 0 at the very start of the log
+ * batch       = magic 4 ("QBAT"), crc 4, mark point, body length 4, body
+ * body        = record*
+ * record      = seal 4, payload length 4, crc 4, previous record's crc 4, zxid 8, timeMs 8, payload
  * </pre>
+ *
+ * <p>Every checksum is a CRC32C that is computed with a seed in the checksum's own field:
+ *
+ * <pre>
+ * field            covers                              seed
+ * firstSector.crc  the first 108 bytes of the file     0
+ * batch.crc        the 32 bytes before the body        the seed of the batch's file position
+ * record.crc       the record without its seal         0
+ * record.seal      the 32 bytes before the payload     the seed of the record's file position
+ *
+ * seed(position) = high 32 bits of ((salt ^ rotateLeft(segment number, 32) ^ position) * 0x9E3779B97F4A7C15)
+ * </pre>
+ *
+ * <p>The position seeds let recovery find and verify a batch or record on its own, and keep it from mistaking client
+ * data for one. A payload is a transaction in the format of {@code TxnCodec}.
+ *
+ * <p>To read a log, start with the newest segment, which the epoch file names, and follow the previous numbers back
+ * until one is 0 or has been purged. A segment's base is the point at which it continues the log. The previous segment
+ * ends there, even if its file holds more records, so truncation never modifies acknowledged bytes. A log that starts
+ * from a received snapshot has a base with that snapshot's zxid and time, and crc 0.
+ *
+ * <p>A batch's mark is the point that the batch follows. The log was durable up to it when the batch was written.
  */
 public final class LogFormat {
     public static final int BATCH_HEADER_BYTES = 32;
@@ -42,10 +59,10 @@ public final class LogFormat {
 
     private LogFormat() {}
 
-    /** What is known of a segment before it is read. */
+    /** Identifies a segment and links it to its predecessor. */
     public record SegmentHeader(int sectorBytes, long number, long previous, LogPoint base, long salt) {}
 
-    /** What a segment's first sector says: of itself, and of the one before, whose own may be bad some day. */
+    /** The content of a segment's first sector: its own header, and a backup copy of its predecessor's. */
     public record FirstSector(SegmentHeader own, @Nullable SegmentHeader before) {}
 
     public static ByteBuffer encode(FirstSector first, Checksum checksum) {
@@ -59,7 +76,7 @@ public final class LogFormat {
         return buffer.rewind();
     }
 
-    /** Reads what the buffer begins with; null when it is not good. */
+    /** Decodes a first sector from the start of the buffer. Returns null if it is invalid. */
     static @Nullable FirstSector decode(ByteBuffer buffer, Checksum checksum) {
         if (buffer.limit() < SEGMENT_HEADER_BYTES || buffer.getLong(0) != SEGMENT_MAGIC
                 || !checksum.matches(buffer, 0, SEGMENT_HEADER_BYTES, SEGMENT_CRC_SLOT, 0)) {
@@ -71,7 +88,7 @@ public final class LogFormat {
         return new FirstSector(own, before.number == 0 ? null : before);
     }
 
-    /** Appends what a header says, without the checksum of a file. */
+    /** Appends the fields of a header, without magic and checksum. */
     public static void putHeader(ByteBuffer buffer, SegmentHeader header) {
         buffer.putInt(header.sectorBytes).putLong(header.number).putLong(header.previous);
         putPoint(buffer, header.base);
@@ -83,14 +100,14 @@ public final class LogFormat {
         return new SegmentHeader(buffer.getInt(), buffer.getLong(), buffer.getLong(), point(buffer), buffer.getLong());
     }
 
-    /** Writes the header of a batch to the buffer's start. */
+    /** Writes a batch header at the start of the buffer. */
     static void putBatchHeader(ByteBuffer buffer, LogPoint mark, int bodyBytes, int seed, Checksum checksum) {
         buffer.putInt(0, BATCH_MAGIC);
         buffer.putLong(8, mark.zxid()).putLong(16, mark.timeMs()).putInt(24, mark.crc()).putInt(28, bodyBytes);
         checksum.seal(buffer, 0, BATCH_HEADER_BYTES, CRC_SLOT, seed);
     }
 
-    /** Whether a good batch header stands at {@code at}; {@code seed} names the place. */
+    /** Returns true if a valid batch header starts at {@code at}. The seed is that of its file position. */
     static boolean isBatchHeader(ByteBuffer buffer, int at, int seed, Checksum checksum) {
         return buffer.getInt(at) == BATCH_MAGIC
                 && checksum.matches(buffer, at, BATCH_HEADER_BYTES, at + CRC_SLOT, seed);
@@ -104,7 +121,7 @@ public final class LogFormat {
         return buffer.getInt(at + 28);
     }
 
-    /** Appends a record at the buffer's position and gives its checksum; {@code seed} names the place. */
+    /** Appends a record and returns its crc. The seed is that of its file position. */
     static int putRecord(ByteBuffer buffer, Entry entry, int previousCrc, int seed, Checksum checksum) {
         int at = buffer.position();
         byte[] payload = entry.payload().bytes();
@@ -116,8 +133,8 @@ public final class LogFormat {
     }
 
     /**
-     * Where the record at {@code at} ends; negative when there is none that ends before {@code end}. Its payload may be
-     * damaged.
+     * Returns the end offset of the record at {@code at}, or -1 if its header is invalid or it extends past {@code
+     * end}. Does not verify the payload.
      */
     static int recordEnd(ByteBuffer buffer, int at, int end, int seed, Checksum checksum) {
         if (end - at < RECORD_HEADER_BYTES) {
@@ -130,7 +147,7 @@ public final class LogFormat {
                 : -1;
     }
 
-    /** Whether all of the record is good that {@link #recordEnd} found. */
+    /** Verifies the crc, and so the payload, of a record that {@link #recordEnd} has accepted. */
     static boolean isRecordValid(ByteBuffer buffer, int at, int recordEnd, Checksum checksum) {
         return checksum.matches(buffer, at + LENGTH, recordEnd - at - LENGTH, at + RECORD_CRC, 0);
     }

@@ -1,10 +1,10 @@
 package dev.quorate.ensemble.storage.log;
 
-import dev.quorate.ensemble.storage.io.ReadWindow;
-import dev.quorate.ensemble.storage.io.DiskFile;
-import dev.quorate.ensemble.storage.io.Disk;
-import dev.quorate.ensemble.storage.io.Checksum;
 import dev.quorate.ensemble.storage.io.BadSectorReader;
+import dev.quorate.ensemble.storage.io.Checksum;
+import dev.quorate.ensemble.storage.io.Disk;
+import dev.quorate.ensemble.storage.io.DiskFile;
+import dev.quorate.ensemble.storage.io.ReadWindow;
 import dev.quorate.ensemble.zab.Zxid;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -15,10 +15,11 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads and checks all of a log after a start, on both sides of what is damaged. The chain of checksums is taken up
- * again at places that are proven: the base of a segment, and the mark in the header of a batch, which was written only
- * after all up to it was durable. Only what lies after the last proof may be the torn end of a batch that nobody was
- * promised.
+ * Scans and verifies a whole log at startup, and finds the readable runs on both sides of any damage.
+ *
+ * <p>After damage, the checksum chain resumes at a point that is proven to have been durable: the base of a segment, or
+ * the mark in a batch header. Only invalid data after the last proven point can be a torn write, which was never
+ * acknowledged.
  */
 public final class LogRecovery {
     private final Disk disk;
@@ -29,7 +30,7 @@ public final class LogRecovery {
     private final LogFormat.@Nullable SegmentHeader newest;
     private final LogPoint durableMark;
     private final long provenZxid;
-    /** Segments whose content is not what was written under their numbers here. */
+    /** Numbers of segment files whose content belongs to another log. */
     private final Set<Long> foreign = new HashSet<>();
     private List<LogRun> runs = new ArrayList<>();
     private boolean newestIsUnused;
@@ -39,9 +40,9 @@ public final class LogRecovery {
     private @Nullable LogPoint lastBatch;
 
     /**
-     * @param newest header of the segment that must be there; null: the log is empty
-     * @param durableMark a point up to which the log was durable once
-     * @param snapshotZxid the highest zxid of a snapshot, which shows that the log reached there
+     * @param newest the header of the newest segment according to the epoch file; null if the log is empty
+     * @param durableMark a point up to which the log is known to have been durable
+     * @param snapshotZxid the highest snapshot zxid, which also proves that the log reached that far
      */
     public LogRecovery(Disk disk, String dir, ReadWindow window, LogFormat.@Nullable SegmentHeader newest, LogPoint durableMark,
             long snapshotZxid) {
@@ -54,15 +55,15 @@ public final class LogRecovery {
     }
 
     /**
-     * What is there.
+     * The result of the scan.
      *
-     * @param runs in the order of the log; between two of them records are missing
-     * @param newestIsUnused whether nothing was ever written to the newest segment, so that the log can go on in it
-     * @param newestHeaderIsCorrupt whether the newest segment could be read only because the epoch file has a copy of its
+     * @param runs the readable runs in log order; records are missing between any two of them
+     * @param newestIsUnused true if the newest segment has only a header, so that appends can continue in it
+     * @param newestHeaderIsCorrupt true if the newest segment was readable only through the epoch file's copy of its
      *     header
-     * @param lastBatch where the last batch of the newest segment begins, when nothing shows that it was durable
-     * @param endIsLost whether the log certainly reached further and not even something damaged is left there: nobody
-     *     knows how much was acknowledged
+     * @param lastBatch the start of the last batch in the newest segment, if no later batch proves it durable
+     * @param endIsLost true if the log is known to have been longer and no trace of its tail is left, so the last
+     *     acknowledged zxid is unknown
      */
     public record Result(List<LogRun> runs, boolean newestIsUnused, boolean newestHeaderIsCorrupt, @Nullable LogPoint lastBatch,
             boolean endIsLost) {}
@@ -88,13 +89,13 @@ public final class LogRecovery {
     }
 
     /**
-     * A segment that can be read.
+     * A readable segment in the chain.
      *
-     * @param nextBase where the next one goes on, whether it can be read or not; null for the newest one
+     * @param nextBase the base of the next segment, readable or not; null for the newest segment
      */
     private record Link(Segment segment, @Nullable LogPoint nextBase) {}
 
-    /** The segments that can be read, newest first; one that can't is passed over. */
+    /** Returns the readable segments, newest first, skipping unreadable ones. */
     private List<Link> findChain(LogFormat.SegmentHeader newestHeader) throws IOException {
         List<String> names = disk.list(dir);
         List<Link> chain = new ArrayList<>();
@@ -131,8 +132,8 @@ public final class LogRecovery {
     }
 
     /**
-     * Reads the first sector of a segment. If what it says of itself is known, that need not be good, but it may not be
-     * another one.
+     * Reads the first sector of a segment, or returns null if the segment is unusable. A known {@code copy} of the
+     * header replaces an invalid header, but a valid header must equal it.
      */
     private LogFormat.@Nullable FirstSector firstSector(long number, LogFormat.@Nullable SegmentHeader copy)
             throws IOException {
@@ -146,7 +147,7 @@ public final class LogRecovery {
             if (copy == null) {
                 return first != null && first.own().number() == number ? first : null;
             }
-            // The header was durable before anything named it: a file without one was cut.
+            // The header was durable before anything referred to it, so a shorter file has been truncated.
             if (file.size() < copy.sectorBytes()) {
                 return null;
             }
@@ -155,10 +156,10 @@ public final class LogRecovery {
     }
 
     /**
-     * Reads what is readable of a segment.
+     * Adds the readable parts of a segment to the runs.
      *
-     * @param nextBase where the next segment goes on; null for the newest one
-     * @return false when its content is not what was written here: then it is noted as foreign
+     * @param nextBase the base of the next segment; null for the newest segment
+     * @return false if the content belongs to another log; the segment is then recorded as foreign
      */
     private boolean scan(Segment segment, @Nullable LogPoint nextBase) throws IOException {
         long limit = nextBase == null ? Long.MAX_VALUE : nextBase.zxid();
@@ -181,7 +182,8 @@ public final class LogRecovery {
             found.add(part.end(proven ? reader.lastValid() : reader.point()));
             if (nextBase == null) {
                 if (proven || !reader.nothingFollows()) {
-                    window.checkReadable(reader.position()); // it may have been acknowledged, and nothing says so
+                    // an unreadable sector here could hide acknowledged entries
+                    window.checkReadable(reader.position());
                 }
                 lastBatch = part.lastBatch;
                 newestIsUnused = reader.fileBytes() <= segment.header.sectorBytes();
@@ -196,16 +198,16 @@ public final class LogRecovery {
         return true;
     }
 
-    /** Whether two points at the same zxid are of different histories. */
+    /** Returns true if two points have the same zxid but belong to different histories. */
     private static boolean differs(LogPoint one, LogPoint other) {
         return one.zxid() == other.zxid() && !one.equals(other);
     }
 
-    /** A part of a segment, as it is read. */
+    /** Collects one contiguous readable part of a segment. */
     private final class Part {
         private final Segment segment;
         private final List<Long> epochEnds = new ArrayList<>();
-        /** Good records of the batch that could not be read as a whole. */
+        /** Zxids of the valid records in a batch that is only partly readable. */
         private final List<Long> partial = new ArrayList<>();
         private @Nullable LogPoint lastBatch;
 
@@ -224,7 +226,7 @@ public final class LogRecovery {
             if (good || reader.lastValid().zxid() > zxid) {
                 segment.indexBatch(zxid, position);
             }
-            // What a batch begins with was written when all before it was durable.
+            // A later batch is written only after the earlier ones are durable.
             lastBatch = good ? null : lastBatch;
             while (reader.nextRecord()) {
                 lastBatch = before;
@@ -249,7 +251,7 @@ public final class LogRecovery {
         }
     }
 
-    /** Runs that follow each other directly are one. */
+    /** Merges adjacent runs. */
     private List<LogRun> joined() {
         List<LogRun> joined = new ArrayList<>();
         for (LogRun run : runs) {

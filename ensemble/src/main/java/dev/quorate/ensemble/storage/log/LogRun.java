@@ -5,14 +5,14 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A part of a log that can be read without interruption. A log that lost nothing is a single one.
+ * A contiguous, readable part of a log. An undamaged log is a single run.
  *
- * @param segments what is readable of each segment, oldest first
- * @param end the point after its last record
- * @param epochEnds the last zxid of each epoch in it, its base too unless that is NONE; ascending
+ * @param segments the readable part of each segment, oldest first
+ * @param end the point after the last record
+ * @param epochEnds the last zxid of each epoch, ascending; the base counts too unless it is {@code Zxid.NONE}
  */
 public record LogRun(List<Segment> segments, LogPoint end, List<Long> epochEnds) {
-    /** A run without any record. */
+    /** Returns a run without records. */
     public static LogRun empty(LogPoint at) {
         return new LogRun(List.of(), at, at.zxid() == Zxid.NONE ? List.of() : List.of(at.zxid()));
     }
@@ -25,7 +25,7 @@ public record LogRun(List<Segment> segments, LogPoint end, List<Long> epochEnds)
         return base().zxid() <= lowZxid && highZxid <= end.zxid();
     }
 
-    /** This run and one that follows it directly. */
+    /** Concatenates this run and the one that directly follows it. */
     LogRun joinedWith(LogRun next) {
         List<Segment> all = new ArrayList<>(segments);
         all.addAll(next.segments);
@@ -34,7 +34,7 @@ public record LogRun(List<Segment> segments, LogPoint end, List<Long> epochEnds)
         return new LogRun(all, next.end, ends);
     }
 
-    /** A history goes on to {@code zxid}: keeps the last zxid of each epoch. */
+    /** Extends {@code epochEnds} to {@code zxid}, keeping only the last zxid of each epoch. */
     public static void addEpochEnd(List<Long> epochEnds, long zxid) {
         if (!epochEnds.isEmpty() && Zxid.epoch(epochEnds.getLast()) == Zxid.epoch(zxid)) {
             epochEnds.removeLast();

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** One file of the log: what its header says, how far it is written, and where some of its batches start. */
+/** The in-memory description of one log file: its header, its write position, and a sparse index of its batches. */
 public final class Segment {
     private static final int INDEX_BYTES = 256 << 10;
     public static final String PREFIX = "log-";
@@ -14,7 +14,7 @@ public final class Segment {
 
     final String path;
     final LogFormat.SegmentHeader header;
-    /** Where the next batch starts. */
+    /** The file position of the next batch. */
     long endPosition;
     private Start start;
     private LogPoint base;
@@ -32,11 +32,11 @@ public final class Segment {
     }
 
     /**
-     * Where reading begins.
+     * Where reading starts.
      *
-     * @param position of a batch
-     * @param firstRecord where in the batch the first record is that is read; 0: the batch is read as a whole
-     * @param batchBytes how long the batch is, at most, where its header is not read
+     * @param position the file position of a batch
+     * @param firstRecord the offset of the first record to read within the batch; 0 to read the whole batch
+     * @param batchBytes an upper bound on the batch length, used when the batch header is skipped
      */
     record Start(long position, int firstRecord, int batchBytes) {
         static Start atBatch(long position) {
@@ -44,7 +44,7 @@ public final class Segment {
         }
     }
 
-    /** What is readable of a damaged segment from {@code from} on, which follows {@code point}. */
+    /** Returns a view of this damaged segment that starts at {@code from} and follows {@code point}. */
     Segment from(Start from, LogPoint point) {
         Segment part = new Segment(path.substring(0, path.lastIndexOf('/')), header);
         part.base = point;
@@ -65,7 +65,7 @@ public final class Segment {
         return PREFIX + HexFormat.of().toHexDigits(number);
     }
 
-    /** The highest number that any segment in this directory has, 0 when there is none. */
+    /** Returns the highest segment number among the file names, or 0 if there is none. */
     static long highest(List<String> names) {
         long highest = 0;
         for (String name : names) {
@@ -77,23 +77,23 @@ public final class Segment {
         return highest;
     }
 
-    /** The number in a file's name; null when it is not the name of a segment. */
+    /** Parses the segment number from a file name. Returns null for other files. */
     static @Nullable Long number(String name) {
         return NAME.matcher(name).matches() ? Long.parseLong(name, PREFIX.length(), name.length(), 16) : null;
     }
 
-    /** The log's point at which this segment, or what is readable of it, goes on. */
+    /** Returns the log point that the first readable record follows. */
     LogPoint base() {
         return base;
     }
 
-    /** Names a place in this segment: two places of one disk have different seeds but for chance. */
+    /** Returns the checksum seed for a file position. Different positions and segments collide only by chance. */
     int seed(long position) {
         long mixed = (header.salt() ^ Long.rotateLeft(header.number(), 32) ^ position) * 0x9E37_79B9_7F4A_7C15L;
         return (int) (mixed >>> 32);
     }
 
-    /** A batch that follows {@code zxid} starts at {@code position}; told in ascending order. */
+    /** Records that the batch after {@code zxid} starts at {@code position}. Calls must be in ascending order. */
     void indexBatch(long zxid, long position) {
         if (indexed > 0 && position - indexPositions[indexed - 1] < INDEX_BYTES) {
             return;
@@ -106,7 +106,7 @@ public final class Segment {
         indexPositions[indexed++] = position;
     }
 
-    /** Start of a batch not far before the record that follows {@code zxid}. */
+    /** Returns the position of an indexed batch at or shortly before the record that follows {@code zxid}. */
     long positionBefore(long zxid) {
         int at = Arrays.binarySearch(indexZxids, 0, indexed, zxid);
         int before = at >= 0 ? at : -at - 2;

@@ -12,9 +12,12 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** Reads a segment batch by batch. A batch's records are given only after all of them were found good. */
+/**
+ * Reads a segment batch by batch, and can resume after damage. It verifies a batch before it returns any of its
+ * records.
+ */
 final class SegmentReader implements Closeable {
-    /** Behind a bad header the next good one may be far; who wants to read all up to there must have the memory. */
+    /** Bounds the memory used to search for records when the next valid batch header is far away. */
     private static final int MAX_SALVAGED_BYTES = 16 << 20;
 
     private final Segment segment;
@@ -22,10 +25,10 @@ final class SegmentReader implements Closeable {
     private final DiskFile file;
     private final Checksum checksum = new Checksum();
     private long position;
-    /** Where in the batch at {@link #position} reading begins and how long it is; 0, 0: its header tells. */
+    /** The first record's offset and the length of the batch at {@link #position}. Both are 0 if its header is used. */
     private int firstRecord;
     private int knownBytes;
-    /** Where in the batch at {@link #position} the first bad record is; 0 when its header is bad. */
+    /** The offset of the first invalid record in the batch at {@link #position}; 0 if the batch header is invalid. */
     private int badRecord;
     private LogPoint point;
     private LogPoint good;
@@ -49,7 +52,7 @@ final class SegmentReader implements Closeable {
         knownBytes = start.batchBytes();
     }
 
-    /** Goes on at a batch that starts at {@code at}; what precedes it is believed. */
+    /** Moves to the batch at file position {@code at}, trusting everything before it. */
     void seek(long at) throws IOException {
         begin(Segment.Start.atBatch(at));
         int offset = window.require(file, at, LogFormat.BATCH_HEADER_BYTES);
@@ -63,33 +66,33 @@ final class SegmentReader implements Closeable {
         return file.size();
     }
 
-    /** Where reading goes on. */
+    /** Returns where the next read starts. */
     Segment.Start start() {
         return new Segment.Start(position, firstRecord, knownBytes);
     }
 
-    /** Where the next batch starts, or where none does. */
+    /** Returns the file position at which the next batch is expected. */
     long position() {
         return position;
     }
 
-    /** The log's point after the batches read so far. */
+    /** Returns the log point after the batches read so far. */
     LogPoint point() {
         return point;
     }
 
     /**
-     * The log's point after the last good record. It may be in a batch that is not good as a whole: after the failed
-     * {@link #nextBatch}, {@link #nextRecord} gives that batch's records up to there.
+     * Returns the log point after the last valid record. After a failed {@link #nextBatch} it may lie inside that
+     * batch, and {@link #nextRecord} returns the records up to it.
      */
     LogPoint lastValid() {
         return good;
     }
 
     /**
-     * Reads the next batch and checks it up to {@code limitZxid}.
+     * Reads the next batch and verifies it up to {@code limitZxid}.
      *
-     * @return false when there is no good batch here; position and point are then unchanged
+     * @return false if there is no valid batch here; the position and the point are then unchanged
      */
     boolean nextBatch(long limitZxid) throws IOException {
         good = point;
@@ -104,7 +107,7 @@ final class SegmentReader implements Closeable {
         return true;
     }
 
-    /** How long the batch is that follows here, with its header; negative when none does. */
+    /** Returns the length of the next batch including its header, or -1 if no batch follows. */
     private int batchBytes() throws IOException {
         if (firstRecord > 0) {
             return knownBytes;
@@ -117,7 +120,7 @@ final class SegmentReader implements Closeable {
         return bodyBytes < 0 ? -1 : LogFormat.BATCH_HEADER_BYTES + bodyBytes;
     }
 
-    /** Checks the records of a batch, and stops at the first bad one. */
+    /** Verifies the records of a batch, stopping at the first invalid one. */
     private boolean readRecords(int batch, int end, long limitZxid) {
         int record = batch + Math.max(firstRecord, LogFormat.BATCH_HEADER_BYTES);
         nextRecordAt = recordsEnd = record;
@@ -134,7 +137,7 @@ final class SegmentReader implements Closeable {
         return true;
     }
 
-    /** Names a place in the batch at {@link #position}. */
+    /** Returns the checksum seed for an offset in the batch at {@link #position}. */
     private int seed(int inBatch) {
         return segment.seed(position + inBatch);
     }
@@ -144,7 +147,7 @@ final class SegmentReader implements Closeable {
                 && Zxid.follows(good.zxid(), LogFormat.recordZxid(window.buffer(), record));
     }
 
-    /** Moves to the next record of the batch; false after the last one. */
+    /** Moves to the next record of the batch. Returns false after the last one. */
     boolean nextRecord() {
         recordAt = nextRecordAt;
         if (recordAt >= recordsEnd) {
@@ -158,7 +161,7 @@ final class SegmentReader implements Closeable {
         return LogFormat.recordZxid(window.buffer(), recordAt);
     }
 
-    /** The log's point after the present record. */
+    /** Returns the log point after the current record. */
     LogPoint recordPoint() {
         return pointAfter(recordAt);
     }
@@ -174,11 +177,12 @@ final class SegmentReader implements Closeable {
     }
 
     /**
-     * Goes on, where there is no good batch, behind what is bad of it, or at the next one whose header can be read. A
-     * batch is written only after the one before became durable: so its mark is proof that the log reached there.
+     * Skips damage after a failed {@link #nextBatch}: moves to the next valid record of this batch, or to the next
+     * valid batch header. A batch is written only after the previous one is durable, so its mark proves that the log
+     * reached that point.
      *
-     * @param reached a point that the log reached, perhaps in this segment
-     * @return false when nothing can be read between here and {@code limitZxid}; nothing has changed then
+     * @param reached a point that the log is known to have reached, possibly in this segment
+     * @return false, without changing any state, if nothing is readable up to {@code limitZxid}
      */
     boolean resume(long limitZxid, LogPoint reached) throws IOException {
         LogPoint mark = null;
@@ -198,7 +202,7 @@ final class SegmentReader implements Closeable {
         return true;
     }
 
-    /** The mark of a batch that starts at {@code at} and shows that the log went on; null when there is none. */
+    /** Returns the mark of a batch at {@code at} that proves that the log continued, or null. */
     private @Nullable LogPoint markAt(long at, long limitZxid) throws IOException {
         int offset = window.require(file, at, LogFormat.BATCH_HEADER_BYTES);
         if (offset < 0 || !LogFormat.isBatchHeader(window.buffer(), offset, segment.seed(at), checksum)) {
@@ -210,8 +214,8 @@ final class SegmentReader implements Closeable {
     }
 
     /**
-     * Goes on at the next good record before {@code end}, where the log is known to have gone on: else what follows may
-     * be the rest of a batch that was not written as a whole.
+     * Moves to the next valid record before {@code end}. Only records up to {@code proven} qualify, because later ones
+     * may be fragments of a torn write.
      */
     private boolean salvage(long end, LogPoint proven) throws IOException {
         int bytes = (int) Math.min(end - position, MAX_SALVAGED_BYTES);
@@ -233,7 +237,10 @@ final class SegmentReader implements Closeable {
         return false;
     }
 
-    /** What a record follows; null if it is not good, or is the first of an epoch and follows something unknown. */
+    /**
+     * Returns the point that a record follows. Returns null if the record is invalid, or if it starts an epoch and its
+     * predecessor is unknown.
+     */
     private @Nullable LogPoint base(int record, int recordEnd) {
         if (!LogFormat.isRecordValid(window.buffer(), record, recordEnd, checksum)) {
             return null;
@@ -242,14 +249,14 @@ final class SegmentReader implements Closeable {
             return good;
         }
         long zxid = LogFormat.recordZxid(window.buffer(), record);
-        // The time of the record before is not known; this one's is not before it.
+        // The previous record's time is unknown. This record's time is an upper bound.
         return Zxid.counter(zxid) == 1
                 ? null
                 : new LogPoint(zxid - 1, LogFormat.recordTimeMs(window.buffer(), record),
                         LogFormat.previousCrc(window.buffer(), record));
     }
 
-    /** Whether the file ends here, or holds only zeros from here on: nothing is left even of what was damaged. */
+    /** Returns true if the rest of the file is empty or all zeros, so that not even damaged data is left. */
     boolean isBlank() throws IOException {
         for (long at = position; at < file.size(); at += segment.header.sectorBytes()) {
             int length = (int) Math.min(segment.header.sectorBytes(), file.size() - at);
@@ -263,7 +270,7 @@ final class SegmentReader implements Closeable {
         return true;
     }
 
-    /** Whether the next sector was never written to: batches leave no gaps, so nothing was behind it either. */
+    /** Returns true if the next sector was never written. Batches leave no gaps, so no later sector was either. */
     boolean nothingFollows() throws IOException {
         byte[] sector = new byte[Math.clamp(file.size() - position, 0, segment.header.sectorBytes())];
         file.read(ByteBuffer.wrap(sector), position);

@@ -1,10 +1,10 @@
 package dev.quorate.ensemble.storage.log;
 
+import dev.quorate.ensemble.storage.io.Checksum;
+import dev.quorate.ensemble.storage.io.Disk;
+import dev.quorate.ensemble.storage.io.DiskFile;
 import dev.quorate.ensemble.storage.io.ReadWindow;
 import dev.quorate.ensemble.storage.io.StorageSettings;
-import dev.quorate.ensemble.storage.io.DiskFile;
-import dev.quorate.ensemble.storage.io.Disk;
-import dev.quorate.ensemble.storage.io.Checksum;
 import dev.quorate.ensemble.zab.Entry;
 import dev.quorate.ensemble.zab.Zxid;
 import java.io.Closeable;
@@ -19,11 +19,11 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The log of one history: a chain of segments. A batch is written and made durable before the next one is begun.
- * Nothing that was written is ever changed: to cut the log, a new segment is begun that goes on from an earlier point.
+ * The append-only transaction log of one history, stored as a chain of segments. Each batch is durable before the next
+ * one starts. Written bytes are never modified: truncation starts a new segment whose base is an earlier point.
  */
 public final class TxnLog implements Closeable {
-    /** Told of a new segment before anything in it is acknowledged. */
+    /** Notified of a new segment before any entry in it is acknowledged. */
     public interface SegmentListener {
         void onSegmentCreated(LogFormat.SegmentHeader header, LogPoint durable) throws IOException;
     }
@@ -34,7 +34,7 @@ public final class TxnLog implements Closeable {
     private final String dir;
     private final StorageSettings settings;
     private final List<Segment> segments;
-    /** Purged, oldest first, and not deleted yet. */
+    /** Purged segments whose files still exist, oldest first. */
     private final Queue<Segment> pendingDeletion = new ArrayDeque<>();
     private final Checksum checksum = new Checksum();
     private final BatchEncoder encoder;
@@ -44,7 +44,8 @@ public final class TxnLog implements Closeable {
     private long allocatedBytes;
 
     /**
-     * A log that goes on after what was recovered; {@link #beginSegment} comes before the first append.
+     * Creates a log that continues after the recovered segments. Before the first append, call {@link #beginSegment}
+     * unless the newest segment is unused.
      *
      * @param segments the chain, oldest first
      */
@@ -62,12 +63,12 @@ public final class TxnLog implements Closeable {
         segmentListener = listener;
     }
 
-    /** The end of the log; all before it is durable. */
+    /** Returns the end of the log. Everything before it is durable. */
     public LogPoint end() {
         return end;
     }
 
-    /** Where the log begins: entries up to there are not in it. */
+    /** Returns the start of the log. Entries up to and including this point are not in it. */
     public LogPoint floor() {
         return segments.isEmpty() ? end : segments.getFirst().base();
     }
@@ -80,7 +81,7 @@ public final class TxnLog implements Closeable {
         return Segment.path(dir, number);
     }
 
-    /** The highest number of any segment in the directory, of this log or not. */
+    /** Returns the highest segment number in the directory, whether or not that segment belongs to this log. */
     public long highestNumber() throws IOException {
         return Segment.highest(disk.list(dir));
     }
@@ -93,7 +94,7 @@ public final class TxnLog implements Closeable {
         return segments.getLast().header;
     }
 
-    /** Starts a batch, in a new segment if the present one is full. */
+    /** Starts a batch, in a new segment if the current one is full. */
     public void beginBatch() throws IOException {
         if (segments.getLast().endPosition >= settings.limits().segmentBytes()) {
             Segment segment = create(newestNumber() + 1, end);
@@ -103,8 +104,8 @@ public final class TxnLog implements Closeable {
     }
 
     /**
-     * Adds entries to the batch. A new epoch has one of its own, whose mark tells what precedes it: its first entry does
-     * not.
+     * Adds entries to the batch. A new epoch starts a new batch: the batch's mark then records the preceding zxid,
+     * which cannot be derived from the epoch's first entry.
      */
     public void add(List<Entry> entries) throws IOException {
         for (Entry each : entries) {
@@ -136,19 +137,19 @@ public final class TxnLog implements Closeable {
     }
 
     /**
-     * Begins a segment after recovery, so that what was torn at the end of the last one needs no care.
+     * Starts a new segment. After recovery, this leaves a torn write in the previous segment behind.
      *
-     * @param after the highest number that any file has
+     * @param after the highest segment number in the directory
      */
     public void beginSegment(long after) throws IOException {
         create(after + 1, end);
     }
 
     /**
-     * Writes what follows {@code point} once more, in a segment of its own; the one that it was read from stays until
-     * {@link #deleteOthers}.
+     * Copies the entries after {@code point} into a new segment. The old segment's file stays until {@link
+     * #deleteOthers}.
      *
-     * @param after the highest number that any file has
+     * @param after the highest segment number in the directory
      */
     public void rewriteTail(LogPoint point, long after, ReadWindow window) throws IOException {
         List<Entry> entries = new ArrayList<>();
@@ -167,7 +168,7 @@ public final class TxnLog implements Closeable {
         commitBatch();
     }
 
-    /** The point after the entry {@code zxid}; null when the log does not hold it. */
+    /** Returns the point after entry {@code zxid}, or null if the log does not contain it. */
     public @Nullable
     LogPoint find(long zxid, ReadWindow window) throws IOException {
         if (zxid == end.zxid()) {
@@ -179,9 +180,9 @@ public final class TxnLog implements Closeable {
     }
 
     /**
-     * Cuts the log after {@code point}.
+     * Removes all entries after {@code point}.
      *
-     * @param committed told of the segment that makes the cut; the cut is done when it returns
+     * @param committed persists the new segment's header, which commits the truncation
      */
     public void truncate(LogPoint point, SegmentListener committed) throws IOException {
         long number = newestNumber() + 1;
@@ -196,9 +197,10 @@ public final class TxnLog implements Closeable {
     }
 
     /**
-     * Deletes segments of which nothing is needed, the oldest first: what follows {@code zxid} stays, and some more.
+     * Removes the oldest segments from the log, keeping all entries after {@code zxid}. {@link #deletePurged} deletes
+     * the files.
      *
-     * @param keptBytes how much stays at least
+     * @param keptBytes the minimum amount of log to keep
      */
     public void purge(long zxid, long keptBytes) throws IOException {
         long kept = 0;
@@ -213,8 +215,8 @@ public final class TxnLog implements Closeable {
     }
 
     /**
-     * Deletes some of what was purged; tells whether there is more. Each deletion waits for the disk, and so would
-     * everybody else.
+     * Deletes a few purged segments and returns true if more remain. Each deletion needs an fsync, which delays all
+     * other disk work.
      */
     public boolean deletePurged() throws IOException {
         List<Segment> batch = new ArrayList<>();
@@ -225,7 +227,7 @@ public final class TxnLog implements Closeable {
         return !pendingDeletion.isEmpty();
     }
 
-    /** Deletes files in this order, each durably before the next; of a damaged one another part may still be in use. */
+    /** Deletes the files in order, each one durably. Skips a damaged file if the log still uses another part of it. */
     private void delete(List<Segment> obsolete) throws IOException {
         for (Segment each : obsolete) {
             if (segments.stream().anyMatch(kept -> kept.path.equals(each.path))) {
@@ -236,7 +238,7 @@ public final class TxnLog implements Closeable {
         }
     }
 
-    /** Deletes the segments that this log, a branch, has for itself. */
+    /** Deletes the segments of this branch that it does not share with {@code trunk}. */
     public void deleteBranch(TxnLog trunk) throws IOException {
         segments.removeIf(trunk.segments::contains);
         List<Segment> own = List.copyOf(segments);
@@ -244,7 +246,7 @@ public final class TxnLog implements Closeable {
         delete(own);
     }
 
-    /** Deletes all segments in the directory that are neither part of this log nor of {@code kept}. */
+    /** Deletes all segment files in the directory that belong neither to this log nor to {@code kept}. */
     public void deleteOthers(List<LogRun> kept) throws IOException {
         boolean deleted = false;
         Set<String> own = new HashSet<>();
@@ -269,7 +271,7 @@ public final class TxnLog implements Closeable {
         }
     }
 
-    /** Deletes what a refill left that did not come to its end: no epoch file ever named these segments. */
+    /** Deletes the segments left by an interrupted resynchronization. The epoch file never referred to them. */
     public void deleteAbove(long number) throws IOException {
         for (long each = highestNumber(); each > number; each--) {
             disk.delete(path(each));
@@ -278,9 +280,9 @@ public final class TxnLog implements Closeable {
     }
 
     /**
-     * A log that goes on from a point of this one in segments of its own; this one stays as it is.
+     * Returns a log that continues from {@code point} in new segments. This log is not changed.
      *
-     * @param point the end of this log or a point in it
+     * @param point a point in this log, or its end
      */
     public TxnLog branch(LogPoint point) throws IOException {
         List<Segment> kept = new ArrayList<>(segments);
@@ -319,7 +321,7 @@ public final class TxnLog implements Closeable {
         return open;
     }
 
-    /** The file grows in large steps, ahead of what is written: so most batches change no metadata. */
+    /** Preallocates the file in large steps, so that most batches change no file metadata. */
     private void allocate(DiskFile open, long needed) throws IOException {
         if (needed <= allocatedBytes) {
             return;

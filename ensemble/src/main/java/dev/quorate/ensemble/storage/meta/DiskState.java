@@ -1,23 +1,22 @@
 package dev.quorate.ensemble.storage.meta;
 
-import dev.quorate.ensemble.storage.log.LogPoint;
-import dev.quorate.ensemble.storage.log.LogFormat;
 import dev.quorate.ensemble.storage.io.StorageSettings;
+import dev.quorate.ensemble.storage.log.LogFormat;
+import dev.quorate.ensemble.storage.log.LogPoint;
 import dev.quorate.ensemble.zab.InitialMember;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the epoch file holds.
+ * The content of the {@link EpochFile}: the identity of the disk, the epochs, and the known extent of the log.
  *
- * @param owner whose disk this is
- * @param boot how often the member was started on it
- * @param acceptedEpoch the highest epoch that was promised
- * @param currentEpoch the epoch of the history
- * @param history number of the directory that holds the history
- * @param newest header of the newest segment of the log that may hold something acknowledged, kept here too in case
- *     that its file is damaged; null when there is none
- * @param mark a point up to which the log was durable when this was written: a log that ends before is damaged
+ * @param boot how many times the member has started on this disk
+ * @param acceptedEpoch the highest epoch that the member has accepted
+ * @param currentEpoch the epoch of the stored history
+ * @param history the N of the {@code history-N} directory that holds the current history
+ * @param newest a copy of the header of the newest segment that may hold acknowledged entries, in case that file is
+ *     damaged; null if there is no segment
+ * @param mark a point up to which the log was durable when this state was written; a log that ends earlier is damaged
  */
 public record DiskState(
         Owner owner,
@@ -29,42 +28,41 @@ public record DiskState(
         LogPoint mark) {
 
     /**
-     * Whose disk this is.
+     * Identifies the disk and the member and ensemble that it belongs to.
      *
-     * @param clusterId empty while neither given nor founded
-     * @param initialMembers the founding set; empty while not founded
-     * @param memberId the member's id
-     * @param incarnation random number of this disk
-     * @param pvcUid uid of the claim that holds the data; empty when there is none
-     * @param lossReason null unless this member held data under an earlier incarnation that is lost; then what happened, as a
-     *     sentence. Such a disk founds nothing
+     * @param clusterId empty until it is configured or the ensemble is bootstrapped
+     * @param initialMembers the members that bootstrapped the ensemble; empty before bootstrap
+     * @param incarnation a random, non-zero id of this disk
+     * @param pvcUid the UID of the PVC that holds the data; empty if there is none
+     * @param lossReason how the data of an earlier incarnation was lost, or null if none was. A disk that has lost data
+     *     never takes part in a bootstrap
      */
     public record Owner(String clusterId, List<InitialMember> initialMembers, int memberId, long incarnation, String pvcUid,
             @Nullable String lossReason) {
 
-        /** Takes on what is given from outside, where it is. */
+        /** Returns a copy with the configured cluster id and PVC UID. An empty argument keeps the stored value. */
         public Owner withConfigured(String givenClusterId, String givenPvcUid) {
             return new Owner(givenClusterId.isEmpty() ? clusterId : givenClusterId, initialMembers, memberId, incarnation,
                     givenPvcUid.isEmpty() ? pvcUid : givenPvcUid, lossReason);
         }
     }
 
-    /** The state of a disk that holds nothing yet. */
+    /** Returns the state of a new, empty disk. */
     public static DiskState empty(StorageSettings settings, long incarnation) {
         Owner owner = new Owner(settings.clusterId(), List.of(), settings.memberId(), incarnation, settings.pvcUid(),
                 null);
         return new DiskState(owner, 0, 0, 0, 1, null, LogPoint.START);
     }
 
-    /** The state of a disk whose member lost what it had, and begins with an empty history under this number. */
+    /** Returns the state after a data loss: a new incarnation, no epochs, and an empty history. */
     public DiskState reset(long incarnation, long historyNumber, String pvcUid, String lossReason) {
         Owner next = new Owner(owner.clusterId(), List.of(), owner.memberId(), incarnation, pvcUid, lossReason);
         return new DiskState(next, 0, 0, 0, historyNumber, null, LogPoint.START);
     }
 
     /**
-     * The state of a disk that holds nothing, and goes on with a history that was set aside. Promises are kept; so is
-     * the incarnation, which has no vote.
+     * Returns the state of this reset disk after restoring a quarantined history. The accepted epoch never decreases.
+     * The current incarnation, which has no vote, is kept.
      */
     public DiskState restoredFrom(DiskState quarantined) {
         Owner next = new Owner(quarantined.owner.clusterId(), quarantined.owner.initialMembers(), owner.memberId(),
@@ -89,7 +87,7 @@ public record DiskState(
         return new DiskState(owner, boot, acceptedEpoch, currentEpoch, historyNumber, segment, durable);
     }
 
-    /** Whether this disk holds nothing that anybody relies on. */
+    /** Returns true if the disk holds nothing that other members rely on. */
     public boolean isUnused() {
         return owner.initialMembers().isEmpty() && acceptedEpoch == 0 && mark.equals(LogPoint.START);
     }

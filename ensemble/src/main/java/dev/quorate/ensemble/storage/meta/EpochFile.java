@@ -1,9 +1,9 @@
 package dev.quorate.ensemble.storage.meta;
 
-import dev.quorate.ensemble.storage.log.LogFormat;
-import dev.quorate.ensemble.storage.io.DiskFile;
-import dev.quorate.ensemble.storage.io.Disk;
 import dev.quorate.ensemble.storage.io.Checksum;
+import dev.quorate.ensemble.storage.io.Disk;
+import dev.quorate.ensemble.storage.io.DiskFile;
+import dev.quorate.ensemble.storage.log.LogFormat;
 import dev.quorate.ensemble.zab.InitialMember;
 import java.io.Closeable;
 import java.io.IOException;
@@ -14,8 +14,32 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The epoch file: two copies in two files, written and made durable one after the other, so at every moment one of
- * them is whole. The copy with the higher generation counts.
+ * Stores the {@link DiskState} atomically in two files, {@code epoch.0} and {@code epoch.1}. They are overwritten in
+ * place and synced one after the other, so one of them is always valid. The valid copy with the higher generation wins.
+ *
+ * <p>Each copy has this format. Numbers are big-endian, and sizes are in bytes.
+ *
+ * <pre>
+ * magic           4  "QEP1"
+ * length          4  of the whole copy; the file may be longer
+ * crc             4  CRC32C of the whole copy, computed with 0 in this field
+ * generation      8
+ * clusterId       string
+ * initialMembers  count 4, then for each member: id 4, incarnation 8
+ * memberId        4
+ * incarnation     8
+ * pvcUid          string
+ * lossReason      string; empty for none
+ * boot            8
+ * acceptedEpoch   8
+ * currentEpoch    8
+ * history         8
+ * hasNewest       1  0 or 1
+ * newest          48 present only if hasNewest is 1: a "header" of {@link LogFormat}
+ * mark            20 a "point" of {@link LogFormat}
+ *
+ * string = length 4, UTF-8 bytes
+ * </pre>
  */
 public final class EpochFile implements Closeable {
     private static final int MAGIC = 0x5145_5031;
@@ -38,23 +62,23 @@ public final class EpochFile implements Closeable {
         this.dir = dir;
     }
 
-    /** What {@link #read} found. */
+    /** The result of {@link #read}. */
     public sealed interface ReadResult {
-        /** At least one copy is good; both are durable and equal now. */
+        /** At least one copy was valid. Both copies are now durable and equal. */
         record State(DiskState state) implements ReadResult {}
 
-        /** No copy was ever completely written. */
+        /** No copy was ever written completely. */
         record Nothing() implements ReadResult {}
 
-        /** There were copies once, and none is readable. */
+        /** Both copies were written once, but neither is valid now. */
         record Lost() implements ReadResult {}
     }
 
-    /** Reads both copies and makes them durable and equal, before anything else is written. */
+    /** Reads both copies and makes them durable and equal. Must be called before the first {@link #write}. */
     public ReadResult read() throws IOException {
         List<String> names = disk.list(dir);
         if (names.contains(NAMES.get(0))) {
-            disk.syncDir(dir); // the names that a killed process made may be in memory only, too
+            disk.syncDir(dir); // a killed process may have created the files without syncing the directory
         }
         Copy[] copies = new Copy[2];
         IOException unreadable = null;
@@ -75,26 +99,27 @@ public final class EpochFile implements Closeable {
             throw unreadable;
         }
         if (best == null) {
-            // The second copy is made only after the first is durable.
+            // The second copy is created only after the first is durable.
             return names.contains(NAMES.get(1)) ? new ReadResult.Lost() : new ReadResult.Nothing();
         }
         for (int i = 0; unreadable != null && i < 2; i++) {
             if (files[i] == null) {
-                disk.delete(path(i)); // nothing can be written over a bad sector: the copy is made anew elsewhere
+                disk.delete(path(i)); // a bad sector cannot be partly overwritten, so create a new file
             }
         }
         generation = best.generation;
         if (isFirstDurable(copies[0], copies[1], names.contains(NAMES.get(1)))) {
             write(1, best);
         } else {
-            write(best.state); // as a new generation: were both the same, the first would pass for durable
+            write(best.state); // a new generation, because equal generations would imply a durable first copy
         }
         return new ReadResult.State(best.state);
     }
 
     /**
-     * What a process wrote that was killed may be in memory only. The second copy is touched only after the first is
-     * durable, so where that one was begun the first is; else the second is still the old one.
+     * Returns true if the first copy is known to be durable, and not just in the page cache after a kill. The second
+     * copy is written only after the first is durable. So a second copy that is torn or has the same generation proves
+     * it.
      */
     private static boolean isFirstDurable(@Nullable Copy first, @Nullable Copy second, boolean hasSecond) {
         return first != null && hasSecond && (second == null || second.generation == first.generation);
@@ -107,7 +132,7 @@ public final class EpochFile implements Closeable {
         return second.generation > first.generation ? second : first;
     }
 
-    /** Makes both copies hold {@code state}, durably. */
+    /** Durably writes {@code state} to both copies. */
     public void write(DiskState state) throws IOException {
         Copy next = new Copy(++generation, state);
         write(0, next);
@@ -206,7 +231,7 @@ public final class EpochFile implements Closeable {
         return dir + "/" + NAMES.get(index);
     }
 
-    /** Removes both copies, the second one first: one alone is no sign of a loss. */
+    /** Deletes both copies. The second goes first, because a lone first copy is not mistaken for a data loss. */
     public void delete() throws IOException {
         disk.delete(path(1));
         disk.delete(path(0));

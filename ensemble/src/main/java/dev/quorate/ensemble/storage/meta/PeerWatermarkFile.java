@@ -10,14 +10,23 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What a member remembers of the disks of the others. Whatever once stood here stays true, so the file is written over
- * without an fsync that would get in the way of the log's. Each record has its own checksum, and lies within one sector.
+ * Persists the {@link DiskWatermark}s of the other members in the file {@code lives}. An old watermark remains true, so
+ * the file is overwritten in place without an fsync, which would delay the log. Each record has its own checksum and
+ * lies within one sector.
+ *
+ * <p>The file is a sequence of 64-byte records. Numbers are big-endian, and sizes are in bytes. Readers skip records
+ * with a wrong crc, including zeroed ones.
+ *
+ * <pre>
+ * record = crc 4, member id 4, incarnation 8, boot 8, nonce 8, zxid 8, zeros 24
+ * crc    = CRC32C of the record, computed with "QLV1" in the crc field
+ * </pre>
  */
 public final class PeerWatermarkFile {
     private static final String NAME = "lives";
     private static final int RECORD_BYTES = 64;
     private static final int MAX_BYTES = 64 << 10;
-    /** Seeds the checksums: records of another format are passed over like damaged ones. */
+    /** Seeds the checksums, so that records of another format are skipped like damaged ones. */
     private static final int MAGIC = 0x514c_5631;
 
     private final Disk disk;
@@ -31,7 +40,7 @@ public final class PeerWatermarkFile {
         this.dir = dir;
     }
 
-    /** The records that are whole, in their order; none without the file. */
+    /** Returns the valid records in file order, or none if the file does not exist. */
     public List<DiskWatermark> read() throws IOException {
         if (!exists()) {
             return List.of();
@@ -41,20 +50,20 @@ public final class PeerWatermarkFile {
             file.read(buffer, 0);
         }
         buffer.flip();
-        List<DiskWatermark> lives = new ArrayList<>();
+        List<DiskWatermark> watermarks = new ArrayList<>();
         for (int at = 0; at + RECORD_BYTES <= buffer.limit(); at += RECORD_BYTES) {
             buffer.position(at + Integer.BYTES);
             if (checksum.matches(buffer, at, RECORD_BYTES, at, MAGIC)) {
-                lives.add(new DiskWatermark(buffer.getInt(), buffer.getLong(), buffer.getLong(), buffer.getLong(),
+                watermarks.add(new DiskWatermark(buffer.getInt(), buffer.getLong(), buffer.getLong(), buffer.getLong(),
                         buffer.getLong()));
             }
         }
-        return lives;
+        return watermarks;
     }
 
-    /** Has the file hold these; the disk is left alone when they are what was written last. */
-    public void write(List<DiskWatermark> lives) throws IOException {
-        ByteBuffer buffer = encode(lives);
+    /** Replaces the content of the file. Does no I/O if it is unchanged since the last write. */
+    public void write(List<DiskWatermark> watermarks) throws IOException {
+        ByteBuffer buffer = encode(watermarks);
         if (buffer.equals(written)) {
             return;
         }
@@ -65,7 +74,7 @@ public final class PeerWatermarkFile {
         written = buffer;
     }
 
-    /** Forgets everything, durably. */
+    /** Durably deletes the file. */
     public void delete() throws IOException {
         if (exists()) {
             disk.delete(path());
@@ -73,12 +82,12 @@ public final class PeerWatermarkFile {
         }
     }
 
-    private ByteBuffer encode(List<DiskWatermark> lives) {
-        ByteBuffer buffer = ByteBuffer.allocate(lives.size() * RECORD_BYTES);
+    private ByteBuffer encode(List<DiskWatermark> watermarks) {
+        ByteBuffer buffer = ByteBuffer.allocate(watermarks.size() * RECORD_BYTES);
         int at = 0;
-        for (DiskWatermark life : lives) {
-            buffer.position(at + Integer.BYTES).putInt(life.id()).putLong(life.incarnation()).putLong(life.boot())
-                    .putLong(life.nonce()).putLong(life.zxid());
+        for (DiskWatermark watermark : watermarks) {
+            buffer.position(at + Integer.BYTES).putInt(watermark.id()).putLong(watermark.incarnation()).putLong(watermark.boot())
+                    .putLong(watermark.nonce()).putLong(watermark.zxid());
             checksum.seal(buffer, at, RECORD_BYTES, at, MAGIC);
             at += RECORD_BYTES;
         }

@@ -5,14 +5,17 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The bytes of a snapshot file. All numbers are big-endian; the checksums form a chain.
+ * Defines the format and the names of snapshot files. Numbers are big-endian, and sizes are in bytes.
  *
  * <pre>
- * file    = header, chunks, trailer
- * header  = magic 8, zxid 8, crc 4
- * chunk   = length 4 (> 0), crc 4, content
- * trailer = length 4 (-1), crc 4, time 8 (of the entry at which the snapshot is exact), length of the content 8
+ * file    = header, chunk*, trailer
+ * header  = magic 8 ("QUORSNAP"), zxid 8, crc 4
+ * chunk   = content length 4 (1 to 262144), crc 4, content
+ * trailer = -1 as 4 bytes, crc 4, timeMs 8 of the transaction with that zxid, total content length 8
  * </pre>
+ *
+ * <p>Each crc is the CRC32C of its whole header, chunk or trailer, computed with a seed in the crc field. The seed is 0
+ * for the header, and the preceding crc otherwise. The concatenated content has the format of {@code SnapshotCodec}.
  */
 public final class SnapshotFormat {
     static final long MAGIC = 0x5155_4F52_534E_4150L;
@@ -34,7 +37,7 @@ public final class SnapshotFormat {
         return PREFIX + HexFormat.of().toHexDigits(zxid);
     }
 
-    /** The zxid in a file's name; null when it is not the name of a snapshot. */
+    /** Parses the zxid from a file name. Returns null if it is not a snapshot's name. */
     static @Nullable Long zxid(String name) {
         return NAME.matcher(name).matches() ? Long.parseLong(name, PREFIX.length(), name.length(), 16) : null;
     }

@@ -1,15 +1,15 @@
 package dev.quorate.ensemble.storage.snapshot;
 
-import dev.quorate.ensemble.storage.io.DiskFile;
-import dev.quorate.ensemble.storage.io.Disk;
-import dev.quorate.ensemble.storage.io.Checksum;
 import dev.quorate.ensemble.storage.io.BadSectorReader;
+import dev.quorate.ensemble.storage.io.Checksum;
+import dev.quorate.ensemble.storage.io.Disk;
+import dev.quorate.ensemble.storage.io.DiskFile;
 import dev.quorate.ensemble.zab.Payload;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/** Reads a snapshot's content from its start, checking every chunk. */
+/** Reads the content of a snapshot file sequentially and verifies the checksum of every chunk. */
 public final class SnapshotReader implements Closeable {
     private final String path;
     private final long zxid;
@@ -23,12 +23,12 @@ public final class SnapshotReader implements Closeable {
     private long timeMs;
     private boolean atEnd;
 
-    /** Some of a snapshot is not what was written. */
+    /** Thrown when a snapshot file fails verification. */
     public static final class CorruptSnapshotException extends IOException {
         private static final long serialVersionUID = 1;
 
         CorruptSnapshotException(String path, long position) {
-            super("the snapshot " + path + " is damaged at byte " + position);
+            super("Snapshot " + path + " is damaged at byte " + position);
         }
     }
 
@@ -59,7 +59,7 @@ public final class SnapshotReader implements Closeable {
         readChunk();
     }
 
-    /** Up to {@code maxBytes} of the content from {@code from} on; cheap when it goes on where the last read ended. */
+    /** Returns up to {@code maxBytes} of content at offset {@code from}. Cheap if it continues the previous read. */
     public Payload read(long from, int maxBytes) throws IOException {
         if (from < offset - (chunk.position() - SnapshotFormat.CHUNK_HEADER_BYTES)) {
             rewind();
@@ -83,17 +83,16 @@ public final class SnapshotReader implements Closeable {
         return new Payload(bytes);
     }
 
-    /** Whether everything was read. */
     public boolean atEnd() {
         return atEnd;
     }
 
-    /** {@code timeMs} of the entry at which the snapshot is exact; known once everything was read. */
+    /** Returns the time of the last transaction in the snapshot. Valid only once {@link #atEnd} is true. */
     long timeMs() {
         return timeMs;
     }
 
-    /** Reads all of it. */
+    /** Reads and verifies the rest of the file. */
     void verify() throws IOException {
         while (!atEnd) {
             offset += chunk.remaining();

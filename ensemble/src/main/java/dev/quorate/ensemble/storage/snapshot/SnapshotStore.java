@@ -13,20 +13,20 @@ import java.util.Set;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
-/** The finished snapshots of one history, and who reads them. */
+/** The completed snapshot files of one history: finds the newest intact one, tracks open reads and deletes old ones. */
 public final class SnapshotStore implements Closeable {
     private final Disk disk;
     private final String dir;
     private final List<Long> zxids = new ArrayList<>();
-    /** Those that were found intact, with the time of the entry at which each is exact. */
+    /** Maps the zxid of each verified snapshot to the time of its last transaction. */
     private final Map<Long, Long> intact = new HashMap<>();
     private final Set<Long> damaged = new HashSet<>();
     private final Map<Long, OpenRead> openReads = new HashMap<>();
 
-    /** A snapshot that was read to its end, and the time of the entry at which it is exact. */
+    /** A verified snapshot and the time of its last transaction. */
     public record Intact(long zxid, long timeMs) {}
 
-    /** What a token reads. */
+    /** The snapshot that one read token has open. */
     public record OpenRead(long zxid, SnapshotReader reader) {}
 
     public SnapshotStore(Disk disk, String dir) throws IOException {
@@ -40,7 +40,7 @@ public final class SnapshotStore implements Closeable {
         }
     }
 
-    /** Their zxids, ascending; damaged ones are among them until they are read. */
+    /** Returns the zxids in ascending order. The list may include damaged snapshots. */
     List<Long> zxids() {
         return zxids;
     }
@@ -49,7 +49,7 @@ public final class SnapshotStore implements Closeable {
         return new SnapshotReader(disk, path(zxid), zxid);
     }
 
-    /** The newest intact one; null when there is none. */
+    /** Returns the newest intact snapshot, or null if there is none. */
     public @Nullable
     Intact newestIntact() throws IOException {
         Long newest = newestIntact(Zxid.NONE, Long.MAX_VALUE);
@@ -57,15 +57,15 @@ public final class SnapshotStore implements Closeable {
         return newest == null || timeMs == null ? null : new Intact(newest, timeMs);
     }
 
-    /** The highest zxid of any, {@code Zxid.NONE} when there is none. */
+    /** Returns the highest zxid of any snapshot, intact or not, or {@code Zxid.NONE}. */
     public long highestZxid() {
         return zxids.isEmpty() ? Zxid.NONE : zxids.getLast();
     }
 
     /**
-     * The newest intact one that is not beyond {@code atMost} nor below {@code atLeast}; null when there is none.
+     * Returns the zxid of the newest intact snapshot in the inclusive range, or null if there is none.
      *
-     * @throws IOException when one of them can't be read at all, and no other shows that the disk is not to blame
+     * @throws IOException if a snapshot is unreadable and no intact one shows that the disk itself works
      */
     public @Nullable
     Long newestIntact(long atLeast, long atMost) throws IOException {
@@ -102,7 +102,7 @@ public final class SnapshotStore implements Closeable {
         }
     }
 
-    /** A new one is finished, exact at an entry of this time. */
+    /** Registers a snapshot that has just been written. */
     public void add(long zxid, long timeMs) {
         zxids.remove((Object) zxid);
         zxids.add(zxid);
@@ -110,12 +110,15 @@ public final class SnapshotStore implements Closeable {
         intact.put(zxid, timeMs);
     }
 
-    /** It cannot be read: it is not offered any more. Its file stays for whoever wants to look at it. */
+    /** Stops using an unreadable snapshot. Its file is kept for inspection. */
     public void ignore(long zxid) {
         zxids.remove((Object) zxid);
     }
 
-    /** What this token reads: the newest one not below {@code atLeast} at its first call; null when there is none. */
+    /**
+     * Returns the read that is open for {@code token}. The first call opens the newest snapshot at or above {@code
+     * atLeast}, or returns null if there is none.
+     */
     public @Nullable
     OpenRead openRead(long token, long atLeast) throws IOException {
         OpenRead reading = openReads.get(token);
@@ -139,8 +142,10 @@ public final class SnapshotStore implements Closeable {
     }
 
     /**
-     * Deletes all but the newest {@code kept} and those that are being read; gives the oldest that is left, null when
-     * there is none. One that was found damaged does not count, and goes: nothing can be loaded from it.
+     * Deletes all snapshots except the newest {@code kept} and those being read. Snapshots known to be damaged do not
+     * count and are deleted.
+     *
+     * @return the zxid of the oldest remaining snapshot, or null if no usable one remains
      */
     public @Nullable
     Long purge(int kept) throws IOException {
@@ -151,8 +156,9 @@ public final class SnapshotStore implements Closeable {
     }
 
     /**
-     * Deletes those that are older than the newest intact one and are not being read; gives that one, null when there is
-     * none.
+     * Deletes the snapshots older than the newest intact one, unless they are being read.
+     *
+     * @return the zxid of the newest intact snapshot, or null if there is none
      */
     public @Nullable
     Long purgeOlder() throws IOException {
@@ -178,7 +184,7 @@ public final class SnapshotStore implements Closeable {
         }
     }
 
-    /** Deletes those beyond {@code zxid}. */
+    /** Deletes the snapshots with a zxid above {@code zxid}. */
     public void deleteAfter(long zxid) throws IOException {
         while (!zxids.isEmpty() && zxids.getLast() > zxid) {
             disk.delete(path(zxids.removeLast()));

@@ -1,16 +1,16 @@
 package dev.quorate.ensemble.storage.snapshot;
 
-import dev.quorate.ensemble.storage.io.DiskFile;
-import dev.quorate.ensemble.storage.io.Disk;
 import dev.quorate.ensemble.storage.io.Checksum;
+import dev.quorate.ensemble.storage.io.Disk;
+import dev.quorate.ensemble.storage.io.DiskFile;
 import dev.quorate.ensemble.zab.Payload;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/** Writes a snapshot to an unfinished file, which gets its name only when all of it is durable. */
+/** Writes a snapshot to a temporary file and renames it once it is complete and durable. */
 public final class SnapshotWriter implements Closeable {
-    /** Made durable this often, so that the log, which shares the thread and the disk, never waits for much. */
+    /** Frequent fsyncs keep each one short, because the log shares the thread and the disk. */
     private static final int FSYNC_INTERVAL_BYTES = 1 << 20;
     private static final int INITIAL_CAPACITY_BYTES = 8 << 10;
     private static final int MAX_CAPACITY_BYTES = SnapshotFormat.CHUNK_HEADER_BYTES + SnapshotFormat.MAX_CHUNK_BYTES;
@@ -59,7 +59,7 @@ public final class SnapshotWriter implements Closeable {
         }
     }
 
-    /** Chunks are as large as they may be, but a small snapshot needs no large buffer. */
+    /** Grows the buffer on demand up to the maximum chunk size, so that a small snapshot needs little memory. */
     private void ensureCapacity(int bytes) {
         int wanted = Math.min(MAX_CAPACITY_BYTES, chunk.position() + bytes);
         if (wanted > chunk.capacity()) {
@@ -68,7 +68,7 @@ public final class SnapshotWriter implements Closeable {
         }
     }
 
-    /** Completes the snapshot: it is durable and has its name when this returns. */
+    /** Writes the trailer and renames the file. The snapshot is durable on return. */
     public void finish(long timeMs) throws IOException {
         putChunk();
         chunk.clear();
@@ -103,7 +103,7 @@ public final class SnapshotWriter implements Closeable {
         return dir + "/" + SnapshotFormat.TEMP_FILE_NAME;
     }
 
-    /** Drops what is not finished. */
+    /** Deletes the temporary file. */
     public void abandon() throws IOException {
         file.close();
         disk.delete(path());
