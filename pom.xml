@@ -31,7 +31,7 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-11-21T00:00:00Z</project.build.outputTimestamp>
     <maven.compiler.release>25</maven.compiler.release>
-    <!-- libraries of the product -->
+    <!-- Runtime libraries -->
     <netty.version>4.2.18.Final</netty.version>
     <simpleclient.version>0.16.0</simpleclient.version>
     <slf4j.version>2.0.20</slf4j.version>
@@ -41,7 +41,7 @@
     <josdk.version>5.3.2</josdk.version>
     <picocli.version>4.7.7</picocli.version>
     <jspecify.version>1.0.1</jspecify.version>
-    <!-- libraries of the tests -->
+    <!-- Test libraries -->
     <junit.version>6.1.3</junit.version>
     <assertj.version>3.27.7</assertj.version>
     <awaitility.version>4.3.0</awaitility.version>
@@ -56,22 +56,22 @@
     <bouncycastle.version>1.86</bouncycastle.version>
     <helm.version>0.0.21</helm.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
-    <!-- the images: -Pimages builds them; BASE is what they stand on, any image with glibc: the best has no shell.
-         A name in a registry, or docker://NAME of the local engine -->
+    <!-- -Pimages builds the images. BASE is any base image with glibc, preferably without a shell:
+         a name in a registry, or docker://NAME for the local Docker engine. -->
     <quorate.images.skip>true</quorate.images.skip>
     <quorate.images.again.skip>true</quorate.images.again.skip>
     <BASE>gcr.io/distroless/base-nossl-debian12:nonroot</BASE>
     <jib.version>0.28.1</jib.version>
     <cyclonedx.version>2.9.3</cyclonedx.version>
-    <!-- the build -->
+    <!-- Build tools -->
     <errorprone.version>2.50.0</errorprone.version>
     <nullaway.version>0.14.3</nullaway.version>
     <spotless.version>3.11.0</spotless.version>
     <spotless.check.phase>process-sources</spotless.check.phase>
     <errorprone.options>-XepDisableWarningsInGeneratedCode -Xep:MissingBraces:ERROR -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:HandleTestAssertionLibraries=true -Xep:MissingSummary:OFF -Xep:InvalidBlockTag:OFF -Xep:StringSplitter:OFF -Xep:ArrayRecordComponent:OFF -Xep:DoNotCallSuggester:OFF -Xep:UnnamedVariable:OFF</errorprone.options>
-    <!-- of tests only errors: the warnings take nearly half of their compilation, and come with -Pfull -->
+    <!-- Error Prone warnings slow down the compilation of tests, so only -Pfull enables them there. -->
     <errorprone.tests>-XepDisableAllWarnings</errorprone.tests>
-    <!-- the long forms of tests run with -Pfull -->
+    <!-- -Pfull runs the long variants of the tests. -->
     <quorate.full>false</quorate.full>
     <test.jit.level>4</test.jit.level>
     <test.jvm.args></test.jvm.args>
@@ -212,7 +212,7 @@
         </exclusions>
       </dependency>
       <dependency>
-        <!-- ZooKeeper's server needs these two and does not bring them -->
+        <!-- ZooKeeper's server needs these libraries but does not pull them in. -->
         <groupId>io.dropwizard.metrics</groupId>
         <artifactId>metrics-core</artifactId>
         <version>${zookeeper.metrics.version}</version>
@@ -314,7 +314,7 @@
           <version>3.5.1</version>
         </plugin>
         <plugin>
-          <!-- what is in a product's image, by name, version and licence -->
+          <!-- Writes the software bill of materials of each image. -->
           <groupId>org.cyclonedx</groupId>
           <artifactId>cyclonedx-maven-plugin</artifactId>
           <version>${cyclonedx.version}</version>
@@ -363,7 +363,7 @@
         </executions>
       </plugin>
       <plugin>
-        <!-- Finds an installed JDK 25 by itself, whatever Maven runs on. "Cannot find matching toolchain" means: install JDK 25. -->
+        <!-- Selects an installed JDK 25, whichever JDK runs Maven. "Cannot find matching toolchain" means: install JDK 25. -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-toolchains-plugin</artifactId>
         <version>3.3.0</version>
@@ -465,7 +465,7 @@
   </build>
   <profiles>
     <profile>
-      <!-- who wants the product alone need neither compile its tests nor check its source -->
+      <!-- -DskipTests also skips test compilation and the source checks. -->
       <id>product</id>
       <activation>
         <property>
@@ -480,7 +480,7 @@
       </properties>
     </profile>
     <profile>
-      <!-- the long forms of tests -->
+      <!-- Runs the long variants of the tests. -->
       <id>full</id>
       <properties>
         <quorate.full>true</quorate.full>
@@ -488,7 +488,7 @@
       </properties>
     </profile>
     <profile>
-      <!-- the container images, as images/target/*.tar; verify builds them a second time and compares -->
+      <!-- Builds images/target/*.tar. The verify phase builds them again and compares the results. -->
       <id>images</id>
       <properties>
         <quorate.images.skip>false</quorate.images.skip>
@@ -496,7 +496,7 @@
       </properties>
     </profile>
     <profile>
-      <!-- the scenarios on a real Kubernetes, too, which runs these images -->
+      <!-- Builds the images and also runs the scenarios on a real Kubernetes cluster. -->
       <id>kubernetes</id>
       <properties>
         <quorate.images.skip>false</quorate.images.skip>

@@ -9,7 +9,7 @@
     <version>0.1.0-SNAPSHOT</version>
   </parent>
   <artifactId>bench</artifactId>
-  <description>The benchmark: our own load generator, ours and Apache ZooKeeper in one run.</description>
+  <description>The benchmark: a load generator that measures Quorate and Apache ZooKeeper in one run.</description>
 
   <dependencies>
     <dependency>
@@ -43,8 +43,8 @@
   <build>
     <plugins>
       <plugin>
-        <!-- bin/benchmark starts from these class paths: its own, and one for each product, so that neither carries the other's libraries.
-             ZooKeeper's has no netty: its default connection factory, which is measured, is plain NIO. -->
+        <!-- bin/benchmark uses one class path for itself and one for each server, so neither server loads the other's libraries.
+             ZooKeeper's has no Netty, because the benchmark measures its default NIO connection factory. -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>
@@ -54,7 +54,7 @@
             <goals><goal>build-classpath</goal></goals>
             <configuration>
               <includeScope>runtime</includeScope>
-              <!-- without a logger: the client library's many lines would be part of its CPU time -->
+              <!-- No logger, because the client library's logging would count toward its CPU time. -->
               <excludeArtifactIds>logback-classic,logback-core</excludeArtifactIds>
               <outputFile>${project.build.directory}/benchmark.classpath</outputFile>
             </configuration>

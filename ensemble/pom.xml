@@ -68,7 +68,7 @@
       <scope>test</scope>
     </dependency>
     <dependency>
-      <!-- the reference: golden bytes of the client protocol, and the same operations on its tree and ours -->
+      <!-- The reference implementation, for comparing the client protocol and the behavior of the tree. -->
       <groupId>org.apache.zookeeper</groupId>
       <artifactId>zookeeper</artifactId>
       <scope>test</scope>
@@ -112,7 +112,7 @@
         <artifactId>cyclonedx-maven-plugin</artifactId>
       </plugin>
       <plugin>
-        <!-- what bin/quorate-server and the image run with -->
+        <!-- Copies the libraries for bin/quorate-server and the image. -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>
@@ -122,7 +122,7 @@
             <goals><goal>copy-dependencies</goal></goals>
             <configuration>
               <includeScope>runtime</includeScope>
-              <!-- come by way of ZooKeeper, which only tests use -->
+              <!-- Transitive dependencies of ZooKeeper, which only tests use. -->
               <excludeArtifactIds>netty-tcnative-boringssl-static,netty-tcnative-classes</excludeArtifactIds>
               <outputDirectory>${project.build.directory}/lib</outputDirectory>
             </configuration>

@@ -16,7 +16,7 @@
       <groupId>com.google.cloud.tools</groupId>
       <artifactId>jib-core</artifactId>
     </dependency>
-    <!-- what the images hold is built before them -->
+    <!-- These dependencies make Maven build the contents of the images first. -->
     <dependency>
       <groupId>dev.quorate</groupId>
       <artifactId>ensemble</artifactId>
@@ -26,6 +26,11 @@
       <groupId>dev.quorate</groupId>
       <artifactId>operator</artifactId>
       <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.awaitility</groupId>
+      <artifactId>awaitility</artifactId>
+      <scope>test</scope>
     </dependency>
   </dependencies>
 

@@ -16,7 +16,7 @@ import org.apache.zookeeper.ZooKeeper;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Real members whose disks say that little room is left, and clients of ZooKeeper's own library. */
+/** Tests real members whose disks are low on space or fail, with ZooKeeper's client library. */
 class FullDiskTest {
     private static final Duration LIMIT = Duration.ofSeconds(30);
     private static final long AMPLE_BYTES = 1L << 40;
@@ -25,7 +25,7 @@ class FullDiskTest {
     Path folder;
 
     @Test
-    void writesThatGrowTheDataAreRefusedEverywhereUntilAQuorumHasRoom() throws Exception {
+    void writesThatAddDataFailUntilQuorumHasFreeSpace() throws Exception {
         try (var ensemble = new TestEnsemble(folder, 3); var clients = new TestClients()) {
             int leader = ensemble.leader();
             int first = ensemble.follower(0);
@@ -35,7 +35,7 @@ class FullDiskTest {
             create(client, "/b");
             ensemble.disk(first).usableBytes(1000);
             await().atMost(LIMIT).until(() -> ensemble.observe(first).status().disk().isLow());
-            create(client, "/quorum-has-room");
+            create(client, "/quorum-has-space");
             ensemble.disk(second).usableBytes(1000);
             await().atMost(LIMIT).until(() -> ensemble.observe(second).status().disk().rejectingWrites());
             assertThatThrownBy(() -> create(client, "/c")).isInstanceOf(KeeperException.SystemErrorException.class);
@@ -44,7 +44,7 @@ class FullDiskTest {
             assertThatThrownBy(() -> client.multi(List.of(Op.delete("/a", -1), Op.setData("/b", null, -1))))
                     .isInstanceOf(KeeperException.SystemErrorException.class);
             client.delete("/a", -1);
-            assertThat(client.getChildren("/", false)).contains("b", "quorum-has-room").doesNotContain("a");
+            assertThat(client.getChildren("/", false)).contains("b", "quorum-has-space").doesNotContain("a");
             try (var newcomer = new ZooKeeper(ensemble.address(first), TestClients.SESSION_TIMEOUT_MS, event -> {})) {
                 await().atMost(LIMIT).until(() -> newcomer.exists("/b", false) != null);
             }
@@ -53,37 +53,37 @@ class FullDiskTest {
             await().atMost(LIMIT).until(() -> !ensemble.observe(second).status().disk().rejectingWrites());
             create(client, "/c");
             assertThat(clients.losses()).isZero();
-            assertThat(ensemble.deaths).isEmpty();
+            assertThat(ensemble.fatalFailures).isEmpty();
         }
     }
 
     @Test
-    void aLeaderWithoutRoomHandsOverToAMemberThatHasSome() throws Exception {
+    void leaderLowOnDiskSpaceHandsOver() throws Exception {
         try (var ensemble = new TestEnsemble(folder, 3); var clients = new TestClients()) {
             int leader = ensemble.leader();
             var client = clients.connect(ensemble.address(ensemble.follower(0)));
             ensemble.disk(leader).usableBytes(1000);
             await().atMost(LIMIT).until(() -> ensemble.leader() != leader);
-            create(client, "/all-goes-on");
+            create(client, "/after-hand-over");
             assertThat(clients.losses()).isZero();
         }
     }
 
-    /** Its links stay, so without a word from it the others would wait for as long as a peer may be silent. */
+    /** The leader's connections stay open, so without a hand-over the followers would wait for the peer timeout. */
     @Test
-    void aLeaderWhoseDiskBreaksHandsOverBeforeItEnds() throws Exception {
+    void leaderWithFailedDiskHandsOverBeforeItExits() throws Exception {
         try (var ensemble = new TestEnsemble(folder, 3, "quorate.peerTimeoutMs=20000");
                 var clients = new TestClients()) {
             int leader = ensemble.leader();
             int first = ensemble.follower(0);
             int second = ensemble.follower(first);
             var client = clients.connect(ensemble.address(first));
-            ensemble.disk(leader).breakDown();
+            ensemble.disk(leader).failFsyncs();
             client.setData("/", new byte[8], -1, (code, path, context, stat) -> {}, null);
             await().atMost(Duration.ofSeconds(5)).until(() -> ensemble.peer(first).role() == RoleName.LEADING
                     || ensemble.peer(second).role() == RoleName.LEADING);
-            create(client, "/goes-on");
-            assertThat(ensemble.deaths).singleElement().asString().contains("member " + leader, "disk failed");
+            create(client, "/after-hand-over");
+            assertThat(ensemble.fatalFailures).singleElement().asString().contains("member " + leader, "Disk failure");
             assertThat(clients.losses()).isZero();
         }
     }

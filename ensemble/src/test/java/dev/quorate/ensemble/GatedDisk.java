@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
-/** A disk that makes nothing durable while its gate is shut, and is as slow and as full as a test wants. */
+/** A disk that a test can stall, slow down, fill or break. While its gate is shut, every fsync blocks. */
 final class GatedDisk implements Disk {
     private final Disk disk;
     private final Object gate = new Object();
@@ -22,19 +22,19 @@ final class GatedDisk implements Disk {
         this.disk = disk;
     }
 
-    void shut(boolean now) {
+    void setStalled(boolean stalled) {
         synchronized (gate) {
-            shut = now;
+            shut = stalled;
             gate.notifyAll();
         }
     }
 
-    /** From now on it writes no more than that in a second. */
-    void writes(int megabytesPerSecond) {
+    /** Limits the write throughput. */
+    void limitThroughput(int megabytesPerSecond) {
         nsPerKilobyte = 1_000_000 / megabytesPerSecond;
     }
 
-    void breakDown() {
+    void failFsyncs() {
         broken = true;
     }
 
@@ -42,7 +42,7 @@ final class GatedDisk implements Disk {
         usableBytes = bytes;
     }
 
-    private void pass() throws IOException {
+    private void awaitOpenGate() throws IOException {
         synchronized (gate) {
             try {
                 while (shut) {
@@ -92,7 +92,7 @@ final class GatedDisk implements Disk {
 
     @Override
     public void syncDir(String dir) throws IOException {
-        pass();
+        awaitOpenGate();
         disk.syncDir(dir);
     }
 
@@ -131,7 +131,7 @@ final class GatedDisk implements Disk {
 
         @Override
         public void force() throws IOException {
-            pass();
+            awaitOpenGate();
             if (broken) {
                 throw new IOException("Input/output error");
             }

@@ -25,42 +25,45 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Whatever stands still, the rest goes on: nobody else's client is disconnected, none of its requests takes seconds,
- * the leader leads on in its epoch, and what waits has a bound. Real members, sockets, files and clients in this
- * process.
+ * Checks that a stalled disk, peer or client does not block the loop. Other clients stay connected and get prompt
+ * replies, the leader keeps its epoch, and queues stay bounded. Members and clients run in this process, on real
+ * sockets and files.
  */
 class LoopNeverBlocksTest {
     private static final boolean FULL = Boolean.getBoolean("quorate.full");
     private static final Duration LIMIT = Duration.ofSeconds(60);
-    /** How long something stands still: longer than a peer may be silent. */
-    private static final int STILL_MS = FULL ? 8_000 : 4_000;
+    /** The duration of a stall, which exceeds the peer timeout. */
+    private static final int STALL_MS = FULL ? 8_000 : 4_000;
     private static final String PEER_TIMEOUT = "quorate.peerTimeoutMs=" + (FULL ? 4_000 : 3_000);
     private static final int VALUE_BYTES = 200_000;
     private static final long CATCH_UP_BYTES = (FULL ? 200L : 50L) << 20;
     private static final int GET_DATA = 4;
     private static final long SLOW_MS = 1_000;
     private static final long MEGABYTE = 1 << 20;
-    /** Less than what four clients ask for at a time, and more than half of it: at twice the limit nobody is read. */
+    /**
+     * Less than what four clients have in flight, but more than half of it, because all reading stops at twice the
+     * limit.
+     */
     private static final long OUTSTANDING_BYTES = 7 * MEGABYTE;
 
     @TempDir
     Path folder;
 
     private final TestClients clients = new TestClients();
-    private final List<RawClient> rude = new ArrayList<>();
+    private final List<RawClient> nonReadingClients = new ArrayList<>();
     private final CountDownLatch blocked = new CountDownLatch(1);
 
     @AfterEach
-    void end() throws Exception {
+    void closeClients() throws Exception {
         clients.close();
-        for (var client : rude) {
+        for (var client : nonReadingClients) {
             client.close();
         }
     }
 
     @Test
     @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
-    void aFullLogQueueOfAFollower() throws Exception {
+    void followerWithFullLogQueueDoesNotDisturbOthers() throws Exception {
         try (var ensemble = new TestEnsemble(folder, 3, PEER_TIMEOUT)) {
             int leader = ensemble.leader();
             int stuck = ensemble.follower(0);
@@ -69,32 +72,32 @@ class LoopNeverBlocksTest {
             clients.probe(ensemble.address(leader), "/leader", true);
             clients.probe(ensemble.address(other), "/follower", true);
             clients.load(ensemble.address(leader), "/load", VALUE_BYTES);
-            ensemble.disk(stuck).shut(true);
+            ensemble.disk(stuck).setStalled(true);
             await().atMost(LIMIT).until(() -> queuedBytes(ensemble, stuck) > Storage.MAX_QUEUED_BYTES);
-            TimeUnit.MILLISECONDS.sleep(STILL_MS);
+            TimeUnit.MILLISECONDS.sleep(STALL_MS);
             assertThat(queuedBytes(ensemble, stuck)).isLessThan(Storage.MAX_QUEUED_BYTES + 24 * MEGABYTE);
             assertUndisturbed(ensemble, before);
-            ensemble.disk(stuck).shut(false);
+            ensemble.disk(stuck).setStalled(false);
             await().atMost(LIMIT).until(() -> ensemble.isInSync(stuck));
             assertUndisturbed(ensemble, before);
         }
     }
 
     @Test
-    void aFullLogQueueOfALoneMember() throws Exception {
+    void standaloneMemberWithFullLogQueueStillServesReads() throws Exception {
         try (var ensemble = new TestEnsemble(folder, 1, "quorate.outstandingBytesLimit=" + OUTSTANDING_BYTES)) {
             clients.probe(ensemble.address(1), "/read", false);
             for (int i = 0; i < 4; i++) {
                 clients.load(ensemble.address(1), "/load" + i, VALUE_BYTES);
             }
-            ensemble.disk(1).shut(true);
+            ensemble.disk(1).setStalled(true);
             await().atMost(LIMIT).until(() -> ensemble.observe(1).traffic().outstanding() >= 4);
             int probes = clients.probes();
             long loadedBytes = clients.loadedBytes();
-            TimeUnit.MILLISECONDS.sleep(STILL_MS);
+            TimeUnit.MILLISECONDS.sleep(STALL_MS);
             assertThat(clients.loadedBytes()).as("writes wait").isLessThan(loadedBytes + 4 * MEGABYTE);
-            assertThat(clients.probes()).as("reads are answered").isGreaterThan(probes + STILL_MS / 20);
-            ensemble.disk(1).shut(false);
+            assertThat(clients.probes()).as("reads are answered").isGreaterThan(probes + STALL_MS / 20);
+            ensemble.disk(1).setStalled(false);
             await().atMost(LIMIT).until(() -> clients.loadedBytes() > loadedBytes + 4 * MEGABYTE);
             assertUndisturbed(ensemble, ensemble.peer(1));
         }
@@ -102,16 +105,16 @@ class LoopNeverBlocksTest {
 
     @Test
     @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
-    void aPeerThatDoesNotRead() throws Exception {
+    void peerThatDoesNotReadDoesNotDisturbOthers() throws Exception {
         try (var ensemble = new TestEnsemble(folder, 3, PEER_TIMEOUT, "quorate.peerQueueBytesLimit=" + 8 * MEGABYTE)) {
             int leader = ensemble.leader();
-            int still = ensemble.follower(0);
-            int other = ensemble.follower(still);
+            int stalled = ensemble.follower(0);
+            int other = ensemble.follower(stalled);
             var before = ensemble.peer(leader);
             clients.probe(ensemble.address(leader), "/leader", true);
             clients.probe(ensemble.address(other), "/follower", true);
             clients.load(ensemble.address(other), "/load", VALUE_BYTES);
-            ensemble.server(still).loop().post(() -> {
+            ensemble.server(stalled).loop().post(() -> {
                 try {
                     blocked.await();
                 } catch (InterruptedException interrupted) {
@@ -119,18 +122,18 @@ class LoopNeverBlocksTest {
                 }
             });
             try {
-                TimeUnit.MILLISECONDS.sleep(STILL_MS);
+                TimeUnit.MILLISECONDS.sleep(STALL_MS);
                 assertUndisturbed(ensemble, before);
             } finally {
                 blocked.countDown();
             }
-            await().atMost(LIMIT).until(() -> ensemble.isInSync(still));
+            await().atMost(LIMIT).until(() -> ensemble.isInSync(stalled));
             assertUndisturbed(ensemble, before);
         }
     }
 
     @Test
-    void clientsThatDoNotRead() throws Exception {
+    void clientsThatDoNotReadUseBoundedMemory() throws Exception {
         try (var ensemble = new TestEnsemble(folder, 3, PEER_TIMEOUT, "quorate.unreadBytesLimit=" + 8 * MEGABYTE)) {
             int leader = ensemble.leader();
             var before = ensemble.peer(leader);
@@ -141,21 +144,21 @@ class LoopNeverBlocksTest {
             long usedBytes = usedBytes();
             for (int i = 0; i < 20; i++) {
                 var client = new RawClient(ensemble.socketAddress(leader));
-                rude.add(client);
+                nonReadingClients.add(client);
                 assertThat(client.handshake()).isPositive();
                 client.sendBytes(reads("/large", 500));
                 client.sendBytes(reads("/load", 500));
             }
-            TimeUnit.MILLISECONDS.sleep(STILL_MS);
-            // Three members keep up to 32 MiB each for learners, and their queues may be filled by now.
-            assertThat(usedBytes() - usedBytes).as("of 11,000 million bytes that were asked for")
+            TimeUnit.MILLISECONDS.sleep(STALL_MS);
+            // Each of the three members keeps up to 32 MiB for learners, and those buffers may be full by now.
+            assertThat(usedBytes() - usedBytes).as("heap growth after clients requested 11 GB")
                     .isLessThan(250 * MEGABYTE);
             assertUndisturbed(ensemble, before);
         }
     }
 
     @Test
-    void aLongCatchUpUnderLoad() throws Exception {
+    void longCatchUpUnderLoadDoesNotDisturbOthers() throws Exception {
         try (var ensemble = new TestEnsemble(folder, 3, PEER_TIMEOUT)) {
             int leader = ensemble.leader();
             int late = ensemble.follower(0);
@@ -173,10 +176,12 @@ class LoopNeverBlocksTest {
         }
     }
 
-    /** What is written while the learner reads is as much as memory would keep, were the queue not held shorter. */
+    /**
+     * Without a short log queue, the leader would write more during the learner's disk read than it keeps in memory.
+     */
     @Test
     @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
-    void aCatchUpFromADiskThatHasMoreToWriteThanItCan() throws Exception {
+    void catchUpCompletesWhileLeaderDiskIsSaturated() throws Exception {
         try (var ensemble = new TestEnsemble(folder, 3, PEER_TIMEOUT)) {
             int leader = ensemble.leader();
             int late = ensemble.follower(0);
@@ -185,7 +190,7 @@ class LoopNeverBlocksTest {
                 clients.load(ensemble.address(leader), "/load" + i, 900_000);
             }
             ensemble.stop(late);
-            ensemble.disk(leader).writes(40);
+            ensemble.disk(leader).limitThroughput(40);
             await().atMost(LIMIT).until(() -> clients.loadedBytes() > CATCH_UP_BYTES);
             ensemble.start(late);
             await().atMost(LIMIT).until(() -> ensemble.isInSync(late));
@@ -197,15 +202,15 @@ class LoopNeverBlocksTest {
     private void assertUndisturbed(TestEnsemble ensemble, PeerView before) {
         var now = ensemble.peer(before.leader());
         System.out.println(
-                clients.probes() + " probes, of a thousand one above " + clients.slowestMs(1) + " ms, ten above "
+                clients.probes() + " probes, p99.9 " + clients.slowestMs(1) + " ms, p99 "
                         + clients.slowestMs(10) + " ms, " + clients.loadedBytes() / MEGABYTE + " MiB written");
-        assertThat(now.epoch()).as("the leader leads on").isEqualTo(before.epoch());
+        assertThat(now.epoch()).as("the leader's epoch").isEqualTo(before.epoch());
         assertThat(now.inSync()).isTrue();
         assertThat(now.elections()).isEqualTo(before.elections());
-        assertThat(clients.losses()).as("connections and requests that were lost").isZero();
+        assertThat(clients.losses()).as("lost connections and failed requests").isZero();
         assertThat(clients.probes()).isPositive();
         assertThat(clients.slowestMs(10)).isLessThan(SLOW_MS);
-        assertThat(ensemble.deaths).isEmpty();
+        assertThat(ensemble.fatalFailures).isEmpty();
     }
 
     private static long queuedBytes(TestEnsemble ensemble, int id) {
@@ -217,7 +222,7 @@ class LoopNeverBlocksTest {
         return ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed();
     }
 
-    /** So many requests for a znode's data, with a watch, one after the other. */
+    /** Encodes {@code count} consecutive getData requests, each with a watch. */
     private static byte[] reads(String path, int count) throws IOException {
         var bytes = new ByteArrayOutputStream();
         byte[] name = path.getBytes(StandardCharsets.UTF_8);

@@ -28,8 +28,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A running member is sent bytes that no client sends. Each time the connection is answered or closed, and neither the
- * member nor another client notices. {@code -Dquorate.seed=N} replays one run.
+ * Sends malformed packets to a running member. The member must reply or close the connection, without failing or
+ * affecting another client. {@code -Dquorate.seed=N} replays a run.
  */
 class MalformedBytesTest {
     private static final int CASES = Boolean.getBoolean("quorate.full") ? 100_000 : 5000;
@@ -46,7 +46,7 @@ class MalformedBytesTest {
 
     private final long seed = Long.getLong("quorate.seed", 20_261_121);
     private final Random random = new Random(seed);
-    private final AtomicReference<@Nullable Throwable> death = new AtomicReference<>();
+    private final AtomicReference<@Nullable Throwable> fatalFailure = new AtomicReference<>();
     @TempDir
     private Path folder;
     private @Nullable Server server;
@@ -58,7 +58,7 @@ class MalformedBytesTest {
         var file = folder.resolve("zoo.cfg");
         Files.writeString(file, "dataDir=" + folder + "\nclientPort=" + address.getPort()
                 + "\nadmin.enableServer=false\njute.maxbuffer=100000\nmaxClientCnxns=0\n");
-        server = Server.start(Config.load(file, Map.of(), "127.0.0.1"), (code, what, cause) -> death.set(cause));
+        server = Server.start(Config.load(file, Map.of(), "127.0.0.1"), (code, what, cause) -> fatalFailure.set(cause));
         awaitServing();
     }
 
@@ -70,23 +70,23 @@ class MalformedBytesTest {
     }
 
     @Test
-    void connectionsAreAnsweredOrClosedAndOthersDoNotNotice() throws IOException {
+    void malformedPacketsAreAnsweredOrClosedWithoutAffectingOthers() throws IOException {
         try (var bystander = new RawClient(address)) {
             assertThat(bystander.handshake()).isPositive();
             for (int done = 0; done < CASES;) {
-                done += cases(done);
+                done += runCases(done);
                 if (done % CASES_BETWEEN_CHECKS == 0) {
                     assertServed(bystander, "after case " + done + " of seed " + seed);
                 }
             }
             assertServed(bystander, "at the end of seed " + seed);
         }
-        assertThat(death.get()).isNull();
+        assertThat(fatalFailure.get()).isNull();
     }
 
-    /** What a client proves to be goes with each of its writes, to every member. */
+    /** A client's identities are replicated with each of its writes, so their size must be bounded. */
     @Test
-    void whoProvesToBeMuchHarmsNobody() throws IOException {
+    void clientWithTooManyIdentitiesIsDisconnected() throws IOException {
         try (var bystander = new RawClient(address)) {
             assertThat(bystander.handshake()).isPositive();
             assertThat(errors(List.of(auth("u".repeat(90_000))), 5000)).isEqualTo(List.of(AUTH_FAILED));
@@ -95,12 +95,12 @@ class MalformedBytesTest {
             assertThat(errors(many, 0)).hasSizeLessThan(200).endsWith(AUTH_FAILED);
             assertServed(bystander, "after many names");
             assertThat(errors(List.of(auth("u".repeat(7000))), 5000)).hasSize(5001).containsOnly(0);
-            assertServed(bystander, "after many writes under a name that is long enough");
+            assertServed(bystander, "after many writes with a long but accepted name");
         }
-        assertThat(death.get()).isNull();
+        assertThat(fatalFailure.get()).isNull();
     }
 
-    /** The errors of all answers, until the last or the end of the connection; 0 for none. */
+    /** Returns the error code of each reply, 0 for success, until the last reply or until the connection closes. */
     private List<Integer> errors(List<byte[]> auths, int writes) throws IOException {
         var packets = new ByteArrayOutputStream();
         auths.forEach(packets::writeBytes);
@@ -115,8 +115,8 @@ class MalformedBytesTest {
             var sending = Thread.ofVirtual().start(() -> {
                 try {
                     client.sendBytes(packets.toByteArray());
-                } catch (IOException closedMeanwhile) {
-                    // the answers tell why
+                } catch (IOException closed) {
+                    // The replies show why the member closed the connection.
                 }
             });
             while (errors.size() < auths.size() + writes) {
@@ -132,13 +132,13 @@ class MalformedBytesTest {
     }
 
     private static byte[] auth(String user) {
-        byte[] proof = (user + ":p").getBytes(StandardCharsets.UTF_8);
-        return framed(ByteBuffer.allocate(26 + proof.length).putInt(AUTH_XID).putInt(AUTH).putInt(0).putInt(6)
-                .put("digest".getBytes(StandardCharsets.UTF_8)).putInt(proof.length).put(proof).array());
+        byte[] credentials = (user + ":p").getBytes(StandardCharsets.UTF_8);
+        return framed(ByteBuffer.allocate(26 + credentials.length).putInt(AUTH_XID).putInt(AUTH).putInt(0).putInt(6)
+                .put("digest".getBytes(StandardCharsets.UTF_8)).putInt(credentials.length).put(credentials).array());
     }
 
-    /** Cases on one connection, until it is closed; gives how many. */
-    private int cases(int done) throws IOException {
+    /** Runs cases on one connection until it closes, and returns how many ran. */
+    private int runCases(int done) throws IOException {
         try (var client = new RawClient(address)) {
             if (random.nextInt(20) == 0) {
                 client.sendBytes(beforeHandshake());
@@ -155,15 +155,12 @@ class MalformedBytesTest {
         }
     }
 
-    /**
-     * Sends a packet and a ping after it: what comes back must end with the ping's answer or with the end of the
-     * connection.
-     */
+    /** Sends a packet and then a ping. Returns true if the ping is answered, and false if the connection closes. */
     private static boolean isStillOpenAfter(RawClient client, byte[] bytes) throws IOException {
         try {
             client.sendBytes(bytes);
             client.ping();
-        } catch (IOException closedMeanwhile) {
+        } catch (IOException closed) {
             return false;
         }
         for (var reply = client.reply(); reply != null; reply = client.reply()) {
@@ -183,7 +180,7 @@ class MalformedBytesTest {
         };
     }
 
-    /** Bytes of an established session; all but a few are whole packets, so that the next ping is seen. */
+    /** Returns input for an established session. Most are complete packets, so that the next ping is parsed. */
     private byte[] bytes() {
         return switch (random.nextInt(13)) {
             case 12 -> auth("u".repeat(random.nextInt(300)) + random.nextInt());
@@ -211,7 +208,7 @@ class MalformedBytesTest {
         return body.array();
     }
 
-    /** A path, and after it what several operations would read as data, flags, versions. */
+    /** Encodes a path, followed by random bytes that operations read as data, flags or versions. */
     private byte[] path(String path) {
         byte[] bytes = path.getBytes(StandardCharsets.UTF_8);
         byte[] rest = noise(random.nextInt(40));
@@ -249,7 +246,7 @@ class MalformedBytesTest {
         return ByteBuffer.allocate(4 + packet.length).putInt(packet.length).put(packet).array();
     }
 
-    /** The bystander's session still answers, and a new one begins. */
+    /** Asserts that the bystander's session still works and that a new session can be created. */
     private void assertServed(RawClient bystander, String when) throws IOException {
         assertThat(isStillOpenAfter(bystander, new byte[0])).as("bystander %s", when).isTrue();
         try (var newcomer = new RawClient(address)) {

@@ -17,10 +17,7 @@ import org.apache.zookeeper.Watcher;
 import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.ZooKeeper;
 
-/**
- * Clients of ZooKeeper's own library: some that load a member, and some that notice whether they are served all the
- * same.
- */
+/** Runs ZooKeeper clients for a test. Load clients write as fast as they can, and probe clients measure latency. */
 public final class TestClients implements AutoCloseable {
     static final int SESSION_TIMEOUT_MS = 40_000;
     private static final int IN_FLIGHT = 16;
@@ -30,28 +27,28 @@ public final class TestClients implements AutoCloseable {
     private final List<Long> latenciesNs = Collections.synchronizedList(new ArrayList<>());
     private final AtomicInteger losses = new AtomicInteger();
     private final AtomicLong loadedBytes = new AtomicLong();
-    private volatile boolean ended;
+    private volatile boolean closed;
 
-    /** A session; it counts as lost when it is disconnected before {@link #close}. */
+    /** Opens a session. A disconnect before {@link #close} counts as a loss. */
     public ZooKeeper connect(String address) throws IOException, InterruptedException {
         var connected = new CountDownLatch(1);
-        var handle = new ZooKeeper(address, SESSION_TIMEOUT_MS, event -> seen(event, connected));
+        var handle = new ZooKeeper(address, SESSION_TIMEOUT_MS, event -> onEvent(event, connected));
         handles.add(handle);
         if (!connected.await(20, TimeUnit.SECONDS)) {
-            throw new IOException("no session with " + address);
+            throw new IOException("No session with " + address);
         }
         return handle;
     }
 
-    private void seen(WatchedEvent event, CountDownLatch connected) {
+    private void onEvent(WatchedEvent event, CountDownLatch connected) {
         if (event.getState() == Watcher.Event.KeeperState.SyncConnected) {
             connected.countDown();
-        } else if (!ended) {
+        } else if (!closed) {
             losses.incrementAndGet();
         }
     }
 
-    /** Reads and writes one little thing after the other, and notes how long each took. */
+    /** Starts a client that sends small requests one at a time and records their latencies. */
     void probe(String address, String path, boolean writes) throws Exception {
         var handle = connect(address);
         if (handle.exists(path, false) == null) {
@@ -70,7 +67,7 @@ public final class TestClients implements AutoCloseable {
         });
     }
 
-    /** Writes as fast as it is answered, several at a time. */
+    /** Starts a client that keeps several writes in flight. */
     void load(String address, String path, int valueBytes) throws Exception {
         var handle = connect(address);
         byte[] value = new byte[valueBytes];
@@ -86,16 +83,16 @@ public final class TestClients implements AutoCloseable {
         });
     }
 
-    /** One thing that is done again and again. */
-    private interface Turn {
-        void take() throws KeeperException, InterruptedException;
+    /** One iteration of a client thread. */
+    private interface Iteration {
+        void run() throws KeeperException, InterruptedException;
     }
 
-    private void start(String name, Turn turn) {
+    private void start(String name, Iteration iteration) {
         threads.add(Thread.ofPlatform().name(name).daemon().start(() -> {
-            while (!ended) {
+            while (!closed) {
                 try {
-                    turn.take();
+                    iteration.run();
                 } catch (KeeperException failed) {
                     losses.incrementAndGet();
                 } catch (InterruptedException interrupted) {
@@ -105,12 +102,12 @@ public final class TestClients implements AutoCloseable {
         }));
     }
 
-    /** What {@link #load} was acknowledged. */
+    /** Returns the bytes of acknowledged {@link #load} writes. */
     long loadedBytes() {
         return loadedBytes.get();
     }
 
-    /** How often a session lost its connection, or a probe failed. */
+    /** Returns the number of disconnects and failed probes. */
     public int losses() {
         return losses.get();
     }
@@ -119,7 +116,7 @@ public final class TestClients implements AutoCloseable {
         return latenciesNs.size();
     }
 
-    /** So many of a thousand probes took longer, in milliseconds. */
+    /** Returns the latency that {@code ofThousand} in 1000 probes exceeded. */
     long slowestMs(int ofThousand) {
         long[] sorted;
         synchronized (latenciesNs) {
@@ -132,7 +129,7 @@ public final class TestClients implements AutoCloseable {
 
     @Override
     public void close() throws InterruptedException {
-        ended = true;
+        closed = true;
         for (var thread : threads) {
             thread.interrupt();
             thread.join(10_000);

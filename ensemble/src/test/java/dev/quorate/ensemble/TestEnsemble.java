@@ -23,21 +23,21 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 
-/** Real members in this process, over real sockets and files. */
+/** Runs an ensemble of real members in this process, on real sockets and files. */
 public final class TestEnsemble implements AutoCloseable {
     private static final Duration LIMIT = Duration.ofSeconds(60);
-    /** Below the range from which the kernel takes the ports of outgoing connections. */
+    /** Below the kernel's range of ephemeral ports. */
     private static final int FIRST_PORT = 12_000;
     private static final int LAST_PORT = 31_000;
 
-    final CopyOnWriteArrayList<String> deaths = new CopyOnWriteArrayList<>();
+    final CopyOnWriteArrayList<String> fatalFailures = new CopyOnWriteArrayList<>();
     private final CountDownLatch closing = new CountDownLatch(1);
     private final Map<Integer, Config> configs = new TreeMap<>();
     private final Map<Integer, GatedDisk> disks = new TreeMap<>();
     private final Map<Integer, Server> servers = new TreeMap<>();
     private int port = ThreadLocalRandom.current().nextInt(FIRST_PORT, LAST_PORT);
 
-    /** @param settings further lines of every zoo.cfg */
+    /** @param settings additional lines for every zoo.cfg */
     public TestEnsemble(Path folder, int size, String... settings) throws Exception {
         var lines = new StringBuilder("admin.enableServer=false\n" + String.join("\n", settings) + "\n");
         var clientPorts = new TreeMap<Integer, Integer>();
@@ -69,20 +69,20 @@ public final class TestEnsemble implements AutoCloseable {
                 socket.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
                 return port;
             } catch (IOException taken) {
-                // the next one may be free
+                // Try the next port.
             }
         }
     }
 
     void start(int id) throws Exception {
         servers.put(id, Server.start(config(id), forceNs -> disk(id), (code, what, cause) -> {
-            deaths.add("member " + id + ": " + what + ": " + cause);
-            standStill();
+            fatalFailures.add("member " + id + ": " + what + ": " + cause);
+            blockUntilClosed();
         }));
     }
 
-    /** A process would end there; here the thread does nothing more. */
-    private void standStill() {
+    /** Blocks the calling thread, in place of the exit of a real process. */
+    private void blockUntilClosed() {
         try {
             closing.await();
         } catch (InterruptedException interrupted) {
@@ -106,12 +106,12 @@ public final class TestEnsemble implements AutoCloseable {
     public Server server(int id) {
         var server = servers.get(id);
         if (server == null) {
-            throw new IllegalStateException("member " + id + " does not run");
+            throw new IllegalStateException("Member " + id + " is not running");
         }
         return server;
     }
 
-    /** {@code host:port} for clients of a member. */
+    /** Returns the {@code host:port} for clients of a member. */
     public String address(int id) {
         return config(id).clientAddress();
     }
@@ -120,12 +120,12 @@ public final class TestEnsemble implements AutoCloseable {
         return config(id).ports().client();
     }
 
-    /** What the loop says, which has to say it soon. */
+    /** Fetches the member's state from its loop. */
     public MemberView observe(int id) {
         var server = server(id);
-        var seen = new CompletableFuture<MemberView>();
-        server.loop().post(() -> seen.complete(server.observe()));
-        return seen.orTimeout(20, TimeUnit.SECONDS).join();
+        var view = new CompletableFuture<MemberView>();
+        server.loop().post(() -> view.complete(server.observe()));
+        return view.orTimeout(20, TimeUnit.SECONDS).join();
     }
 
     PeerView peer(int id) {
@@ -146,7 +146,7 @@ public final class TestEnsemble implements AutoCloseable {
         return peer.role() == RoleName.LEADING && peer.inSync();
     }
 
-    /** A member that does not lead, other than this one. */
+    /** Returns a member that is neither the leader nor {@code except}. */
     int follower(int except) {
         int leader = leader();
         return servers.keySet().stream().filter(id -> id != leader && id != except).findFirst().orElseThrow();
@@ -155,7 +155,7 @@ public final class TestEnsemble implements AutoCloseable {
     @Override
     public void close() {
         closing.countDown();
-        disks.values().forEach(disk -> disk.shut(false));
+        disks.values().forEach(disk -> disk.setStalled(false));
         servers.values().forEach(Server::close);
     }
 }

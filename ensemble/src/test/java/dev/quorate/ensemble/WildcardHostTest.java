@@ -19,7 +19,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Members whose config files have a wildcard in the own line, as many files for containers do. */
+/** Tests members whose own server line has a wildcard address, as is common in containers. */
 class WildcardHostTest {
     private final List<Server> servers = new ArrayList<>();
     @TempDir
@@ -31,7 +31,7 @@ class WildcardHostTest {
     }
 
     @Test
-    void theyAreFoundedWithTheAddressesThatTheirPeersKnow() throws Exception {
+    void ensembleBootstrapsWithAddressesKnownToPeers() throws Exception {
         int[] ports = freePorts(5);
         for (int id = 1; id <= 2; id++) {
             var file = Files.writeString(folder.resolve(id + ".cfg"), """
@@ -56,9 +56,9 @@ class WildcardHostTest {
     }
 
     private static MemberView observe(Server server) {
-        var seen = new CompletableFuture<MemberView>();
-        server.loop().post(() -> seen.complete(server.observe()));
-        return seen.orTimeout(20, TimeUnit.SECONDS).join();
+        var view = new CompletableFuture<MemberView>();
+        server.loop().post(() -> view.complete(server.observe()));
+        return view.orTimeout(20, TimeUnit.SECONDS).join();
     }
 
     private static int[] freePorts(int count) throws IOException {

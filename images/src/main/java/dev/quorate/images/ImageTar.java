@@ -21,20 +21,20 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Writes a staged product as an image into a tar that {@code docker load} and {@code ctr images import} take.
+ * Writes a staged image as a tar file for {@code docker load} or {@code ctr images import}.
  *
- * @param base the image below: a name in a registry, {@code docker://NAME} of a local engine, or {@code tar://FILE}
- * @param name what the image is called
- * @param time of the image and of every file in it
+ * @param base the base image: a name in a registry, {@code docker://NAME} of a local engine, or {@code tar://FILE}
+ * @param name the name and tag of the image
+ * @param time the timestamp of the image and of every file in it
  * @param labels the OCI annotations
  */
 record ImageTar(String base, String name, Instant time, Map<String, String> labels) {
-    /** Neither root nor anybody whom a base image knows. Pods need the number, not a name. */
+    /** A non-root user that no base image defines. Kubernetes needs a numeric id to verify {@code runAsNonRoot}. */
     private static final String USER = "10001:10001";
 
     private static final String ROOT = "0:0";
 
-    /** @return the digest by which the image is known */
+    /** @return the digest of the image */
     String write(Staged staged, Product product, Path tar, Path cache) throws Exception {
         var entryPoint = List.of("/" + Staged.JAVA + "/bin/java", "-cp", staged.classPathThere(), product.mainClass());
         var image = Jib.from(base).addFileEntriesLayer(layer("java", staged, Staged.JAVA, ROOT))
@@ -51,14 +51,14 @@ record ImageTar(String base, String name, Instant time, Map<String, String> labe
 
     private FileEntriesLayer layer(String layerName, Staged staged, String folder, String owner) throws IOException {
         var layer = FileEntriesLayer.builder().setName(layerName);
-        for (var file : below(staged.root().resolve(folder))) {
+        for (var file : walkSorted(staged.root().resolve(folder))) {
             layer.addEntry(file, AbsoluteUnixPath.get("/" + staged.root().relativize(file)), permissions(file), time,
                     owner);
         }
         return layer.build();
     }
 
-    private static List<Path> below(Path folder) throws IOException {
+    private static List<Path> walkSorted(Path folder) throws IOException {
         try (Stream<Path> files = Files.walk(folder)) {
             return new ArrayList<>(files.sorted().toList());
         }

@@ -5,38 +5,38 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.spi.ToolProvider;
 
-/** The Java runtime of an image: the modules that are needed, and the flags that hold without being given. */
+/** Creates the Java runtime of an image with jlink, with only the required modules and with built-in JVM flags. */
 final class JavaRuntime {
     private JavaRuntime() {}
 
     /**
      * Writes a runtime into a folder that must not exist.
      *
-     * @param modules what the program names; what those need comes with them
-     * @param options what the JVM does unless its environment or command line says otherwise
+     * @param modules the modules that the program uses; jlink adds their dependencies
+     * @param options default JVM flags, which the environment or the command line can override
      */
     static void link(Path folder, List<String> modules, List<String> options) {
         var jlink = ToolProvider.findFirst("jlink")
-                .orElseThrow(() -> new IllegalStateException("no jlink here: build with a JDK, not with a JRE"));
-        warnOfAnotherJdk();
+                .orElseThrow(() -> new IllegalStateException("jlink is missing: build with a JDK, not with a JRE"));
+        warnIfNotTemurin();
         var arguments = new ArrayList<>(List.of("--add-modules", String.join(",", modules), "--strip-debug",
                 "--no-header-files", "--no-man-pages",
-                // It writes classes that differ from run to run; the class archive has its own.
+                // This plugin's output is not reproducible. The class archive holds equivalent classes.
                 "--disable-plugin", "generate-jli-classes", "--compress", "zip-6", "--add-options",
                 String.join(" ", options), "--output", folder.toString()));
         int code = jlink.run(System.out, System.err, arguments.toArray(String[]::new));
         if (code != 0) {
-            throw new IllegalStateException("jlink ended with " + code + ", see above");
+            throw new IllegalStateException("jlink exited with code " + code + "; see its output above");
         }
     }
 
-    /** The runtime is cut from the JDK that builds, and nothing here runs it on the base. */
-    private static void warnOfAnotherJdk() {
+    /** The runtime comes from the JDK that runs the build, and the build does not test it on the base image. */
+    private static void warnIfNotTemurin() {
         String vendor = System.getProperty("java.vendor");
         if (!vendor.equals("Eclipse Adoptium")) {
-            System.err.println("WARNING: this JDK is of " + vendor + ". Temurin needs only a C library in the base"
+            System.err.println("WARNING: this JDK is from " + vendor + ". Temurin needs only a C library in the base"
                     + " image; the JDK of a Linux distribution needs zlib and libstdc++, too, and does not start"
-                    + " without. Build with Temurin 25, or name a base that has them by -DBASE=.");
+                    + " without. Build with Temurin 25, or select a base image that has them with -DBASE=.");
         }
     }
 }

@@ -1,6 +1,6 @@
 package dev.quorate.images;
 
-/** The machine that builds. An image is for the architecture it was built on: its runtime and its archive are. */
+/** Reports the CPU architecture of the build machine. An image's runtime and class archive work only on that one. */
 final class Machine {
     private Machine() {}
 
@@ -8,7 +8,7 @@ final class Machine {
         return System.getProperty("os.arch").equals("aarch64");
     }
 
-    /** As images name it. */
+    /** Returns the OCI name of the architecture. */
     static String architecture() {
         return isArm() ? "arm64" : "amd64";
     }

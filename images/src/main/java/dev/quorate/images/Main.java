@@ -11,27 +11,27 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Builds the images. Maven calls it, with {@code --root=} the folder of the sources, {@code --output=} the build folder
- * of this module, {@code --base=} the image below, {@code --version=}, and {@code --timestamp=} of all files.
+ * Builds the images. Maven passes {@code --root=} (the source directory), {@code --output=} (the build directory of
+ * this module), {@code --base=} (the base image), {@code --version=} and {@code --timestamp=} (for all files).
  */
 public final class Main {
-    private final Map<String, String> given;
+    private final Map<String, String> options;
 
-    private Main(Map<String, String> given) {
-        this.given = given;
+    private Main(Map<String, String> options) {
+        this.options = options;
     }
 
     /** Writes {@code ensemble.tar}, {@code operator.tar} and the digest of each into the output folder. */
     public static void main(String[] args) throws Exception {
-        var given = new HashMap<String, String>();
+        var options = new HashMap<String, String>();
         for (var arg : args) {
             int equals = arg.indexOf('=');
             if (!arg.startsWith("--") || equals < 0) {
-                throw new IllegalArgumentException("not of the form --name=value: " + arg);
+                throw new IllegalArgumentException("Expected --name=value, but got: " + arg);
             }
-            given.put(arg.substring(2, equals), arg.substring(equals + 1));
+            options.put(arg.substring(2, equals), arg.substring(equals + 1));
         }
-        var main = new Main(given);
+        var main = new Main(options);
         for (var product : Product.ALL) {
             main.build(product);
         }
@@ -70,7 +70,7 @@ public final class Main {
         return labels;
     }
 
-    /** The commit that is built; nothing where the sources came without their history. */
+    /** Returns the current Git commit, or an empty string outside a Git checkout. */
     private String revision() throws IOException, InterruptedException {
         try {
             var git = new ProcessBuilder("git", "rev-parse", "HEAD").directory(path("root").toFile())
@@ -89,7 +89,7 @@ public final class Main {
     }
 
     private String get(String key) {
-        var value = given.get(key);
+        var value = options.get(key);
         if (value == null || value.isBlank()) {
             throw new IllegalArgumentException("--" + key + "= is missing");
         }

@@ -15,11 +15,11 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The files of an image, laid out below a folder as they will lie below {@code /}. The class archive names jars by
- * path, size and time, so all of them are here what they will be there.
+ * The files of an image, laid out in a staging directory as they will be under {@code /}. The class archive identifies
+ * jars by path, size and modification time, so these must be the same as in the image.
  *
- * @param root the folder that stands for {@code /}
- * @param jars the class path in its order, each below {@code /opt/quorate/lib}
+ * @param root the directory that represents {@code /}
+ * @param jars the class path in order, all in {@code /opt/quorate/lib}
  */
 record Staged(Path root, List<Path> jars) {
     static final String JAVA = "opt/java";
@@ -27,17 +27,17 @@ record Staged(Path root, List<Path> jars) {
     private static final String NATIVE_JAR = ".*-(linux|osx|windows)-(x86_64|aarch_64)\\.jar";
 
     /**
-     * Copies a product's jars, its bill of materials, and the native libraries for this machine, which the JVM then
-     * need not unpack into a folder that may be read-only.
+     * Copies a product's jars and its bill of materials, and unpacks the native libraries for this architecture. Netty
+     * could not unpack them at run time on a read-only file system.
      *
-     * @param target the build folder of the product's module, with its own jar and those it needs in {@code lib}
+     * @param target the build folder of the product's module, with its jar, and its dependencies in {@code lib}
      */
     static Staged of(Path root, Path target, Product product, String version, Instant time) throws IOException {
         var own = target.resolve(product.id() + "-" + version + ".jar");
         for (var needed : List.of(own, target.resolve("lib"), target.resolve("bom.json"))) {
             if (!Files.exists(needed)) {
-                throw new IllegalStateException("no " + needed
-                        + ": mvn -Pimages package builds all that the images hold, bom.json only without --offline");
+                throw new IllegalStateException("Missing " + needed
+                        + ": run mvn -Pimages package, without --offline, which skips bom.json");
             }
         }
         var lib = Files.createDirectories(root.resolve(QUORATE).resolve("lib"));
@@ -64,7 +64,7 @@ record Staged(Path root, List<Path> jars) {
 
     private static void unpackNatives(Path jar, Path folder) throws IOException {
         try (var contents = new JarFile(jar.toFile())) {
-            for (var entry : contents.stream().filter(found -> found.getName().endsWith(machine() + ".so")).toList()) {
+            for (var entry : contents.stream().filter(candidate -> candidate.getName().endsWith(machine() + ".so")).toList()) {
                 try (var bytes = contents.getInputStream(entry)) {
                     Files.copy(bytes, folder.resolve(entry.getName().substring(entry.getName().lastIndexOf('/') + 1)));
                 }
@@ -72,7 +72,7 @@ record Staged(Path root, List<Path> jars) {
         }
     }
 
-    /** As netty names this machine's architecture. */
+    /** Returns Netty's name for this architecture. */
     private static String machine() {
         return Machine.isArm() ? "aarch_64" : "x86_64";
     }
@@ -85,12 +85,12 @@ record Staged(Path root, List<Path> jars) {
         return root.resolve(QUORATE).resolve("classes.jsa");
     }
 
-    /** The class path for a process that runs in {@link #root}: it does not tell where that is. */
+    /** Returns the class path relative to {@link #root}, which keeps the staging location out of the archive. */
     String classPathHere() {
         return jars.stream().map(jar -> root.relativize(jar).toString()).collect(Collectors.joining(":"));
     }
 
-    /** The class path as paths in the image. */
+    /** Returns the class path with the absolute paths in the image. */
     String classPathThere() {
         return jars.stream().map(jar -> "/" + root.relativize(jar)).collect(Collectors.joining(":"));
     }

@@ -1,6 +1,6 @@
 /**
- * Builds the container images of server and operator: a Java runtime with the modules they need, their jars, and an
- * archive of their classes that is mapped at start instead of read. The same sources give the same image, bit by bit.
+ * Builds the container images of the server and the operator. Each holds a minimal Java runtime, the jars and a class
+ * data sharing archive. The same sources produce identical images.
  */
 @NullMarked
 package dev.quorate.images;

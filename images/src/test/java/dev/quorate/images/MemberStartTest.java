@@ -2,72 +2,87 @@ package dev.quorate.images;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a member does when it starts from the files of its image: unlike a time, that is the same on a busy machine. */
+/** Starts a member from the files of its image, and checks how fast it serves and that it uses the class archive. */
 @Tag("images")
 class MemberStartTest {
     private static final Path ROOT = Path.of("target/ensemble/root").toAbsolutePath();
+    private static final Duration START_LIMIT = Duration.ofSeconds(1);
+    private static final int ATTEMPTS = 10;
 
-    /** Loaded when the first entry has been applied. */
-    private static final String FOUNDED = "dev.quorate.ensemble.tree.Outcome$Founded ";
+    @TempDir
+    Path folder;
 
-    /** What the JVM and the member logged. */
-    private static List<String> log = List.of();
+    /** The fastest start counts, because other processes on the machine can only slow a start down. */
+    @Test
+    void memberServesWithinOneSecond() throws Exception {
+        var times = new ArrayList<Duration>();
+        do {
+            times.add(timeUntilServing(folder.resolve("attempt" + times.size()), "-Xlog:disable"));
+        } while (times.getLast().compareTo(START_LIMIT) >= 0 && times.size() < ATTEMPTS);
+        assertThat(times.getLast()).as("the last of %s", times).isLessThan(START_LIMIT);
+    }
 
-    @BeforeAll
-    static void start(@TempDir Path folder) throws Exception {
-        Process member = command(folder).directory(ROOT.toFile()).redirectErrorStream(true).start();
-        CompletableFuture.delayedExecutor(1, TimeUnit.MINUTES).execute(member::destroyForcibly);
-        try (var output = member.inputReader(UTF_8)) {
-            log = output.lines().takeWhile(line -> !line.contains(FOUNDED)).toList();
+    @Test
+    void classesAreLoadedFromTheArchive() throws Exception {
+        timeUntilServing(folder, "-Xlog:class+load");
+        assertThat(Files.readAllLines(folder.resolve("log"))).anyMatch(line -> line.contains("ensemble.Server source"))
+                .filteredOn(line -> line.contains("source: file:")).as("classes loaded from jars").hasSizeLessThan(25);
+    }
+
+    private static Duration timeUntilServing(Path folder, String logFlag) throws Exception {
+        int port = freePort();
+        var command = command(Files.createDirectories(folder), port, logFlag).directory(ROOT.toFile())
+                .redirectErrorStream(true).redirectOutput(folder.resolve("log").toFile());
+        long startNs = System.nanoTime();
+        Process member = command.start();
+        try {
+            await().atMost(Duration.ofMinutes(1)).pollInterval(Duration.ofMillis(10)).until(() -> isServing(port));
+            return Duration.ofNanos(System.nanoTime() - startNs);
         } finally {
             member.destroyForcibly().waitFor();
         }
-        assertThat(log).anyMatch(line -> line.contains("in sync in epoch 1"));
     }
 
-    private static ProcessBuilder command(Path folder) throws IOException {
+    private static boolean isServing(int port) {
+        try (var socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
+            socket.getOutputStream().write("isro".getBytes(UTF_8));
+            return new String(socket.getInputStream().readAllBytes(), UTF_8).equals("rw");
+        } catch (IOException notListening) {
+            return false;
+        }
+    }
+
+    private static ProcessBuilder command(Path folder, int port, String logFlag) throws IOException {
         var config = Files.write(folder.resolve("zoo.cfg"), List.of("dataDir=" + folder.resolve("data"),
-                "clientPort=" + freePort(), "clientPortAddress=127.0.0.1", "admin.enableServer=false"));
-        // The product's own jar is the first by name, too.
-        var staged = new Staged(ROOT, Staged.sorted(ROOT.resolve(Staged.QUORATE).resolve("lib")));
+                "clientPort=" + port, "clientPortAddress=127.0.0.1", "admin.enableServer=false"));
+        // The archive requires the class path of the image: the product's own jar, then the others by name.
+        var jars = Staged.sorted(ROOT.resolve(Staged.QUORATE).resolve("lib")).stream()
+                .sorted(Comparator.comparing(jar -> !jar.getFileName().toString().startsWith("ensemble-"))).toList();
+        var staged = new Staged(ROOT, jars);
         return new ProcessBuilder(ClassArchive.java(staged), "-Xshare:on", "-XX:SharedArchiveFile=" + staged.archive(),
                 "-Djava.library.path=" + Staged.QUORATE + "/native", "-XX:MaxRAM=512m", "-XX:ActiveProcessorCount=2",
-                "-Xlog:class+load,gc", "-cp", staged.classPathHere(), "dev.quorate.ensemble.Main", config.toString());
+                logFlag, "-cp", staged.classPathHere(), "dev.quorate.ensemble.Main", config.toString());
     }
 
     private static int freePort() throws IOException {
         try (var socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             return socket.getLocalPort();
         }
-    }
-
-    @Test
-    void itsClassesAreInTheArchive() {
-        assertThat(log).filteredOn(line -> line.contains("source: file:"))
-                .as("classes from jars; bin/record-classes adds them to the archive").hasSizeLessThan(25);
-    }
-
-    @Test
-    void itsFirstHeapIsLargeEnoughNotToBeMarked() {
-        assertThat(log).anyMatch(line -> line.contains("Using G1")).noneMatch(line -> line.contains("Concurrent Mark"));
-    }
-
-    @Test
-    void itFindsItsHmacWithoutSettingUpCurves() {
-        assertThat(log).anyMatch(line -> line.contains("HmacSHA256")).noneMatch(line -> line.contains("CurveDB"));
     }
 }

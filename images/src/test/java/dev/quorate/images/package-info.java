@@ -1,4 +1,4 @@
-/** Builds the images a second time, and compares. */
+/** Tests the size, the start-up and the reproducibility of the images. */
 @NullMarked
 package dev.quorate.images;
 
