@@ -11,12 +11,13 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import org.junit.jupiter.api.Test;
 
+/** Checks the dependencies between the operator's packages. */
 class ArchitectureTest {
     private static final JavaClasses CLASSES = new ClassFileImporter()
             .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS).importPackages("dev.quorate.operator");
 
     @Test
-    void whatIsDesiredAndPlannedKnowsNoClientClockThreadOrChance() {
+    void planAndDesiredUseNoClientClockThreadOrRandomness() {
         noClasses().that().resideInAnyPackage("..operator.plan..", "..operator.desired..").should()
                 .dependOnClassesThat()
                 .resideInAnyPackage("io.fabric8.kubernetes.client..", "io.javaoperatorsdk..", "java.net..", "java.io..",
@@ -28,7 +29,7 @@ class ArchitectureTest {
     }
 
     @Test
-    void arrowsPointInward() {
+    void layersDependOnlyOnInnerLayers() {
         layeredArchitecture().consideringOnlyDependenciesInLayers().layer("main").definedBy("dev.quorate.operator")
                 .layer("reconcile").definedBy("..reconcile..").layer("act").definedBy("..act..").layer("plan")
                 .definedBy("..plan..").layer("desired").definedBy("..desired..").whereLayer("main")
@@ -38,7 +39,7 @@ class ArchitectureTest {
     }
 
     @Test
-    void packagesHaveNoRing() {
-        slices().matching("dev.quorate.operator.(*)..").should().beFreeOfCycles().check(CLASSES);
+    void packagesHaveNoCycles() {
+        slices().matching("dev.quorate.(**)").should().beFreeOfCycles().check(CLASSES);
     }
 }

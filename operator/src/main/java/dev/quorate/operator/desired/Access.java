@@ -12,7 +12,7 @@ import io.fabric8.kubernetes.api.model.ServicePortBuilder;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** How members and clients reach a member, and as whom members run. */
+/** Builds the ensemble's Services and the ServiceAccount of its members. */
 final class Access {
     private Access() {}
 
@@ -21,7 +21,9 @@ final class Access {
                 .withLabels(Labels.common(names)).withOwnerReferences(owner.reference()).build();
     }
 
-    /** Not ready members are in it too: they must find each other to become ready. */
+    /**
+     * The headless Service. It includes members that are not Ready, because they must find each other to become Ready.
+     */
     static Service members(Names names, Owner owner) {
         return new ServiceBuilder().withMetadata(metadata(names, owner, names.members())).withNewSpec()
                 .withClusterIP("None").withPublishNotReadyAddresses(true).withSelector(Labels.selector(names))
@@ -36,7 +38,7 @@ final class Access {
                 .build();
     }
 
-    /** A hint for those who want the leader: the label follows it, and a member that is not ready is not in it. */
+    /** The Service that selects the Ready Pod with the leader label. The label can lag, so this is only a hint. */
     static Service leader(Names names, Owner owner) {
         Map<String, String> selector = new TreeMap<>(Labels.selector(names));
         selector.put(Labels.ROLE, Labels.LEADER);
@@ -44,7 +46,7 @@ final class Access {
                 .withSelector(selector).withPorts(port("client", ServerConfig.CLIENT_PORT)).endSpec().build();
     }
 
-    /** Members that are not ready are what metrics are for. No other Service has a port of this name. */
+    /** The Service for scraping, including members that are not Ready. No other Service has a port named metrics. */
     static Service metrics(Names names, Owner owner) {
         ServicePort port = new ServicePortBuilder(port("admin", ServerConfig.ADMIN_PORT)).withName("metrics").build();
         return new ServiceBuilder().withMetadata(metadata(names, owner, names.metrics())).withNewSpec()
@@ -52,7 +54,7 @@ final class Access {
                 .withPorts(port).endSpec().build();
     }
 
-    /** Members never talk to the API server. */
+    /** The ServiceAccount mounts no token, because members never call the API server. */
     static ServiceAccount serviceAccount(Names names, Owner owner) {
         return new ServiceAccountBuilder().withMetadata(metadata(names, owner, names.serviceAccount()))
                 .withAutomountServiceAccountToken(false).build();

@@ -8,9 +8,9 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The Secret that applications mount to learn how to connect, in the shape of the Service Binding Specification for
- * Kubernetes 1.1. It names the Service and not the members, so it holds for as long as the ensemble does and nobody may
- * change it.
+ * Builds the Secret from which applications read how to connect, following the Service Binding Specification for
+ * Kubernetes 1.1. It names the client Service rather than the members, so it stays valid for the ensemble's lifetime
+ * and is immutable.
  */
 final class Binding {
     private static final String TYPE = "zookeeper";

@@ -6,14 +6,16 @@ import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudgetBuilder;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** The disruption budget: at most one voter is evicted at a time. */
+/** Builds the PodDisruptionBudget, which allows the eviction of one voter at a time. */
 final class Budgets {
     private Budgets() {}
 
     /**
-     * An integer {@code minAvailable} over the Pods that vote. {@code maxUnavailable} would count
-     * {@code spec.replicas}, which runs ahead of the members that are there. Kubernetes never calls a budget of zero
-     * healthy: a single voter that is not Ready could not be evicted, and its node not be drained.
+     * Uses an integer {@code minAvailable} over the voter Pods. {@code maxUnavailable} would be based on {@code
+     * spec.replicas}, which runs ahead of the actual membership.
+     *
+     * <p>A single voter needs {@code AlwaysAllow}. Kubernetes never considers a budget of zero healthy, so an unready
+     * voter could otherwise not be evicted and would block a drain.
      */
     static PodDisruptionBudget budget(Names names, Owner owner, int voters) {
         Map<String, String> selector = new TreeMap<>(Labels.selector(names));

@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The ConfigMap of an ensemble. It is immutable and named by its content: a Pod keeps the one it was made with, so that
- * a bad setting can't reach a member by a mere crash.
+ * Builds the ConfigMap with zoo.cfg. It is immutable and named after its content. A Pod keeps the ConfigMap with which
+ * it was created, so a crash cannot expose a member to a bad setting.
  */
 final class Configs {
     static final String KEY = "zoo.cfg";

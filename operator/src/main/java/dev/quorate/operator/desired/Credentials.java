@@ -5,17 +5,17 @@ import io.fabric8.kubernetes.api.model.SecretBuilder;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** The Secret of an ensemble. It is made once; what is in it never changes by itself. */
+/** Builds the ensemble's credentials Secret. The operator creates it once and never changes it. */
 public final class Credentials {
-    /** The key that members share, by which each knows that the other belongs to the ensemble. */
+    /** The shared key with which members authenticate each other. */
     public static final String PEER_KEY = "peer.key";
 
-    /** The token that admin commands which change anything need. */
+    /** The token that mutating admin commands require. */
     public static final String ADMIN_TOKEN = "admin.token";
 
     private Credentials() {}
 
-    /** The Secret around two secrets that the caller has drawn. */
+    /** Builds the Secret from a key and a token that the caller has generated. */
     public static Secret secret(Names names, Owner owner, String peerKey, String adminToken) {
         return new SecretBuilder().withNewMetadata().withName(names.credentials()).withNamespace(names.namespace())
                 .withLabels(Labels.common(names)).withOwnerReferences(owner.reference()).endMetadata()
@@ -23,7 +23,7 @@ public final class Credentials {
                 .build();
     }
 
-    /** Whether a Secret holds what members need. */
+    /** Whether the Secret contains both the peer key and the admin token. */
     public static boolean complete(Secret secret) {
         Map<String, String> data = secret.getData();
         return data != null && data.containsKey(PEER_KEY) && data.containsKey(ADMIN_TOKEN);

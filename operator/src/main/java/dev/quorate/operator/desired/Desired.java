@@ -11,106 +11,107 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All that an ensemble shall consist of.
+ * The Kubernetes objects that an ensemble should consist of. This is the entry point to the builders in this package.
  *
- * @param seeds ids of the members that the configuration names: the founders, who found it together, later those by
- *     whom a new member finds the others
+ * @param seeds the member ids listed in zoo.cfg: the initial members before bootstrap, and afterwards the members
+ *     through which a new member finds the ensemble
  */
 public record Desired(Names names, Owner owner, EnsembleSpec spec, Identity identity, List<Integer> seeds) {
-    /** The container of a Pod that is the member. Others may add theirs. */
+    /** The name of the member's container. Admission webhooks may add other containers. */
     public static final String CONTAINER = Pods.CONTAINER;
 
     public Desired {
         seeds = List.copyOf(seeds);
     }
 
-    /** The same, but for how Pods are made. */
+    /** Returns a copy that builds Pods from the given inputs. */
     public Desired with(PodInputs inputs) {
         return new Desired(names, owner, inputs.into(spec), identity, seeds);
     }
 
-    /** What a Pod needs to be there before it starts, the Secret excepted. */
+    /** Returns the objects that must exist before a Pod starts, except for the credentials Secret. */
     public List<HasMetadata> prerequisites() {
         return List.of(Access.serviceAccount(names, owner), Access.members(names, owner), config());
     }
 
     /**
-     * What makes the ensemble reachable and keeps it safe.
+     * Returns the client, leader and metrics Services and the PodDisruptionBudget.
      *
-     * @param voters how many members vote now
+     * @param voters the number of voters that the budget covers
      */
     public List<HasMetadata> surroundings(int voters) {
         return List.of(Access.client(names, owner), Access.leader(names, owner), Access.metrics(names, owner),
                 Budgets.budget(names, owner, voters));
     }
 
-    /** How applications connect. It is made once and never changes. */
+    /** Returns the immutable Secret that tells applications how to connect. */
     public Secret binding() {
         return Binding.secret(names, owner);
     }
 
-    /** The configuration of the members. */
+    /** Returns the ConfigMap with the members' zoo.cfg. */
     public ConfigMap config() {
         return Configs.config(names, owner, spec, seeds);
     }
 
-    /** The claim of a member. */
+    /** Returns the PVC of a member. */
     public PersistentVolumeClaim claim(int id) {
         return Pvcs.claim(names, owner, spec, identity, id);
     }
 
-    /** The claim of one that joins: it says from the beginning that the ensemble was founded without it. */
+    /** Returns the PVC of a joining member. It is marked as bootstrapped from the start. */
     public PersistentVolumeClaim learnersClaim(int id) {
         return new PersistentVolumeClaimBuilder(claim(id)).editMetadata()
                 .addToAnnotations(Labels.FOUNDED, identity.clusterId()).endMetadata().build();
     }
 
     /**
-     * The Pod of a member.
+     * Returns the Pod of a member.
      *
-     * @param claimUid uid of its claim, by which the member knows a copied disk
-     * @param founded whether the ensemble is known to be founded, so that an empty disk must not found it again
-     * @param leaving ids of members that are about to leave: where they run there is room for this one
+     * @param pvcUid the uid of its PVC, from which the member detects a copied disk
+     * @param bootstrapped whether the ensemble is known to have bootstrapped, so that an empty disk must not do so
+     *     again
+     * @param leaving the ids of members about to be removed, which anti-affinity ignores
      */
     public Pod pod(int id, String claimUid, boolean founded, List<Integer> leaving) {
         return Pods.pod(this, id, claimUid, founded, leaving);
     }
 
-    /** The uid of the claim that a Pod was made for; null where it does not tell. */
+    /** Returns the uid of the PVC for which the Pod was created, or null if it is not recorded. */
     public static @Nullable String claimUid(Pod pod) {
         return Pods.claimUid(pod);
     }
 
     /**
-     * The same Pod, which does not start before it is {@link #admission admitted}.
+     * Returns a copy of the Pod that cannot start until it is {@link #admission admitted}.
      *
-     * @param admission name of a ConfigMap that there never was before
+     * @param admission a ConfigMap name that has never been used
      */
     public static Pod askingFor(Pod pod, String admission) {
         return PodStartGate.asking(pod, admission);
     }
 
-    /** The name of the ConfigMap without which a Pod does not start; null where there is no such thing. */
+    /** Returns the name of the ConfigMap that the Pod needs in order to start, or null if it needs none. */
     public static @Nullable String admission(Pod pod) {
         return PodStartGate.configMap(pod).orElse(null);
     }
 
-    /** What lets a Pod start. It goes with the Pod. */
+    /** Returns the ConfigMap that lets a Pod start. The Pod owns it. */
     public static ConfigMap admission(Names names, String name, String pod, String podUid) {
         return PodStartGate.configMap(names, name, pod, podUid);
     }
 
-    /** A member as a change of the configuration names it. */
+    /** Returns the member's {@code server.N} line for a reconfiguration. */
     public String memberLine(int id, boolean voter) {
         return ServerConfig.memberLine(names, id, voter);
     }
 
-    /** The address at which clients reach a member. */
+    /** Returns the address at which clients reach a member. */
     public static String clientEndpoint(Names names, int id) {
         return names.host(id) + ":" + ServerConfig.CLIENT_PORT;
     }
 
-    /** The port of the admin API of every member. */
+    /** Returns the port of the members' admin API. */
     public static int adminPort() {
         return ServerConfig.ADMIN_PORT;
     }

@@ -11,11 +11,11 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who an ensemble is: the cluster's id and the members that found it together. It is decided once, at founding, and
- * stands on every claim from then on.
+ * The cluster id and the initial members of an ensemble. Both are fixed at bootstrap and recorded on every PVC.
  *
- * @param clusterId the uid of the Ensemble that founded it, with a suffix where it was founded again by consent
- * @param founders ids in ascending order
+ * @param clusterId the uid of the Ensemble that bootstrapped the cluster, with a suffix after an authorized new
+ *     bootstrap
+ * @param initialMembers ids, ascending
  */
 public record Identity(String clusterId, List<Integer> founders) {
     public Identity {
@@ -23,16 +23,16 @@ public record Identity(String clusterId, List<Integer> founders) {
     }
 
     /**
-     * The identity of a new ensemble that the first so many members found.
+     * Returns the identity of a new ensemble whose initial members have the lowest free ids.
      *
-     * @param taken ids whose volumes are kept from before
+     * @param taken ids that must not be used, such as those of retained PVCs
      */
     public static Identity ofNew(String clusterId, int voters, Set<Integer> taken) {
         return new Identity(clusterId, IntStream.iterate(1, id -> id + 1).filter(id -> !taken.contains(id))
                 .limit(voters).boxed().toList());
     }
 
-    /** What a claim says of the cluster that it belongs to; null where that can't be read. */
+    /** Reads the identity from a PVC's annotations. Returns null if they are missing or malformed. */
     public static @Nullable Identity of(PersistentVolumeClaim claim) {
         Map<String, String> annotations = Objects.requireNonNullElse(claim.getMetadata().getAnnotations(), Map.of());
         String clusterId = annotations.get(Labels.CLUSTER_ID);
@@ -47,15 +47,15 @@ public record Identity(String clusterId, List<Integer> founders) {
         }
     }
 
-    /** As the annotation {@link Labels#FOUNDERS} holds it. */
+    /** Formats the initial members for the {@link Labels#FOUNDERS} annotation. */
     public String foundersText() {
         return founders.stream().map(String::valueOf).collect(Collectors.joining(","));
     }
 
     /**
-     * Reads {@link #foundersText()}.
+     * Parses the {@link Labels#FOUNDERS} annotation.
      *
-     * @throws NumberFormatException where it is no list of numbers
+     * @throws NumberFormatException if the text is not a list of numbers
      */
     public static List<Integer> parseFounders(String text) {
         return Stream.of(text.split(",")).map(id -> Integer.valueOf(id.strip())).toList();

@@ -12,7 +12,7 @@ import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 import java.util.HexFormat;
 
-/** Short stable hashes of what a member takes up only with a restart. */
+/** Computes short, stable hashes of the inputs that require a member to restart. */
 public final class InputHash {
     private static final int BYTES = 5;
 
@@ -23,8 +23,8 @@ public final class InputHash {
     private InputHash() {}
 
     /**
-     * Hash of the fields of a spec that need a restart; settings that members take up while they run are not in it.
-     * What the operator adds by itself is not in it: a new release of the operator restarts nothing.
+     * Hashes the spec fields that require a restart. Dynamic settings are excluded. So is everything that the operator
+     * adds itself, which is why an operator upgrade restarts no member.
      */
     public static String of(EnsembleSpec spec) {
         try {
@@ -32,17 +32,17 @@ public final class InputHash {
                     ServerSettings.atStart(spec),
                     spec.podTemplate())));
         } catch (JsonProcessingException e) {
-            throw new IllegalStateException("a spec that was read can always be written", e);
+            throw new IllegalStateException("Cannot serialize the spec", e);
         }
     }
 
-    /** Hash of a text: 10 hexadecimal digits. */
+    /** Hashes a text to 10 hexadecimal digits. */
     public static String ofText(String text) {
         try {
             byte[] digest = MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8));
             return HexFormat.of().formatHex(digest, 0, BYTES);
         } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java runtime has SHA-256", e);
+            throw new IllegalStateException("The Java runtime does not provide SHA-256", e);
         }
     }
 }

@@ -1,38 +1,38 @@
 package dev.quorate.operator.desired;
 
-/** How everything that belongs to one ensemble is called. */
+/** The names of the Kubernetes objects and DNS records of one ensemble. */
 public record Names(String namespace, String ensemble) {
-    /** How a command begins that a person may copy: whatever namespace is the present one there. */
+    /** The prefix of a kubectl command in a message. It includes the namespace, so it works in any context. */
     public String kubectl() {
         return "kubectl -n " + namespace + " ";
     }
 
-    /** The headless Service, through which members find each other whether they are ready or not. */
+    /** The headless Service through which members find each other, Ready or not. */
     public String members() {
         return ensemble + "-members";
     }
 
-    /** The Service for clients: the members that are ready. */
+    /** The Service for clients, which selects the Ready members. */
     public String client() {
         return ensemble + "-client";
     }
 
-    /** The Service of the leader: whoever is labelled so, and ready. */
+    /** The Service that selects the Ready Pod with the leader label. */
     public String leader() {
         return ensemble + "-leader";
     }
 
-    /** The headless Service through which members are scraped, whether they are ready or not. */
+    /** The headless Service through which members are scraped, Ready or not. */
     public String metrics() {
         return ensemble + "-metrics";
     }
 
-    /** The Secret by which applications learn how to connect. */
+    /** The Secret that tells applications how to connect. */
     public String binding() {
         return ensemble + "-binding";
     }
 
-    /** The Secret with the key that members share and the token of the admin API. */
+    /** The Secret with the peer key and the admin token. */
     public String credentials() {
         return ensemble + "-credentials";
     }
@@ -50,7 +50,7 @@ public record Names(String namespace, String ensemble) {
         return ensemble + "-config-" + hash;
     }
 
-    /** The ConfigMap without which one Pod does not start. */
+    /** The ConfigMap that one Pod needs in order to start. */
     public String admission(String random) {
         return ensemble + "-admission-" + random;
     }

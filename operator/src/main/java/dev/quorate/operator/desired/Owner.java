@@ -5,9 +5,9 @@ import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.OwnerReference;
 import io.fabric8.kubernetes.api.model.OwnerReferenceBuilder;
 
-/** The Ensemble to which objects belong, by name and uid. */
+/** The name and uid of the Ensemble that owns the generated objects. */
 public record Owner(String name, String uid) {
-    /** As controller: drains look for one, and an object has at most one. */
+    /** Returns a controller reference. A drain requires one, and an object can have at most one. */
     public OwnerReference reference() {
         return new OwnerReferenceBuilder().withApiVersion(Ensemble.GROUP + "/" + Ensemble.VERSION)
                 .withKind(Ensemble.KIND).withName(name).withUid(uid).withController(true)

@@ -15,8 +15,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The fields of a spec that shape Pods. Each Pod carries those that it was made by, and the claim those that its member
- * was Ready with last, so that who is lost while a changed spec is not proven can start as it was.
+ * The spec fields from which Pods are built. Each Pod records those from which it was created, and each PVC records
+ * those with which its member was last Ready. A member that is lost while a spec change is unproven can thus restart as
+ * it ran before.
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -29,7 +30,7 @@ public record PodInputs(String image, @Nullable ResourceSpec resources, @Nullabl
         return new PodInputs(spec.image(), spec.resources(), spec.config(), spec.podTemplate());
     }
 
-    /** Those that a Pod or a claim carries; empty where they can't be read. */
+    /** Parses the annotation of a Pod or PVC. Returns empty if it is missing or malformed. */
     public static Optional<PodInputs> parse(@Nullable String text) {
         try {
             return text == null
@@ -40,21 +41,21 @@ public record PodInputs(String image, @Nullable ResourceSpec resources, @Nullabl
         }
     }
 
-    /** As it stands in the annotation. */
+    /** Returns the JSON for the annotation. */
     public String text() {
         try {
             return JSON.writeValueAsString(this);
         } catch (JsonProcessingException e) {
-            throw new IllegalStateException("a spec that was read can always be written", e);
+            throw new IllegalStateException("Cannot serialize the Pod inputs", e);
         }
     }
 
-    /** The spec with these fields instead of its own. */
+    /** Returns the spec with these inputs in place of its own. */
     EnsembleSpec into(EnsembleSpec spec) {
         return into(spec, spec.paused(), spec.maintenance());
     }
 
-    /** The same, paused: no member is added, removed or restarted for it. */
+    /** Returns the spec with these inputs, paused so that no member is added, removed or restarted for it. */
     public EnsembleSpec keeping(EnsembleSpec spec) {
         return into(spec, true, null);
     }

@@ -14,13 +14,17 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * Keeps a Pod from any claim but the one that it was made for. Kubernetes lets a claim go, and another take its name,
- * while the Pod waits for a node; from then on it keeps the claim for the Pod. So a container needs a variable from a
- * ConfigMap that is made once the Pod has a node, if the claim is still the same. It is immutable: a node that has read
- * it starts the container again without the API server.
+ * Prevents a Pod from starting on any PVC other than the one for which it was created.
+ *
+ * <p>While a Pod is unscheduled, Kubernetes allows its PVC to be deleted and another to take the name. Once the Pod has
+ * a node, the PVC is protected. The container therefore requires an environment variable from a ConfigMap, which the
+ * operator creates after the Pod is scheduled and only if the PVC is unchanged. The ConfigMap is immutable, so a node
+ * that has read it can restart the container without the API server.
  */
 final class PodStartGate {
-    /** Velero restores Pods. Those that find theirs again would take the claims for the old ones. */
+    /**
+     * Velero restores Pods. A restored Pod that found its ConfigMap would mistake the restored PVC for the original.
+     */
     private static final String NOT_IN_BACKUPS = "velero.io/exclude-from-backup";
 
     private static final String VARIABLE = "QUORATE_ADMITTED";
@@ -37,7 +41,7 @@ final class PodStartGate {
                 .build();
     }
 
-    /** @param configMap a name that there never was before */
+    /** Adds the gate to a Pod. The ConfigMap's name must never have been used before. */
     static Pod asking(Pod pod, String configMap) {
         EnvVar variable = new EnvVarBuilder().withName(VARIABLE).withNewValueFrom()
                 .withNewConfigMapKeyRef(KEY, configMap, false).endValueFrom().build();
@@ -46,7 +50,7 @@ final class PodStartGate {
                 .endSpec().build();
     }
 
-    /** Others may add containers of theirs. */
+    /** Searches all containers, because admission webhooks may add their own. */
     static Optional<String> configMap(Pod pod) {
         return pod.getSpec().getContainers().stream().flatMap(container -> container.getEnv().stream())
                 .filter(env -> env.getName().equals(VARIABLE)).map(EnvVar::getValueFrom).filter(Objects::nonNull)

@@ -37,31 +37,34 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The Pod of one member. */
+/** Builds the Pod of one member. */
 final class Pods {
-    /** Counts what the operator changes in its own part of the template. A Pod takes it up at its next start. */
+    /** Incremented when the operator's part of the template changes. A member gets it when its Pod is next created. */
     static final int TEMPLATE_REVISION = 8;
 
     static final String CONTAINER = "member";
 
     private static final String CLAIM_UID = "QUORATE_CLAIM_UID";
 
-    /** Covers the hand-over of the lead (1 s), the draining of clients (5 s) and a slow last fsync. */
+    /** Covers the leadership hand-over (1 s), draining clients (5 s) and a slow final fsync. */
     private static final long TERMINATION_GRACE_SECONDS = 30;
 
-    /** An hour: a member that replays a long log is not to be killed for it. */
+    /** One hour, so that a member is not killed while it replays a long log. */
     private static final int STARTUP_PROBES = 3600;
 
     private static final long USER = 10001;
 
     /**
-     * Where the spec says nothing. On a busy node a Pod that is promised no CPU time may stand still for seconds, and a
-     * member that does is taken for dead; one that is promised no memory is the first to be evicted.
+     * Requests that apply if the spec sets none. Without a CPU request, a member on a busy node may stall for seconds
+     * and be considered dead. Without a memory request, it is the first to be evicted.
      */
     private static final Map<String, Quantity> LEAST_REQUESTS = Map.of("cpu", new Quantity("100m"), "memory",
             new Quantity("256Mi"));
 
-    /** Where the spec names none: the heap is a part of the limit, and without one it would be a part of the node. */
+    /**
+     * The lowest default memory limit. The heap is a fraction of the limit, and without one it would be a fraction of
+     * the node's memory.
+     */
     private static final Quantity LEAST_MEMORY_LIMIT = new Quantity("1Gi");
 
     private Pods() {}
@@ -85,7 +88,7 @@ final class Pods {
                 .endSpec().build();
     }
 
-    /** Others may add containers of theirs. */
+    /** Searches all containers, because admission webhooks may add their own. */
     static @Nullable String claimUid(Pod pod) {
         return pod.getSpec().getContainers().stream().flatMap(container -> container.getEnv().stream())
                 .filter(env -> env.getName().equals(CLAIM_UID)).map(EnvVar::getValue).filter(Objects::nonNull)
@@ -105,7 +108,7 @@ final class Pods {
 
     private static Map<String, String> annotations(EnsembleSpec spec, PodTemplate template, boolean founded) {
         var annotations = new TreeMap<String, String>();
-        // Its data is on a volume of its own and a quorum is kept by the budget, so a node may be emptied of it.
+        // The data is on a PVC and the PodDisruptionBudget protects the quorum, so the autoscaler may evict the Pod.
         annotations.put("cluster-autoscaler.kubernetes.io/safe-to-evict", "true");
         annotations.putAll(Objects.requireNonNullElse(template.annotations(), Map.of()));
         annotations.put(Labels.FOUNDED, Boolean.toString(founded));
@@ -120,15 +123,16 @@ final class Pods {
         if (own != null) {
             return own;
         }
-        // A volume of a million files must not be walked at every start, so its group is set only where it differs.
+        // OnRootMismatch avoids walking every file of the volume at each start.
         return new PodSecurityContextBuilder().withRunAsNonRoot(true).withRunAsUser(USER).withRunAsGroup(USER)
                 .withFsGroup(USER).withFsGroupChangePolicy("OnRootMismatch").withNewSeccompProfile()
                 .withType("RuntimeDefault").endSeccompProfile().build();
     }
 
     /**
-     * Away from the other members, unless the user says how they are spread. No constraints on topologies: on nodes that
-     * lack one of the labels, and zones have theirs in clouds only, a scheduler ignores all of them.
+     * Prefers zones and nodes without other members, unless the user sets topology spread constraints. The default is
+     * anti-affinity rather than such constraints, because the scheduler ignores all of them on nodes that lack one of
+     * the topology labels, and usually only cloud nodes have a zone label.
      */
     private static @Nullable Affinity affinity(Names names, PodTemplate template, List<Integer> leaving) {
         if (template.topologySpreadConstraints() != null) {
@@ -166,7 +170,10 @@ final class Pods {
         return new EnvVar(name, value, null);
     }
 
-    /** Read again whenever the container starts: by then the ensemble may have been founded, and the disk be empty. */
+    /**
+     * Reads the annotation at every container start. By then the ensemble may have bootstrapped and the disk may be
+     * empty.
+     */
     private static EnvVar founded() {
         return new EnvVarBuilder().withName("QUORATE_FOUNDED").withNewValueFrom().withNewFieldRef()
                 .withFieldPath("metadata.annotations['" + Labels.FOUNDED + "']").endFieldRef().endValueFrom().build();
@@ -180,7 +187,7 @@ final class Pods {
         Map<String, Quantity> limits = quantities(spec == null ? null : spec.limits());
         Map<String, Quantity> requests = quantities(spec == null ? null : spec.requests());
         LEAST_REQUESTS.forEach((resource, quantity) -> {
-            if (!limits.containsKey(resource)) { // a limit alone is a request, too
+            if (!limits.containsKey(resource)) { // Kubernetes uses a limit as the default request
                 requests.putIfAbsent(resource, quantity);
             }
         });

@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 
-/** The claims of the members. They outlive everything else, so they carry what must last. */
+/** Builds the members' PVCs. They outlive all other objects, so their annotations hold the durable state. */
 final class Pvcs {
     private Pvcs() {}
 

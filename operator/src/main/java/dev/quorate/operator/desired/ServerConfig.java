@@ -4,12 +4,12 @@ import dev.quorate.crds.EnsembleSpec;
 import java.util.List;
 import java.util.TreeMap;
 
-/** The text of zoo.cfg, one for all members of an ensemble. */
+/** Generates zoo.cfg, which is the same for all members of an ensemble. */
 final class ServerConfig {
     static final int CLIENT_PORT = 2181;
     static final int PEER_PORT = 2888;
 
-    /** Written because the format wants it; members do not listen on it. */
+    /** Required by the {@code server.N} syntax. Members do not listen on this port. */
     static final int ELECTION_PORT = 3888;
 
     static final int ADMIN_PORT = 8080;
@@ -36,7 +36,7 @@ final class ServerConfig {
         return text.toString();
     }
 
-    /** As a change of the configuration names a member. */
+    /** Returns the member's {@code server.N} line for a reconfiguration. */
     static String memberLine(Names names, int id, boolean voter) {
         return "server." + id + "=" + address(names, id) + (voter ? ":participant;" : ":observer;") + CLIENT_PORT;
     }

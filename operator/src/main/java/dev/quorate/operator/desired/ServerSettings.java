@@ -14,16 +14,16 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The settings of the server that {@code spec.config} may hold. A server that starts with a value it refuses ends at
- * once, so whatever it would refuse is told before any member is given it: the numbers here are the server's own.
+ * Validates and classifies the server settings that {@code spec.config} may contain. A server exits at startup on an
+ * invalid value, so the operator rejects such values before they reach a member. The ranges here equal the server's.
  */
 public final class ServerSettings {
     /**
-     * The whole numbers that a setting takes.
+     * The integers that a setting accepts.
      *
-     * @param min the least of them
-     * @param max the greatest of them
-     * @param unit what is counted
+     * @param min the lowest value, inclusive
+     * @param max the highest value, inclusive
+     * @param unit the unit to show in messages
      */
     public record Range(long min, long max, String unit) {
         private boolean holds(String value) {
@@ -32,8 +32,8 @@ public final class ServerSettings {
     }
 
     /**
-     * The settings that a member takes up while it runs; all others take a restart. None of them decides the outcome of
-     * a write.
+     * The dynamic settings, which a member applies while it runs. All others require a restart. No dynamic setting
+     * affects the outcome of a write.
      */
     public static final Set<String> LIVE = Collections
             .unmodifiableSet(new TreeSet<>(List.of("maxClientCnxns", "snapCount", "4lw.commands.whitelist")));
@@ -48,7 +48,7 @@ public final class ServerSettings {
     private static final int MIN_SESSION_TICKS = 2;
     private static final int MAX_SESSION_TICKS = 20;
 
-    /** The settings that are numbers. */
+    /** The numeric settings and their ranges. */
     public static final SortedMap<String, Range> RANGES = Collections.unmodifiableSortedMap(new TreeMap<>(Map.of(
             TICK_TIME, new Range(1, 3_600_000, "ms"),
             "maxClientCnxns", new Range(0, 10_000_000, "connections"),
@@ -62,12 +62,12 @@ public final class ServerSettings {
 
     private ServerSettings() {}
 
-    /** Those of the settings that a member takes up while it runs. */
+    /** Returns the dynamic settings in the spec. */
     public static SortedMap<String, String> live(EnsembleSpec spec) {
         return part(spec, true);
     }
 
-    /** Those of the settings that take a restart; null where there are none. */
+    /** Returns the settings in the spec that require a restart, or null if there are none. */
     static @Nullable SortedMap<String, String> atStart(EnsembleSpec spec) {
         SortedMap<String, String> settings = part(spec, false);
         return settings.isEmpty() ? null : settings;
@@ -79,7 +79,7 @@ public final class ServerSettings {
         return settings;
     }
 
-    /** What is wrong with the settings, in the order of their names. */
+    /** Returns the validation errors, ordered by setting name. */
     static List<String> problems(Map<String, String> settings) {
         var problems = new ArrayList<String>();
         new TreeMap<>(settings).forEach((key, value) -> {
@@ -90,10 +90,9 @@ public final class ServerSettings {
                             + range.unit() + "), in quotes");
                 }
             } else if (!key.equals(WHITELIST)) {
-                problems.add("spec.config: '" + key + "' is not a setting that can be changed: remove it or use one of "
-                        + String.join(", ", RANGES.keySet()) + ", " + WHITELIST);
+                problems.add("spec.config: '" + key + "' is not a supported setting: remove it or use one of " + String.join(", ", RANGES.keySet()) + ", " + WHITELIST);
             } else if (!WORDS.matcher(value).matches()) {
-                problems.add(noValue(key, value) + "four-letter words with commas between, or *");
+                problems.add(noValue(key, value) + "a comma-separated list of four-letter words, or *");
             }
         });
         if (problems.isEmpty()) {
@@ -103,19 +102,18 @@ public final class ServerSettings {
     }
 
     private static String noValue(String key, String value) {
-        return "spec.config: '" + value + "' is no value for " + key + ": write ";
+        return "spec.config: '" + value + "' is not a valid value for " + key + ": use ";
     }
 
     private static void sessionTimeouts(Map<String, String> settings, List<String> problems) {
         long minMs = sessionTimeoutMs(settings, MIN_SESSION_TIMEOUT, MIN_SESSION_TICKS);
         long maxMs = sessionTimeoutMs(settings, MAX_SESSION_TIMEOUT, MAX_SESSION_TICKS);
         if (minMs > maxMs) {
-            problems.add("spec.config: minSessionTimeout (" + minMs + " ms) is above maxSessionTimeout (" + maxMs
-                    + " ms): set both, the first not above the second");
+            problems.add("spec.config: minSessionTimeout (" + minMs + " ms) is greater than maxSessionTimeout (" + maxMs + " ms): set both, with the minimum at or below the maximum");
         }
     }
 
-    /** A bound that is not given, or not positive, follows from the tick time. */
+    /** A timeout that is absent or not positive is derived from the tick time. */
     private static long sessionTimeoutMs(Map<String, String> settings, String key, int ticks) {
         long givenMs = Long.parseLong(settings.getOrDefault(key, "-1"));
         return givenMs > 0

@@ -13,11 +13,11 @@ import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** What the API server can't see in a spec. Each finding is a sentence that says what to do. */
+/** Validates the parts of a spec that the CRD's schema cannot check. Each error message says how to fix it. */
 public final class SpecCheck {
     private SpecCheck() {}
 
-    /** What is wrong with the spec, in a stable order; empty where nothing is. */
+    /** Returns the validation errors in a stable order. The list is empty for a valid spec. */
     public static List<String> problems(EnsembleSpec spec) {
         var problems = new ArrayList<String>();
         var config = spec.config();
@@ -36,12 +36,12 @@ public final class SpecCheck {
         var maintenance = spec.maintenance();
         if (maintenance != null && zone(maintenance).isEmpty()) {
             problems.add("spec.maintenance.timeZone: '" + maintenance.timeZone()
-                    + "' is no time zone: write for example UTC or Europe/Berlin");
+                    + "' is not a known time zone: use a name such as UTC or Europe/Berlin");
         }
         return problems;
     }
 
-    /** The time zone of the windows; empty where there is none of that name. */
+    /** Returns the time zone of the maintenance windows, or empty if the name is unknown. */
     public static Optional<ZoneId> zone(MaintenanceSpec maintenance) {
         try {
             return Optional.of(ZoneId.of(maintenance.timeZone()));
@@ -60,7 +60,7 @@ public final class SpecCheck {
                 Quantity.getAmountInBytes(Quantity.parse(quantity));
             } catch (IllegalArgumentException | ArithmeticException e) {
                 problems.add(path + "." + resource + ": '" + quantity
-                        + "' is no quantity: write for example 500m, 2 or 1Gi");
+                        + "' is not a valid quantity: use a value such as 500m, 2 or 1Gi");
             }
         });
     }
@@ -77,6 +77,6 @@ public final class SpecCheck {
         }
         new TreeMap<>(given).keySet().stream()
                 .filter(key -> key.startsWith("quorate.dev/") || Labels.RESERVED.contains(key))
-                .forEach(key -> problems.add(path + ": '" + key + "' is used by the operator: choose another key"));
+                .forEach(key -> problems.add(path + ": '" + key + "' is reserved for the operator: choose another key"));
     }
 }

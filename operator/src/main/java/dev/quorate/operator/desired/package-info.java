@@ -1,6 +1,6 @@
 /**
- * What an ensemble consists of in Kubernetes, as pure functions of its spec and its identity. Nothing here knows a
- * client, a clock or a thread.
+ * Builds the Kubernetes objects of an ensemble as pure functions of its spec and identity. This package uses no client,
+ * clock or thread.
  */
 @NullMarked
 package dev.quorate.operator.desired;

@@ -17,14 +17,16 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** Founding an ensemble once, and what keeps it from being founded twice. */
+/** Rules that bootstrap an ensemble exactly once and keep the ownership of its PVCs in line with the spec. */
 final class BootstrapRules {
     private BootstrapRules() {}
 
     /**
-     * The claims come before everything else, since they carry who the ensemble is. While it is not founded a missing
-     * one may be made: founding is unanimous, so an empty disk beside a founded one can't found anything. Later it may
-     * not: an id whose disk is gone must not vote again.
+     * Creates the PVCs of the initial members, which carry the ensemble's identity.
+     *
+     * <p>Until the ensemble is known to have bootstrapped, a missing PVC may be recreated: bootstrap is unanimous, so
+     * an empty disk next to a bootstrapped one cannot bootstrap again. Afterwards it may not, because an id whose disk
+     * is gone must never vote again.
      */
     static Optional<Step> bootstrap(Observed seen, Desired desired, Membership membership) {
         if (Diagnosis.isFounded(seen)) {
@@ -36,9 +38,11 @@ final class BootstrapRules {
     }
 
     /**
-     * Why a spec that asks for fewer voters does not help an ensemble that can't be founded. Founders are never changed:
-     * while those of before may just be founding, others could found a second time. Only a volume that was never made
-     * proves that they have not.
+     * Explains why lowering the number of voters does not help an ensemble that cannot bootstrap.
+     *
+     * <p>The initial members never change: the original set may be bootstrapping at this moment, and a different set
+     * could then bootstrap a second time. Only a volume that was never provisioned proves that bootstrap has not
+     * happened.
      */
     static Optional<Problem> stuck(Observed seen, Identity identity) {
         List<Integer> missing = identity.founders().stream().filter(id -> isMissing(seen, id)).toList();
@@ -48,15 +52,7 @@ final class BootstrapRules {
             return Optional.empty();
         }
         boolean empty = missing.stream().anyMatch(id -> hasNoVolume(seen, id));
-        return Optional.of(new Problem(Reason.FoundersMissing, "The volumes were made for "
-                + identity.founders().size() + " voters, who all have to run once to found the ensemble; only then "
-                + "spec.replicas can be lowered. Make room for "
-                + missing.stream().map(seen.names()::pod).collect(Collectors.joining(", ")) + ", or "
-                + (empty ? "begin anew, since nothing is stored yet" : "if it never served, begin anew")
-                + ": " + seen.names().kubectl() + "delete ensemble " + seen.names().ensemble() + " && "
-                + seen.names().kubectl() + "delete pvc --ignore-not-found "
-                + identity.founders().stream().map(seen.names()::claim).collect(Collectors.joining(" "))
-                + ", then apply the Ensemble again"));
+        return Optional.of(new Problem(Reason.FoundersMissing, "The PVCs were created for " + identity.founders().size() + " voters, and all of them must run once to bootstrap the ensemble before spec.replicas can be lowered. Provide capacity for " + missing.stream().map(seen.names()::pod).collect(Collectors.joining(", ")) + ", or " + (empty ? "start over, since nothing is stored yet" : "if the ensemble never served, start over") + ": " + seen.names().kubectl() + "delete ensemble " + seen.names().ensemble() + " && " + seen.names().kubectl() + "delete pvc --ignore-not-found " + identity.founders().stream().map(seen.names()::claim).collect(Collectors.joining(" ")) + ", then apply the Ensemble again"));
     }
 
     private static boolean hasNoVolume(Observed seen, int id) {
@@ -69,7 +65,7 @@ final class BootstrapRules {
         return !seen.claims().containsKey(id) || (pod != null && pod.trouble() != null);
     }
 
-    /** Once the first configuration is committed, the Ensemble and every claim say so. */
+    /** Marks the Ensemble and every PVC as bootstrapped once the first configuration is committed. */
     static Optional<Step> markFounded(Observed seen, Desired desired, Membership membership) {
         if (!Diagnosis.isFounded(seen)) {
             return Optional.empty();
@@ -84,7 +80,9 @@ final class BootstrapRules {
                 : Optional.empty();
     }
 
-    /** Claims go with the Ensemble only where the policy says so. */
+    /**
+     * Makes the Ensemble the owner of its PVCs if {@code claimPolicy} is {@code Delete}, and releases them otherwise.
+     */
     static Optional<Step> ownClaims(Observed seen, Desired desired, Membership membership) {
         boolean delete = seen.spec().storage().claimPolicy() == ClaimPolicy.Delete;
         ClaimOwner wanted = delete ? ClaimOwner.THIS_ENSEMBLE : ClaimOwner.NOBODY;

@@ -5,22 +5,22 @@ import dev.quorate.operator.plan.state.ObservedPod;
 import dev.quorate.operator.plan.step.Step.Contact;
 import java.util.Optional;
 
-/** Whom a step talks to. */
+/** Finds the members to which a step sends admin commands. */
 final class Contacts {
     private Contacts() {}
 
-    /** The member that says now that it leads and is in sync. */
+    /** Returns the member that currently reports that it is the leader and in sync. */
     static Optional<Contact> leader(Observed seen) {
         return seen.pods().values().stream().filter(pod -> isLeader(seen, pod.id())).findFirst()
                 .flatMap(Contacts::of);
     }
 
-    /** The member of a Pod that has an address. */
+    /** Returns the contact for a Pod, or empty if the Pod has no IP address. */
     static Optional<Contact> of(ObservedPod pod) {
         return Optional.ofNullable(pod.ip()).map(ip -> new Contact(pod.id(), pod.uid(), ip));
     }
 
-    /** Whether the member says now that it leads and is in sync. */
+    /** Whether the member currently reports that it is the leader and in sync. */
     static boolean isLeader(Observed seen, int id) {
         return seen.answer(id).filter(answer -> answer.inSync() && answer.leader() == id).isPresent();
     }

@@ -6,11 +6,11 @@ import io.fabric8.kubernetes.api.model.HasMetadata;
 import java.util.Optional;
 import java.util.Set;
 
-/** Whether a live object still has all that is desired of it. What others added to it is theirs. */
+/** Compares a live Kubernetes object with its desired state. Fields that other controllers added are not drift. */
 public final class Drift {
     private static final ObjectMapper MAPPER = new ObjectMapper();
 
-    /** Maps that mean something else as soon as a key is added. */
+    /** Maps that must match exactly, because an additional key changes their meaning. */
     private static final Set<String> EXACT = Set.of("selector", "data");
 
     private Drift() {}
@@ -19,12 +19,12 @@ public final class Drift {
         return field(desired, live).isPresent();
     }
 
-    /** The first field that is not as desired, such as {@code spec.ports}; empty where there is none. */
+    /** Returns the first field that differs from the desired state, such as {@code spec.ports}. */
     public static Optional<String> field(HasMetadata desired, HasMetadata live) {
         return path(MAPPER.valueToTree(desired), MAPPER.valueToTree(live)).map(path -> path.substring(1));
     }
 
-    /** The path from here, with a dot before each name. */
+    /** Returns the relative path of the first difference, with a dot before each field name. */
     private static Optional<String> path(JsonNode desired, JsonNode live) {
         if (desired.isObject()) {
             return desired.propertyStream().flatMap(field -> {

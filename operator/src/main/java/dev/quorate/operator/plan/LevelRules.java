@@ -1,7 +1,6 @@
 package dev.quorate.operator.plan;
 
 import dev.quorate.operator.desired.Desired;
-import dev.quorate.operator.plan.RollingUpdateRules.Roll;
 import dev.quorate.operator.plan.state.Membership;
 import dev.quorate.operator.plan.state.Observed;
 import dev.quorate.operator.plan.state.Problem;
@@ -10,8 +9,8 @@ import dev.quorate.operator.plan.step.Step;
 import java.util.Optional;
 
 /**
- * The ensemble takes up the rules and formats of a new release when every member has served with a build that knows
- * them for the time that the spec says. Before that the release before may be set again, and after that never.
+ * Raises the ensemble's feature level once every member has served for {@code levelSettleSeconds} on a release that
+ * supports the next one. A rollback to the previous release is possible until then, and never afterwards.
  */
 final class LevelRules {
     private LevelRules() {}
@@ -22,7 +21,7 @@ final class LevelRules {
                 : Optional.empty();
     }
 
-    /** Whether all members serve as the spec says, with builds that know the next level. */
+    /** Whether all members are Ready, run the current spec, and support the next feature level. */
     private static boolean isKnown(Observed seen, Membership membership) {
         return membership.known() && !membership.changing() && Diagnosis.areReady(seen, membership, 0)
                 && Roll.outdated(seen, membership).isEmpty() && membership.level() > 0
@@ -35,12 +34,10 @@ final class LevelRules {
         return membership.all().stream().allMatch(id -> seen.asides().steadyMs(id) >= settleMs);
     }
 
-    /** The way back that is still open, and for how long. */
+    /** Reports that a rollback is still possible, and for how long. */
     static Optional<Problem> settling(Observed seen, Membership membership) {
         return isKnown(seen, membership) && !hasSettled(seen, membership)
-                ? Optional.of(new Problem(Reason.LevelSettling, "All members know level " + (membership.level() + 1)
-                        + " of rules and formats. It comes into force when they have served for "
-                        + seen.spec().levelSettleSeconds() + " s; until then the release before can be set again"))
+                ? Optional.of(new Problem(Reason.LevelSettling, "All members support feature level " + (membership.level() + 1) + ". The operator activates it when they have served for " + seen.spec().levelSettleSeconds() + " s. Until then you can roll back to the previous release"))
                 : Optional.empty();
     }
 }

@@ -7,7 +7,6 @@ import dev.quorate.operator.plan.state.Observed;
 import dev.quorate.operator.plan.state.ObservedPod;
 import dev.quorate.operator.plan.state.ObservedPvc;
 import dev.quorate.operator.plan.state.ObservedPvc.ClaimOwner;
-import dev.quorate.operator.plan.step.Decision;
 import dev.quorate.operator.plan.step.Step;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.util.ArrayList;
@@ -18,30 +17,38 @@ import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** What concerns single members. None of these rules takes a serving member away. */
+/** Rules that start, clean up and label the Pods of single members. None of them stops a serving member. */
 final class MemberRules {
-    /** The rule that lets Pods start whose nodes are noted. */
-    static final String ADMIT_PODS = "admit-pods";
-
     private MemberRules() {}
 
-    /**
-     * Notes on each claim where a process of its member may run, and only then lets it start. Whatever else is in doubt,
-     * who has a node is not held up.
-     */
-    static Optional<Decision> noteNodes(Observed seen) {
-        List<Step.NoteNodes.Note> notes = seen.pods().values().stream().flatMap(pod -> note(seen, pod).stream())
-                .toList();
-        // Where a quota refuses what lets a Pod start, all else relies on the notes alone.
-        boolean noted = notes.stream()
-                .allMatch(note -> seen.memberClaims().stream().anyMatch(claim -> claim.name().equals(note.claim())
-                        && Objects.equals(claim.node(), note.node())));
-        return notes.isEmpty()
-                ? Optional.empty()
-                : Optional.of(new Decision(noted ? ADMIT_PODS : "note-nodes", new Step.NoteNodes(notes)));
+    /** Records on each PVC the node on which its member's process may be running, and only then admits the Pod. */
+    static Optional<Step> recordNodes(Observed seen) {
+        List<Step.NoteNodes.Note> notes = pendingNotes(seen);
+        return areRecorded(seen, notes) ? Optional.empty() : Optional.of(new Step.NoteNodes(notes));
     }
 
-    /** A Pod that has no node, or waits for its admission, has no process; but an older one may have. */
+    /**
+     * Admits Pods whose nodes are already recorded. This is a rule of its own because a quota may reject the admission
+     * ConfigMap, while the other rules depend only on the annotations.
+     */
+    static Optional<Step> admitPods(Observed seen) {
+        List<Step.NoteNodes.Note> notes = pendingNotes(seen);
+        return !notes.isEmpty() && areRecorded(seen, notes) ? Optional.of(new Step.NoteNodes(notes)) : Optional.empty();
+    }
+
+    private static List<Step.NoteNodes.Note> pendingNotes(Observed seen) {
+        return seen.pods().values().stream().flatMap(pod -> note(seen, pod).stream()).toList();
+    }
+
+    private static boolean areRecorded(Observed seen, List<Step.NoteNodes.Note> notes) {
+        return notes.stream().allMatch(note -> seen.memberClaims().stream()
+                .anyMatch(claim -> claim.name().equals(note.claim()) && Objects.equals(claim.node(), note.node())));
+    }
+
+    /**
+     * A Pod that has no node or still waits for admission has no process. An earlier Pod may have one, so the
+     * annotation stays.
+     */
     private static Optional<Step.NoteNodes.Note> note(Observed seen, ObservedPod pod) {
         ObservedPvc claim = seen.claims().get(pod.id());
         String node = pod.stopped() ? null : pod.node();
@@ -65,27 +72,30 @@ final class MemberRules {
     }
 
     /**
-     * Kubernetes deletes a claim at once while its Pod has no node. On another one that is put back under that name its
-     * member would vote with old data, so it is never let start there. No doubt holds up that it is made anew.
+     * Deletes a Pod that has never run and whose PVC is gone.
+     *
+     * <p>Kubernetes deletes a PVC immediately while its Pod has no node. On a PVC restored under the same name the
+     * member would vote with stale data, so the Pod is never admitted and has to be recreated.
      */
-    static Optional<Decision> removeBereftPod(Observed seen) {
+    static Optional<Step> removePodWithLostPvc(Observed seen) {
         return seen.pods().values().stream()
                 .filter(pod -> pod.ours() && !pod.terminating() && !pod.ended()
                         && !pod.begun() && (pod.node() == null || waitsForAdmission(seen, pod))
                         && pod.hasLost(seen.claims().get(pod.id())))
-                .findFirst().map(pod -> new Decision("remove-bereft-pod", new Step.DeleteObject("Pod", pod.name(),
-                        pod.uid(), "the volume claim that it was made for is gone")));
+                .findFirst()
+                .map(pod -> new Step.DeleteObject("Pod", pod.name(), pod.uid(),
+                        "the PVC for which it was created is gone"));
     }
 
-    /** A Pod that has ended never starts its containers again; its place is needed. The note on the claim stays. */
+    /** Deletes a Pod in a terminal phase, which never restarts its containers. The node annotation on its PVC stays. */
     static Optional<Step> removeEndedPod(Observed seen, Desired desired, Membership membership) {
         return seen.pods().values().stream()
                 .filter(pod -> pod.ended() && !pod.terminating() && !seen.isPausing(pod)).findFirst()
                 .map(pod -> new Step.DeleteObject("Pod", pod.name(), pod.uid(),
-                        "it has ended and is started again on its volume"));
+                        "it has terminated and will be recreated on the same PVC"));
     }
 
-    /** Starts every member and every newcomer that has a claim, no Pod, and surely no process. */
+    /** Starts every current or joining member that has a PVC, no Pod, and provably no running process. */
     static Optional<Step> startMembers(Observed seen, Desired desired, Membership membership) {
         boolean founded = Diagnosis.isFounded(seen);
         List<Integer> leaving = TargetMembership.of(seen, membership).leaving(membership);
@@ -116,8 +126,9 @@ final class MemberRules {
     }
 
     /**
-     * The label of voters follows what members say, for the disruption budget. While nobody knows who votes in an
-     * ensemble that was founded, what the labels say of it stays; and nobody loses one but by the leader's word.
+     * Keeps the voter label, which the PodDisruptionBudget selects, in line with the reported configuration. After
+     * bootstrap the labels stay unchanged while the membership is unknown, and a label is removed only if a leader can
+     * confirm the removal.
      */
     static Optional<Step> labels(Observed seen, Desired desired, Membership membership) {
         var changes = new TreeMap<String, Map<String, @Nullable String>>();

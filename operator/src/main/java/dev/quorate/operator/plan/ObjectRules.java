@@ -14,27 +14,27 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** Services, configuration and the like: always as desired, whoever changed them. */
+/** Rules that keep Services, ConfigMaps, Secrets and the PodDisruptionBudget in their desired state. */
 final class ObjectRules {
     private ObjectRules() {}
 
-    /** An immutable object with another content can only be made anew. */
+    /** Deletes an immutable ConfigMap with the wrong content, since it can only be recreated. */
     static Optional<Step> replaceConfig(Observed seen, Desired desired, Membership membership) {
         ConfigMap config = desired.config();
         return seen.live(config).filter(live -> live instanceof ConfigMap other
                 && Boolean.TRUE.equals(other.getImmutable()) && !Objects.equals(other.getData(), config.getData()))
-                .map(live -> delete(live, "it does not hold what its name says"));
+                .map(live -> delete(live, "its content does not match the hash in its name"));
     }
 
-    /** What Pods need comes before Pods; that it has changed can wait until they run. */
+    /** Creates missing objects that Pods need in order to start. Drift in existing ones is repaired later. */
     static Optional<Step> missingPrerequisites(Observed seen, Desired desired, Membership membership) {
         return apply(Stream.concat(desired.prerequisites().stream().filter(object -> seen.live(object).isEmpty()),
                 missingConfigs(seen, desired)).distinct().toList());
     }
 
     /**
-     * The configurations that Pods were made with, which their nodes need again after a restart. The seeds in them may
-     * be others by now: who has data knows the members from there.
+     * Recreates the ConfigMaps that existing Pods mount, which a node needs again after a reboot. The seed list in them
+     * may differ from the original. That is harmless, because a member with data reads the configuration from its disk.
      */
     private static Stream<HasMetadata> missingConfigs(Observed seen, Desired desired) {
         return seen.pods().values().stream()
@@ -50,10 +50,10 @@ final class ObjectRules {
                 : Optional.of(new Step.MakeCredentials());
     }
 
-    /** What every change of the members relies on: which voters the disruption budget counts, and how many it keeps. */
+    /** Corrects the PodDisruptionBudget's selector and {@code minAvailable}, on which every reconfiguration relies. */
     static Optional<Step> budget(Observed seen, Desired desired, Membership membership) {
         List<HasMetadata> unsafe = drifted(seen, desired, membership, object -> isUnsafeBudget(seen, object));
-        // Too high a budget holds only drains up: it is lowered when a leader can tell who votes.
+        // A budget that is too high only delays drains, so it is lowered only when a leader can confirm the voters.
         return unsafe.stream().filter(object -> VoterBudget.isLowered(object, seen.live(object).orElse(null)))
                 .findFirst().map(budget -> lower(seen, membership, (PodDisruptionBudget) budget))
                 .orElseGet(() -> apply(unsafe));
@@ -72,7 +72,7 @@ final class ObjectRules {
                         && Objects.equals(other.getSpec().getSelector(), budget.getSpec().getSelector())).isEmpty();
     }
 
-    /** Undoes what others changed, and makes what is missing. */
+    /** Reverts external changes to the supporting objects and creates the missing ones. */
     static Optional<Step> drift(Observed seen, Desired desired, Membership membership) {
         return apply(drifted(seen, desired, membership, object -> !isUnsafeBudget(seen, object)));
     }
@@ -84,14 +84,17 @@ final class ObjectRules {
                 .filter(object -> seen.live(object).filter(live -> !Drift.between(object, live)).isEmpty()).toList();
     }
 
-    /** Nobody can change it, so that it is there is enough. */
+    /** Creates the binding Secret. It is immutable, so it needs no drift check. */
     static Optional<Step> binding(Observed seen, Desired desired, Membership membership) {
         return seen.live(desired.binding()).isPresent()
                 ? Optional.empty()
                 : Optional.of(new Step.CreateObject(desired.binding()));
     }
 
-    /** A configuration that no Pod names any more. A member without a Pod may be about to start with one of them. */
+    /**
+     * Deletes a ConfigMap that no Pod mounts. Waits while a member has no Pod, because that member may be about to
+     * start with an older ConfigMap.
+     */
     static Optional<Step> pruneConfig(Observed seen, Desired desired, Membership membership) {
         if (!seen.pods().keySet().containsAll(membership.running())) {
             return Optional.empty();

@@ -1,6 +1,5 @@
 package dev.quorate.operator.plan;
 
-import dev.quorate.operator.plan.RollingUpdateRules.Roll;
 import dev.quorate.operator.plan.state.Membership;
 import dev.quorate.operator.plan.state.Observed;
 import dev.quorate.operator.plan.state.ObservedPod;
@@ -14,9 +13,9 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.stream.Collectors;
 
-/** What the spec asks for and is not done yet, and what it waits for. */
+/** Reports the changes that the spec asks for but that are not finished, and what each is waiting for. */
 final class PendingChanges {
-    /** The exit code of a server whose build does not know the level that is in force. */
+    /** The exit code of a server whose release does not support the active feature level. */
     private static final int BUILD_TOO_OLD = 13;
 
     private PendingChanges() {}
@@ -35,8 +34,7 @@ final class PendingChanges {
             halted.ifPresent(problems::add);
             if (halted.isEmpty() && !outdated.isEmpty() && Windows.isOpen(seen)) {
                 problems.add(
-                        new Problem(Reason.Rolling, "Members are restarted one after the other for a changed spec. "
-                                + "Still to come: " + names(outdated)));
+                        new Problem(Reason.Rolling, "Restarting members one at a time to apply a spec change. Remaining: " + names(outdated)));
             }
             VolumeRules.problem(seen, membership).ifPresent(problems::add);
             later(seen, membership, halted.isEmpty() ? outdated : List.of(), problems);
@@ -48,36 +46,35 @@ final class PendingChanges {
 
     private static void paused(boolean scales, List<ObservedPod> outdated, List<Problem> problems) {
         if (scales || !outdated.isEmpty()) {
-            problems.add(new Problem(Reason.Paused, "The spec asks for a change, which is not begun while spec.paused "
-                    + "is true" + (outdated.isEmpty() ? "" : ". Not restarted yet: " + names(outdated))));
+            problems.add(new Problem(Reason.Paused, "A spec change is on hold because spec.paused is true. Set it to false to continue" + (outdated.isEmpty() ? "" : ". Not restarted yet: " + names(outdated))));
         }
     }
 
-    /** Who comes, who goes, and who is replaced. */
+    /** Reports members that are being added, removed or replaced. */
     private static void members(Observed seen, Membership membership, TargetMembership goal, boolean scales,
             List<Problem> problems) {
         SortedMap<Integer, String> replaced = Replacements.of(seen, membership);
         List<Integer> wished = wished(seen, membership);
         if (!replaced.isEmpty() && !membership.changing()) {
             String who = replaced.entrySet().stream().map(each -> seen.names().pod(each.getKey())
-                    + " is replaced by a new member, since " + each.getValue()).collect(Collectors.joining(". "));
+                    + " is being replaced because " + each.getValue()).collect(Collectors.joining(". "));
             problems.add(new Problem(Reason.Replacing, who + waits(seen, membership, goal)));
         } else if (scales || membership.changing()) {
             problems.add(new Problem(Reason.Scaling, scaling(seen, membership, goal)));
         } else if (!wished.isEmpty() && Windows.isOpen(seen)) {
             problems.add(new Problem(Reason.Replacing, podNames(seen, wished)
-                    + " will be replaced, one at a time, as soon as all members serve"));
+                    + " will be replaced, one at a time, as soon as all members are serving"));
         }
     }
 
-    /** Members that serve and shall be replaced one day. */
+    /** Returns the members for which a replacement is requested, now or later. */
     private static List<Integer> wished(Observed seen, Membership membership) {
         return membership.known()
                 ? membership.all().stream().filter(id -> Replacements.isWished(seen, id)).toList()
                 : List.of();
     }
 
-    /** What is left for the next maintenance window. */
+    /** Reports the work that is deferred to the next maintenance window. */
     private static void later(Observed seen, Membership membership, List<ObservedPod> outdated,
             List<Problem> problems) {
         if (Windows.isOpen(seen)) {
@@ -93,12 +90,12 @@ final class PendingChanges {
         var small = new ArrayList<>(VolumeRules.small(seen, membership));
         small.removeAll(VolumeRules.due(seen, membership));
         if (!small.isEmpty()) {
-            left.add("the growth of " + small.stream().map(ObservedPvc::name).collect(Collectors.joining(", ")));
+            left.add("the expansion of " + small.stream().map(ObservedPvc::name).collect(Collectors.joining(", ")));
         }
         if (!left.isEmpty()) {
             String next = Windows.next(seen).map(begin -> ", which begins at " + begin).orElse("");
             problems.add(new Problem(Reason.MaintenanceWindow,
-                    "Waits for the next maintenance window" + next + ": " + String.join(", ", left)));
+                    "Waiting for the next maintenance window" + next + ": " + String.join(", ", left)));
         }
     }
 
@@ -108,17 +105,16 @@ final class PendingChanges {
 
     private static String scaling(Observed seen, Membership membership, TargetMembership goal) {
         if (membership.changing()) {
-            return "A change of the members is under way";
+            return "A reconfiguration is in progress";
         }
-        return "The ensemble has " + text(membership.voters().size(), membership.observers().size())
-                + " and is to have " + text(goal.voters().size(), goal.observers().size())
+        return "Scaling from " + text(membership.voters().size(), membership.observers().size()) + " to " + text(goal.voters().size(), goal.observers().size())
                 + waits(seen, membership, goal);
     }
 
     private static String waits(Observed seen, Membership membership, TargetMembership goal) {
         String waits = goal.rising(membership).stream().filter(id -> !Diagnosis.isReady(seen, id))
                 .map(seen.names()::pod).collect(Collectors.joining(", "));
-        return waits.isEmpty() ? "" : ". Waits until these are in sync: " + waits;
+        return waits.isEmpty() ? "" : ". Waiting for these members to be in sync: " + waits;
     }
 
     private static String text(int voters, int observers) {
@@ -127,22 +123,16 @@ final class PendingChanges {
 
     private static Optional<Problem> halted(Observed seen, Membership membership, List<ObservedPod> outdated) {
         return Roll.halting(seen, membership).map(pod -> Objects.equals(pod.exitCode(), BUILD_TOO_OLD)
-                ? new Problem(Reason.DowngradeRefused, pod.name() + " can't go back to image " + seen.spec().image()
-                        + ": the ensemble has taken up level " + membership.level()
-                        + " of its rules and formats, which "
-                        + "that release does not know. No other member is touched. Set the image back to what "
-                        + names(outdated) + " run with")
-                : new Problem(Reason.RollHalted, pod.name() + " has the changed spec and does not get ready: "
-                        + why(seen, pod) + ". No other member is touched. Correct the spec, or set it back to what "
-                        + names(outdated) + " run with"));
+                ? new Problem(Reason.DowngradeRefused, pod.name() + " cannot be downgraded to image " + seen.spec().image() + ": that release does not support the active feature level " + membership.level() + ". No other member is restarted. Set spec.image back to the image of " + names(outdated))
+                : new Problem(Reason.RollHalted, pod.name() + " has the new spec and is not becoming Ready: " + why(seen, pod) + ". No other member is restarted. Correct the spec, or revert it to the one used by " + names(outdated)));
     }
 
     private static String why(Observed seen, ObservedPod pod) {
         String trouble = pod.trouble();
         if (pod.crashing()) {
-            return "it ends again and again";
+            return "its container keeps crashing";
         }
-        return trouble != null ? trouble : "not within " + seen.spec().readyTimeoutSeconds() + " s";
+        return trouble != null ? trouble : "timed out after " + seen.spec().readyTimeoutSeconds() + " s";
     }
 
     private static String names(List<ObservedPod> pods) {

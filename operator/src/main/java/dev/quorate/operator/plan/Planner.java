@@ -1,110 +1,181 @@
 package dev.quorate.operator.plan;
 
+import static dev.quorate.operator.plan.Rule.podRule;
+import static dev.quorate.operator.plan.Rule.rule;
+
 import dev.quorate.operator.desired.Desired;
 import dev.quorate.operator.desired.SpecCheck;
 import dev.quorate.operator.plan.state.Membership;
 import dev.quorate.operator.plan.state.Observed;
+import dev.quorate.operator.plan.state.Problem;
 import dev.quorate.operator.plan.step.Decision;
 import dev.quorate.operator.plan.step.Step;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** Picks the one next step. It has no memory: the same picture gives the same step. */
+/**
+ * Selects the operator's next step. The planner is stateless: the same observed state always gives the same step.
+ *
+ * <p>It evaluates the lists below from top to bottom, and the first rule that returns a step wins. If none does, the
+ * result is {@code wait} with the most severe problem, or {@code done}. All names are values of the {@code rule} metric
+ * label and must not change. {@link Rule} defines the properties.
+ */
 public final class Planner {
-    private static final String CLAIM_OWNERS = "claim-owners";
+    /**
+     * Runs before the blockers. The record of where a process may be running must always be current, and a Pod that
+     * has a node must not be held up by an unrelated problem.
+     */
+    private static final List<Rule<Observed>> POD_ADMISSION = List.of(
+            podRule("note-nodes", MemberRules::recordNodes),
+            podRule("admit-pods", MemberRules::admitPods).dispensable(),
+            podRule("remove-bereft-pod", MemberRules::removePodWithLostPvc));
 
-    /** In this order; the first that speaks wins. */
-    private static final List<Rule> RULES = List.of(
-            new Rule("bootstrap", BootstrapRules::bootstrap), new Rule("mark-founded", BootstrapRules::markFounded),
-            new Rule("remove-ended-pod", MemberRules::removeEndedPod),
-            new Rule("replace-config", ObjectRules::replaceConfig),
-            new Rule("prerequisites", ObjectRules::missingPrerequisites),
-            new Rule("credentials", ObjectRules::credentials), new Rule("keep-claims", ScaleRules::keepClaims),
-            new Rule("start-members", MemberRules::startMembers), new Rule("recover", Recovery::recover),
-            new Rule("budget", ObjectRules::budget), new Rule("objects", ObjectRules::drift),
-            new Rule("binding", ObjectRules::binding),
-            new Rule(CLAIM_OWNERS, BootstrapRules::ownClaims), new Rule("labels", MemberRules::labels),
-            new Rule("note-inputs", StartupSpecSelector::note),
-            new Rule("restart-broken", RollingUpdateRules::restartBroken), new Rule("retire", ScaleRules::retire),
-            new Rule("hand-over-first", ScaleRules::handOverBefore),
-            new Rule("change-members", ScaleRules::changeMembers), new Rule("add-learners", ScaleRules::addLearners),
-            new Rule("restart-next", RollingUpdateRules::restartNext), new Rule("raise-level", LevelRules::raise),
-            new Rule("settings", SettingRules::change), new Rule("prune-config", ObjectRules::pruneConfig),
-            new Rule("grow-volumes", VolumeRules::grow));
+    /** Comes last among the blockers, so it applies only if the identity is known and the PVCs are the ensemble's. */
+    private static final Blocker CREDENTIALS = new Blocker("credentials-incomplete", Blockers::credentialsIncomplete);
 
-    /** What is done for lost members while the spec can't be followed. */
-    private static final List<Rule> HEALING = RULES.stream().filter(rule -> Set.of("remove-ended-pod",
-            "prerequisites", "start-members", "budget", "objects", "labels", CLAIM_OWNERS).contains(rule.name()))
+    /** Each of these stops all rules below, except those marked "alsoOnInvalidSpec" or "alsoWithoutCredentials". */
+    private static final List<Blocker> BLOCKERS = List.of(
+            new Blocker("invalid-spec", Blockers::invalidSpec),
+            new Blocker("claims-disagree", Blockers::claimsDisagree),
+            new Blocker("data-lost", Blockers::dataLost),
+            new Blocker("foreign-object", Blockers::foreignObject),
+            CREDENTIALS);
+
+    /** The PVCs carry the ensemble's identity, and the mark must be set before a Pod could bootstrap a second time. */
+    private static final List<Rule<Rule.Input>> IDENTITY = List.of(
+            rule("bootstrap", BootstrapRules::bootstrap),
+            rule("mark-founded", BootstrapRules::markFounded));
+
+    /**
+     * Bringing members back comes before any change. Each rule up to "start-members" prepares what a Pod needs. Quorum
+     * recovery follows, because it needs a report from every member that can still run.
+     */
+    private static final List<Rule<Rule.Input>> AVAILABILITY = List.of(
+            rule("remove-ended-pod", MemberRules::removeEndedPod).dispensable().alsoOnInvalidSpec(),
+            rule("replace-config", ObjectRules::replaceConfig),
+            rule("prerequisites", ObjectRules::missingPrerequisites).alsoOnInvalidSpec(),
+            rule("credentials", ObjectRules::credentials),
+            rule("keep-claims", ScaleRules::keepClaims),
+            rule("start-members", MemberRules::startMembers).dispensable().alsoOnInvalidSpec(),
+            rule("recover", Recovery::recover));
+
+    /**
+     * Objects and metadata are current before any member is disrupted. The budget must cover a new voter before its Pod
+     * is labeled, and a member's inputs must be recorded before a restart so that it can return to them.
+     */
+    private static final List<Rule<Rule.Input>> SAFEGUARDS = List.of(
+            rule("budget", ObjectRules::budget).independent().alsoOnInvalidSpec(),
+            rule("objects", ObjectRules::drift).dispensable().independent().alsoOnInvalidSpec(),
+            rule("binding", ObjectRules::binding).dispensable().independent(),
+            rule("claim-owners", BootstrapRules::ownClaims).dispensable().independent().alsoOnInvalidSpec()
+                    .alsoWithoutCredentials(),
+            rule("labels", MemberRules::labels).alsoOnInvalidSpec(),
+            rule("note-inputs", StartupSpecSelector::note).dispensable());
+
+    /** Restarting a member that is not serving costs nothing, and may unblock the changes below. */
+    private static final List<Rule<Rule.Input>> REPAIR = List.of(
+            rule("restart-broken", RollingUpdateRules::restartBroken).dispensable());
+
+    /**
+     * Listed from the last phase of a change to the first, so that one change finishes before the next starts. They
+     * precede the rolling update, which then does not restart members that are about to leave.
+     */
+    private static final List<Rule<Rule.Input>> MEMBERSHIP = List.of(
+            rule("retire", ScaleRules::retire),
+            rule("hand-over-first", ScaleRules::handOverBefore),
+            rule("change-members", ScaleRules::changeMembers),
+            rule("add-learners", ScaleRules::addLearners).dispensable());
+
+    /** A new feature level needs all members updated, and a restart applies the dynamic settings as well. */
+    private static final List<Rule<Rule.Input>> UPDATE = List.of(
+            rule("restart-next", RollingUpdateRules::restartNext),
+            rule("raise-level", LevelRules::raise),
+            rule("settings", SettingRules::change).dispensable());
+
+    /** No rule depends on these. Expansion is last because the storage provider may refuse it indefinitely. */
+    private static final List<Rule<Rule.Input>> HOUSEKEEPING = List.of(
+            rule("prune-config", ObjectRules::pruneConfig).dispensable(),
+            rule("grow-volumes", VolumeRules::grow));
+
+    private static final List<Rule<Rule.Input>> RULES = Stream
+            .of(IDENTITY, AVAILABILITY, SAFEGUARDS, REPAIR, MEMBERSHIP, UPDATE, HOUSEKEEPING).flatMap(List::stream)
             .toList();
 
-    /** What is done while members are left alone: volumes that are to be kept are kept from now on. */
-    private static final List<Rule> NOTES = RULES.stream().filter(rule -> rule.name().equals(CLAIM_OWNERS)).toList();
-
-    /** What no other rule relies on, or sees for itself whether it was done. */
-    private static final Set<String> DISPENSABLE = Set.of(MemberRules.ADMIT_PODS, "remove-ended-pod", "start-members",
-            "objects",
-            "binding", CLAIM_OWNERS, "note-inputs", "restart-broken", "add-learners", "settings", "prune-config");
-
-    /** What relies on nothing, and is of use whatever else is missing. */
-    private static final Set<String> INDEPENDENT = Set.of("budget", "objects", "binding", CLAIM_OWNERS);
+    /** A named check for a problem that stops the rules. */
+    private record Blocker(String name, Function<Observed, Optional<Problem>> check) {}
 
     private Planner() {}
 
-    /** The next step for what is seen. */
+    /** Returns the next step. */
     public static Decision plan(Observed seen) {
         return plan(seen, Set.of());
     }
 
     /**
-     * The next step that can be done beside those that were refused.
+     * Returns the next step that is still possible after other steps were refused.
      *
-     * @param refused the rules that asked for them
+     * @param refused the names of the rules whose steps were refused
      */
     public static Decision plan(Observed seen, Set<String> refused) {
-        return Stream.of(MemberRules.noteNodes(seen), MemberRules.removeBereftPod(seen)).flatMap(Optional::stream)
-                .filter(decision -> !refused.contains(decision.rule())).findFirst().or(() -> heal(seen, refused))
-                .or(() -> Blockers.decide(seen).map(blocked -> noting(seen, refused, blocked)))
-                .or(() -> act(seen, beside(refused, RULES))).orElseGet(() -> rest(seen));
+        return firstDecision(POD_ADMISSION.stream().filter(rule -> !refused.contains(rule.name())), seen)
+                .or(() -> planWithLastValidSpec(seen, refused))
+                .or(() -> planWhileBlocked(seen, refused))
+                .or(() -> evaluate(seen, refused, rule -> true))
+                .orElseGet(() -> waitOrDone(seen));
     }
 
-    /** Whether all other rules go on beside this one when its step is refused. */
-    public static boolean isDispensable(String rule) {
-        return DISPENSABLE.contains(rule);
+    /** Whether all other rules continue when the named rule's step is refused. */
+    public static boolean isDispensable(String name) {
+        return Stream.concat(POD_ADMISSION.stream(), RULES.stream())
+                .anyMatch(rule -> rule.name().equals(name) && rule.isDispensable());
     }
 
-    private static List<Rule> beside(Set<String> refused, List<Rule> rules) {
-        boolean dispensable = DISPENSABLE.containsAll(refused);
-        return rules.stream().filter(rule -> !refused.contains(rule.name())
-                && (dispensable || INDEPENDENT.contains(rule.name()))).toList();
+    /** Returns the problem of the first blocker that applies. */
+    static Optional<Problem> blockingProblem(Observed seen) {
+        return BLOCKERS.stream().flatMap(blocker -> blocker.check().apply(seen).stream()).findFirst();
     }
 
-    private static Decision noting(Observed seen, Set<String> refused, Decision blocked) {
-        return blocked.rule().equals(Blockers.CREDENTIALS)
-                ? act(seen, beside(refused, NOTES)).orElse(blocked)
-                : blocked;
-    }
-
-    /** A spec with a mistake in it changes nothing, and takes nobody away: lost members start as the others run. */
-    private static Optional<Decision> heal(Observed seen, Set<String> refused) {
+    /** An invalid spec is never applied and stops no member. Lost members restart with the last valid spec. */
+    private static Optional<Decision> planWithLastValidSpec(Observed seen, Set<String> refused) {
         return SpecCheck.problems(seen.spec()).isEmpty()
                 ? Optional.empty()
-                : StartupSpecSelector.lastSound(seen).filter(sound -> Blockers.decide(sound).isEmpty())
-                        .flatMap(sound -> act(sound, beside(refused, HEALING)));
+                : StartupSpecSelector.lastSound(seen).filter(valid -> blockingProblem(valid).isEmpty())
+                        .flatMap(valid -> evaluate(valid, refused, Rule::runsOnInvalidSpec));
     }
 
-    private static Optional<Decision> act(Observed seen, List<Rule> rules) {
+    private static Optional<Decision> planWhileBlocked(Observed seen, Set<String> refused) {
+        for (Blocker blocker : BLOCKERS) {
+            Optional<Decision> blocked = blocker.check().apply(seen)
+                    .map(problem -> new Decision(blocker.name(), new Step.Wait(problem)));
+            if (blocked.isPresent()) {
+                return blocker.equals(CREDENTIALS)
+                        ? evaluate(seen, refused, Rule::runsWithoutCredentials).or(() -> blocked)
+                        : blocked;
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** Evaluates the selected rules. Once an indispensable step has been refused, only independent rules remain. */
+    private static Optional<Decision> evaluate(Observed seen, Set<String> refused,
+            Predicate<Rule<Rule.Input>> selected) {
         Desired desired = Diagnosis.desired(seen)
-                .orElseThrow(() -> new IllegalStateException("an ensemble without identity is blocked before"));
-        Membership membership = Membership.of(seen, desired.identity());
-        return rules.stream()
-                .flatMap(rule -> rule.test().step(seen, desired, membership).stream()
-                        .map(step -> new Decision(rule.name(), step)))
-                .findFirst();
+                .orElseThrow(() -> new IllegalStateException("An ensemble without an identity must be blocked"));
+        var input = new Rule.Input(seen, desired, Membership.of(seen, desired.identity()));
+        boolean allDispensable = refused.stream().allMatch(Planner::isDispensable);
+        return firstDecision(RULES.stream().filter(selected)
+                .filter(rule -> !refused.contains(rule.name()) && (allDispensable || rule.isIndependent())), input);
     }
 
-    private static Decision rest(Observed seen) {
+    private static <I> Optional<Decision> firstDecision(Stream<Rule<I>> rules, I input) {
+        return rules.flatMap(rule -> rule.decide(input).stream()).findFirst();
+    }
+
+    private static Decision waitOrDone(Observed seen) {
         return Diagnosis.of(seen).stream().findFirst()
                 .map(problem -> new Decision("wait", new Step.Wait(problem)))
                 .orElseGet(() -> new Decision("done", new Step.Done()));

@@ -16,13 +16,15 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * An ensemble that has lost its quorum for good goes on with the newest data of those that are left. What only the lost
- * ones have is gone then, so each of them has to be named in the spec, and everybody else has to say what it has.
+ * Recovers an ensemble that has permanently lost its quorum, using the newest data among the surviving members.
+ *
+ * <p>Transactions that only the lost members hold are discarded. Therefore {@code spec.recovery.lostMembers} must name
+ * every lost member, and every other member must have reported its last zxid.
  */
 final class Recovery {
     private Recovery() {}
 
-    /** As soon as exactly those are named that are lost, and all others answer. */
+    /** Starts the recovery once the spec names exactly the lost members and all other members respond. */
     static Optional<Step> recover(Observed seen, Desired desired, Membership membership) {
         SortedMap<Integer, String> lost = QuorumLoss.lost(seen, membership);
         boolean agreed = !lost.isEmpty() && named(seen, membership).equals(lost.keySet())
@@ -34,22 +36,26 @@ final class Recovery {
     }
 
     /**
-     * A consent that names a former member is of an earlier loss. Whoever else it names has stayed, and may be the very
-     * one that went on. Of restored data that can't be told: who its members are is known only after the consent.
+     * Whether {@code lostMembers} is left over from an earlier recovery, which is the case if it names a former member.
+     * Any other member that it names survived that recovery, and may be the one whose data was kept. The check does not
+     * apply to restored data, whose membership is known only after the recovery is authorized.
      */
     private static boolean isUsedUp(Observed seen, Membership membership, SortedMap<Integer, String> lost) {
         return newest(seen, membership, lost).isPresent() && seen.spec().lostMembers().stream()
                 .anyMatch(id -> id <= membership.highestId() && !membership.running().contains(id));
     }
 
-    /** Where the ensemble goes on with what was restored, all who were restored stay members and are refilled. */
+    /** Returns the members to remove. If recovery uses restored data, all restored members stay and resynchronize. */
     private static List<Integer> givenUp(Observed seen, Membership membership, SortedMap<Integer, String> lost) {
         boolean restored = newest(seen, membership, lost).isEmpty();
         return lost.keySet().stream().filter(id -> !isRefilled(seen, id))
                 .filter(id -> !restored || setAside(seen, id).isEmpty()).toList();
     }
 
-    /** Its vote was lost with its former disk, but it has data, maybe the newest: it stays a member. */
+    /**
+     * Whether the member lost its vote with its previous disk but has resynchronized since. Its data may be the newest,
+     * so it stays a member.
+     */
     private static boolean isRefilled(Observed seen, int id) {
         return seen.answer(id).filter(MemberReport::awaitsReadmission).isPresent();
     }
@@ -59,8 +65,8 @@ final class Recovery {
     }
 
     /**
-     * The newest volume among copies and those that were put back from a backup, for when nobody has anything else. One
-     * that was taken up already comes first: members refuse to take up another one beside it.
+     * Returns the member with the newest copied or restored volume, for use when no member has other data. A volume
+     * that has already been adopted comes first, because members refuse to adopt a second one.
      */
     private static Optional<ObservedPod> restored(Observed seen, SortedMap<Integer, String> lost) {
         return lost.keySet().stream().filter(id -> setAside(seen, id).filter(data -> !data.damaged()).isPresent())
@@ -71,40 +77,39 @@ final class Recovery {
                 .map(id -> Objects.requireNonNull(seen.pods().get(id)));
     }
 
-    /** What a person can do about it. */
+    /** Returns the advice for the administrator, including the command to run. */
     static String wayOut(Observed seen, Membership membership, SortedMap<Integer, String> lost) {
         SortedSet<Integer> silent = silent(seen, membership, lost);
         boolean none = silent.isEmpty() && newest(seen, membership, lost).isEmpty();
         Optional<ObservedPod> restored = none ? restored(seen, lost) : Optional.empty();
         if (none && restored.isEmpty()) {
-            return intact(seen, lost) + "restore their volume claims from a backup, or delete the Ensemble and its "
-                    + "claims to begin anew";
+            return intact(seen, lost) + "restore their PVCs from a backup, or delete the Ensemble and its PVCs to start over";
         }
         SortedSet<Integer> spared = named(seen, membership);
         spared.removeAll(lost.keySet());
         if (!spared.isEmpty()) {
-            return "spec.recovery.lostMembers also names " + pods(seen, spared) + ", which may come back: nobody is "
-                    + "given up. To go on without those that are lost: " + command(seen, lost);
+            return "spec.recovery.lostMembers also names " + pods(seen, spared) + ", which may come back, so recovery has not started. To recover without the lost members: " + command(seen, lost);
         }
         if (!named(seen, membership).equals(lost.keySet())) {
             if (restored.isPresent()) {
-                return "Nobody votes with a restored volume by itself. To go on with the newest one, that of "
-                        + restored.get().name() + ", and without all that was written later: " + command(seen, lost);
+                return "A member with a restored volume does not vote until you authorize it. To recover from the newest volume, that of " + restored.get().name() + ", and discard all later writes: " + command(seen, lost);
             }
-            return laterAside(seen, membership, lost) + "If they are lost for good, go on without what only they have: "
+            return laterAside(seen, membership, lost) + "If they are permanently lost, recover without them, which discards any writes that only they hold: "
                     + command(seen, lost);
         }
         if (isUsedUp(seen, membership, lost)) {
-            return "spec.recovery.lostMembers names former members, so it is taken for the consent to an earlier loss. "
-                    + laterAside(seen, membership, lost) + "To go on without those that are lost now: "
+            return "spec.recovery.lostMembers names former members, so it is treated as left over from an earlier recovery. " + laterAside(seen, membership, lost) + "To recover without the members that are lost now: "
                     + command(seen, lost);
         }
         return silent.isEmpty()
-                ? "It goes on with the newest data that is left"
-                : "It goes on without them as soon as these say what they have: " + pods(seen, silent);
+                ? "Recovering from the newest surviving data"
+                : "Recovery is waiting for these members to report their last zxid: " + pods(seen, silent);
     }
 
-    /** Volumes that were put back may have served each other for long, or be newer than a member that was behind. */
+    /**
+     * Warns if a restored volume has later writes than the best survivor. Restored members may have formed their own
+     * quorum for a long time, or the survivor may have been lagging.
+     */
     private static String laterAside(Observed seen, Membership membership, SortedMap<Integer, String> lost) {
         ObservedPod left = newest(seen, membership, lost).orElse(null);
         ObservedPod restored = restored(seen, lost).orElse(null);
@@ -116,20 +121,17 @@ final class Recovery {
         if (aside <= own) {
             return "";
         }
-        return "Take care: the volume of " + restored.name() + " has later writes (up to 0x" + Long.toHexString(aside)
-                + ") than " + left.name() + " (0x" + Long.toHexString(own) + "), and may lack earlier ones. Only one"
-                + " side can be kept: see \"A volume was reverted in place\" in docs/operate.md. ";
+        return "Warning: the volume of " + restored.name() + " has later writes (up to 0x" + Long.toHexString(aside) + ") than " + left.name() + " (0x" + Long.toHexString(own) + "), and may lack earlier ones. Only one history can be kept: see \"A volume was reverted in place\" in docs/operate.md. ";
     }
 
-    /** Members that can't run now have their data all the same, as long as there are their claims. */
+    /** Warns against deleting PVCs of members that cannot run at the moment but still have their data. */
     private static String intact(Observed seen, SortedMap<Integer, String> lost) {
         var intact = new TreeSet<>(lost.keySet());
         intact.removeIf(id -> !seen.claims().containsKey(id) || seen.claims().get(id).terminating()
                 || seen.answer(id).isPresent());
         return intact.isEmpty()
-                ? "No member is left that could go on without them: "
-                : "Delete nothing: there are volumes of " + pods(seen, intact) + ". Bring these members back first; "
-                        + "only if they are lost for good, too: ";
+                ? "No member is left to recover from: "
+                : "Do not delete anything: the PVCs of " + pods(seen, intact) + " still exist. Bring these members back first. Only if they are also permanently lost, ";
     }
 
     private static String command(Observed seen, SortedMap<Integer, String> lost) {
@@ -138,14 +140,14 @@ final class Recovery {
                 + " --type=merge -p '{\"spec\":{\"recovery\":{\"lostMembers\":[" + ids + "]}}}'";
     }
 
-    /** The members that the spec gives up; ids of former members may stand there, too. */
+    /** Returns the current members that {@code lostMembers} names. The list may also contain ids of former members. */
     private static SortedSet<Integer> named(Observed seen, Membership membership) {
         var named = new TreeSet<>(seen.spec().lostMembers());
         named.retainAll(membership.running());
         return named;
     }
 
-    /** Those that are not lost, and may have newer data than the others. */
+    /** Returns the members that are not lost but have not reported. They may hold the newest data. */
     private static SortedSet<Integer> silent(Observed seen, Membership membership, SortedMap<Integer, String> lost) {
         var silent = new TreeSet<>(membership.running());
         silent.removeIf(id -> lost.containsKey(id) || seen.answer(id).isPresent());
@@ -153,8 +155,8 @@ final class Recovery {
     }
 
     /**
-     * By the order in which members let one of them go on, voter or not. Who knows of no ensemble that it is in has
-     * nothing to go on with.
+     * Returns the surviving voter or observer with the newest data, in the order that the members themselves enforce. A
+     * member whose own configuration does not include it has no usable data.
      */
     private static Optional<ObservedPod> newest(Observed seen, Membership membership, SortedMap<Integer, String> lost) {
         return membership.all().stream()

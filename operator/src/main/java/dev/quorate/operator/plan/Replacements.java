@@ -1,6 +1,5 @@
 package dev.quorate.operator.plan;
 
-import dev.quorate.operator.plan.RollingUpdateRules.Roll;
 import dev.quorate.operator.plan.state.Membership;
 import dev.quorate.operator.plan.state.Observed;
 import dev.quorate.operator.plan.state.ObservedPod;
@@ -11,15 +10,16 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Members that make room for new ones with ids of their own: those that are lost, those that somebody asked to replace,
- * those whose volume goes with their Pod, and those whose volume is of another StorageClass than the spec says. A new member learns first, then takes the place
- * in the one change of the configuration that also keeps the old one from ever voting again. Of members that serve, one
- * at a time makes room.
+ * Selects the members to replace with new members that have new ids.
+ *
+ * <p>A member is replaced if it is lost, if the replace annotation names it, if its PVC is being deleted, or if its PVC
+ * has a different StorageClass than the spec. The new member first synchronizes as a learner. One reconfiguration then
+ * adds it and keeps the old member from ever voting again. Serving members are replaced one at a time.
  */
 final class Replacements {
     private Replacements() {}
 
-    /** Who makes room now, by id, and why. */
+    /** Returns the members to replace now, by id, each with the reason. */
     static SortedMap<Integer, String> of(Observed seen, Membership membership) {
         var replaced = new TreeMap<Integer, String>();
         if (!membership.known() || seen.spec().paused()) {
@@ -30,8 +30,8 @@ final class Replacements {
                 lost(seen, membership, id).ifPresent(why -> replaced.put(id, why));
             }
         }
-        // Newcomers are given up only where somebody says so: as long as none can start, each would leave a volume
-        // behind.
+        // A joining member is replaced only on request. If no new member can start, each automatic attempt would leave
+        // another PVC behind.
         membership.joining().stream().filter(id -> seen.asides().replace().contains(id))
                 .forEach(id -> replaced.put(id, wish(seen, id).orElseThrow()));
         if (replaced.isEmpty()) {
@@ -40,14 +40,14 @@ final class Replacements {
         return replaced;
     }
 
-    /** Whether a member that serves is to be replaced, sooner or later. */
+    /** Whether a replacement of the member is requested, now or later. */
     static boolean isWished(Observed seen, int id) {
         return wish(seen, id).isPresent();
     }
 
     /**
-     * Whether others are kept rather than this one: it is to be replaced, or has lost its volume. If it was being replaced
-     * for that when it went, that is finished.
+     * Whether other members should be kept in preference to this one, because it is due for replacement or has lost its
+     * PVC. The second case lets a replacement finish if the PVC disappears in the middle of it.
      */
     static boolean hasNoFuture(Observed seen, int id) {
         return isWished(seen, id) || (!seen.claims().containsKey(id) && !Diagnosis.serves(seen, id));
@@ -65,7 +65,8 @@ final class Replacements {
     }
 
     /**
-     * It runs and is on its way, or what keeps it down is the changed spec, with which a new one would fare no better.
+     * Whether a replacement would not help: the member is running and catching up, or it is down because of a spec
+     * change that would affect a new member too.
      */
     private static boolean comesBack(Observed seen, Membership membership, int id, long limitMs) {
         ObservedPod pod = seen.pods().get(id);
@@ -75,8 +76,9 @@ final class Replacements {
     }
 
     /**
-     * The one of those that serve. It is begun when all others are Ready, and in a window where it can wait for one;
-     * once there is a newcomer it goes on. The leader comes last.
+     * Selects the next serving member to replace, the leader last. A replacement starts when all other members are
+     * Ready and, unless it is urgent, a maintenance window is open. Once the new member exists, the replacement
+     * continues regardless.
      */
     private static Optional<Integer> next(Observed seen, Membership membership) {
         boolean begun = membership.running().size() > seen.spec().replicas();
@@ -93,7 +95,7 @@ final class Replacements {
                 && (Windows.isOpen(seen) || losesVolume(seen, id));
     }
 
-    /** A claim that is being deleted goes as soon as no Pod uses it. */
+    /** Whether the member's PVC is being deleted. It disappears as soon as no Pod uses it. */
     static boolean losesVolume(Observed seen, int id) {
         ObservedPvc claim = seen.claims().get(id);
         return claim != null && claim.terminating();
@@ -101,16 +103,16 @@ final class Replacements {
 
     private static Optional<String> wish(Observed seen, int id) {
         if (seen.asides().replace().contains(id)) {
-            return Optional.of("the annotation quorate.dev/replace asks for it");
+            return Optional.of("the annotation quorate.dev/replace requests it");
         }
         ObservedPvc claim = seen.claims().get(id);
         if (losesVolume(seen, id)) {
-            return Optional.of("its volume claim is being deleted");
+            return Optional.of("its PVC is being deleted");
         }
         String wanted = seen.spec().storage().className();
         String present = claim == null ? null : claim.className();
         return wanted == null || present == null || present.equals(wanted)
                 ? Optional.empty()
-                : Optional.of("its volume is of StorageClass " + present + ", and the spec says " + wanted);
+                : Optional.of("its PVC has StorageClass " + present + ", but the spec asks for " + wanted);
     }
 }

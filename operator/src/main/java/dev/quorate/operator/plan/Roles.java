@@ -13,22 +13,23 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which labels tell the roles of members. They are a hint for people and Services: nothing is decided by them, so they
- * are no step, which would wait for other steps and hold them up.
+ * Computes changes to the role labels of member Pods. The labels are a hint for people and Services, and no decision
+ * depends on them. They are therefore updated outside the planner, where they would wait for other steps and delay
+ * them.
  */
 public final class Roles {
     /**
-     * A label to be changed.
+     * A change to one Pod's role label.
      *
-     * @param uid of the Pod that the role was seen of
-     * @param led whether it is labelled as leader until now
-     * @param role null takes the label away
+     * @param uid the uid of the Pod whose role was observed
+     * @param wasLeader whether the Pod currently has the leader label
+     * @param role the new value, or null to remove the label
      */
     public record Change(String pod, String uid, boolean led, @Nullable String role) {}
 
     private Roles() {}
 
-    /** What is to be changed, whoever becomes leader last: two leaders at a time would be worse than none. */
+    /** Returns the changes with the new leader last, because two labeled leaders are worse than none. */
     public static List<Change> changes(Observed seen) {
         int leader = leader(seen);
         var changes = new ArrayList<Change>();
@@ -42,7 +43,7 @@ public final class Roles {
         return changes;
     }
 
-    /** One that was leader may not have heard yet that it is not any more; the later epoch is right. */
+    /** A deposed leader may not know it yet, so the highest epoch wins. */
     private static int leader(Observed seen) {
         return seen.pods().keySet().stream()
                 .filter(id -> seen.answer(id).filter(answer -> answer.role() == Role.LEADER && answer.inSync())

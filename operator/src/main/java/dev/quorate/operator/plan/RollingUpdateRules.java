@@ -6,7 +6,6 @@ import dev.quorate.operator.plan.state.MemberReport;
 import dev.quorate.operator.plan.state.Membership;
 import dev.quorate.operator.plan.state.Observed;
 import dev.quorate.operator.plan.state.ObservedPod;
-import dev.quorate.operator.plan.state.ObservedPvc;
 import dev.quorate.operator.plan.step.Step;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.util.Comparator;
@@ -15,18 +14,20 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * Members take up a changed spec one after the other, by a restart: those that do not serve, observers, followers, and
- * the leader last, after it has handed over. The first that does not come back halts it all.
+ * Rules that apply a spec change by restarting members one at a time: first members that are not serving, then
+ * observers, then followers, and finally the leader after a hand-over. The update halts at the first member that does
+ * not come back.
  */
 final class RollingUpdateRules {
-    /** No election of members that can elect takes so long. */
+    /** An upper bound on the duration of an election among members that are able to elect a leader. */
     private static final long ELECTION_MS = 60_000;
 
     private RollingUpdateRules() {}
 
     /**
-     * A member that does not serve loses nothing by a restart. While a quorum serves, nothing else is touched as long
-     * as one with the new spec does not serve; without a quorum the old spec may be what keeps it from serving.
+     * Restarts an outdated member that is not serving, which costs no availability. While a quorum is serving, the rule
+     * waits for all updated members to be Ready. Without a quorum it does not wait, because the old spec may be the
+     * cause of the outage.
      */
     static Optional<Step> restartBroken(Observed seen, Desired desired, Membership membership) {
         if (seen.spec().paused()) {
@@ -46,7 +47,7 @@ final class RollingUpdateRules {
                 .findFirst();
     }
 
-    /** The Pod that would take this one's place; empty where it would be made as this one was. */
+    /** Returns the Pod that would replace this one, or empty if it would have the same inputs. */
     private static Optional<Pod> successor(Observed seen, Desired desired, Membership membership, ObservedPod pod) {
         return Optional.ofNullable(seen.claims().get(pod.id()))
                 .map(claim -> StartupSpecSelector.of(seen.without(pod.id()), desired, membership, pod.id(), true)
@@ -55,13 +56,13 @@ final class RollingUpdateRules {
                         pod.inputHash()));
     }
 
-    /** Nobody relies on a newcomer, even if it is in sync. */
+    /** The ensemble does not depend on a joining member, so that one counts as broken even if it is in sync. */
     private static boolean isBroken(Observed seen, Membership membership, ObservedPod pod) {
         return !pod.ready() && (membership.joining().contains(pod.id())
                 || !Diagnosis.isInSync(seen, pod.id()));
     }
 
-    /** Its volume is empty. */
+    /** Whether the member has never run, so that its volume is empty. */
     private static boolean hasNeverRun(Observed seen, ObservedPod pod) {
         return !Diagnosis.isFounded(seen) && pod.exitCode() == null && seen.answer(pod.id()).isEmpty();
     }
@@ -73,8 +74,8 @@ final class RollingUpdateRules {
         if (Contacts.leader(seen).isPresent()) {
             return seen.answer(pod.id()).isPresent() || isQuorumWithout(seen, membership, pod.id());
         }
-        // An election is given its time, and nothing is at stake where nobody is Ready. They follow one another as soon
-        // as the one before answers, so that they can find together.
+        // Give an election time to finish. If no Pod is Ready after that, a restart risks nothing. Each member follows
+        // as soon as the previous one responds, so that they can bootstrap together.
         long limitMs = seen.spec().readyTimeoutSeconds() * 1000L;
         return pod.unreadyMs() > ELECTION_MS && seen.pods().values().stream().noneMatch(ObservedPod::ready)
                 && (StartupSpecSelector.servedAsNow(seen, desired, pod.id()) || Roll.updated(seen, membership).stream()
@@ -82,8 +83,8 @@ final class RollingUpdateRules {
     }
 
     /**
-     * Whether the leader can do without a voter that says nothing, but may be in sync all the same. So may others that
-     * say nothing, unless they have just started.
+     * Whether a quorum remains without a voter that does not respond but may still be in sync. Other unresponsive
+     * voters count as in sync unless they have just been restarted.
      */
     private static boolean isQuorumWithout(Observed seen, Membership membership, int silent) {
         List<Integer> outdated = Roll.outdated(seen, membership).stream().filter(pod -> !pod.terminating())
@@ -94,8 +95,9 @@ final class RollingUpdateRules {
     }
 
     /**
-     * Restarts a member that serves, where all others do, too; the disruption budget has the last word. One that is in
-     * sync in a Pod that does not get Ready is the first: it may be what the spec was set back for.
+     * Restarts the next serving member if all others are serving too. The PodDisruptionBudget can still refuse the
+     * eviction. A member that is in sync but not Ready goes first, because it may be the reason why the spec was
+     * reverted.
      */
     static Optional<Step> restartNext(Observed seen, Desired desired, Membership membership) {
         ObservedPod next = Roll.outdated(seen, membership).stream()
@@ -120,9 +122,12 @@ final class RollingUpdateRules {
     }
 
     /**
-     * Where several Pods are not Ready the disruption budget lets none of them go, not even for the spec that would
-     * help them. As long as all members are in sync the quorum can do without one, and clients lose nobody.
-     * Outside of the window {@link StartupSpecSelector} gives a changed spec only to who does not get Ready without it.
+     * Restarts a member that is in sync but not Ready, bypassing the eviction API.
+     *
+     * <p>If several Pods are not Ready, the PodDisruptionBudget refuses every eviction, even for a spec that would fix
+     * them. While all members are in sync, the quorum tolerates one restart, and Services already route no clients to
+     * this Pod. Outside a maintenance window, {@link StartupSpecSelector} gives the new spec only to a member that
+     * cannot become Ready without it.
      */
     private static Optional<Step> restartUnready(Observed seen, Desired desired, Membership membership,
             ObservedPod next) {
@@ -140,83 +145,5 @@ final class RollingUpdateRules {
             return leads ? 3 : 4;
         }
         return leads ? 0 : membership.voters().contains(pod.id()) ? 1 : 2;
-    }
-
-    /** How far a roll is. */
-    static final class Roll {
-        private Roll() {}
-
-        /** The Pods of members that do not have the spec of now. */
-        static List<ObservedPod> outdated(Observed seen, Membership membership) {
-            return pods(seen, membership, false);
-        }
-
-        /** The Pods of members that have the spec of now, and show whether it is good. */
-        static List<ObservedPod> updated(Observed seen, Membership membership) {
-            return pods(seen, membership, true).stream().filter(pod -> !waitsForRoom(seen, membership, pod.id()))
-                    .toList();
-        }
-
-        /**
-         * Whether it is a newcomer that can't be made, or that no node takes. Nobody misses it, and it may wait for
-         * ever: an autoscaler asks for more than there is room for.
-         */
-        private static boolean waitsForRoom(Observed seen, Membership membership, int id) {
-            ObservedPod pod = seen.pods().get(id);
-            return isNewcomer(seen, membership, id)
-                    && (pod == null || pod.isRejected() || (pod.trouble() != null && pod.node() == null));
-        }
-
-        /** While nobody tells who is a member: one that was never Ready is none yet. */
-        private static boolean isNewcomer(Observed seen, Membership membership, int id) {
-            ObservedPvc claim = seen.claims().get(id);
-            return membership.joining().contains(id) || (membership.isGuess() && Diagnosis.isFounded(seen)
-                    && claim != null && claim.inputs() == null);
-        }
-
-        private static List<ObservedPod> pods(Observed seen, Membership membership, boolean updated) {
-            String hash = seen.inputHash();
-            return membership.running().stream().filter(id -> seen.pods().containsKey(id))
-                    .map(id -> Objects.requireNonNull(seen.pods().get(id)))
-                    .filter(pod -> pod.ours() && hash.equals(pod.inputHash()) == updated).toList();
-        }
-
-        /** Whether every member serves by news of now, and nobody is under way. */
-        static boolean mayGoOn(Observed seen, Membership membership) {
-            return areInSync(seen, membership) && Diagnosis.areReady(seen, membership, 0);
-        }
-
-        /**
-         * The same where Pods may not be Ready. Whatever else the spec asks for comes before a roll, so what is left of
-         * it can't be done now.
-         */
-        static boolean areInSync(Observed seen, Membership membership) {
-            return membership.known() && !membership.changing() && !seen.spec().paused()
-                    && membership.joining().stream()
-                            .allMatch(id -> Diagnosis.isReady(seen, id) || waitsForRoom(seen, membership, id))
-                    && membership.all().stream().allMatch(id -> seen.isAsked(id) && Diagnosis.isInSync(seen, id));
-        }
-
-        /** The Pod that halts the roll: it has the new spec, and does not get ready. */
-        static Optional<ObservedPod> halting(Observed seen, Membership membership) {
-            if (outdated(seen, membership).isEmpty()) {
-                return Optional.empty();
-            }
-            long limitMs = seen.spec().readyTimeoutSeconds() * 1000L;
-            return updated(seen, membership).stream()
-                    .filter(pod -> !Diagnosis.isReady(seen, pod.id())
-                            && (pod.trouble() != null || pod.crashing() || pod.unreadyMs() > limitMs))
-                    .findFirst();
-        }
-
-        /** Whether a Pod has the new spec while others still have the old one. */
-        static boolean isTried(Observed seen, Membership membership, ObservedPod pod) {
-            return seen.inputHash().equals(pod.inputHash()) && !outdated(seen, membership).isEmpty();
-        }
-
-        /** Whether a Pod can't run. */
-        static boolean halts(ObservedPod pod) {
-            return pod.trouble() != null || pod.crashing();
-        }
     }
 }

@@ -3,18 +3,62 @@ package dev.quorate.operator.plan;
 import dev.quorate.operator.desired.Desired;
 import dev.quorate.operator.plan.state.Membership;
 import dev.quorate.operator.plan.state.Observed;
+import dev.quorate.operator.plan.step.Decision;
 import dev.quorate.operator.plan.step.Step;
 import java.util.Optional;
+import java.util.function.Function;
 
 /**
- * A named reason to do something.
+ * One entry in the {@link Planner}'s lists: a named function that may ask for a step, and the circumstances in which
+ * the planner evaluates it.
  *
- * @param test the step that it asks for, empty where it has nothing to say
+ * @param <I> the input that the rule needs
+ * @param name the value of the {@code rule} metric label, which must not change
+ * @param isDispensable whether all other rules may continue when this rule's step is refused, because they either do
+ *     not depend on it or check its effect themselves
+ * @param isIndependent whether the rule depends on no other, so that it runs whichever steps were refused
+ * @param runsOnInvalidSpec whether the rule runs, with the last valid spec, while the current spec is invalid
+ * @param runsWithoutCredentials whether the rule runs while the credentials Secret is missing or incomplete
  */
-record Rule(String name, Test test) {
-    /** From what is seen and what shall be to a step. */
+record Rule<I>(String name, Function<I, Optional<? extends Step>> function, boolean isDispensable,
+        boolean isIndependent, boolean runsOnInvalidSpec, boolean runsWithoutCredentials) {
+    /** The input of a rule that needs to know the ensemble's identity. */
+    record Input(Observed seen, Desired desired, Membership membership) {}
+
+    /** Returns the step that a rule asks for, or empty if the rule does not apply. */
     @FunctionalInterface
-    interface Test {
-        Optional<? extends Step> step(Observed seen, Desired desired, Membership membership);
+    interface Evaluator {
+        Optional<? extends Step> evaluate(Observed seen, Desired desired, Membership membership);
+    }
+
+    /** Creates a rule that needs the ensemble's identity. */
+    static Rule<Input> rule(String name, Evaluator evaluator) {
+        return new Rule<>(name, input -> evaluator.evaluate(input.seen(), input.desired(), input.membership()), false,
+                false, false, false);
+    }
+
+    /** Creates a rule that looks only at Pods and PVCs, and works even if the ensemble's identity is unknown. */
+    static Rule<Observed> podRule(String name, Function<Observed, Optional<? extends Step>> function) {
+        return new Rule<>(name, function, false, false, false, false);
+    }
+
+    Rule<I> dispensable() {
+        return new Rule<>(name, function, true, isIndependent, runsOnInvalidSpec, runsWithoutCredentials);
+    }
+
+    Rule<I> independent() {
+        return new Rule<>(name, function, isDispensable, true, runsOnInvalidSpec, runsWithoutCredentials);
+    }
+
+    Rule<I> alsoOnInvalidSpec() {
+        return new Rule<>(name, function, isDispensable, isIndependent, true, runsWithoutCredentials);
+    }
+
+    Rule<I> alsoWithoutCredentials() {
+        return new Rule<>(name, function, isDispensable, isIndependent, runsOnInvalidSpec, true);
+    }
+
+    Optional<Decision> decide(I input) {
+        return function.apply(input).map(step -> new Decision(name, step));
     }
 }

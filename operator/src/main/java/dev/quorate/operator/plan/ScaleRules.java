@@ -16,14 +16,16 @@ import java.util.Optional;
 import java.util.TreeSet;
 
 /**
- * From the members that there are to those that shall be. Newcomers learn without a vote until they are in sync, then
- * all of them are added, and those that leave are removed, in one joint change. Who is no member any more ends, and its
- * volume goes by the claim policy. All of it can be turned around at any moment.
+ * Rules that move the ensemble from its current to its target membership.
+ *
+ * <p>New members synchronize as non-voting learners. One joint reconfiguration then adds all of them and removes the
+ * members that leave. The Pods of removed members are deleted, and their PVCs follow {@code claimPolicy}. The spec may
+ * reverse the change at any point.
  */
 final class ScaleRules {
     private ScaleRules() {}
 
-    /** New members begin with a volume, which names them. */
+    /** Creates the PVCs of new members. The PVC reserves the member's id. */
     static Optional<Step> addLearners(Observed seen, Desired desired, Membership membership) {
         if (!membership.known() || membership.changing()) {
             return Optional.empty();
@@ -37,8 +39,8 @@ final class ScaleRules {
     }
 
     /**
-     * The one change of the configuration. Whoever comes is in sync, and the voters that stay are a quorum of the new
-     * ones. The disruption budget and the labels are ahead of it where voters are added.
+     * Submits the reconfiguration once the new members are in sync and a quorum of the new voters is available. If
+     * voters are added, the PodDisruptionBudget and the labels have been updated before.
      */
     static Optional<Step> changeMembers(Observed seen, Desired desired, Membership membership) {
         if (!isDue(seen, membership)) {
@@ -57,7 +59,7 @@ final class ScaleRules {
         return membership.joining().stream().filter(goal::names).toList();
     }
 
-    /** A leader that leaves lets another one lead first: it is quicker than to find out that it is gone. */
+    /** Asks a leader that is about to be removed to hand over first, which is faster than detecting its absence. */
     static Optional<Step> handOverBefore(Observed seen, Desired desired, Membership membership) {
         boolean leads = isDue(seen, membership) && membership.voters().size() > 1
                 && TargetMembership.of(seen, membership)
@@ -65,7 +67,7 @@ final class ScaleRules {
         return leads ? Contacts.leader(seen).map(Step.HandOverLeader::new) : Optional.empty();
     }
 
-    /** Whether the configuration can be changed to what the spec asks for, now. */
+    /** Whether the ensemble can be reconfigured to the target membership now. */
     static boolean isDue(Observed seen, Membership membership) {
         if (!membership.known() || membership.changing()) {
             return false;
@@ -77,16 +79,21 @@ final class ScaleRules {
                 && inSync > goal.voters().size() / 2;
     }
 
-    /** A newcomer has to be Ready, too. That the Pod of a member is not is no worse after the change. */
+    /**
+     * A joining member must be Ready. An existing member only has to be in sync, since the change makes its readiness
+     * no worse.
+     */
     private static boolean isFit(Observed seen, Membership membership, int id) {
         return membership.joining().contains(id) ? Diagnosis.isReady(seen, id) : Diagnosis.isInSync(seen, id);
     }
 
     /**
-     * How many voters the disruption budget stands for: those that there are and those that are about to come, and
-     * never fewer than it counts by their labels. Growing it is ahead of the labels, and shrinking behind them. A
-     * newcomer that is counted already must not stand in for a voter that is missing. A Pod that is ending, perhaps for
-     * ever on a lost node, is not counted by Kubernetes either.
+     * Returns the number of voters that the PodDisruptionBudget must cover: current voters, imminent voters, and all
+     * Pods that still have the voter label.
+     *
+     * <p>The budget thus grows before labels are added and shrinks after they are removed. Otherwise a labeled new
+     * member could hide a missing voter. Terminating Pods, which may stay forever on a lost node, are not counted, and
+     * Kubernetes does not count them either.
      */
     static int budgetedVoters(Observed seen, Membership membership) {
         if (!membership.known() && Diagnosis.isFounded(seen)) {
@@ -101,18 +108,18 @@ final class ScaleRules {
         return voters.size();
     }
 
-    /** What the budget stands for; it stays while nobody tells who votes. */
+    /** Returns the number of voters that the live budget covers. It is kept while the membership is unknown. */
     private static Optional<Integer> liveBudget(Observed seen) {
         return seen.live("PodDisruptionBudget", seen.names().disruptionBudget()).flatMap(VoterBudget::voters);
     }
 
-    /** Who is to be counted by the disruption budget: whoever votes, and whoever is about to. */
+    /** Whether the member votes or is about to, so that the PodDisruptionBudget must count it. */
     static boolean isVoterSoon(Observed seen, Membership membership, int id) {
         return membership.voters().contains(id)
                 || (isDue(seen, membership) && TargetMembership.of(seen, membership).voters().contains(id));
     }
 
-    /** A member whose claim was given up by a mistake of timing is one all the same: the configuration says so. */
+    /** Clears the removal mark from a PVC that was marked in a race although its member is in the configuration. */
     static Optional<Step> keepClaims(Observed seen, Desired desired, Membership membership) {
         List<String> claims = membership.known()
                 ? seen.claims().values().stream().filter(claim -> claim.removed() && !claim.terminating()
@@ -121,7 +128,9 @@ final class ScaleRules {
         return claims.isEmpty() ? Optional.empty() : Optional.of(new Step.KeepClaims(claims));
     }
 
-    /** First the claim says that its member is none any more, then the Pod ends, then the claim goes by its policy. */
+    /**
+     * Cleans up after removed members: marks the PVC, deletes the Pod, then deletes the PVC if the policy asks for it.
+     */
     static Optional<Step> retire(Observed seen, Desired desired, Membership membership) {
         List<Integer> retired = retired(seen, membership);
         Optional<Contact> leader = Contacts.leader(seen);
@@ -152,7 +161,7 @@ final class ScaleRules {
                 : Optional.empty();
     }
 
-    /** Ids with a Pod or a volume that are no members, and shall not become any. */
+    /** Returns the ids that have a Pod or a PVC but are neither members nor about to become members. */
     static List<Integer> retired(Observed seen, Membership membership) {
         if (!membership.known() || membership.changing() || seen.spec().paused()) {
             return List.of();

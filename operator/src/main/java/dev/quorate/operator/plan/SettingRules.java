@@ -2,7 +2,6 @@ package dev.quorate.operator.plan;
 
 import dev.quorate.operator.desired.Desired;
 import dev.quorate.operator.desired.ServerSettings;
-import dev.quorate.operator.plan.RollingUpdateRules.Roll;
 import dev.quorate.operator.plan.state.MemberReport;
 import dev.quorate.operator.plan.state.Membership;
 import dev.quorate.operator.plan.state.Observed;
@@ -14,11 +13,14 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.stream.Stream;
 
-/** Settings that members take up without a restart. */
+/** The rule that applies dynamic settings to running members without a restart. */
 final class SettingRules {
     private SettingRules() {}
 
-    /** Whoever is to be restarted gets them, too, since that may wait; but last, for its release may refuse a new one. */
+    /**
+     * Members that await a restart get the settings too, because the restart may be deferred. They come last, because
+     * their older release may reject a new setting.
+     */
     static Optional<Step> change(Observed seen, Desired desired, Membership membership) {
         SortedMap<String, String> settings = ServerSettings.live(seen.spec());
         List<Contact> members = Stream

@@ -4,7 +4,6 @@ import dev.quorate.operator.desired.Desired;
 import dev.quorate.operator.desired.InputHash;
 import dev.quorate.operator.desired.PodInputs;
 import dev.quorate.operator.desired.SpecCheck;
-import dev.quorate.operator.plan.RollingUpdateRules.Roll;
 import dev.quorate.operator.plan.state.Membership;
 import dev.quorate.operator.plan.state.Observed;
 import dev.quorate.operator.plan.state.ObservedPod;
@@ -17,14 +16,20 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * By which spec a member starts that has no Pod. One that is held back, since it is paused or waits for its window, is
- * tried by nobody. Another one that is not proven is tried by one member at a time, as in a roll; whoever is lost
- * meanwhile starts as it ran. So a bad image costs no quorum when nodes come and go.
+ * Selects the spec with which a member that has no Pod is started.
+ *
+ * <p>No member tries a spec that is paused or waiting for a maintenance window. Any other unproven spec is tried by one
+ * member at a time, as in a rolling update, and members that are lost in the meantime restart with their previous spec.
+ * A bad image therefore cannot cost the quorum when nodes come and go.
  */
 final class StartupSpecSelector {
     private StartupSpecSelector() {}
 
-    /** @param first whether no other one starts at the same time before it */
+    /**
+     * Returns the desired state from which to build the member's Pod.
+     *
+     * @param first whether this is the first member that the current step starts
+     */
     static Desired of(Observed seen, Desired desired, Membership membership, int id, boolean first) {
         if (isHeldBack(seen, membership, id)) {
             return before(seen, desired, membership, id).findFirst().orElse(desired);
@@ -34,19 +39,26 @@ final class StartupSpecSelector {
                 : former(seen, desired, membership, id).orElse(desired);
     }
 
-    /** The window is there for those that serve: who can't run as before waits for none. */
+    /**
+     * Maintenance windows protect serving members. A member that cannot run with its previous spec does not wait for
+     * one.
+     */
     private static boolean isHeldBack(Observed seen, Membership membership, int id) {
         return seen.spec().paused()
                 || (!Windows.isOpen(seen) && (membership.joining().contains(id) || ranWith(seen, id).isPresent()));
     }
 
-    /** @param alone whether the quorum can do without the one that is to start, if it fails */
+    /**
+     * Whether a member may start with the current spec.
+     *
+     * @param alone whether the quorum survives if this member fails to start
+     */
     private static boolean mayTry(Observed seen, Membership membership, boolean alone) {
         var updated = Roll.updated(seen, membership);
         return (alone || !updated.isEmpty()) && updated.stream().allMatch(pod -> isSound(seen, pod));
     }
 
-    /** Without a quorum nobody gets ready; to answer is all that a member can do then. */
+    /** Without a quorum no member can become Ready, so responding is enough. */
     private static boolean isSound(Observed seen, ObservedPod pod) {
         return Contacts.leader(seen).isPresent()
                 ? Diagnosis.isReady(seen, pod.id())
@@ -54,8 +66,8 @@ final class StartupSpecSelector {
     }
 
     /**
-     * The same with the spec that members run or ran with, of which nothing but Pods may be made; empty where nothing
-     * tells it.
+     * Returns the observed state with the paused spec that members run or last ran with, or empty if no valid one is
+     * recorded. The result is only suitable for recreating Pods.
      */
     static Optional<Observed> lastSound(Observed seen) {
         Stream<PodInputs> run = seen.pods().values().stream().filter(ObservedPod::ours)
@@ -65,7 +77,7 @@ final class StartupSpecSelector {
                 .filter(sound -> SpecCheck.problems(sound.spec()).isEmpty());
     }
 
-    /** With another spec than that of now, as the member ran, or else as others run or ran. */
+    /** Returns a spec other than the current one: the member's own previous spec, or else that of another member. */
     static Optional<Desired> former(Observed seen, Desired desired, Membership membership, int id) {
         return before(seen, desired, membership, id).filter(other -> !other.equals(desired)).findFirst();
     }
@@ -85,13 +97,16 @@ final class StartupSpecSelector {
         return Optional.ofNullable(seen.claims().get(id)).map(ObservedPvc::inputs);
     }
 
-    /** Whether the spec of now is the one that the member last was Ready with: it can only win by going back to it. */
+    /** Whether the member was last Ready with the current spec, so that returning to it cannot make things worse. */
     static boolean servedAsNow(Observed seen, Desired desired, int id) {
         return ranWith(seen, id).map(desired::with)
                 .filter(before -> InputHash.of(before.spec()).equals(seen.inputHash())).isPresent();
     }
 
-    /** Notes on claims with what their members are Ready, since Pods go; and takes off what they can't run with. */
+    /**
+     * Records on each PVC the inputs with which its member is Ready, so that they outlive the Pod. Clears inputs with
+     * which the member can no longer run.
+     */
     static Optional<Step> note(Observed seen, Desired desired, Membership membership) {
         var notes = new ArrayList<Step.NoteInputs.ReadyWith>();
         for (ObservedPod pod : seen.pods().values()) {
@@ -110,8 +125,8 @@ final class StartupSpecSelector {
     }
 
     /**
-     * Whether a member can't run as it did, and the spec says something else by now. That it finds no node may pass, so
-     * it is given time, and so is a member that is in sync.
+     * Whether the member cannot run with its previous inputs and the spec has changed since. A scheduling failure may
+     * be transient, so it counts only after the ready timeout. The same applies to a member that is in sync.
      */
     private static boolean needsChange(Observed seen, ObservedPod pod) {
         boolean late = pod.unreadyMs() > seen.spec().readyTimeoutSeconds() * 1000L;

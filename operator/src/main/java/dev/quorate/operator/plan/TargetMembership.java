@@ -15,23 +15,25 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which members there shall be, as the spec asks for a number of them. The voters are the largest odd number, the rest
- * observers. The leader stays, then whoever is in sync, then members on nodes of their own, then the oldest; who shall
- * be replaced one day goes first, then who is no member yet. Who is being replaced does not count.
+ * The members that the ensemble should have for the number of replicas in the spec.
+ *
+ * <p>The largest allowed odd number of them vote, and the rest observe. When members must go, the leader is always
+ * kept. Members due for replacement go first, then joining members. Among the rest, Ready members are preferred, then
+ * members in distinct zones and on distinct nodes, then the oldest. Members that are being replaced do not count.
  *
  * @param voters ids, ascending
  * @param observers ids, ascending
- * @param newcomers ids that nobody has yet and that are to be added
+ * @param newcomers unused ids for the members to add
  */
 record TargetMembership(List<Integer> voters, List<Integer> observers, List<Integer> newcomers) {
-    /** What is worked for: nothing else than what there is while the spec says paused. */
+    /** Returns the effective target, which is the current membership while the spec is paused. */
     static TargetMembership of(Observed seen, Membership membership) {
         return seen.spec().paused()
                 ? new TargetMembership(membership.voters(), membership.observers(), List.of())
                 : wanted(seen, membership);
     }
 
-    /** What the spec asks for. */
+    /** Returns the target that the spec asks for, paused or not. */
     static TargetMembership wanted(Observed seen, Membership membership) {
         int replicas = seen.spec().replicas();
         Set<Integer> replaced = Replacements.of(seen, membership).keySet();
@@ -45,7 +47,7 @@ record TargetMembership(List<Integer> voters, List<Integer> observers, List<Inte
         List<Integer> newcomers = newcomers(seen, membership, replicas - kept.size());
         var all = new ArrayList<>(kept);
         all.addAll(newcomers);
-        // Who votes goes on voting as long as there is room.
+        // Current voters keep their vote as long as the number of voters allows.
         List<Integer> voters = choose(seen, all, seen.spec().voters(), Comparator
                 .<Integer>comparingInt(id -> Contacts.isLeader(seen, id) ? 0 : 1)
                 .thenComparingInt(id -> membership.voters().contains(id) ? 0 : 1)
@@ -55,16 +57,17 @@ record TargetMembership(List<Integer> voters, List<Integer> observers, List<Inte
                 newcomers);
     }
 
-    /** Whoever serves is kept before others, and before all who answers in words unknown to the operator. */
+    /** Lower ranks are kept first: members with an unsupported admin API, which may be healthy, then Ready members. */
     private static int rank(Observed seen, int id) {
         return seen.isMisunderstood(id) ? 0 : Diagnosis.isReady(seen, id) ? 1 : 2;
     }
 
     /**
-     * The first so many in this order, ascending by id. Of those that are alike in it, whoever shares its zone, then its
-     * node, with the fewest that are chosen already: neither that is lost shall take a quorum with it.
+     * Returns the first {@code count} ids in the given order, sorted by id. Ties go to the member that shares its zone,
+     * and then its node, with the fewest members chosen so far, so that losing one zone or node does not cost the
+     * quorum.
      *
-     * @param atLast decides between those that are alike in that, too
+     * @param tieBreaker decides the remaining ties
      */
     private static List<Integer> choose(Observed seen, List<Integer> ids, int count, Comparator<Integer> order,
             Comparator<Integer> atLast) {
@@ -81,7 +84,7 @@ record TargetMembership(List<Integer> voters, List<Integer> observers, List<Inte
         return List.copyOf(chosen);
     }
 
-    /** How many of the others are at the same place. */
+    /** Counts the other members in the same zone or on the same node. */
     private static long sharing(Function<Integer, @Nullable String> places, Set<Integer> others, int id) {
         String place = places.apply(id);
         return place == null ? 0 : others.stream().filter(other -> place.equals(places.apply(other))).count();
@@ -97,34 +100,39 @@ record TargetMembership(List<Integer> voters, List<Integer> observers, List<Inte
         return pod == null ? null : pod.node();
     }
 
-    /** Whether the id shall be a member's. */
+    /** Whether the id belongs to the target membership. */
     boolean names(int id) {
         return voters.contains(id) || observers.contains(id);
     }
 
-    /** Whether the members are those that shall be. */
+    /** Whether the current membership equals the target. */
     boolean isReached(Membership membership) {
         return voters.equals(membership.voters()) && observers.equals(membership.observers());
     }
 
-    /** Ids that are members now and shall not be. */
+    /** Returns the current members that are not in the target. */
     List<Integer> leaving(Membership membership) {
         return membership.all().stream().filter(id -> !names(id)).toList();
     }
 
-    /** Ids that are no members now, or in the other role, and shall be. */
+    /** Returns the target members that are new or change their role. */
     List<Integer> changed(Membership membership) {
         return Stream.concat(voters.stream().filter(id -> !membership.voters().contains(id)),
                 observers.stream().filter(id -> !membership.observers().contains(id))).sorted().toList();
     }
 
-    /** Ids of those that come, and of observers that are to vote: they must be in sync before. */
+    /**
+     * Returns the joining members and the observers to be promoted. They must be in sync before the reconfiguration.
+     */
     List<Integer> rising(Membership membership) {
         return changed(membership).stream()
                 .filter(id -> voters.contains(id) || membership.joining().contains(id)).toList();
     }
 
-    /** Above all ids that were given, and all whose volume or Pod is still there; none that is not wanted. */
+    /**
+     * Allocates ids above every id that was ever assigned or still has a PVC or Pod, skipping ids marked for
+     * replacement.
+     */
     private static List<Integer> newcomers(Observed seen, Membership membership, int count) {
         int highest = Math.max(membership.highestId(), Math.max(
                 seen.claims().isEmpty() ? 0 : seen.claims().lastKey(),

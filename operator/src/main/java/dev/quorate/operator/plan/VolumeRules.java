@@ -16,13 +16,13 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Volumes grow to the size that the spec asks for, one after the other: if the storage can't, the first one shows it
- * and the others are as they were. They never shrink.
+ * Expands PVCs to the size in the spec, one at a time, and reports storage problems. If the storage cannot expand, the
+ * first PVC shows it and the others stay unchanged. PVCs never shrink.
  */
 final class VolumeRules {
     private VolumeRules() {}
 
-    /** The next claim that is too small, as soon as no other one is growing. */
+    /** Expands the next PVC that is too small, once no other expansion is in progress. */
     static Optional<Step> grow(Observed seen, Desired desired, Membership membership) {
         if (seen.spec().paused() || !growing(seen, membership).isEmpty()) {
             return Optional.empty();
@@ -33,13 +33,15 @@ final class VolumeRules {
                 .map(claim -> new Step.GrowVolume(claim.name(), claim.uid(), seen.spec().storage().size()));
     }
 
-    /** Claims of members that ask for less than the spec. */
+    /** Returns the member PVCs that request less than the spec. */
     static List<ObservedPvc> small(Observed seen, Membership membership) {
         return claims(seen, membership).stream()
                 .filter(claim -> isLess(claim.size(), seen.spec().storage().size())).toList();
     }
 
-    /** Those that may grow now. No window holds up what a member needs to serve, or to take writes again. */
+    /**
+     * Returns the PVCs that may be expanded now. A member that is down or low on disk space does not wait for a window.
+     */
     static List<ObservedPvc> due(Observed seen, Membership membership) {
         return small(seen, membership).stream()
                 .filter(claim -> Windows.isOpen(seen) || isUrgent(seen, claim.id())).toList();
@@ -53,7 +55,10 @@ final class VolumeRules {
         return seen.answer(id).filter(answer -> answer.disk().isShort()).isPresent();
     }
 
-    /** Members that have hardly any room left. All hold the same data, so it ends for all of them at about one time. */
+    /**
+     * Reports members that are low on disk space. All members hold the same data, so they run out at about the same
+     * time.
+     */
     static Optional<Problem> shortOfRoom(Observed seen) {
         String members = seen.pods().keySet().stream().filter(id -> isShort(seen, id)).map(seen.names()::pod)
                 .collect(Collectors.joining(", "));
@@ -61,12 +66,10 @@ final class VolumeRules {
             return Optional.empty();
         }
         boolean refused = seen.freshAnswers().stream().anyMatch(answer -> answer.disk().refusesWrites());
-        return Optional.of(new Problem(Reason.DiskShort, "Hardly any room is left on the disk of " + members
-                + (refused ? ", and writes that grow the data are refused" : "")
-                + ". Raise spec.storage.size, now " + seen.spec().storage().size() + ", or delete what is not needed"));
+        return Optional.of(new Problem(Reason.DiskShort, "Disk space is low on " + members + (refused ? ", and writes that grow the data are rejected" : "") + ". Raise spec.storage.size (now " + seen.spec().storage().size() + "), or delete data that is not needed"));
     }
 
-    /** Claims of members that have less than they ask for. */
+    /** Returns the member PVCs whose capacity is still below their request. */
     private static List<ObservedPvc> growing(Observed seen, Membership membership) {
         return claims(seen, membership).stream()
                 .filter(claim -> claim.capacity() != null && isLess(claim.capacity(), claim.size())).toList();
@@ -77,7 +80,7 @@ final class VolumeRules {
                 .filter(claim -> membership.running().contains(claim.id()) && !claim.terminating()).toList();
     }
 
-    /** What is still to grow. */
+    /** Reports the expansions that are in progress or pending. */
     static Optional<Problem> problem(Observed seen, Membership membership) {
         List<ObservedPvc> growing = growing(seen, membership);
         List<ObservedPvc> due = due(seen, membership);
@@ -86,22 +89,19 @@ final class VolumeRules {
         }
         String now = growing.stream().map(claim -> claim.name() + " from " + claim.capacity() + " to " + claim.size())
                 .collect(Collectors.joining(", "));
-        return Optional.of(new Problem(Reason.VolumesGrowing, "Volumes grow to " + seen.spec().storage().size()
-                + " one after the other" + (now.isEmpty() ? "" : ". Waits for the storage, which grows " + now)
-                + (due.isEmpty() ? "" : ". Still to come: " + names(due))));
+        return Optional.of(new Problem(Reason.VolumesGrowing, "Expanding PVCs to " + seen.spec().storage().size() + ", one at a time" + (now.isEmpty() ? "" : ". Waiting for the storage provider to expand " + now) + (due.isEmpty() ? "" : ". Remaining: " + names(due))));
     }
 
-    /** Claims that are larger than the spec says. */
+    /** Reports PVCs that are larger than the spec. */
     static Optional<Problem> differs(Observed seen) {
         String size = seen.spec().storage().size();
         List<ObservedPvc> larger = seen.memberClaims().stream().filter(claim -> isLess(size, claim.size())).toList();
         return larger.isEmpty()
                 ? Optional.empty()
-                : Optional.of(new Problem(Reason.StorageDiffers, "spec.storage.size is " + size + ", but there are "
+                : Optional.of(new Problem(Reason.StorageDiffers, "spec.storage.size is " + size + ", but these PVCs are larger: "
                         + larger.stream().map(claim -> claim.name() + " (" + claim.size() + ")")
                                 .collect(Collectors.joining(", "))
-                        + ". A volume can't shrink: set the size back, or have its member replaced by one with a "
-                        + "smaller volume: " + seen.names().kubectl() + "annotate ensemble " + seen.names().ensemble()
+                        + ". A PVC cannot shrink. Set the size back, or replace the member with one that has a smaller PVC: " + seen.names().kubectl() + "annotate ensemble " + seen.names().ensemble()
                         + " --overwrite quorate.dev/replace=" + larger.getFirst().id()));
     }
 

@@ -5,18 +5,18 @@ import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudget;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** How many voters a disruption budget stands for: all of them but the one that it lets go. */
+/** Reads how many voters a PodDisruptionBudget covers: {@code minAvailable} plus the one that may be evicted. */
 public final class VoterBudget {
     private VoterBudget() {}
 
-    /** Empty for what is no budget, or one that others have changed to a percentage. */
+    /** Returns empty if the object is not a PodDisruptionBudget, or if {@code minAvailable} is not an integer. */
     public static Optional<Integer> voters(@Nullable HasMetadata object) {
         return object instanceof PodDisruptionBudget budget && budget.getSpec().getMinAvailable() != null
                 ? Optional.ofNullable(budget.getSpec().getMinAvailable().getIntVal()).map(least -> least + 1)
                 : Optional.empty();
     }
 
-    /** Whether an object would let a budget stand for fewer voters than it does. */
+    /** Whether applying {@code wanted} would make the budget cover fewer voters than {@code live} does. */
     public static boolean isLowered(HasMetadata wanted, @Nullable HasMetadata live) {
         int before = voters(live).orElse(0);
         return voters(wanted).filter(voters -> voters < before).isPresent();

@@ -17,13 +17,16 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** The times in which members that serve may be disturbed. They hold nothing up that brings lost members back. */
+/**
+ * Evaluates the maintenance windows in which serving members may be disrupted. Windows never delay the recovery of a
+ * lost member.
+ */
 final class Windows {
     private static final int DAYS_OF_A_WEEK = 7;
 
     private Windows() {}
 
-    /** Whether it is the time now; it always is where the spec names none. */
+    /** Whether a window is open now. Always true if the spec has no windows. */
     static boolean isOpen(Observed seen) {
         MaintenanceSpec spec = seen.spec().maintenance();
         return spec == null || spec.windows().isEmpty() || isOpen(spec, seen.asides().time());
@@ -35,7 +38,7 @@ final class Windows {
                         && begin.toInstant().plus(Duration.ofMinutes(window.durationMinutes())).isAfter(now)));
     }
 
-    /** When the next one opens, in its own time zone. */
+    /** Returns the start of the next window, in the windows' time zone. */
     static Optional<ZonedDateTime> next(Observed seen) {
         MaintenanceSpec spec = seen.spec().maintenance();
         return spec == null ? Optional.empty() : next(spec, seen.asides().time());
@@ -47,12 +50,12 @@ final class Windows {
                 .filter(begin -> begin.toInstant().isAfter(now)).min(Comparator.naturalOrder());
     }
 
-    /** When a window begins on days around now. */
+    /** Returns the start times of a window on the days from {@code fromDay} to {@code toDay}, relative to today. */
     private static Stream<ZonedDateTime> beginnings(MaintenanceSpec spec, MaintenanceWindow window, Instant now,
             int fromDay, int toDay) {
         ZoneId zone = SpecCheck.zone(spec).orElse(null);
         if (zone == null) {
-            return Stream.empty(); // the spec is refused for it
+            return Stream.empty(); // SpecCheck rejects an unknown time zone
         }
         LocalDate today = now.atZone(zone).toLocalDate();
         return Stream.iterate(today.plusDays(fromDay), day -> !day.isAfter(today.plusDays(toDay)),

@@ -1,6 +1,6 @@
 /**
- * From everything that is seen to the one next step, as a pure function: an ordered list of named rules, of which the
- * first that speaks wins. Nothing here knows a client, a clock or a thread.
+ * Decides the operator's next step as a pure function of the observed state. {@code Planner} evaluates an ordered list
+ * of named rules, and the first one that returns a step wins. This package uses no client, clock or thread.
  */
 @NullMarked
 package dev.quorate.operator.plan;

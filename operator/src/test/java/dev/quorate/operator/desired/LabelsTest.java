@@ -16,7 +16,7 @@ class LabelsTest {
     }
 
     @Test
-    void aCopyUnderAnotherNameIsNoMembers() {
+    void copyUnderAnotherNameBelongsToNoMember() {
         assertThat(Labels.memberId(claim("data-zk-1", "1"), NAMES::claim)).contains(1);
         assertThat(Labels.memberId(claim("data-zk-1-copy", "1"), NAMES::claim)).isEmpty();
         assertThat(Labels.memberId(claim("data-zk-1", "one"), NAMES::claim)).isEmpty();

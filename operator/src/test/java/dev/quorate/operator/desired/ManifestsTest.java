@@ -29,19 +29,19 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** Every manifest as it reaches the API server. {@code -Dtest.jvm.args=-Dquorate.rewrite=true} rewrites the files. */
+/** Compares the generated manifests with golden files. {@code -Dtest.jvm.args=-Dquorate.rewrite=true} rewrites them. */
 class ManifestsTest {
     private static final Path GOLDEN = Path.of("src/test/resources/golden");
     private static final Names NAMES = new Names("prod", "zk");
     private static final Owner OWNER = new Owner("zk", "uid-of-zk");
 
     @Test
-    void threeMembers() throws IOException {
+    void threeMembersMatchGoldenFile() throws IOException {
         golden("three-members", desired(spec(3, null, null, null)), true);
     }
 
     @Test
-    void oneMemberWithEverythingSet() throws IOException {
+    void oneMemberWithAllOptionsMatchesGoldenFile() throws IOException {
         var template = new PodTemplate(Map.of("team", "a"), Map.of("note", "b"), null,
                 List.of(new TolerationBuilder().withKey("dedicated").withOperator("Exists").build()),
                 Map.of("disk", "ssd"), List.of(), "high", null, "Always", new PodSecurityContext());
@@ -50,7 +50,7 @@ class ManifestsTest {
     }
 
     @Test
-    void membersKeepApartWhateverElseTheUserWantsUnlessItSaysHowTheyAreSpread() {
+    void antiAffinityIsAddedUnlessSpreadConstraintsAreSet() {
         Affinity own = new AffinityBuilder().withNewPodAntiAffinity()
                 .addNewRequiredDuringSchedulingIgnoredDuringExecution().withTopologyKey("kubernetes.io/hostname")
                 .withNewLabelSelector().addToMatchLabels("app", "kafka").endLabelSelector()
@@ -68,9 +68,9 @@ class ManifestsTest {
         return desired(spec(3, null, null, template)).pod(1, "claim", true, List.of()).getSpec().getAffinity();
     }
 
-    /** Kubernetes takes a limit without a request for both. */
+    /** Kubernetes uses a limit as the default request. */
     @Test
-    void whatTheSpecLeavesOpenIsRequested() {
+    void defaultRequestsApplyToResourcesWithoutLimit() {
         var limited = desired(spec(3, null, new ResourceSpec(null, Map.of("memory", "1Gi")), null)).pod(1, "claim",
                 true,
                 List.of());
@@ -79,9 +79,9 @@ class ManifestsTest {
         assertThat(resources.getLimits()).isEqualTo(Map.of("memory", new Quantity("1Gi")));
     }
 
-    /** The heap is a part of the limit of memory; without one it would be a part of the node's. */
+    /** The heap is a fraction of the memory limit. Without a limit it would be a fraction of the node's memory. */
     @Test
-    void thereIsAlwaysALimitOfMemoryThatHoldsWhatIsRequested() {
+    void defaultMemoryLimitCoversTheRequest() {
         assertThat(memoryLimit("512Mi")).isEqualTo(new Quantity("1Gi"));
         assertThat(memoryLimit("4Gi")).isEqualTo(new Quantity("4Gi"));
     }
@@ -94,7 +94,7 @@ class ManifestsTest {
     }
 
     @Test
-    void theInputHashCoversWhatNeedsARestartAndNothingElse() {
+    void inputHashCoversOnlyFieldsThatRequireRestart() {
         String hash = InputHash.of(spec(3, null, null, null));
         assertThat(InputHash.of(spec(5, null, null, null))).isEqualTo(hash);
         assertThat(InputHash.of(spec(3, Map.of("tickTime", "1"), null, null))).isNotEqualTo(hash);

@@ -14,9 +14,9 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class PodInputsTest {
-    /** Otherwise what a member runs with would be noted on its claim again and again. */
+    /** Otherwise the operator would rewrite the PVC's annotation on every reconciliation. */
     @Test
-    void whatWasReadIsWrittenAndReadTheSame() {
+    void inputsSurviveRoundTripThroughJson() {
         var affinity = new AffinityBuilder().withNewNodeAffinity()
                 .withNewRequiredDuringSchedulingIgnoredDuringExecution().addNewNodeSelectorTerm()
                 .addNewMatchExpression().withKey("zone").withOperator("In").withValues("a", "b").endMatchExpression()

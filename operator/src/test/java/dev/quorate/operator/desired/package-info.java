@@ -1,4 +1,4 @@
-/** Golden manifests. */
+/** Tests of the generated manifests and of spec validation. */
 @NullMarked
 package dev.quorate.operator.desired;
 

@@ -12,7 +12,7 @@ import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** The configurations of an ensemble whose members have changed since they started, while a change of it is paused. */
+/** Tests ConfigMap handling when the membership has changed since the Pods started and a config change is paused. */
 class ConfigRulesTest {
     private final World world = new World(3, new Owner("zk", "cr"));
 
@@ -25,9 +25,9 @@ class ConfigRulesTest {
         run();
     }
 
-    /** By a quota, for example. */
+    /** A quota may reject the Pod, for example. */
     @Test
-    void whatALostMemberStartsWithStaysWhileItsPodIsRefused() {
+    void configMapOfLostMemberIsKeptWhileItsPodIsRejected() {
         world.podDeleted(4);
         var steps = new ArrayList<Step>();
         for (int round = 0; round < 10; round++) {
@@ -44,7 +44,7 @@ class ConfigRulesTest {
     }
 
     @Test
-    void whatPodsNameComesBack() {
+    void mountedConfigMapsAreRecreated() {
         List<String> named = world.look().pods().values().stream().map(pod -> "ConfigMap/" + pod.config()).distinct()
                 .toList();
         world.objects.keySet().removeAll(named);

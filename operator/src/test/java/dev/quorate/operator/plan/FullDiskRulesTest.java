@@ -14,7 +14,7 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Members whose disks are full are in sync and Ready, and may take no more writes. */
+/** Tests members that are low on disk space. They stay in sync and Ready, but may reject writes. */
 class FullDiskRulesTest {
     private final World world = new World(3, new Owner("zk", "cr"));
 
@@ -24,19 +24,19 @@ class FullDiskRulesTest {
     }
 
     @Test
-    void whoHasNoRoomIsNamed() {
+    void membersLowOnDiskSpaceAreReported() {
         world.full.add(2);
         Problem one = Diagnosis.of(world.look()).getFirst();
         assertThat(one.reason()).isEqualTo(Reason.DiskShort);
-        assertThat(one.message()).contains("zk-2", "spec.storage.size, now 1Gi").doesNotContain("zk-1", "refused");
+        assertThat(one.message()).contains("zk-2", "spec.storage.size (now 1Gi)").doesNotContain("zk-1", "rejected");
         world.full.add(1);
         assertThat(Diagnosis.of(world.look()).getFirst().message()).contains("zk-1, zk-2",
-                "writes that grow the data are refused");
+                "writes that grow the data are rejected");
     }
 
-    /** Else there would be no writes until the next weekend. */
+    /** Otherwise writes would be rejected until the next window. */
     @Test
-    void theirVolumesGrowOutsideOfMaintenanceWindowsAndTheOthersWait() {
+    void onlyFullVolumesExpandOutsideMaintenanceWindow() {
         var night = new MaintenanceSpec("UTC", List.of(new MaintenanceWindow(null, "02:00", 60)));
         world.spec = Specs.with(Specs.with(world.spec, StorageSpec.of("2Gi", null, ClaimPolicy.Retain)), 3600,
                 HealSpec.defaults(), night);

@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** A change of the spec that is to wait reaches nobody, whichever Pods go meanwhile. */
+/** Tests that a paused, deferred or invalid spec reaches no member, whichever Pods are lost in the meantime. */
 class HeldBackSpecTest {
     private static final MaintenanceSpec NIGHT = new MaintenanceSpec("UTC",
             List.of(new MaintenanceWindow(null, "02:00", 60)));
@@ -22,7 +22,7 @@ class HeldBackSpecTest {
     private final World world = new World(3, new Owner("zk", "cr"));
 
     @Test
-    void aSingleMemberStartsAsItRanWhileTheSpecIsPaused() {
+    void singleMemberRestartsWithPreviousSpecWhilePaused() {
         world.spec = Specs.spec(1, "i:1");
         run();
         world.spec = paused(1, World.BAD);
@@ -33,7 +33,7 @@ class HeldBackSpecTest {
     }
 
     @Test
-    void whereAllPodsAreGoneMembersStartAsTheyRanWhileTheSpecIsPaused() {
+    void allMembersRestartWithPreviousSpecWhilePaused() {
         run();
         world.spec = paused(3, World.BAD);
         run();
@@ -43,7 +43,7 @@ class HeldBackSpecTest {
     }
 
     @Test
-    void whereAllPodsAreGoneOneMemberTriesTheChangedSpec() {
+    void onlyOneMemberTriesNewSpecAfterAllPodsAreLost() {
         run();
         world.spec = Specs.spec(3, World.BAD);
         losePods(1, 2, 3);
@@ -51,7 +51,7 @@ class HeldBackSpecTest {
     }
 
     @Test
-    void whereAllPodsAreGoneAMistakeInTheSpecKeepsNobodyFromComingBack() {
+    void invalidSpecDoesNotPreventRestartAfterAllPodsAreLost() {
         run();
         world.spec = Specs.with(Specs.spec(3, "i:2"), Map.of("no", "setting"));
         losePods(1, 2, 3);
@@ -60,7 +60,7 @@ class HeldBackSpecTest {
     }
 
     @Test
-    void outsideOfTheWindowLostMembersStartAsTheyRan() {
+    void lostMembersRestartWithPreviousSpecOutsideWindow() {
         run();
         world.spec = atNight(3, World.BAD);
         run();
@@ -75,7 +75,7 @@ class HeldBackSpecTest {
     }
 
     @Test
-    void settingsThatNeedNoRestartDoNotWaitForOne() {
+    void dynamicSettingsDoNotWaitForWindow() {
         run();
         world.spec = Specs.with(atNight(3, "i:2"), Map.of("maxClientCnxns", "500"));
         run();
@@ -84,7 +84,7 @@ class HeldBackSpecTest {
     }
 
     @Test
-    void outsideOfTheWindowANewcomerStartsAsTheOthersRun() {
+    void newMemberUsesSpecOfOthersOutsideWindow() {
         run();
         world.spec = atNight(5, World.BAD);
         run();
@@ -92,9 +92,9 @@ class HeldBackSpecTest {
         assertThat(world.images()).containsExactly("i:1");
     }
 
-    /** With the changed spec one serves, and newcomers that began with the old one do not get Ready. */
+    /** One member serves with the new spec, while new members that started with the old one never become Ready. */
     @Test
-    void aNewcomerStartsAsThoseRunThatAreReady() {
+    void newMemberUsesSpecOfReadyMembers() {
         world.spec = Specs.spec(1, "i:1");
         run();
         world.spec = Specs.spec(3, World.UNREADY);
@@ -106,12 +106,12 @@ class HeldBackSpecTest {
         assertThat(world.images()).containsExactly("i:1");
     }
 
-    /** Nothing is held up that brings lost members back. */
+    /** A maintenance window never delays the recovery of a lost member. */
     @Test
-    void whoCanNotRunAsItRanWaitsForNoWindow() {
+    void memberThatCannotRunPreviousSpecDoesNotWaitForWindow() {
         world.spec = Specs.spec(1, "i:1");
         run();
-        world.level = 2; // which i:1 does not know
+        world.level = 2; // image i:1 does not support this feature level
         run();
         assertThat(world.serving()).isEmpty();
         world.spec = atNight(1, World.LATER);
@@ -120,22 +120,22 @@ class HeldBackSpecTest {
     }
 
     @Test
-    void whoIsInSyncInPodsThatDoNotGetReadyWaitsForNoWindow() {
+    void inSyncMembersThatStayUnreadyDoNotWaitForWindow() {
         world.spec = Specs.spec(3, World.UNREADY);
         run();
         world.pods.forEach((id, member) -> world.inputs.put("cr" + world.claim("data-zk-" + id).uid,
-                member.pod.getMetadata().getAnnotations().get(Labels.INPUTS))); // once they were Ready
+                member.pod.getMetadata().getAnnotations().get(Labels.INPUTS))); // they were Ready earlier
         world.spec = atNight(3, "i:1");
         run();
-        assertThat(world.images()).as("it may pass").containsExactly(World.UNREADY);
+        assertThat(world.images()).as("the problem may be transient").containsExactly(World.UNREADY);
         world.nowMs += 601_000;
         run();
         assertThat(world.serving()).hasSize(3).allMatch(world::isReady);
     }
 
-    /** A full volume may be why it does not serve. */
+    /** A full volume may be the reason why the member is not serving. */
     @Test
-    void theVolumeOfWhoDoesNotServeGrowsOutsideOfTheWindow() {
+    void volumeOfNonServingMemberExpandsOutsideWindow() {
         run();
         world.spec = Specs.with(atNight(3, "i:1"), StorageSpec.of("2Gi", null, ClaimPolicy.Retain));
         world.cutOff.add(1);
@@ -144,7 +144,7 @@ class HeldBackSpecTest {
     }
 
     @Test
-    void whoHaltedTheRollStartsAsItRanWhenTheSpecIsCorrectedOutsideOfTheWindow() {
+    void failedCanaryRevertsWhenSpecIsCorrectedOutsideWindow() {
         run();
         world.spec = Specs.spec(3, World.BAD);
         run();
@@ -169,7 +169,7 @@ class HeldBackSpecTest {
         run();
     }
 
-    /** Until nothing is done any more. */
+    /** Reconciles until the planner is idle. */
     private void run() {
         new ModelActuator(world).rounds();
     }

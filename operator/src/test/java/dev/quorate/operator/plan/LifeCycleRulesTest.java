@@ -24,26 +24,26 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** Scale and roll in the model of a cluster: which steps, in which order. */
+/** Tests which steps the planner takes, and in which order, to scale, update and replace members. */
 class LifeCycleRulesTest {
     private final World world = new World(3, new Owner("zk", "cr"));
 
     @Test
-    void whoCanNotFoundWithFewerIsToldHowToBeginAnew() {
+    void stuckBootstrapExplainsHowToStartOver() {
         world.spec = Specs.spec(5, "i:1");
         world.rejected.addAll(List.of(4, 5));
         run();
         world.spec = Specs.spec(3, "i:1");
         run();
         assertThat(world.isFounded()).isFalse();
-        assertThat(beginAnew()).contains("room for zk-4, zk-5, or if it never served,",
+        assertThat(beginAnew()).contains("capacity for zk-4, zk-5, or if the ensemble never served,",
                 "delete pvc --ignore-not-found data-zk-1 data-zk-2 data-zk-3 data-zk-4 data-zk-5,");
         Objects.requireNonNull(world.claims.get(5)).capacity = null;
-        assertThat(beginAnew()).contains("or begin anew, since nothing is stored yet:");
+        assertThat(beginAnew()).contains("or start over, since nothing is stored yet:");
         world.rejected.clear();
-        world.nowMs += 60_000; // a pause
+        world.nowMs += 60_000; // the longest backoff
         run();
-        assertThat(world.serving()).as("founded by five, then scaled").hasSize(3);
+        assertThat(world.serving()).as("bootstrapped with five, then scaled down").hasSize(3);
     }
 
     private String beginAnew() {
@@ -52,7 +52,7 @@ class LifeCycleRulesTest {
     }
 
     @Test
-    void newMembersLearnBeforeTheyVoteAndTheBudgetIsAhead() {
+    void scaleUpSynchronizesLearnersAndRaisesBudgetFirst() {
         run();
         world.spec = Specs.spec(5, "i:1");
         List<Step> steps = run();
@@ -65,7 +65,7 @@ class LifeCycleRulesTest {
     }
 
     @Test
-    void nobodyComesToVoteWhileTheBudgetIsRefused() {
+    void noVoterIsAddedWhileBudgetIsRejected() {
         run();
         world.spec = Specs.spec(5, "i:1");
         while (!Planner.plan(world.look()).rule().equals("budget")) {
@@ -77,7 +77,7 @@ class LifeCycleRulesTest {
     }
 
     @Test
-    void theLeaderStaysAndTheBudgetIsBehind() {
+    void scaleDownKeepsLeaderAndLowersBudgetAfterwards() {
         run();
         world.spec = Specs.spec(5, "i:1");
         run();
@@ -93,7 +93,7 @@ class LifeCycleRulesTest {
     }
 
     @Test
-    void thoseWhoStayAreInZonesOfTheirOwn() {
+    void scaleDownKeepsMembersInDistinctZones() {
         world.spec = Specs.spec(5, "i:1");
         run();
         world.voters.forEach(id -> moveTo(id, "n" + id));
@@ -105,10 +105,10 @@ class LifeCycleRulesTest {
     }
 
     @Test
-    void thoseWhoStayAreOnNodesOfTheirOwn() {
+    void scaleDownKeepsMembersOnDistinctNodes() {
         world.spec = Specs.spec(4, "i:1");
         run();
-        moveTo(3, "node1"); // where the leader is; the observer is moved elsewhere
+        moveTo(3, "node1"); // the leader's node; the observer moves elsewhere
         moveTo(4, "node0");
         world.spec = Specs.spec(3, "i:1");
         run();
@@ -124,7 +124,7 @@ class LifeCycleRulesTest {
     }
 
     @Test
-    void aNewcomerMayGoWhereTheMemberIsThatItReplaces() {
+    void newMemberMayShareNodeWithMemberItReplaces() {
         run();
         world.replace.add(2);
         assertThat(only(run(), Step.StartMembers.class).starts().getFirst().pod().getSpec().getAffinity()
@@ -135,17 +135,17 @@ class LifeCycleRulesTest {
     }
 
     @Test
-    void whoIsOutOfSyncGoesFirst() {
+    void scaleDownRemovesOutOfSyncMembersFirst() {
         world.spec = Specs.spec(5, "i:1");
         run();
-        world.nodeFails(2); // where members 2 and 5 are
+        world.nodeFails(2); // the node of members 2 and 5
         world.spec = Specs.spec(3, "i:1");
         world.settle();
         assertThat(only(run(), ChangeMembers.class).remove()).containsExactly(2, 5);
     }
 
     @Test
-    void anEvenNumberHasAnObserver() {
+    void evenReplicaCountAddsObserver() {
         world.spec = Specs.spec(4, "i:1");
         run();
         assertThat(world.voters).containsExactly(1, 2, 3);
@@ -157,7 +157,7 @@ class LifeCycleRulesTest {
     }
 
     @Test
-    void moreThanMaxVotersObserve() {
+    void membersBeyondMaxVotersObserve() {
         world.spec = Specs.spec(5, 3, "i:1", ClaimPolicy.Retain, false);
         run();
         assertThat(world.voters).hasSize(3);
@@ -165,7 +165,7 @@ class LifeCycleRulesTest {
     }
 
     @Test
-    void anUnfinishedScaleIsTurnedAroundAndItsIdsAreNotUsedAgain() {
+    void revertedScaleUpDoesNotReuseIds() {
         run();
         world.spec = Specs.spec(5, "i:1");
         while (!(step() instanceof Step.StartMembers)) {
@@ -180,7 +180,7 @@ class LifeCycleRulesTest {
     }
 
     @Test
-    void volumesOfRemovedMembersGoWhereThePolicySaysSo() {
+    void pvcsOfRemovedMembersAreDeletedUnderDeletePolicy() {
         world.spec = Specs.spec(3, 7, "i:1", ClaimPolicy.Delete, false);
         run();
         world.spec = Specs.spec(1, 7, "i:1", ClaimPolicy.Delete, false);
@@ -206,7 +206,7 @@ class LifeCycleRulesTest {
     }
 
     @Test
-    void aBadSpecHaltsAtTheFirstMemberAndIsTakenBack() {
+    void badSpecHaltsAtFirstMemberAndCanBeReverted() {
         run();
         world.spec = Specs.spec(3, World.BAD);
         List<Step> steps = run();
@@ -220,7 +220,7 @@ class LifeCycleRulesTest {
     }
 
     @Test
-    void aSpecIsTakenBackFromAMemberThatServesInAPodThatIsNotReady() {
+    void revertedSpecReachesInSyncMemberThatIsNotReady() {
         run();
         world.spec = Specs.spec(3, World.UNREADY);
         assertThat(run()).filteredOn(step -> step instanceof EvictMember).hasSize(1);
@@ -232,7 +232,7 @@ class LifeCycleRulesTest {
     }
 
     @Test
-    void anEnsembleThatNeverServedTakesUpACorrectedSpec() {
+    void ensembleThatNeverServedAppliesCorrectedSpec() {
         world.spec = Specs.spec(3, World.BAD);
         run();
         world.spec = Specs.spec(3, "i:1");
@@ -241,7 +241,7 @@ class LifeCycleRulesTest {
     }
 
     @Test
-    void settingsThatNeedNoRestartReachMembersWhileTheyRun() {
+    void dynamicSettingsAreAppliedWithoutRestart() {
         run();
         world.spec = withConfig(Map.of("snapCount", "5000"));
         List<Step> steps = run();
@@ -251,14 +251,14 @@ class LifeCycleRulesTest {
         world.podDeleted(2);
         steps = run();
         assertThat(steps).noneMatch(step -> step instanceof Step.ChangeSettings);
-        assertThat(config(2)).as("has the new ones from its file").isNotEqualTo(config(1));
+        assertThat(config(2)).as("reads the new settings from its ConfigMap").isNotEqualTo(config(1));
         assertThat(world.objects).containsKeys("ConfigMap/" + config(1), "ConfigMap/" + config(2));
         world.spec = withConfig(Map.of());
         assertThat(only(run(), Step.ChangeSettings.class).settings()).isEmpty();
     }
 
     @Test
-    void settingsThatNeedARestartTakeTheOthersWithThem() {
+    void restartAlsoAppliesDynamicSettings() {
         run();
         world.spec = withConfig(Map.of("snapCount", "5000", "tickTime", "3000"));
         List<Step> steps = run();
@@ -276,16 +276,16 @@ class LifeCycleRulesTest {
     }
 
     @Test
-    void nobodyIsRestartedWhileAMemberIsMissing() {
+    void noMemberIsRestartedWhileOneIsDown() {
         run();
-        world.nodeFails(0); // where member 3 is
+        world.nodeFails(0); // the node of member 3
         world.spec = Specs.spec(3, "i:2");
         world.settle();
         assertThat(run()).noneMatch(step -> step instanceof EvictMember || step instanceof HandOverLeader);
     }
 
     @Test
-    void aSingleMemberIsRestarted() {
+    void singleMemberIsRestarted() {
         world.spec = Specs.spec(1, "i:1");
         run();
         world.spec = Specs.spec(1, "i:2");
@@ -294,7 +294,7 @@ class LifeCycleRulesTest {
     }
 
     @Test
-    void nothingIsBegunWhilePaused() {
+    void noChangeStartsWhilePaused() {
         run();
         world.spec = Specs.spec(5, 7, "i:2", ClaimPolicy.Retain, true);
         assertThat(run().stream().map(LifeCycleRulesTest::name).toList())
@@ -303,7 +303,7 @@ class LifeCycleRulesTest {
     }
 
     @Test
-    void whoIsAskedForIsReplacedInOneChangeAndItsVolumeIsGivenUp() {
+    void requestedReplacementUsesOneReconfigurationAndMarksPvc() {
         run();
         world.replace.add(2);
         List<Step> steps = run();
@@ -316,7 +316,7 @@ class LifeCycleRulesTest {
     }
 
     @Test
-    void theLeaderHandsOverBeforeItIsReplaced() {
+    void leaderHandsOverBeforeItIsReplaced() {
         run();
         world.replace.add(world.leader);
         assertThat(run().stream().map(LifeCycleRulesTest::name).toList()).containsSubsequence("AddLearners",
@@ -324,7 +324,7 @@ class LifeCycleRulesTest {
     }
 
     @Test
-    void aSingleMemberIsReplaced() {
+    void singleMemberIsReplaced() {
         world.spec = Specs.spec(1, "i:1");
         run();
         world.replace.add(1);
@@ -333,13 +333,13 @@ class LifeCycleRulesTest {
     }
 
     @Test
-    void aNewcomerThatCanNotStartIsGivenUpWhenItIsAskedFor() {
+    void stuckJoiningMemberIsReplacedOnRequest() {
         run();
         world.spec = Specs.spec(5, "i:1");
         while (!(step() instanceof Step.StartMembers)) {
             world.settle();
         }
-        world.nodeGoes(2); // where member 5 is to be
+        world.nodeGoes(2); // the node intended for member 5
         world.claim("data-zk-5").home = "node2";
         run();
         assertThat(world.voters).containsExactly(1, 2, 3);
@@ -350,9 +350,9 @@ class LifeCycleRulesTest {
     }
 
     @Test
-    void aLostMemberIsReplacedAfterTheLimitAndNotBefore() {
+    void lostMemberIsReplacedOnlyAfterTimeout() {
         run();
-        world.nodeFails(2); // where member 2 is
+        world.nodeFails(2); // the node of member 2
         assertThat(run()).noneMatch(step -> step instanceof Step.AddLearners);
         assertThat(problems()).contains(Reason.MemberNotReady);
         world.spec = Specs.with(world.spec, 3600, new HealSpec(60), null);
@@ -364,7 +364,7 @@ class LifeCycleRulesTest {
     }
 
     @Test
-    void aMemberThatComesBackInTimeIsNotReplaced() {
+    void memberThatReturnsInTimeIsNotReplaced() {
         world.spec = Specs.with(world.spec, 3600, new HealSpec(60), null);
         run();
         world.nodeFails(2);
@@ -379,7 +379,7 @@ class LifeCycleRulesTest {
     }
 
     @Test
-    void theRestOfADrainedEnsembleIsNotTakenWhileANewcomerStandsReady() {
+    void drainDuringReplacementKeepsQuorum() {
         run();
         world.nodeFails(2);
         world.replace.add(2);
@@ -391,10 +391,10 @@ class LifeCycleRulesTest {
     }
 
     @Test
-    void anotherStorageClassReplacesOneMemberAfterTheOther() {
+    void storageClassChangeReplacesMembersOneAtATime() {
         run();
         world.spec = Specs.with(world.spec, StorageSpec.of("1Gi", "old", ClaimPolicy.Retain));
-        assertThat(run()).as("claims whose class is not known").noneMatch(step -> step instanceof Step.AddLearners);
+        assertThat(run()).as("PVCs with an unknown StorageClass").noneMatch(step -> step instanceof Step.AddLearners);
         world.claims.values().forEach(claim -> claim.className = "old");
         world.spec = Specs.with(world.spec, StorageSpec.of("1Gi", "fast", ClaimPolicy.Retain));
         List<Step> steps = run();
@@ -403,7 +403,7 @@ class LifeCycleRulesTest {
     }
 
     @Test
-    void volumesGrowOneAfterTheOther() {
+    void volumesExpandOneAtATime() {
         run();
         world.spec = Specs.with(world.spec, StorageSpec.of("2Gi", null, ClaimPolicy.Retain));
         assertThat(run().stream().filter(step -> step instanceof Step.GrowVolume).toList()).hasSize(3);
@@ -414,7 +414,7 @@ class LifeCycleRulesTest {
     }
 
     @Test
-    void whatDisturbsWaitsForItsWindowAndLostMembersDoNot() {
+    void disruptionsWaitForWindowButLostMembersRestart() {
         run();
         var night = new MaintenanceSpec("UTC", List.of(new MaintenanceWindow(null, "02:00", 60)));
         world.spec = Specs.with(Specs.with(Specs.spec(3, "i:2"), StorageSpec.of("2Gi", null, ClaimPolicy.Retain)),
@@ -433,7 +433,7 @@ class LifeCycleRulesTest {
     }
 
     @Test
-    void theLevelIsRaisedWhenAllServedLongEnoughAndUntilThenTheWayBackIsOpen() {
+    void featureLevelIsRaisedAfterSettlingAndRollbackWorksUntilThen() {
         run();
         world.spec = Specs.spec(3, World.LATER);
         assertThat(run()).noneMatch(step -> step instanceof Step.RaiseLevel);
@@ -455,7 +455,7 @@ class LifeCycleRulesTest {
     }
 
     @Test
-    void whatALostQuorumNeedsIsSaid() {
+    void quorumLossMessageNamesMissingMembers() {
         run();
         world.nodeGoes(1);
         world.nodeFails(2);
@@ -464,16 +464,16 @@ class LifeCycleRulesTest {
         run();
         Problem problem = Diagnosis.of(world.look()).getFirst();
         assertThat(problem.reason()).isEqualTo(Reason.QuorumLost);
-        assertThat(problem.message()).contains("2 of its 3 voters", "1 can", "at least 1 of",
+        assertThat(problem.message()).contains("2 of 3 voters", "1 can", "at least 1 of",
                 "zk-1 (its node node1 is no",
-                "zk-2 (its node node2 does not answer)");
+                "zk-2 (its node node2 is not Ready)");
     }
 
     private List<Reason> problems() {
         return Diagnosis.of(world.look()).stream().map(Problem::reason).distinct().toList();
     }
 
-    /** Until nothing is done any more; the steps. */
+    /** Reconciles until the planner is idle and returns the steps. */
     private List<Step> run() {
         return new ModelActuator(world).rounds();
     }

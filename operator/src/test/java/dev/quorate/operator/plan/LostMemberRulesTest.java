@@ -21,13 +21,13 @@ import java.util.Objects;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/** Pods and volumes that go while something else is not as it should be. */
+/** Tests the loss of Pods and PVCs while another problem or change is in progress. */
 class LostMemberRulesTest {
     private final World world = new World(3, new Owner("zk", "cr"));
 
-    /** That its disk is empty it says itself, but nobody misses anything. */
+    /** A new member reports its empty disk as an exclusion, but no data is missing. */
     @Test
-    void whoLearnsForTheFirstTimeIsNoTrouble() {
+    void newLearnerIsNotReportedAsExcluded() {
         run();
         world.spec = Specs.spec(5, "i:1");
         var reasons = EnumSet.noneOf(Reason.class);
@@ -40,7 +40,7 @@ class LostMemberRulesTest {
     }
 
     @Test
-    void whoIsLostWhileARollStandsStartsAsTheOthersRun() {
+    void memberLostDuringHaltedUpdateRestartsWithPreviousSpec() {
         run();
         world.spec = Specs.spec(3, World.BAD);
         run();
@@ -56,7 +56,7 @@ class LostMemberRulesTest {
     }
 
     @Test
-    void ofSeveralLostMembersOneTriesAChangedSpec() {
+    void onlyOneOfSeveralLostMembersTriesNewSpec() {
         world.spec = Specs.spec(5, "i:1");
         run();
         world.spec = Specs.spec(5, World.BAD);
@@ -68,7 +68,7 @@ class LostMemberRulesTest {
     }
 
     @Test
-    void whoIsLostWhileTheSpecIsPausedStartsAsBefore() {
+    void memberLostWhilePausedRestartsWithPreviousSpec() {
         run();
         world.spec = Specs.spec(3, 7, World.BAD, ClaimPolicy.Retain, true);
         for (int id = 1; id <= 3; id++) {
@@ -80,7 +80,7 @@ class LostMemberRulesTest {
     }
 
     @Test
-    void aMistakeInTheSpecKeepsNobodyFromComingBack() {
+    void invalidSpecDoesNotPreventRestartOfLostMembers() {
         run();
         world.spec = Specs.with(Specs.spec(5, "i:2"), Map.of("no", "setting"));
         world.podDeleted(1);
@@ -97,7 +97,7 @@ class LostMemberRulesTest {
     }
 
     @Test
-    void whoseVolumeIsBeingDeletedIsReplacedAndNotRestarted() {
+    void memberWithTerminatingPvcIsReplacedNotRestarted() {
         run();
         world.claimDeleted(2);
         world.spec = Specs.spec(3, "i:2");
@@ -108,7 +108,7 @@ class LostMemberRulesTest {
     }
 
     @Test
-    void aReplacementThatWasBegunIsFinishedWhenTheOldMemberGoesBeforeIt() {
+    void replacementFinishesIfOldMemberDisappearsFirst() {
         run();
         int lost = world.leader == 3 ? 2 : 3;
         world.claimDeleted(lost);
@@ -121,7 +121,7 @@ class LostMemberRulesTest {
     }
 
     @Test
-    void aSingleMemberWhoseVolumeIsBeingDeletedHandsItsDataOn() {
+    void singleMemberWithTerminatingPvcTransfersItsData() {
         world.spec = Specs.spec(1, "i:1");
         run();
         world.claimDeleted(1);
@@ -131,7 +131,7 @@ class LostMemberRulesTest {
     }
 
     @Test
-    void ofThoseThatLeaveTheOneWithoutAFutureIsTheFirst() {
+    void scaleDownRemovesMemberWithTerminatingPvc() {
         run();
         world.claimDeleted(world.leader);
         int doomed = world.leader;
@@ -141,7 +141,7 @@ class LostMemberRulesTest {
     }
 
     @Test
-    void volumesThatWereKeptStayWhenThePolicyChanges() {
+    void retainedPvcsSurvivePolicyChange() {
         run();
         world.spec = Specs.spec(1, 7, "i:1", ClaimPolicy.Retain, false);
         run();
@@ -151,7 +151,7 @@ class LostMemberRulesTest {
     }
 
     @Test
-    void keysThatMembersStillUseAreNotMadeAnew() {
+    void credentialsInUseAreNotRegenerated() {
         run();
         world.objects.remove("Secret/zk-credentials");
         assertThat(run()).noneMatch(step -> step instanceof Step.MakeCredentials);
@@ -159,7 +159,7 @@ class LostMemberRulesTest {
         var seen = world.look();
         var unanswered = new Observed(seen.nowMs(), seen.names(), seen.owner(), seen.spec(), seen.founded(),
                 seen.foundAgain(), seen.claims(), seen.pods(), new TreeMap<>(), seen.objects());
-        assertThat(Planner.plan(unanswered).step()).as("by an operator that has just begun")
+        assertThat(Planner.plan(unanswered).step()).as("planned by an operator that has just started")
                 .isInstanceOf(Step.Wait.class);
         for (int id = 1; id <= 3; id++) {
             world.podDeleted(id);
@@ -169,7 +169,7 @@ class LostMemberRulesTest {
     }
 
     @Test
-    void whereProcessesRunIsNotedWhileTheKeysAreGone() {
+    void nodesAreRecordedWhileCredentialsAreMissing() {
         run();
         world.objects.remove("Secret/zk-credentials");
         world.claim("data-zk-1").node = null;
@@ -177,7 +177,7 @@ class LostMemberRulesTest {
     }
 
     @Test
-    void whoWasRemovedIsNotMissedWhenNobodyAnswers() {
+    void guessedMembershipExcludesRemovedMembers() {
         run();
         world.spec = Specs.spec(1, "i:1");
         run();
@@ -188,9 +188,9 @@ class LostMemberRulesTest {
     }
 
     @Test
-    void aPodThatAnEarlierEnsembleLeftOnALostNodeHoldsUpNobodyButItsMember() {
+    void podOfEarlierEnsembleOnLostNodeBlocksOnlyItsMember() {
         run();
-        world.nodeFails(2); // where member 2 is
+        world.nodeFails(2); // the node of member 2
         world.ensembleMadeAgain();
         run();
         assertThat(world.serving()).containsExactly(1, 3);
@@ -202,7 +202,7 @@ class LostMemberRulesTest {
     }
 
     @Test
-    void whatThePodOfAnEarlierEnsembleSaysIsNoAnswer() {
+    void reportFromPodOfEarlierEnsembleIsIgnored() {
         run();
         world.settle();
         Observed seen = world.look();
@@ -214,7 +214,7 @@ class LostMemberRulesTest {
     }
 
     @Test
-    void aMemberThatItsNodeRejectsIsStartedLaterAndLater() {
+    void rejectedPodIsRecreatedWithBackoff() {
         run();
         world.rejected.add(2);
         world.podDeleted(2);
@@ -227,7 +227,7 @@ class LostMemberRulesTest {
         assertThat(world.serving()).containsExactly(1, 2, 3);
     }
 
-    /** When members were started, in so many seconds. */
+    /** Runs for the given number of seconds and returns the times at which members were started. */
     private List<Long> startsWithin(int seconds) {
         var starts = new ArrayList<Long>();
         for (int round = 0; round < seconds; round++) {
@@ -240,7 +240,7 @@ class LostMemberRulesTest {
     }
 
     @Test
-    void aMemberThatItsNodeRejectsHaltsARoll() {
+    void rejectedPodHaltsRollingUpdate() {
         run();
         world.rejected.add(3);
         world.spec = Specs.spec(3, "i:2");
@@ -253,7 +253,7 @@ class LostMemberRulesTest {
     }
 
     @Test
-    void whoRunsButReachesNobodyIsReplacedWhenTheLimitHasPassedSinceTheOthersServe() {
+    void cutOffMemberIsReplacedAfterTimeoutCountedFromQuorum() {
         world.spec = Specs.with(world.spec, 3600, new HealSpec(60), null);
         run();
         int lost = world.leader == 3 ? 2 : 3;
@@ -263,13 +263,13 @@ class LostMemberRulesTest {
         assertThat(stepsWithin(50)).noneMatch(Step.AddLearners.class::isInstance);
         assertThat(Diagnosis.of(world.look())).singleElement()
                 .matches(
-                        problem -> problem.message().contains("zk-" + lost + " finds no leader although there is one"));
+                        problem -> problem.message().contains("zk-" + lost + " cannot find the leader, although one exists"));
         stepsWithin(20);
         assertThat(world.voters).hasSize(3).contains(4).doesNotContain(lost);
     }
 
     @Test
-    void whoStillLoadsItsDataIsNotCutOff() {
+    void memberLoadingItsDataIsNotCutOff() {
         run();
         int other = world.leader == 3 ? 2 : 3;
         world.cutOff.add(other);
@@ -288,7 +288,7 @@ class LostMemberRulesTest {
     }
 
     @Test
-    void whoSpeaksAVersionThatTheOperatorDoesNotKnowIsNotRemovedOfFreeWill() {
+    void memberWithUnsupportedAdminApiIsNotRemovedVoluntarily() {
         world.spec = Specs.spec(5, "i:1");
         run();
         world.newer.addAll(List.of(2, 3));
@@ -300,14 +300,14 @@ class LostMemberRulesTest {
                 .isEqualTo(Problem.Reason.UnknownAdminApi);
         world.newer.remove(2);
         run();
-        assertThat(world.voters).as("the others go").hasSize(3).contains(3);
+        assertThat(world.voters).as("other members are removed instead").hasSize(3).contains(3);
         world.newer.clear();
         run();
         assertThat(world.images()).containsExactly("i:2");
     }
 
     @Test
-    void whoReachesNobodyWithAChangedSpecHaltsTheRoll() {
+    void cutOffMemberWithNewSpecHaltsRollingUpdate() {
         world.spec = Specs.with(world.spec, 3600, new HealSpec(60), null);
         run();
         int canary = world.leader == 3 ? 2 : 3;
@@ -334,7 +334,7 @@ class LostMemberRulesTest {
     }
 
     @Test
-    void aNewcomerWhoseVolumeIsBeingDeletedMakesRoomForAnotherOne() {
+    void joiningMemberWithTerminatingPvcIsReplaced() {
         run();
         world.spec = Specs.spec(5, "i:1");
         while (!world.pods.containsKey(5)) {
@@ -345,9 +345,9 @@ class LostMemberRulesTest {
         assertThat(world.serving()).containsExactly(1, 2, 3, 5, 6);
     }
 
-    /** There is no leader then, and the next Pod would be the same. */
+    /** There is no leader in this state, and the next Pod would be identical. */
     @Test
-    void whoHasNoRoomWhileARollStandsIsNotMadeAgainAndAgain() {
+    void unschedulablePodIsNotRecreatedDuringHaltedUpdate() {
         run();
         world.spec = Specs.spec(3, World.BAD);
         run();
@@ -364,7 +364,7 @@ class LostMemberRulesTest {
     }
 
     @Test
-    void volumesThatWereKeptAreNotInTheWayOfANewEnsemble() {
+    void retainedPvcsDoNotBlockNewEnsemble() {
         run();
         world.spec = Specs.spec(1, "i:1");
         run();

@@ -14,8 +14,8 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 /**
- * Kubernetes deletes a claim at once while the Pod that names it has no node. Who starts on another claim of that name,
- * and takes it for the old one, votes with whatever is on it: the {@link World} does not let that happen.
+ * Tests PVCs that are deleted while their Pod is unscheduled. A member that mistook a new PVC of the same name for the
+ * original would vote with stale data. {@link World} fails the test if that happens.
  */
 class LostPvcRulesTest {
     private static final List<Integer> ALL = List.of(1, 2, 3);
@@ -23,15 +23,15 @@ class LostPvcRulesTest {
     private final World world = new World(3, new Owner("zk", "cr"));
 
     @Test
-    void aVolumeThatIsPutBackUnderAWaitingPodIsNotTakenForTheOldOne() {
+    void pvcRestoredUnderPendingPodIsNotMistakenForOriginal() {
         run();
         loseAndRestore(List.of(2));
         assertThat(world.serving()).containsExactly(1, 2, 3);
     }
 
-    /** It does not start before an operator has admitted it. */
+    /** The Pod cannot start until the operator has admitted it. */
     @Test
-    void norIsItWhereNoOperatorRan() {
+    void pvcRestoredWhileOperatorIsDownIsNotMistakenForOriginal() {
         run();
         ModelPvc lost = lose(2);
         world.claimDeleted(2);
@@ -44,16 +44,16 @@ class LostPvcRulesTest {
         assertThat(world.serving()).containsExactly(1, 2, 3);
     }
 
-    /** All else waits then, for a human. */
+    /** All other rules are blocked until an administrator acts. */
     @Test
-    void norAreThoseThatArePutBackAfterAllWereLost() {
+    void pvcsRestoredAfterTotalLossAreNotMistakenForOriginals() {
         run();
         loseAndRestore(ALL);
         assertThat(world.pods).hasSize(3);
     }
 
     @Test
-    void foundersStartOnTheClaimsThatAreMadeForTheWrongOnes() {
+    void initialMembersStartOnRecreatedPvcs() {
         world.unschedulable.addAll(ALL);
         run();
         ALL.forEach(world::claimDeleted);
@@ -63,9 +63,9 @@ class LostPvcRulesTest {
         assertThat(world.serving()).containsExactly(1, 2, 3);
     }
 
-    /** As where somebody deletes it by hand, and nodes start the containers of Pods anew. */
+    /** An administrator may delete the ConfigMap, and a node needs it to restart the container. */
     @Test
-    void whatLetsAPodStartComesBackAndGoesWithThePod() {
+    void admissionConfigMapIsRecreatedAndDeletedWithItsPod() {
         run();
         Set<String> before = admissions();
         assertThat(before).hasSize(3);
@@ -78,21 +78,21 @@ class LostPvcRulesTest {
     }
 
     @Test
-    void whomAQuotaKeepsFromStartingHoldsNobodyUp() {
+    void admissionRejectedByQuotaDoesNotBlockOtherMembers() {
         run();
         var operator = new ModelActuator(world);
         world.podDeleted(2);
-        operator.roundsWithout(MemberRules.ADMIT_PODS);
+        operator.roundsWithout("admit-pods");
         assertThat(world.serving()).containsExactly(1, 3);
         world.podDeleted(3);
-        assertThat(operator.roundsWithout(MemberRules.ADMIT_PODS)).anyMatch(Step.StartMembers.class::isInstance);
+        assertThat(operator.roundsWithout("admit-pods")).anyMatch(Step.StartMembers.class::isInstance);
         run();
         assertThat(world.serving()).containsExactly(1, 2, 3);
     }
 
-    /** As where somebody takes the finalizers off claims that are in use, and deletes all ConfigMaps. */
+    /** Models an administrator who removes the finalizers of PVCs in use and deletes all ConfigMaps. */
     @Test
-    void whoHasBegunIsNotTakenForOneThatWaits() {
+    void startedPodIsNotMistakenForPendingOne() {
         run();
         world.objects.keySet().removeAll(admissions());
         restore(2, Objects.requireNonNull(world.claims.get(2)));
@@ -104,9 +104,9 @@ class LostPvcRulesTest {
                 .filter(world.objects::containsKey).collect(Collectors.toSet());
     }
 
-    /** Where all were lost, and somebody consents to begin anew, nobody starts as he was made for the old one. */
+    /** If a new bootstrap is authorized later, no Pod created for the old cluster may start. */
     @Test
-    void whoWaitsWhileAllIsLostDoesNotStayForWhatIsFoundedAnew() {
+    void pendingPodsAreDeletedWhenAllPvcsAreLost() {
         run();
         loseAll();
         assertThat(world.pods).isEmpty();
@@ -129,7 +129,7 @@ class LostPvcRulesTest {
         run();
     }
 
-    /** Its Pod is made anew, and waits for room. */
+    /** Recreates the member's Pod and leaves it unschedulable. */
     private ModelPvc lose(int id) {
         world.unschedulable.add(id);
         world.podDeleted(id);

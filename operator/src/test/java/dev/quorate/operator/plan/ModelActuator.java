@@ -24,8 +24,8 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Performs steps on a {@link World} with the live checks that the actuator makes, and fails on what must never happen:
- * above all, no step costs a quorum.
+ * Performs steps on a {@link World} with the same live checks as the real actuator. It fails the test if a step
+ * violates an invariant, above all if it costs the quorum.
  */
 final class ModelActuator {
     private static final int ENOUGH = 100;
@@ -37,16 +37,16 @@ final class ModelActuator {
         this.world = world;
     }
 
-    /** Rounds of the operator until nothing is done any more; the steps. */
+    /** Reconciles until the planner is idle and returns the steps. */
     List<Step> rounds() {
         return roundsWithout();
     }
 
-    /** The same where the API server refuses what these rules ask for. */
+    /** Like {@link #rounds}, but the API server rejects the steps of the given rules. */
     List<Step> roundsWithout(String... refused) {
         var steps = new ArrayList<Step>();
         for (int quiet = 0; quiet < QUIET;) {
-            World.check(steps.size() < ENOUGH, "steps go on: " + steps);
+            World.check(steps.size() < ENOUGH, "The planner does not converge: " + steps);
             world.settle();
             Step step = Planner.plan(world.look(), Set.of(refused)).step();
             perform(step);
@@ -56,19 +56,19 @@ final class ModelActuator {
         return steps;
     }
 
-    /** One step on a new picture. */
+    /** Observes the cluster and performs one step. */
     Step round() {
         Step step = Planner.plan(world.look()).step();
         perform(step);
         return step;
     }
 
-    /** Performs a step for the Ensemble that there is. */
+    /** Performs a step for the current Ensemble. */
     void perform(Step step) {
         perform(step, world.owner);
     }
 
-    /** Performs a step as the actuator does; one that was decided on old news may do nothing. */
+    /** Performs a step as the actuator does. A step that was planned on stale state may have no effect. */
     void perform(Step step, Owner decidedFor) {
         boolean sameEnsemble = decidedFor.equals(world.owner);
         Set<Integer> before = world.serving();
@@ -150,7 +150,7 @@ final class ModelActuator {
                     world.configVersion++;
                 }
             }
-            case Step.Wait wait -> World.check(!wait.until().message().isBlank(), "a wait without a reason");
+            case Step.Wait wait -> World.check(!wait.until().message().isBlank(), "A Wait step has no message");
             case Step.Done done -> {
             }
         }
@@ -161,10 +161,10 @@ final class ModelActuator {
         boolean left = step instanceof ChangeMembers;
         boolean alone = restarts && world.voters.size() == 1;
         World.check(left || alone || lost.size() <= most,
-                step + " took members away: " + before + " became " + world.serving());
+                step + " stopped too many members: " + before + " became " + world.serving());
         World.check(!quorum || world.quorumRuns() || alone, step + " cost the quorum");
         World.check(world.voters.isEmpty() || world.voters.size() % 2 == 1,
-                "an even number of world.voters: " + world.voters);
+                "Even number of voters: " + world.voters);
     }
 
     private boolean has(int id, String podUid) {
@@ -176,7 +176,7 @@ final class ModelActuator {
         return world.leader == contact.id() && world.inSync(world.leader) && has(world.leader, contact.podUid());
     }
 
-    /** As members decide it: by the version, and only with newcomers that are in sync. */
+    /** Applies the members' own checks: the version must match, and new voters must be in sync. */
     private void change(ChangeMembers step) {
         boolean kept = step.claims().stream()
                 .allMatch(name -> world.claimOf(name) != null && !world.claim(name).removed
@@ -188,7 +188,7 @@ final class ModelActuator {
         var nextObservers = new TreeSet<>(world.observers);
         for (String line : step.add()) {
             int id = memberId(line);
-            World.check(world.isMember(id) || id > world.highestId, "id " + id + " is given twice");
+            World.check(world.isMember(id) || id > world.highestId, "Id " + id + " is assigned twice");
             (line.contains(":observer") ? nextObservers : nextVoters).add(id);
             (line.contains(":observer") ? nextVoters : nextObservers).remove(id);
             if (!world.inSync(id) && !line.contains(":observer") && !world.isMember(id)) {
@@ -198,7 +198,7 @@ final class ModelActuator {
         step.remove().forEach(nextVoters::remove);
         step.remove().forEach(nextObservers::remove);
         World.check(nextVoters.contains(world.leader) || world.voters.size() == 1,
-                "the leader is removed without a hand-over");
+                "The leader is removed without a hand-over");
         if (world.upOf(nextVoters) > nextVoters.size() / 2) {
             world.voters.clear();
             world.voters.addAll(nextVoters);
@@ -209,12 +209,12 @@ final class ModelActuator {
         }
     }
 
-    /** Of the line by which a change names a member. */
+    /** Parses the member id from a {@code server.N} line. */
     static int memberId(String line) {
         return Integer.parseInt(line.substring("server.".length(), line.indexOf('=')));
     }
 
-    /** As members decide it: nobody who is there is given up, and nobody who is left has more. */
+    /** Applies the members' own checks: no running member is removed, and no survivor has newer data. */
     private void recover(Step.RecoverQuorum step) {
         int chosen = step.member().id();
         var left = new TreeSet<>(world.members());
@@ -255,8 +255,8 @@ final class ModelActuator {
         ModelPvc claim = world.claims.get(step.id());
         if (isLeader(step.leader()) && claim != null && claim.uid.equals(step.uid()) && claim.removed
                 && !world.isMember(step.id())) {
-            World.check(!world.runs(step.id()), "the volume of a running member is deleted");
-            World.check(claim.toDelete, "a kept volume is lost");
+            World.check(!world.runs(step.id()), "The PVC of a running member is deleted");
+            World.check(claim.toDelete, "A retained PVC is deleted");
             world.claims.remove(step.id());
         }
     }
@@ -300,7 +300,7 @@ final class ModelActuator {
         if (claim != null && claim.uid.equals(start.claimUid()) && Objects.equals(claim.node, start.claimNode())
                 && (claim.node == null || world.nodeSeen(claim.node) == NodeSeen.READY)
                 && !world.pods.containsKey(id)) {
-            World.check(claim.processNode == null, "member " + id + " is started while its old process runs");
+            World.check(claim.processNode == null, "Member " + id + " is started while its old process runs");
             if (!claim.removed) {
                 var member = new World.Member(world.uid(), Desired.askingFor(start.pod(), world.uid()),
                         ServerSettings.live(world.spec));
@@ -310,7 +310,7 @@ final class ModelActuator {
         }
     }
 
-    /** As the actuator does it: what was decided on old news ends there. */
+    /** Like the actuator, stops at an object that would lower the budget, which indicates a stale decision. */
     private void apply(List<HasMetadata> objects) {
         for (HasMetadata object : objects) {
             if (VoterBudget.isLowered(object, world.objects.get(key(object)))) {
@@ -348,7 +348,7 @@ final class ModelActuator {
     }
 
     private void mark(Step.MarkFounded mark) {
-        World.check(world.isFounded(), "marked as world.founded before it was");
+        World.check(world.isFounded(), "Marked as bootstrapped before bootstrap");
         if (mark.ensemble()) {
             world.pods.values()
                     .forEach(member -> member.pod.getMetadata().getAnnotations().put(Labels.FOUNDED, "true"));

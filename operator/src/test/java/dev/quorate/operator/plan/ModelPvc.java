@@ -3,7 +3,7 @@ package dev.quorate.operator.plan;
 import dev.quorate.operator.desired.Identity;
 import org.jspecify.annotations.Nullable;
 
-/** A volume of the {@link World}. Its content outlives Pods. */
+/** A PVC and its volume in the {@link World}. Its content outlives Pods. */
 final class ModelPvc {
     final String uid;
     final Identity identity;
@@ -16,7 +16,7 @@ final class ModelPvc {
     @Nullable
     String node;
     int version;
-    /** The node that its volume is on. */
+    /** The node to which the volume is bound. */
     @Nullable
     String home;
     String size = "1Gi";
@@ -24,12 +24,12 @@ final class ModelPvc {
     String capacity = "1Gi";
     @Nullable
     String className;
-    /** Where a server process runs on it in truth, whatever the API server says. */
+    /** The node on which a server process really runs on this volume, whatever the API server reports. */
     @Nullable
     String processNode;
     @Nullable
     String diskOf;
-    /** The end of its history. */
+    /** The last logged zxid. */
     long logged;
 
     ModelPvc(String uid, Identity identity, boolean owned) {

@@ -9,12 +9,12 @@ import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** Members that are to come while the spec is changed. */
+/** Tests members that join during a spec change. */
 class NewcomerRulesTest {
     private final World world = new World(3, new Owner("zk", "cr"));
 
     @Test
-    void whoReplacesALostMemberWhileARollIsHaltedStartsAsTheOthersRun() {
+    void replacementDuringHaltedUpdateUsesPreviousSpec() {
         world.spec = Specs.spec(5, "i:1");
         run();
         world.spec = Specs.spec(5, World.BAD);
@@ -32,7 +32,7 @@ class NewcomerRulesTest {
     }
 
     @Test
-    void newMembersWithoutRoomHoldUpNoRoll() {
+    void unschedulableNewMembersDoNotBlockRollingUpdate() {
         run();
         world.spec = Specs.spec(5, "i:1");
         world.unschedulable.addAll(List.of(4, 5));
@@ -52,9 +52,9 @@ class NewcomerRulesTest {
         assertThat(world.images()).containsExactly("i:3");
     }
 
-    /** While it restarts nobody tells who is a member. */
+    /** No member reports the configuration while the only voter restarts. */
     @Test
-    void theOnlyVoterTakesUpTheSpecThatANewMemberHasNoRoomFor() {
+    void onlyVoterIsUpdatedWhileNewMemberIsUnschedulable() {
         world.spec = Specs.spec(1, "i:1");
         run();
         world.spec = Specs.spec(3, "i:2");
@@ -64,9 +64,9 @@ class NewcomerRulesTest {
         assertThat(world.images()).containsExactly("i:2");
     }
 
-    /** The API server may refuse their volumes or Pods for a quota. */
+    /** The API server may reject their PVCs or Pods because of a quota. */
     @Test
-    void newMembersThatCanNotBeMadeHoldUpNoRoll() {
+    void rejectedNewMembersDoNotBlockRollingUpdate() {
         run();
         world.spec = Specs.spec(5, "i:2");
         assertThat(Planner.plan(world.look(), Set.of("add-learners")).rule()).isEqualTo("restart-next");
@@ -77,7 +77,7 @@ class NewcomerRulesTest {
     }
 
     @Test
-    void aNewMemberThatCanNotRunWithTheChangedSpecHaltsTheRoll() {
+    void newMemberThatFailsWithNewSpecHaltsRollingUpdate() {
         run();
         world.spec = Specs.spec(5, World.BAD);
         run();
@@ -90,7 +90,7 @@ class NewcomerRulesTest {
         return Diagnosis.of(world.look()).stream().map(Problem::reason).distinct().toList();
     }
 
-    /** Until nothing is done any more. */
+    /** Reconciles until the planner is idle. */
     private void run() {
         new ModelActuator(world).rounds();
     }

@@ -21,11 +21,11 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** What the operator sees of a {@link World}. */
+/** Builds the operator's observed state from a {@link World}. */
 final class Picture {
     private static final int BUILD_TOO_OLD = 13;
 
-    /** Since when a member serves on a Pod, or does not. */
+    /** Since when a member has been serving on one Pod, or not serving if {@code podUid} is null. */
     private record Spell(@Nullable String podUid, long sinceMs) {}
 
     private final World world;
@@ -77,16 +77,16 @@ final class Picture {
 
     private @Nullable String trouble(int id, World.Member member, @Nullable ModelPvc claim) {
         if (member.ended) {
-            return world.rejected.contains(id) ? "its node does not take it (OutOfcpu)" : null;
+            return world.rejected.contains(id) ? "its node rejected it (OutOfcpu)" : null;
         }
         if (member.node == null && world.unschedulable.contains(id)) {
-            return "can't be scheduled: there is no room";
+            return "cannot be scheduled: insufficient capacity";
         }
         if (member.node == null && claim != null && claim.home != null
                 && world.nodeSeen(claim.home) != NodeSeen.READY) {
-            return "can't be scheduled: its volume is on a node that takes no Pods";
+            return "cannot be scheduled: its volume is on an unavailable node";
         }
-        return claim == null ? "can't be scheduled: its volume claim is not found" : null;
+        return claim == null ? "cannot be scheduled: its PVC does not exist" : null;
     }
 
     private SortedMap<Integer, Long> steadyMs(Observed seen) {

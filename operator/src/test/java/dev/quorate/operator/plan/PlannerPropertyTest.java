@@ -31,14 +31,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 
 /**
- * Worlds that chance plays with, from seeds: whatever happens and however old the operator's picture is, no step takes
- * a serving member away, starts a second process on a volume, or founds twice; and once chance stops, steps reach their
- * end.
+ * Runs the planner against seeded random faults and stale observations. No step may stop a serving member unsafely,
+ * start a second process on a volume, or bootstrap twice. Once the faults stop, the planner must converge.
  */
 class PlannerPropertyTest {
     private static final boolean FULL = Boolean.getBoolean("quorate.full");
     private static final int SEEDS = FULL ? 1_250 : 70;
-    /** A quorum is rarely lost for good: from here on it soon is. */
+    /** Permanent quorum loss is rare. One of the first seeds from here on produces it. */
     private static final int FIRST_SEED = 200;
     private static final int LEAST_OBSERVATIONS = FULL ? 100_000 : 5_000;
     private static final int ROUNDS = 60;
@@ -47,22 +46,22 @@ class PlannerPropertyTest {
     private static final int QUIET = 8;
     private static final int HEAL_SECONDS = 3;
 
-    /** It begins at noon, and no world lasts as long. */
+    /** A window that opens at noon. No run lasts that long. */
     private static final MaintenanceSpec CLOSED = new MaintenanceSpec("UTC",
             List.of(new MaintenanceWindow(null, "12:00", 1)));
 
-    /** What is said of a Pod that no node takes. */
+    /** The reasons reported for an unschedulable Pod. */
     private static final Set<Reason> NO_ROOM = Set.of(Reason.PodTrouble, Reason.FoundersMissing);
 
     private final LongAdder observations = new LongAdder();
     private final LongAdder recoveries = new LongAdder();
 
     @Test
-    void noStepDoesHarmAndRepeatedStepsReachTheirEnd() {
+    void stepsAreSafeAndConverge() {
         LongStream.range(FIRST_SEED, FIRST_SEED + SEEDS).parallel()
                 .forEach(seed -> replayable(seed, () -> play(new Random(seed))));
         assertThat(observations.sum()).isGreaterThan(LEAST_OBSERVATIONS);
-        assertThat(recoveries.sum()).as("quorums that were lost for good").isPositive();
+        assertThat(recoveries.sum()).as("recoveries from permanent quorum loss").isPositive();
     }
 
     private static void replayable(long seed, Executable play) {
@@ -87,12 +86,15 @@ class PlannerPropertyTest {
         calm(world, random);
     }
 
-    /** How many events a cache is behind: mostly a few. So it also repeats them, and goes back. */
+    /** Picks how many events the cache lags, usually a few. Observations can thus repeat and go back in time. */
     private static int lag(Random random, int events) {
         return random.nextInt(Math.min(events, random.nextInt(3) == 0 ? MOST_LAG : 3));
     }
 
-    /** Now and then the API server refuses a step, and another one is taken. A change of the members asks only them. */
+    /**
+     * Occasionally rejects a step as the API server might, and plans again. A reconfiguration does not involve the API
+     * server.
+     */
     private Step besideRefused(Observed picture, Random random) {
         var refused = new TreeSet<String>();
         Decision decision = Planner.plan(picture);
@@ -107,11 +109,11 @@ class PlannerPropertyTest {
         return checked(picture, Set.of(), Planner.plan(picture));
     }
 
-    /** The same observation, the same step. */
+    /** Checks that planning is deterministic and that the step is safe. */
     private Step checked(Observed picture, Set<String> refused, Decision decision) {
         observations.increment();
         assertThat(Planner.plan(picture, refused)).isEqualTo(decision);
-        assertThat(decision.step().summary()).as("for people").isNotBlank().doesNotContain("AnyType(");
+        assertThat(decision.step().summary()).as("readable summary").isNotBlank().doesNotContain("AnyType(");
         if (decision.step() instanceof Step.EvictMember evict) {
             assertThat(picture.claims().get(evict.id())).matches(claim -> !claim.terminating(), "keeps its volume");
         }
@@ -128,7 +130,7 @@ class PlannerPropertyTest {
                     .matches(step -> !(step instanceof Step.GrowVolume grow) || picture.claims().values().stream()
                             .noneMatch(claim -> claim.name().equals(grow.claim())
                                     && Diagnosis.serves(picture, claim.id())),
-                            "nobody is disturbed");
+                            "disrupts no serving member");
         }
         return decision.step();
     }
@@ -210,29 +212,29 @@ class PlannerPropertyTest {
             world.spec = Specs.giveUp(world.spec, given.get());
             last = calm(world);
             assertThat(world.quorumRuns() || isUnfit(world) || keepsUnfit(world) || anyClaimGoes(world))
-                    .as("after " + given + " are given up: " + last).isTrue();
+                    .as("after " + given + " are declared lost: " + last).isTrue();
         }
         boolean lost = nodeGone || world.anyClaimLost() || anyClaimGoes(world);
-        // A newcomer on a lost node is given up only where somebody says so; and that it is the node that keeps the first
-        // one with a changed spec from running, and not the spec, nobody can tell.
+        // A joining member on a lost node is replaced only on request. The operator also cannot tell whether the node
+        // or the new spec keeps the first updated member from running.
         boolean hangs = nodeGone && (!Membership.of(world.look(), identity(world)).joining().isEmpty()
                 || (last instanceof Step.Wait wait && wait.until().reason() == Reason.RollHalted
                         && anyPodWithoutNode(world)));
         end(world, last, (lost && !healable) || hangs);
     }
 
-    /** Nobody is Ready with the other one, so that this one waits for nothing. */
+    /** Returns a working spec. No member is Ready with the broken one, so the correction waits for nothing. */
     private static EnsembleSpec corrected(EnsembleSpec spec) {
         return Specs.with(Specs.with(Specs.spec(spec.replicas(), "i:1"), spec.storage()), spec.levelSettleSeconds(),
                 spec.heal(), null);
     }
 
-    /** Until nothing is done any more; the last step. */
+    /** Reconciles until the planner is idle and returns the last step. */
     private Step calm(World world) {
         Step last = new Step.Done();
         int quiet = 0;
         for (int round = 0; quiet < QUIET; round++) {
-            assertThat(round).as("steps go on: " + last).isLessThan(ENOUGH);
+            assertThat(round).as("the planner does not converge: " + last).isLessThan(ENOUGH);
             world.settle();
             last = plan(world.look());
             new ModelActuator(world).perform(last);
@@ -241,12 +243,12 @@ class PlannerPropertyTest {
         return last;
     }
 
-    /** Whether the spec names an image with which no member runs. */
+    /** Whether the spec names an image on which no member can run. */
     private static boolean isUnfit(World world) {
         return world.spec.image().equals(World.BAD) || world.isTooOld(world.spec.image());
     }
 
-    /** While the spec is paused, members stay with the image that they were made with, be it one that does not run. */
+    /** While the spec is paused, members keep their image even if it does not run. */
     private static boolean keepsUnfit(World world) {
         return world.spec.paused() && world.images().contains(World.BAD);
     }
@@ -255,7 +257,7 @@ class PlannerPropertyTest {
         return Identities.of(world.look()).orElseThrow();
     }
 
-    /** Whether the claim of a member that does not run is being deleted: it can't be restarted without a loss. */
+    /** Whether a member that is down has a terminating PVC, so that it cannot be restarted without losing data. */
     private static boolean anyClaimGoes(World world) {
         return world.claims.entrySet().stream()
                 .anyMatch(claim -> claim.getValue().terminating && !world.runs(claim.getKey()));
@@ -274,7 +276,7 @@ class PlannerPropertyTest {
             Reason reason = wait.until().reason();
             assertThat(wait.until().message()).isNotBlank();
             if (reason == Reason.DataLost) {
-                assertThat(world.anyClaimLost()).as("somebody deleted them").isTrue();
+                assertThat(world.anyClaimLost()).as("a fault deleted the PVCs").isTrue();
             } else if (isUnfit(world) && !(NO_ROOM.contains(reason) && anyPodWithoutNode(world))) {
                 assertThat(reason).isIn(Reason.RollHalted, Reason.DowngradeRefused, Reason.MemberNotReady,
                         Reason.Paused, Reason.ClaimLost, Reason.OldProcessMayRun, Reason.QuorumLost, Reason.Replacing,
@@ -304,7 +306,7 @@ class PlannerPropertyTest {
             assertThat(world.voters).hasSize(world.spec.voters());
             assertThat(world.images()).containsExactly(world.spec.image());
             assertThat(world.level == World.supportedLevel(world.spec.image())
-                    || world.spec.levelSettleSeconds() > ENOUGH || world.spec.paused()).as("level").isTrue();
+                    || world.spec.levelSettleSeconds() > ENOUGH || world.spec.paused()).as("feature level").isTrue();
         }
     }
 }

@@ -27,13 +27,13 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** The rules where they decide about data, and the doubts. */
+/** Tests the blockers and the rules that protect data. */
 class PlannerTest {
     private static final Owner OWNER = new Owner("zk", "cr");
     private static final EnsembleSpec SPEC = Specs.spec(3, "i:1");
 
     @Test
-    void aNewEnsembleFoundsItselfUnderItsOwnUid() {
+    void newEnsembleBootstrapsWithItsUidAsClusterId() {
         Step step = Planner.plan(seen(null, null, Map.of())).step();
         assertThat(step).isInstanceOfSatisfying(Step.Bootstrap.class, bootstrap -> {
             assertThat(bootstrap.identity()).isEqualTo(new Identity("cr", List.of(1, 2, 3)));
@@ -41,64 +41,64 @@ class PlannerTest {
         });
     }
 
-    /** It stands in a manifest that is applied in a new namespace. */
+    /** The field may be left in a manifest that is applied to a new namespace. */
     @Test
-    void anOldConsentToGiveMembersUpDoesNotMeetNewOnes() {
+    void initialMembersSkipIdsListedInLostMembers() {
         var spec = Specs.giveUp(SPEC, List.of(1, 3));
         assertThat(Identities.of(spec, OWNER, null, List.of()).orElseThrow().founders()).containsExactly(2, 4, 5);
     }
 
     @Test
-    void claimsOfAnotherClusterAreAdoptedWithTheirFounders() {
+    void existingPvcsAreAdoptedWithTheirIdentity() {
         Step step = Planner.plan(seen(null, null, Map.of(1, claim(1, "old", null, null, NodeSeen.READY)))).step();
         assertThat(step).isInstanceOfSatisfying(Step.Bootstrap.class,
                 bootstrap -> assertThat(bootstrap.identity().clusterId()).isEqualTo("old"));
     }
 
     @Test
-    void aFoundedEnsembleWithoutClaimsWaits() {
+    void bootstrappedEnsembleWithoutPvcsReportsDataLost() {
         assertThat(reason(seen("cr", null, Map.of()))).isEqualTo(Reason.DataLost);
     }
 
     @Test
-    void consentFoundsAnewAsAnotherCluster() {
+    void authorizedRebootstrapUsesNewClusterId() {
         assertThat(Planner.plan(seen("cr", "sorry", Map.of())).step()).isInstanceOfSatisfying(Step.Bootstrap.class,
                 bootstrap -> assertThat(bootstrap.identity().clusterId()).isEqualTo("cr.sorry"));
     }
 
     @Test
-    void consentIsGoodForOnce() {
+    void rebootstrapTokenWorksOnlyOnce() {
         assertThat(reason(seen("cr.sorry", "sorry", Map.of()))).isEqualTo(Reason.DataLost);
     }
 
     @Test
-    void consentIsNoWordThatCanNotBePartOfAnIdentity() {
+    void malformedRebootstrapTokenIsIgnored() {
         assertThat(reason(seen("cr", "So Sorry!", Map.of()))).isEqualTo(Reason.DataLost);
     }
 
     @Test
-    void claimsOfTwoClustersAreADoubt() {
+    void pvcsOfTwoClustersBlockPlanning() {
         assertThat(reason(seen(null, null, Map.of(1, claim(1, "a", null, null, NodeSeen.READY), 2,
                 claim(2, "b", null, null, NodeSeen.READY))))).isEqualTo(Reason.ClaimsDisagree);
     }
 
     @Test
-    void claimsOfAnotherClusterThanTheMarkAreADoubt() {
+    void pvcsThatContradictTheBootstrapMarkBlockPlanning() {
         assertThat(reason(seen("cr", null, Map.of(1, claim(1, "b", "b", null, NodeSeen.READY)))))
                 .isEqualTo(Reason.ClaimsDisagree);
     }
 
     @Test
-    void aLostClaimIsNotMadeAgainOnceTheEnsembleIsFounded() {
+    void lostPvcIsNotRecreatedAfterBootstrap() {
         var claims = Map.of(1, claim(1, "cr", "cr", null, NodeSeen.READY), 2,
                 claim(2, "cr", "cr", null, NodeSeen.READY));
         assertThat(Planner.plan(seen("cr", null, claims)).step()).isNotInstanceOf(Step.Bootstrap.class);
-        assertThat(Diagnosis.of(seen("cr", null, claims))).as("nobody has said yet who is a member")
+        assertThat(Diagnosis.of(seen("cr", null, claims))).as("no member has reported the configuration yet")
                 .extracting(Problem::reason).contains(Reason.MemberNotReady).doesNotContain(Reason.ClaimLost);
     }
 
     @Test
-    void aMemberIsNotStartedWhileItsOldProcessMayRun() {
+    void memberIsNotStartedWhileItsOldProcessMayRun() {
         for (NodeSeen node : List.of(NodeSeen.NOT_READY, NodeSeen.GONE, NodeSeen.UNREADABLE)) {
             Observed seen = complete(founded(node));
             assertThat(Planner.plan(seen).step()).isNotInstanceOf(Step.StartMembers.class);
@@ -107,7 +107,7 @@ class PlannerTest {
     }
 
     @Test
-    void whereAMemberMayRunStandsUntilItsPodHasStopped() {
+    void nodeAnnotationStaysUntilPodHasStopped() {
         Observed seen = complete(founded(NodeSeen.GONE));
         assertThat(Planner.plan(withPod(seen, pod(2, "n", false))).step()).isInstanceOf(Step.DeleteObject.class);
         assertThat(Planner.plan(withPod(seen, pod(2, null, true))).step()).isInstanceOf(Step.DeleteObject.class);
@@ -115,7 +115,7 @@ class PlannerTest {
     }
 
     @Test
-    void aMemberIsStartedWhenItsNodeAnswersAndKnowsThatItWasFounded() {
+    void memberStartsOnReadyNodeWithBootstrapMark() {
         assertThat(Planner.plan(complete(founded(NodeSeen.READY))).step()).isInstanceOfSatisfying(
                 Step.StartMembers.class, start -> {
                     assertThat(start.starts()).hasSize(3);
@@ -125,7 +125,7 @@ class PlannerTest {
     }
 
     @Test
-    void anInvalidSpecStopsEverything() {
+    void invalidSpecBlocksPlanning() {
         var spec = new EnsembleSpec(3, 7, "i", StorageSpec.defaults(), null, Map.of("dataDir", "/x"), null,
                 false, 600, 0, HealSpec.defaults(), null, null);
         var seen = new Observed(0, World.NAMES, OWNER, spec, null, null, new TreeMap<>(), new TreeMap<>(),
@@ -134,7 +134,7 @@ class PlannerTest {
     }
 
     @Test
-    void anObjectOfSomebodyElseIsNeverTouched() {
+    void objectWithAnotherOwnerIsNotModified() {
         Service foreign = new ServiceBuilder().withNewMetadata().withName("zk-client").endMetadata().build();
         var seen = new Observed(0, World.NAMES, OWNER, SPEC, null, null, new TreeMap<>(), new TreeMap<>(),
                 new TreeMap<>(), List.of(foreign));
@@ -142,7 +142,7 @@ class PlannerTest {
     }
 
     @Test
-    void aChangedSelectorIsDriftAndAnAddedLabelIsNot() {
+    void changedSelectorIsDriftButAddedLabelIsNot() {
         Service desired = (Service) new Desired(World.NAMES, OWNER, SPEC, new Identity("cr", List.of(1)), List.of(1))
                 .surroundings(1).getFirst();
         Service labelled = new ServiceBuilder(desired).editMetadata().addToLabels("a", "b").endMetadata().build();
@@ -154,9 +154,9 @@ class PlannerTest {
         assertThat(Drift.between(desired, without)).isTrue();
     }
 
-    /** There is no data yet that could be lost. */
+    /** No data exists yet that could be lost. */
     @Test
-    void aFounderThatDoesNotStartIsStartedAnewThoughItsClaimIsBeingDeleted() {
+    void failingInitialMemberIsRestartedDespiteTerminatingPvc() {
         var world = new World(3, OWNER);
         world.spec = Specs.spec(3, World.BAD);
         new ModelActuator(world).rounds();
@@ -171,7 +171,7 @@ class PlannerTest {
                 new TreeMap<>(Map.of(pod.id(), pod)), seen.answers(), seen.objects());
     }
 
-    /** A Pod that has ended. */
+    /** Returns a Pod in a terminal phase. */
     private static ObservedPod pod(int id, @Nullable String node, boolean stopped) {
         return new ObservedPod(id, World.NAMES.pod(id), "p" + id, null, node, true, true, stopped, false, false, null,
                 null,
@@ -183,7 +183,7 @@ class PlannerTest {
                 claim(3, "cr", "cr", "n", node));
     }
 
-    /** All objects but Pods are there. */
+    /** Returns a state in which all objects except Pods exist. */
     private static Observed complete(Map<Integer, ObservedPvc> claims) {
         var world = new World(3, OWNER);
         Observed bare = seen("cr", null, claims);

@@ -23,7 +23,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** A quorum that is lost for good: what is said, what is asked for, and how the ensemble gets whole again. */
+/** Tests permanent quorum loss: the messages, the required authorization, and the recovery itself. */
 class RecoveryRulesTest {
     private static final Pattern COMMAND = Pattern
             .compile("kubectl -n ns patch ensemble zk --type=merge -p '\\{\"spec\":"
@@ -31,7 +31,7 @@ class RecoveryRulesTest {
 
     private World world = new World(3, new Owner("zk", "cr"));
 
-    /** How members are lost. */
+    /** The ways in which a member can be lost. */
     enum Loss {
         CLAIM_GONE {
             @Override
@@ -40,7 +40,7 @@ class RecoveryRulesTest {
                 world.claimDeleted(id);
             }
         },
-        /** Its Pod was made again before the claim was gone. */
+        /** The Pod was recreated before the PVC disappeared. */
         POD_PENDING {
             @Override
             void strike(World world, int id) {
@@ -51,7 +51,7 @@ class RecoveryRulesTest {
                 world.claims.remove(id);
             }
         },
-        /** Kubernetes keeps the Pod of a lost node until somebody says that the node is gone. */
+        /** Kubernetes keeps the Pod of a lost node until the node is declared gone. */
         POD_TERMINATING {
             @Override
             void strike(World world, int id) {
@@ -81,16 +81,18 @@ class RecoveryRulesTest {
         Objects.requireNonNull(world.pods.get(id)).node = claim.home;
     }
 
-    /** What the operator asks a person to consent to, as the command in its message has it. */
+    /** Returns the member ids in the recovery command that the QuorumLost message suggests. */
     static Optional<List<Integer>> consentAskedFor(Observed seen) {
         return Diagnosis.of(seen).stream().filter(problem -> problem.reason() == Reason.QuorumLost)
                 .map(problem -> COMMAND.matcher(problem.message())).filter(Matcher::find)
                 .map(command -> Stream.of(command.group(1).split(",")).map(Integer::valueOf).toList()).findFirst();
     }
 
-    /** Every set of members whose loss costs the quorum and leaves somebody, lost in all ways. */
+    /**
+     * Covers every set of members whose loss costs the quorum and leaves a survivor, cycling through the kinds of loss.
+     */
     @Test
-    void whoeverIsLostTheCommandOfTheMessageLeadsToAWholeEnsemble() {
+    void suggestedCommandRestoresFullEnsemble() {
         int cases = 0;
         for (int replicas = 3; replicas <= 5; replicas++) {
             for (int set = 1; set < 1 << replicas; set++) {
@@ -111,7 +113,7 @@ class RecoveryRulesTest {
         world = new World(replicas, new Owner("zk", "cr"));
         run();
         lost.forEach(id -> Loss.values()[(id + number) % Loss.values().length].strike(world, id));
-        assertThat(run()).as("without a consent").noneMatch(step -> step instanceof Step.RecoverQuorum);
+        assertThat(run()).as("without authorization").noneMatch(step -> step instanceof Step.RecoverQuorum);
         assertThat(consentAskedFor(world.look())).as(lost + " lost").contains(lost);
         world.spec = Specs.giveUp(world.spec, lost);
         List<Step> steps = run();
@@ -122,7 +124,7 @@ class RecoveryRulesTest {
     }
 
     @Test
-    void theMemberWithTheNewestDataGoesOn() {
+    void recoveryUsesMemberWithNewestData() {
         world = new World(5, new Owner("zk", "cr"));
         run();
         moveTo(world, 5, 20);
@@ -138,7 +140,7 @@ class RecoveryRulesTest {
     }
 
     @Test
-    void consentIsNoCommand() {
+    void lostMembersHasNoEffectWhileQuorumExists() {
         run();
         world.spec = Specs.giveUp(world.spec, List.of(1, 2, 3));
         assertThat(run()).containsOnly(new Step.Done());
@@ -148,7 +150,7 @@ class RecoveryRulesTest {
     }
 
     @Test
-    void whoMayComeBackIsNotGivenUp() {
+    void memberThatMayReturnIsNotRemoved() {
         world = new World(5, new Owner("zk", "cr"));
         run();
         lose(1, 2, 3);
@@ -159,7 +161,7 @@ class RecoveryRulesTest {
     }
 
     @Test
-    void whoIsNotNamedHasToSayWhatItHas() {
+    void recoveryWaitsForAllSurvivorsToReport() {
         world = new World(5, new Owner("zk", "cr"));
         run();
         lose(1, 2, 3);
@@ -167,12 +169,12 @@ class RecoveryRulesTest {
         world.settle();
         Observed silent = answering(world.look(), answer -> answer, 4);
         assertThat(Planner.plan(silent).step()).isNotInstanceOf(Step.RecoverQuorum.class);
-        assertThat(message(silent)).contains("as soon as these say what they have: zk-5");
+        assertThat(message(silent)).contains("waiting for these members to report their last zxid: zk-5");
         assertThat(Planner.plan(world.look()).step()).isInstanceOf(Step.RecoverQuorum.class);
     }
 
     @Test
-    void aPodThatDoesNotGetReadyIsLostInTheEnd() {
+    void unreadyPodCountsAsLostAfterTimeout() {
         run();
         lose(1, 2);
         world.settle();
@@ -180,11 +182,11 @@ class RecoveryRulesTest {
         assertThat(QuorumLoss.lost(silent, membership(silent))).containsOnlyKeys(1, 2);
         world.nowMs += 601_000;
         silent = answering(world.look(), answer -> answer);
-        assertThat(QuorumLoss.lost(silent, membership(silent))).containsEntry(3, "its Pod does not get ready");
+        assertThat(QuorumLoss.lost(silent, membership(silent))).containsEntry(3, "its Pod is not becoming Ready");
     }
 
     @Test
-    void withoutAnyMemberThereIsNothingToGoOnWith() {
+    void recoveryIsImpossibleWithoutSurvivors() {
         run();
         lose(1, 2, 3);
         run();
@@ -194,18 +196,18 @@ class RecoveryRulesTest {
     }
 
     @Test
-    void volumesWhoseNodesAreDownAreNotToBeDeleted() {
+    void messageWarnsAgainstDeletingPvcsOnFailedNodes() {
         run();
         for (int id = 1; id <= 3; id++) {
             Loss.POD_TERMINATING.strike(world, id);
         }
         run();
-        assertThat(message(world.look())).contains("Delete nothing: there are volumes of zk-1, zk-2, zk-3")
+        assertThat(message(world.look())).contains("Do not delete anything: the PVCs of zk-1, zk-2, zk-3")
                 .doesNotContain("No member is left");
     }
 
     @Test
-    void whoKnowsOfNoEnsembleHasNothingToGoOnWith() {
+    void memberWithoutConfigurationIsNotUsedForRecovery() {
         run();
         lose(1, 2);
         world.spec = Specs.giveUp(world.spec, List.of(1, 2));
@@ -219,21 +221,21 @@ class RecoveryRulesTest {
     }
 
     @Test
-    void whereAllVolumesWereRestoredTheNewestGoesOnWithConsentAndTheOthersStay() {
+    void recoveryUsesNewestRestoredVolumeAndKeepsOtherMembers() {
         run();
         world.settle();
         Observed seen = restored(0, 7, 9, 8);
         assertThat(Planner.plan(seen).step()).isNotInstanceOf(Step.RecoverQuorum.class);
-        assertThat(message(seen)).contains("its volume is a copy, or was put back from a backup", "that of zk-2");
+        assertThat(message(seen)).contains("its volume is a copy or was restored from a backup", "that of zk-2");
         assertThat(consentAskedFor(seen)).contains(List.of(1, 2, 3));
         world.spec = Specs.giveUp(world.spec, List.of(1, 2, 3));
         assertThat(recovery(restored(0, 7, 9, 8)).member().id()).isEqualTo(2);
         assertThat(recovery(restored(0, 7, 9, 8)).lost()).isEmpty();
-        assertThat(recovery(restored(1, 7, 9, 8)).member().id()).as("it has taken its data up already").isEqualTo(1);
+        assertThat(recovery(restored(1, 7, 9, 8)).member().id()).as("it has already adopted its data").isEqualTo(1);
     }
 
     @Test
-    void aRefillThatBrokeOffDoesNotTellWhoTheMembersAre() {
+    void interruptedResyncIsNotUsedForMembership() {
         run();
         world.spec = Specs.spec(4, world.spec.image());
         run();
@@ -244,22 +246,22 @@ class RecoveryRulesTest {
                 answer.apiVersion(), answer.version(), answer.clusterId(), MemberReport.Role.LOOKING, 0, 0, 2, founders,
                 true, false, "a copy", 1, null, new MemberReport.SetAside(1, 9, false), MemberReport.Disk.WITH_ROOM,
                 false), 4);
-        assertThat(message(seen)).contains("the newest one, that of zk-4").doesNotContain("No member is left");
+        assertThat(message(seen)).contains("the newest volume, that of zk-4").doesNotContain("No member is left");
     }
 
     @Test
-    void whoConsentsIsToldOfLaterWritesThatWereSetAside() {
+    void messageWarnsOfLaterQuarantinedWrites() {
         run();
         world.settle();
-        assertThat(message(thirdHasItsOwn(restored(0, 7, 9, 0), 9))).contains("lost for good")
-                .doesNotContain("Take care");
+        assertThat(message(thirdHasItsOwn(restored(0, 7, 9, 0), 9))).contains("permanently lost")
+                .doesNotContain("Warning");
         Observed seen = thirdHasItsOwn(restored(0, 7, 9, 0), 8);
         assertThat(message(seen)).contains("the volume of zk-2 has later writes (up to 0x9) than zk-3 (0x8)");
         assertThat(consentAskedFor(seen)).contains(List.of(1, 2));
     }
 
     @Test
-    void whoWasRefilledButNotReadmittedIsNotGivenUpAndMayHaveTheNewestData() {
+    void memberAwaitingReadmissionIsKeptAndMayHaveNewestData() {
         run();
         lose(1);
         world.settle();
@@ -269,13 +271,13 @@ class RecoveryRulesTest {
         assertThat(recovery(secondIsRefilled(7, 2, 3)).member().id()).isEqualTo(3);
         assertThat(recovery(secondIsRefilled(9, 2, 3)).member().id()).isEqualTo(2);
         lose(3);
-        assertThat(consentAskedFor(secondIsRefilled(7, 2))).as("it alone is left").contains(List.of(1, 2, 3));
+        assertThat(consentAskedFor(secondIsRefilled(7, 2))).as("it is the only survivor").contains(List.of(1, 2, 3));
         world.spec = Specs.giveUp(world.spec, List.of(1, 2, 3));
         assertThat(recovery(secondIsRefilled(7, 2)).lost()).containsExactly(1, 3);
     }
 
     @Test
-    void theConsentByWhichAMemberWentOnDoesNotGiveItUpLater() {
+    void earlierAuthorizationDoesNotRemoveTheRecoveredMember() {
         run();
         lose(1, 2);
         world.settle();
@@ -295,7 +297,7 @@ class RecoveryRulesTest {
                 new Committed(1, 1, 3, List.of(2), List.of(3), false, List.of()), true, false, null, 1, null), 3);
     }
 
-    /** These members look for a leader: the second with data up to this zxid, others up to 8. */
+    /** Makes the given members search for a leader: member 2 with data up to {@code zxid}, the others up to zxid 8. */
     private Observed secondIsRefilled(long zxid, Integer... ids) {
         Observed seen = world.look();
         return answering(seen, answer -> {
@@ -317,7 +319,10 @@ class RecoveryRulesTest {
         return answering(seen, answer -> answer.equals(third) ? own : answer, 1, 2, 3);
     }
 
-    /** All three members answer that their data was set aside, up to these zxids; one has taken it up. */
+    /**
+     * Makes all three members report quarantined data up to the given zxids. Member {@code adopted} has adopted its
+     * data.
+     */
     private Observed restored(int takenUp, long... zxids) {
         return answering(world.look(), answer -> {
             int id = world.pods.entrySet().stream().filter(pod -> pod.getValue().uid.equals(answer.podUid()))
@@ -335,7 +340,7 @@ class RecoveryRulesTest {
     }
 
     @Test
-    void membersOfAChangeThatIsUnderWayAreStartedAgainAndCounted() {
+    void membersOfPendingReconfigurationAreRestartedAndCounted() {
         run();
         lose(1, 2);
         world.settle();
@@ -351,7 +356,7 @@ class RecoveryRulesTest {
         IntStream.of(ids).forEach(id -> Loss.CLAIM_GONE.strike(world, id));
     }
 
-    /** The same picture with changed answers, of these members only. */
+    /** Returns the same state with reports from only the given members, each transformed by {@code change}. */
     private static Observed answering(Observed seen, UnaryOperator<MemberReport> change, Integer... ids) {
         var answers = new TreeMap<Integer, MemberReport>();
         for (int id : new TreeSet<>(List.of(ids))) {

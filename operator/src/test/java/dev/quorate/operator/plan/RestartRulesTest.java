@@ -16,7 +16,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
-/** Members that are lost, silent or misled while the spec is changed, and what a mistake in it must not cost. */
+/** Tests restarts of members that are lost, unresponsive or misconfigured during a spec change. */
 class RestartRulesTest {
     private final World world = new World(3, new Owner("zk", "cr"));
 
@@ -24,7 +24,7 @@ class RestartRulesTest {
         return new ModelActuator(world).rounds();
     }
 
-    /** What is seen of members whose container runs, but never answers anybody. */
+    /** Returns a state in which the given members' containers run but never respond. */
     private Observed silent(Set<Integer> ids) {
         Observed seen = world.look();
         var pods = new TreeMap<>(seen.pods());
@@ -42,7 +42,7 @@ class RestartRulesTest {
                 seen.claims(), pods, answers, seen.objects(), seen.asides());
     }
 
-    /** The first restart that is planned while these are silent, or else what is waited for. */
+    /** Returns the first restart planned while the given members are unresponsive, or else the final Wait or Done. */
     private Step nextRestart(Set<Integer> silent) {
         Step step = Planner.plan(silent(silent)).step();
         while (!(step instanceof Step.RestartBroken || step instanceof Step.Wait || step instanceof Step.Done)) {
@@ -53,13 +53,13 @@ class RestartRulesTest {
     }
 
     @Test
-    void aBadImageIsSetBackThoughAnotherNodeIsLostMeanwhile() {
+    void badImageIsRevertedWhileAnotherNodeIsLost() {
         world.spec = Specs.spec(5, "i:1");
         run();
         world.spec = Specs.spec(5, World.BAD);
         run();
         assertThat(world.serving()).containsExactly(1, 2, 3, 4);
-        world.nodeFails(0); // where member 3 is, and no other
+        world.nodeFails(0); // the node of member 3 only
         world.deletePod(3);
         run();
         world.spec = Specs.spec(5, "i:1");
@@ -68,7 +68,7 @@ class RestartRulesTest {
     }
 
     @Test
-    void anImageThatRunsButIsNoMemberIsCorrected() {
+    void imageThatRunsButNeverRespondsIsCorrected() {
         world.spec = Specs.spec(3, World.BAD);
         run();
         world.spec = Specs.spec(3, "i:1");
@@ -76,7 +76,7 @@ class RestartRulesTest {
     }
 
     @Test
-    void theOnlyMemberGoesBackToAnImageThatServed() {
+    void singleMemberRevertsToImageThatServed() {
         world.spec = Specs.spec(1, "i:1");
         run();
         world.spec = Specs.spec(1, World.BAD);
@@ -85,9 +85,9 @@ class RestartRulesTest {
         assertThat(nextRestart(Set.of(1))).isInstanceOf(Step.RestartBroken.class);
     }
 
-    /** Both are in sync in truth, but too slow for probes and the operator; the spec gives them more CPU time. */
+    /** Both are really in sync, but too slow for probes and the operator. The new spec gives them more CPU. */
     @Test
-    void twoSilentVotersAreNotTakenAtOnce() {
+    void twoUnresponsiveVotersAreNotRestartedTogether() {
         run();
         world.spec = Specs.spec(3, "i:2");
         var silent = new TreeSet<>(world.voters);
@@ -99,7 +99,7 @@ class RestartRulesTest {
     }
 
     @Test
-    void volumesAreKeptFromNowOnWhateverElseIsWrong() {
+    void retainPolicyAppliesDespiteInvalidSpec() {
         world.spec = Specs.with(world.spec, StorageSpec.of("1Gi", null, ClaimPolicy.Delete));
         run();
         assertThat(world.claims.values()).allMatch(claim -> claim.owned);
@@ -109,9 +109,9 @@ class RestartRulesTest {
         assertThat(world.claims.values()).noneMatch(claim -> claim.owned);
     }
 
-    /** The model fails when an ensemble is founded twice. */
+    /** The model fails the test if an ensemble bootstraps twice. */
     @Test
-    void aMemberWhoseDiskWasEmptiedUnderItsPodFoundsNothing() {
+    void memberWithWipedDiskDoesNotBootstrapAgain() {
         world.spec = Specs.spec(1, "i:1");
         run();
         world.claims.values().forEach(claim -> claim.diskOf = null);

@@ -23,7 +23,7 @@ class RolesTest {
     private long nowMs;
 
     @Test
-    void eachMemberIsLabelledByItsOwnWord() {
+    void eachMemberIsLabeledWithItsReportedRole() {
         member(1, null, true, Role.LEADER, 1, true);
         member(2, null, true, Role.FOLLOWER, 1, true);
         member(3, "looking", true, Role.LOOKING, 1, false);
@@ -34,7 +34,7 @@ class RolesTest {
     }
 
     @Test
-    void theOldLeaderLosesTheLabelBeforeTheNewOneGetsIt() {
+    void oldLeaderLosesLabelBeforeNewLeaderGetsIt() {
         member(1, "follower", true, Role.LEADER, 2, true);
         member(2, "leader", true, Role.FOLLOWER, 2, true);
         assertThat(changes()).containsExactly(new Change("zk-2", "uid2", true, "follower"),
@@ -42,7 +42,7 @@ class RolesTest {
     }
 
     @Test
-    void ofTwoWhoSayThatTheyLeadTheLaterEpochIsRight() {
+    void leaderWithHigherEpochGetsLabel() {
         member(1, "leader", true, Role.LEADER, 2, true);
         member(2, "follower", true, Role.LEADER, 3, true);
         assertThat(changes()).containsExactly(new Change("zk-1", "uid1", true, null),
@@ -50,20 +50,20 @@ class RolesTest {
     }
 
     @Test
-    void aLeaderThatIsNotInSyncIsNone() {
+    void leaderOutOfSyncLosesLabel() {
         member(1, "leader", true, Role.LEADER, 2, false);
         assertThat(changes()).containsExactly(new Change("zk-1", "uid1", true, null));
     }
 
     @Test
-    void anOldAnswerSaysNothing() {
+    void staleReportRemovesLabel() {
         member(1, "leader", true, Role.LEADER, 2, true);
         nowMs = Observed.ANSWER_LIFE_MS + 1;
         assertThat(changes()).containsExactly(new Change("zk-1", "uid1", true, null));
     }
 
     @Test
-    void aPodOfSomebodyElseIsLeftAlone() {
+    void podWithAnotherOwnerIsNotLabeled() {
         member(1, null, false, Role.LEADER, 2, true);
         assertThat(changes()).isEmpty();
     }

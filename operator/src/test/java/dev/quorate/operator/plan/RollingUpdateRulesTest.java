@@ -15,12 +15,12 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/** Rolls of ensembles that are not as they should be when the spec is changed. */
+/** Tests rolling updates of ensembles that are already unhealthy when the spec changes. */
 class RollingUpdateRulesTest {
     private final World world = new World(3, new Owner("zk", "cr"));
 
     @Test
-    void aCorrectedSpecReachesMembersThatAreAllInSyncInPodsThatAreNotReady() {
+    void correctedSpecReachesMembersThatAreInSyncButNotReady() {
         world.spec = Specs.spec(3, World.UNREADY);
         run();
         assertThat(world.serving()).hasSize(3).noneMatch(world::isReady);
@@ -29,13 +29,13 @@ class RollingUpdateRulesTest {
         List<Step> steps = run();
         assertThat(steps).filteredOn(step -> step instanceof Step.RestartUnready).hasSize(2)
                 .noneMatch(step -> ((Step.RestartUnready) step).id() == leader);
-        assertThat(steps).as("the last one, which the budget lets go").filteredOn(Step.EvictMember.class::isInstance)
+        assertThat(steps).as("the last one, whose eviction the budget allows").filteredOn(Step.EvictMember.class::isInstance)
                 .hasSize(1);
         assertThat(world.serving()).hasSize(3).allMatch(world::isReady);
     }
 
     @Test
-    void aCorrectionThatDoesNotHelpIsTriedByOneOfThem() {
+    void ineffectiveCorrectionIsTriedByOneMember() {
         world.spec = Specs.spec(3, World.UNREADY);
         run();
         world.spec = Specs.with(world.spec, Map.of("tickTime", "4000"));
@@ -45,7 +45,7 @@ class RollingUpdateRulesTest {
     }
 
     @Test
-    void aScaleAndACorrectionDoNotWaitForEachOther() {
+    void scalingAndCorrectionDoNotDeadlock() {
         world.spec = Specs.spec(5, World.UNREADY);
         run();
         world.spec = Specs.spec(3, "i:1");
@@ -53,9 +53,9 @@ class RollingUpdateRulesTest {
         assertThat(world.serving()).hasSize(3).allMatch(world::isReady);
     }
 
-    /** Its node can't probe it, for example; no change of the spec would help. */
+    /** For example, its node cannot probe it. No spec change would help. */
     @Test
-    void whoIsInSyncInAPodThatIsNotReadyCanBeReplaced() {
+    void inSyncMemberThatIsNotReadyCanBeReplaced() {
         run();
         world.replace.add(2);
         assertThat(replacedWhileUnready(2)).containsExactly(2);
@@ -77,7 +77,7 @@ class RollingUpdateRulesTest {
                 pod.inputs());
     }
 
-    /** Until nothing is done any more; the steps. */
+    /** Reconciles until the planner is idle and returns the steps. */
     private List<Step> run() {
         return new ModelActuator(world).rounds();
     }

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** What people ask for in the {@link World}. */
+/** Builds Ensemble specs for the planner's tests. */
 final class Specs {
     private Specs() {}
 
@@ -40,13 +40,13 @@ final class Specs {
                 spec.paused(), 600, levelSettleSeconds, heal, maintenance, spec.recovery());
     }
 
-    /** The same with settings; {@code no} is none of the server's. */
+    /** Returns the spec with the given settings. Tests use the key {@code no} to make it invalid. */
     static EnsembleSpec with(EnsembleSpec spec, Map<String, String> config) {
         return new EnsembleSpec(spec.replicas(), spec.maxVoters(), spec.image(), spec.storage(), null, config, null,
                 spec.paused(), 600, spec.levelSettleSeconds(), spec.heal(), spec.maintenance(), spec.recovery());
     }
 
-    /** The same with a consent to give up these members. */
+    /** Returns the spec with {@code recovery.lostMembers} set. */
     static EnsembleSpec giveUp(EnsembleSpec spec, List<Integer> lostMembers) {
         return new EnsembleSpec(spec.replicas(), spec.maxVoters(), spec.image(), spec.storage(), null,
                 spec.config(), null, spec.paused(), 600, spec.levelSettleSeconds(), spec.heal(), spec.maintenance(),

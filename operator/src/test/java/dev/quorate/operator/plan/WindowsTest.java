@@ -10,7 +10,7 @@ import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Saturday nights in Berlin, and a short one every day in UTC. */
+/** Tests maintenance windows: one on Saturday nights in Berlin, and a short daily one in UTC. */
 class WindowsTest {
     private static final MaintenanceSpec BERLIN = new MaintenanceSpec("Europe/Berlin",
             List.of(new MaintenanceWindow(List.of(Day.Sat), "23:00", 240)));
@@ -23,22 +23,22 @@ class WindowsTest {
             "2026-11-22T02:00:00Z, false", "2026-11-20T22:30:00Z, false",
             // In summer Berlin is two hours ahead.
             "2026-07-04T21:00:00Z, true", "2026-07-05T01:00:00Z, false",
-            // The night in which the clock goes back: it lasts as long as it lasts, from its beginning.
+            // The night on which daylight saving time ends: the duration is elapsed time from the start.
             "2026-10-24T21:00:00Z, true", "2026-10-25T00:59:59Z, true", "2026-10-25T01:00:00Z, false"})
-    void aWindowBelongsToTheDayOnWhichItBegins(Instant now, boolean open) {
+    void windowBelongsToTheDayOnWhichItStarts(Instant now, boolean open) {
         assertThat(Windows.isOpen(BERLIN, now)).isEqualTo(open);
     }
 
     @ParameterizedTest
     @CsvSource({"2026-11-21T02:00:00Z, true", "2026-11-21T02:30:00Z, false", "2026-11-23T02:29:00Z, true"})
-    void withoutDaysItIsEveryDay(Instant now, boolean open) {
+    void windowWithoutDaysOpensDaily(Instant now, boolean open) {
         assertThat(Windows.isOpen(DAILY, now)).isEqualTo(open);
     }
 
     @ParameterizedTest
     @CsvSource({"2026-11-21T22:00:00Z, 2026-11-28T23:00+01:00[Europe/Berlin]",
             "2026-11-21T21:00:00Z, 2026-11-21T23:00+01:00[Europe/Berlin]"})
-    void theNextOneIsNamed(Instant now, String next) {
+    void nextWindowStartIsComputed(Instant now, String next) {
         assertThat(Windows.next(BERLIN, now).orElseThrow()).hasToString(next);
     }
 }

@@ -25,8 +25,8 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A model of a cluster: what Kubernetes, nodes and members do, as far as the planner can tell. It fails on what must
- * never happen, whoever did it.
+ * A model of Kubernetes, its nodes and the members, as far as the planner can observe them. It fails the test on any
+ * violated invariant, whatever caused it.
  */
 final class World {
     static final Names NAMES = new Names("ns", "zk");
@@ -37,7 +37,7 @@ final class World {
         final Pod pod;
         @Nullable
         String node;
-        /** Whether a process of it has run. */
+        /** Whether the Pod's process has ever run. */
         boolean begun;
         boolean ended;
         boolean terminating;
@@ -46,7 +46,7 @@ final class World {
         String voterLabel;
         SortedMap<String, String> settings;
 
-        /** @param settings those of its configuration that may be changed while it runs */
+        /** Creates a member's Pod with the dynamic settings from its ConfigMap. */
         Member(String uid, Pod pod, SortedMap<String, String> settings) {
             this.settings = settings;
             this.uid = uid;
@@ -54,13 +54,13 @@ final class World {
         }
     }
 
-    /** The image of a server that does not start. */
+    /** An image whose server does not start. */
     static final String BAD = "bad";
-    /** The image of a server that serves in a Pod that never gets Ready, for a container beside it. */
+    /** An image whose server serves, but whose Pod never becomes Ready, as with a failing sidecar. */
     static final String UNREADY = "unready";
-    /** The image of a release that knows level 2. */
+    /** An image that supports feature level 2. */
     static final String LATER = "i:later";
-    /** A StorageClass whose volumes can't grow. */
+    /** A StorageClass that does not support expansion. */
     static final String FIXED = "fixed";
 
     EnsembleSpec spec;
@@ -71,14 +71,14 @@ final class World {
     long configVersion;
     int level = 1;
     final SortedSet<Integer> replace = new TreeSet<>();
-    /** By node. */
+    /** The zone of each node. */
     final SortedMap<String, String> zones = new TreeMap<>();
     private final Picture picture = new Picture(this);
     int leader;
     @Nullable
     String founded;
     final SortedMap<Integer, ModelPvc> claims = new TreeMap<>();
-    /** With what members were Ready, by the uids of the Ensemble and of the claim. */
+    /** The inputs with which members were last Ready, keyed by the uids of the Ensemble and the PVC. */
     final Map<String, String> inputs = new TreeMap<>();
     final SortedMap<Integer, Member> pods = new TreeMap<>();
     final Map<String, HasMetadata> objects = new TreeMap<>();
@@ -86,15 +86,15 @@ final class World {
     HasMetadata credentials;
     private final Set<String> downNodes = new TreeSet<>();
     private final Set<String> goneNodes = new TreeSet<>();
-    /** Members whose Pods no node takes. */
+    /** Members whose Pods every node rejects. */
     final Set<Integer> rejected = new TreeSet<>();
     final Set<Integer> unschedulable = new TreeSet<>();
-    /** They run, and reach none of the others. */
+    /** Members that run but cannot reach the others. */
     final Set<Integer> cutOff = new TreeSet<>();
 
-    /** Ids of members that speak a version of the admin API which is newer than the operator. */
+    /** Members whose admin API version is newer than the operator. */
     final Set<Integer> newer = new TreeSet<>();
-    /** Ids of members with hardly any room on their disks. */
+    /** Members that are low on disk space. */
     final Set<Integer> full = new TreeSet<>();
     private final List<String> foundings = new ArrayList<>();
     private final Set<String> lostClaims = new TreeSet<>();
@@ -110,9 +110,11 @@ final class World {
         return "uid" + ++counter;
     }
 
-    // What happens by itself.
+    // What Kubernetes and the members do by themselves.
 
-    /** Pods get nodes, members found the ensemble. */
+    /**
+     * Advances the model by one second: Pods are scheduled and started, and members bootstrap, synchronize and elect.
+     */
     void settle() {
         nowMs += 1000;
         collectGarbage();
@@ -139,7 +141,7 @@ final class World {
     }
 
     private void schedule(int id, Member member, ModelPvc claim) {
-        // A volume keeps its Pod on its node, as local volumes do; a new one is where there is room.
+        // A volume pins its Pod to one node, as local volumes do. A new volume is placed on any available node.
         String home = claim.home != null ? claim.home : roomFor(id);
         if (member.node == null && rejected.contains(id)) {
             member.ended = true;
@@ -151,9 +153,9 @@ final class World {
 
     private void begin(Member member, ModelPvc claim) {
         if (member.node != null && !member.begun && !downNodes.contains(member.node) && isAdmitted(member)) {
-            check(claim.processNode == null, "a second process on " + claim.uid);
-            check(claim.uid.equals(Desired.claimUid(member.pod)), "votes with the data of " + claim.uid);
-            check(member.node.equals(claim.node), "runs where nobody knows of it");
+            check(claim.processNode == null, "Second process on PVC " + claim.uid);
+            check(claim.uid.equals(Desired.claimUid(member.pod)), "A member votes with the data of another PVC: " + claim.uid);
+            check(member.node.equals(claim.node), "A member runs on a node that is not recorded on its PVC");
             member.begun = true;
             claim.processNode = member.node;
         }
@@ -168,7 +170,7 @@ final class World {
                 .filter(node -> !downNodes.contains(node)).findFirst().orElse("node" + id % NODES);
     }
 
-    /** Newcomers, and members with an empty volume, are given the data by a quorum. */
+    /** Synchronizes joining members and members with an empty volume from the quorum. */
     private void learn() {
         claims.forEach((id, claim) -> {
             if (claim.diskOf == null && runs(id) && quorumRuns()) {
@@ -185,7 +187,7 @@ final class World {
         }
     }
 
-    /** What an old picture made for an Ensemble that is gone goes too. */
+    /** Also collects objects that a stale decision created for a deleted Ensemble. */
     private void collectGarbage() {
         Set<String> living = pods.values().stream().map(member -> member.uid).collect(Collectors.toSet());
         objects.values().removeIf(object -> !owner.controls(object.getMetadata()) && object.getMetadata()
@@ -211,7 +213,7 @@ final class World {
             highestId = voters.last();
             configVersion = 1;
         }
-        check(foundings.size() <= 1, "founded twice: " + foundings);
+        check(foundings.size() <= 1, "Bootstrapped twice: " + foundings);
     }
 
     boolean runs(int id) {
@@ -228,13 +230,13 @@ final class World {
         return image.equals(LATER) ? 2 : 1;
     }
 
-    /** Whether the level can be raised: by the word of all members. */
+    /** Whether all members support the feature level. */
     boolean supports(int wanted) {
         return members().stream().allMatch(id -> inSync(id)
                 && supportedLevel(image(Objects.requireNonNull(pods.get(id)))) >= wanted);
     }
 
-    /** Newcomers are in sync, too; whoever was removed is not. */
+    /** Joining members can be in sync. Removed members cannot. */
     boolean inSync(int id) {
         ModelPvc claim = claims.get(id);
         return runs(id) && claim != null && claim.diskOf != null && quorumRuns() && !cutOff.contains(id)
@@ -258,7 +260,7 @@ final class World {
                 && Objects.requireNonNull(claims.get(id)).diskOf != null).count();
     }
 
-    /** The members that serve. */
+    /** Returns the members that are serving. */
     Set<Integer> serving() {
         var serving = new TreeSet<Integer>();
         claims.keySet().stream().filter(id -> isMember(id) && inSync(id)).forEach(serving::add);
@@ -271,7 +273,7 @@ final class World {
         return members;
     }
 
-    /** Images of the members. */
+    /** Returns the images that the members run. */
     Set<String> images() {
         var images = new TreeSet<String>();
         pods.forEach((id, member) -> {
@@ -282,7 +284,7 @@ final class World {
         return images;
     }
 
-    /** Somebody empties nodes of all that the disruption budget allows. */
+    /** Evicts as many voters as the PodDisruptionBudget allows. */
     void drain() {
         boolean counted = quorumRuns() && voters.stream().filter(id -> pods.containsKey(id))
                 .allMatch(id -> "true".equals(Objects.requireNonNull(pods.get(id)).voterLabel));
@@ -290,17 +292,17 @@ final class World {
             return;
         }
         boolean any = true;
-        String before = "voters " + voters + " of " + pods.keySet() + ", labelled " + pods.entrySet().stream()
+        String before = "voters " + voters + " of " + pods.keySet() + ", labeled " + pods.entrySet().stream()
                 .filter(pod -> "true".equals(pod.getValue().voterLabel)).map(Map.Entry::getKey).toList() + ", "
                 + objects.get("PodDisruptionBudget/zk-members");
         while (any) {
             any = List.copyOf(pods.keySet()).stream()
                     .filter(id -> voters.contains(id) && runs(id) && evict(id)).findFirst().isPresent();
         }
-        check(quorumRuns(), "the budget let a drain take the quorum: " + before);
+        check(quorumRuns(), "The budget allowed a drain to break the quorum: " + before);
     }
 
-    /** False where the budget refuses. */
+    /** Returns false if the PodDisruptionBudget refuses the eviction. */
     boolean evict(int id) {
         HasMetadata budget = objects.get("PodDisruptionBudget/zk-members");
         if (budget instanceof PodDisruptionBudget limits
@@ -315,7 +317,7 @@ final class World {
         return true;
     }
 
-    /** As the API server does it: the Pod of a node that does not answer stays. */
+    /** Deletes a Pod as the API server does: on an unresponsive node it stays terminating. */
     void deletePod(int id) {
         Member member = pods.get(id);
         if (member != null && member.node != null && !member.ended && downNodes.contains(member.node)) {
@@ -325,13 +327,13 @@ final class World {
         }
     }
 
-    // What somebody does.
+    // Faults and administrator actions.
 
     void nodeFails(int node) {
         downNodes.add("node" + node);
     }
 
-    /** It will never be back. */
+    /** Fails a node and deletes its Node object. */
     void nodeGoes(int node) {
         nodeFails(node);
         goneNodes.add("node" + node);
@@ -341,7 +343,7 @@ final class World {
         downNodes.clear();
         goneNodes.clear();
         pods.values().removeIf(member -> member.terminating);
-        // A kubelet that comes back ends what belongs to no Pod.
+        // A kubelet that comes back kills the processes that belong to no Pod.
         claims.forEach((id, claim) -> {
             if (!runs(id)) {
                 claim.processNode = null;
@@ -349,7 +351,7 @@ final class World {
         });
     }
 
-    /** Deleted by hand: with a node that answers the process ends first, by force it may live on. */
+    /** Force-deletes a Pod. On a healthy node its process exits first. On a failed node it may keep running. */
     void podDeleted(int id) {
         Member member = pods.remove(id);
         ModelPvc claim = claims.get(id);
@@ -367,7 +369,7 @@ final class World {
         }
     }
 
-    /** The garbage collector of Pods gives up what was on a node that does not answer; the process may live on. */
+    /** Models the Pod garbage collector failing a Pod on an unresponsive node. The process may keep running. */
     void podGivenUp(int id) {
         Member member = pods.get(id);
         if (member != null && member.node != null && downNodes.contains(member.node)) {
@@ -375,7 +377,7 @@ final class World {
         }
     }
 
-    /** It stays as long as a Pod uses it that has a node. */
+    /** Deletes a PVC. It stays terminating while a scheduled Pod uses it. */
     void claimDeleted(int id) {
         ModelPvc claim = claims.get(id);
         if (claim != null) {
@@ -396,7 +398,7 @@ final class World {
         beginAnewWhereNothingIsLeft();
     }
 
-    /** A new Ensemble without the volume of any member is another one: its name is all that it has in common. */
+    /** A new Ensemble without any member's PVC is a different cluster that only shares the name. */
     private void beginAnewWhereNothingIsLeft() {
         if (founded == null && isFounded() && claims.values().stream().allMatch(claim -> claim.removed)) {
             foundings.clear();
@@ -406,7 +408,7 @@ final class World {
         }
     }
 
-    /** From a backup. */
+    /** Restores the credentials Secret from a backup. */
     void credentialsReturn() {
         if (credentials != null) {
             objects.putIfAbsent("Secret/" + NAMES.credentials(), credentials);
@@ -419,14 +421,14 @@ final class World {
         }
     }
 
-    /** Deleted with all that it owns, and made again under the same name. */
+    /** Deletes the Ensemble with everything it owns and recreates it under the same name. */
     void ensembleMadeAgain() {
         List.copyOf(pods.keySet()).forEach(this::deletePod);
         objects.clear();
         claims.values().forEach(claim -> claim.owned = false);
         owner = new Owner("zk", uid());
         founded = null;
-        if (claims.isEmpty()) { // nothing tells any more that there was another one
+        if (claims.isEmpty()) { // no trace of the previous cluster remains
             foundings.clear();
             voters.clear();
             observers.clear();
@@ -443,7 +445,7 @@ final class World {
         return !foundings.isEmpty();
     }
 
-    // What the operator sees and does.
+    // What the operator observes.
 
     Observed look() {
         return picture.take();

@@ -1,4 +1,4 @@
-/** Properties of the planner, and its rules one by one. */
+/** Tests of the planner's rules and invariants against a model of a Kubernetes cluster. */
 @NullMarked
 package dev.quorate.operator.plan;
 

@@ -12,21 +12,21 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Which cluster an Ensemble is: what stands on its claims, or itself where there are none. */
+/** Determines which cluster an Ensemble is: the one recorded on its PVCs, or a new one if it has no PVCs. */
 public final class Identities {
     private static final Pattern CONSENT = Pattern.compile("[a-z0-9]{1,20}");
 
     private Identities() {}
 
     /**
-     * The identity that all claims of members agree on, or a new one where there is none; empty where claims disagree or
-     * can't be read.
+     * Returns the identity on which all member PVCs agree, or a new identity if there are none. Returns empty if the
+     * PVCs disagree or their annotations cannot be parsed.
      */
     public static Optional<Identity> of(EnsembleSpec spec, Owner owner, @Nullable String foundAgain,
             Collection<ObservedPvc> claims) {
         List<ObservedPvc> memberClaims = claims.stream().filter(claim -> !claim.removed()).toList();
         if (memberClaims.isEmpty()) {
-            // A consent to give members up that has stayed in the spec must not meet new ones with their ids.
+            // Skip ids left in lostMembers, so that an old authorization cannot apply to new members.
             return Optional.of(Identity.ofNew(ownClusterId(owner, foundAgain), spec.voters(),
                     Stream.concat(claims.stream().map(ObservedPvc::id), spec.lostMembers().stream())
                             .collect(Collectors.toSet())));
@@ -37,17 +37,19 @@ public final class Identities {
         return readable && seen.size() == 1 ? Optional.of(seen.getFirst()) : Optional.empty();
     }
 
-    /** The identity of what was observed. */
+    /** Returns the identity of the observed ensemble. */
     public static Optional<Identity> of(Observed seen) {
         return of(seen.spec(), seen.owner(), seen.foundAgain(), seen.claims().values());
     }
 
-    /** Whether a person consented to found anew after the given cluster was lost. */
+    /**
+     * Whether the token authorizes a new bootstrap after cluster {@code lost} lost all data. A token works only once.
+     */
     public static boolean consents(@Nullable String foundAgain, String lost) {
         return foundAgain != null && CONSENT.matcher(foundAgain).matches() && !lost.endsWith("." + foundAgain);
     }
 
-    /** A cluster that is founded again by consent is another cluster: an old disk must not pass for one of its own. */
+    /** A cluster that is bootstrapped again gets a new id, so that it rejects disks of the previous cluster. */
     private static String ownClusterId(Owner owner, @Nullable String foundAgain) {
         return foundAgain != null && CONSENT.matcher(foundAgain).matches()
                 ? owner.uid() + "." + foundAgain

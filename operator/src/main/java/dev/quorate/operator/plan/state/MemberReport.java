@@ -6,34 +6,37 @@ import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a member said of itself.
+ * The status that a member reported through its admin API.
  *
- * @param atMs when it said so, on the operator's clock
- * @param podUid the Pod that was asked: an answer of an older Pod is not an answer of this one
- * @param apiVersion of the admin API
+ * @param atMs when the report was received, on the operator's clock
+ * @param podUid the Pod that was polled; a report from an earlier Pod does not count for its successor
+ * @param apiVersion the version of the admin API
  * @param version the release that the member runs
- * @param leader id of the leader that it knows, 0 for none
- * @param epoch the epoch of its history
- * @param lastLoggedZxid the end of its history
- * @param committed the last committed configuration that it knows
- * @param founded whether it belongs to a founded ensemble
- * @param inSync whether it is in sync in a quorum and serves
- * @param stayOutReason why it stays out of the quorum, where it does
- * @param supportedLevel the highest level of rules and formats that its build knows; 0 where it does not tell
- * @param settings what it was given of the settings that change while it runs; null of a release that has none
- * @param setAside data that it found on its volume and does not go on with by itself; null without it
- * @param disk whether there is room for more data
- * @param awaitsReadmission whether it has the data from a leader, while its vote is still that of its former disk
+ * @param leader the id of the leader that the member knows, or 0
+ * @param epoch the epoch of the member's history
+ * @param lastLoggedZxid the last zxid in the member's log
+ * @param committed the last committed configuration that the member knows
+ * @param bootstrapped whether the member belongs to an ensemble that has bootstrapped
+ * @param inSync whether the member is in sync with a quorum and serves clients
+ * @param exclusionReason why the member is excluded from the quorum, or null
+ * @param supportedLevel the highest feature level that its release supports, or 0 if not reported
+ * @param settings the dynamic settings that it was given, or null if its release has none
+ * @param quarantined data on its volume that the member does not use without authorization, or null
+ * @param disk the state of its free disk space
+ * @param awaitsReadmission whether it has resynchronized from a leader while its vote is still tied to its previous
+ *     disk
  */
 public record MemberReport(long atMs, String podUid, String apiVersion, String version, String clusterId, Role role,
         int leader, long epoch, long lastLoggedZxid, Committed committed, boolean founded, boolean inSync,
         @Nullable String stayOutReason,
         int supportedLevel, @Nullable SortedMap<String, String> settings, @Nullable SetAside setAside, Disk disk,
         boolean awaitsReadmission) {
-    /** The version of the admin API that this operator speaks. A member of another one gets no voluntary step. */
+    /**
+     * The admin API version that this operator supports. It never voluntarily disrupts a member with another version.
+     */
     public static final String API_VERSION = "v1";
 
-    /** A member that has set nothing aside, with room on its disk. */
+    /** Creates the report of a member with no quarantined data and enough disk space. */
     public MemberReport(long atMs, String podUid, String apiVersion, String version, String clusterId, Role role,
             int leader, long epoch, long lastLoggedZxid, Committed committed, boolean founded, boolean inSync,
             @Nullable String stayOutReason, int supportedLevel, @Nullable SortedMap<String, String> settings) {
@@ -42,27 +45,27 @@ public record MemberReport(long atMs, String podUid, String apiVersion, String v
     }
 
     /**
-     * What is left on the member's disk.
+     * The state of a member's free disk space.
      *
-     * @param isShort whether it is less than the reserve
-     * @param refusesWrites whether the member refuses writes that grow the data, since no quorum has room for them
+     * @param isLow whether free space is below the reserve
+     * @param refusesWrites whether the member rejects writes that grow the data, because no quorum has space for them
      */
     public record Disk(boolean isShort, boolean refusesWrites) {
-        /** Nothing to worry about. */
+        /** A disk with enough free space. */
         public static final Disk WITH_ROOM = new Disk(false, false);
     }
 
     /**
-     * Data of a volume that is a copy, or was put back from a backup. It is told, too, while it is in its place again
-     * and the member has not gone on from it yet.
+     * Quarantined data from a volume that is a copy or was restored from a backup. It is still reported after it has
+     * been moved back into place, until the member has recovered from it.
      *
-     * @param epoch of its history
-     * @param lastZxid the end of its history
-     * @param damaged whether nobody can go on with it
+     * @param epoch the epoch of the data's history
+     * @param lastZxid the last zxid in the data
+     * @param damaged whether the data is unusable for recovery
      */
     public record SetAside(long epoch, long lastZxid, boolean damaged) {}
 
-    /** What a member says that it is. */
+    /** The role that a member reports. The lowercase names appear in labels and in the status, and must not change. */
     public enum Role {
         LEADER,
         FOLLOWER,
@@ -72,7 +75,7 @@ public record MemberReport(long atMs, String podUid, String apiVersion, String v
         STOPPED,
         UNKNOWN;
 
-        /** As it stands in a label and in the status. */
+        /** Returns the role as it appears in labels and in the status. */
         public String text() {
             return name().toLowerCase(Locale.ROOT);
         }
@@ -81,15 +84,15 @@ public record MemberReport(long atMs, String podUid, String apiVersion, String v
     /**
      * A committed configuration.
      *
-     * @param version what a change of it must name
-     * @param level of rules and formats that is in force
-     * @param highestId the highest id that was ever given to a member; none is given twice
-     * @param changing whether a change of it is under way
-     * @param coming ids of the members after that change; empty without one
+     * @param version the version on which a reconfiguration must be based
+     * @param level the active feature level
+     * @param highestId the highest member id ever assigned; ids are never reused
+     * @param changing whether a reconfiguration is in progress
+     * @param coming the member ids after that reconfiguration, or empty if there is none
      */
     public record Committed(long version, int level, int highestId, List<Integer> voters,
             List<Integer> observers, boolean changing, List<Integer> coming) {
-        /** What a member knows that is in no ensemble yet. */
+        /** The configuration of a member that has not joined an ensemble yet. */
         public static final Committed NONE = new Committed(0, 0, 0, List.of(), List.of(), false, List.of());
 
         public Committed {
@@ -98,13 +101,13 @@ public record MemberReport(long atMs, String podUid, String apiVersion, String v
             coming = List.copyOf(coming);
         }
 
-        /** Whether the id is a member's now, or may be soon. */
+        /** Whether the id is a member now or after the reconfiguration in progress. */
         public boolean names(int id) {
             return voters.contains(id) || observers.contains(id) || coming.contains(id);
         }
     }
 
-    /** The same without what moves with time and load: what is left to compare is news. */
+    /** Returns a copy without the time and the zxid, so that comparing two reports shows only relevant changes. */
     public MemberReport news() {
         return new MemberReport(0, podUid, apiVersion, version, clusterId, role, leader, epoch, 0, committed, founded,
                 inSync, stayOutReason, supportedLevel, settings, setAside, disk, awaitsReadmission);

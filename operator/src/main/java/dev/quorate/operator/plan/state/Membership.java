@@ -10,18 +10,18 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * Who is a member: what the committed configuration says, as members in sync know it, or else those that are not. While
- * nobody tells, those that have a volume.
+ * The ensemble's current members, as far as the operator can tell. The source is the committed configuration from
+ * members that are in sync, or else from any member. If no member reports one, the members are guessed from the PVCs.
  *
- * @param known whether a member in sync told it; nobody is added or removed on a guess
- * @param version of the configuration
- * @param level of rules and formats in force
- * @param highestId the highest id that was ever given
- * @param changing whether a change is under way
+ * @param known whether a member that is in sync reported it; otherwise no member is added or removed
+ * @param version the configuration's version
+ * @param level the active feature level
+ * @param highestId the highest member id ever assigned
+ * @param changing whether a reconfiguration is in progress
  * @param voters ids, ascending
  * @param observers ids, ascending
- * @param joining ids of learners, which are no members yet: those that the change under way names, and those that have
- *     a volume that stays and are above all that were given
+ * @param joining ids of learners that are not members yet: those in the pending reconfiguration, and those above {@code
+ *     highestId} with a PVC that is not being deleted
  */
 public record Membership(boolean known, long version, int level, int highestId, boolean changing,
         List<Integer> voters, List<Integer> observers, List<Integer> joining) {
@@ -31,14 +31,17 @@ public record Membership(boolean known, long version, int level, int highestId, 
         joining = joining.stream().sorted().toList();
     }
 
-    /** The newest configuration that a member in sync reports, of this cluster only. */
+    /** Returns the membership from the best available source. Reports from other clusters are ignored. */
     public static Membership of(Observed seen, Identity identity) {
         return newest(seen, identity, true).map(committed -> known(seen, committed))
                 .or(() -> newest(seen, identity, false).map(Membership::remembered))
                 .orElseGet(() -> guessed(seen, identity));
     }
 
-    /** Who has no epoch knows the founders at most, or the members of some point at which its refill broke off. */
+    /**
+     * Ignores members with epoch 0, which know only the initial members or the state of an interrupted
+     * resynchronization.
+     */
     private static Optional<Committed> newest(Observed seen, Identity identity, boolean inSync) {
         return seen.freshAnswers().stream().filter(answer -> answer.epoch() > 0)
                 .filter(answer -> (answer.inSync() || !inSync) && answer.clusterId().equals(identity.clusterId())
@@ -46,7 +49,7 @@ public record Membership(boolean known, long version, int level, int highestId, 
                 .map(MemberReport::committed).max(Comparator.comparingLong(Committed::version));
     }
 
-    /** What members say that are in no quorum: others may know a newer one. */
+    /** Uses a configuration from members outside a quorum. Other members may know a newer one. */
     private static Membership remembered(Committed committed) {
         return new Membership(false, committed.version(), committed.level(), committed.highestId(),
                 committed.changing(), committed.voters(), committed.observers(), coming(committed).toList());
@@ -60,13 +63,13 @@ public record Membership(boolean known, long version, int level, int highestId, 
                 committed.changing(), committed.voters(), committed.observers(), joining);
     }
 
-    /** The change under way may need them to be finished. */
+    /** Returns the new members of the pending reconfiguration, which may need them in order to commit. */
     private static Stream<Integer> coming(Committed committed) {
         return committed.coming().stream()
                 .filter(id -> !committed.voters().contains(id) && !committed.observers().contains(id));
     }
 
-    /** A founder without a volume has lost it, unless there were others after the founders. */
+    /** An initial member without a PVC counts as a member that lost it, unless members were added after bootstrap. */
     private static Membership guessed(Observed seen, Identity identity) {
         var members = new TreeSet<Integer>();
         seen.memberClaims().forEach(claim -> members.add(claim.id()));
@@ -77,22 +80,22 @@ public record Membership(boolean known, long version, int level, int highestId, 
         return new Membership(false, 0, 0, 0, false, List.copyOf(members), List.of(), List.of());
     }
 
-    /** Whether nobody told it. */
+    /** Whether no member reported a configuration. */
     public boolean isGuess() {
         return highestId == 0;
     }
 
-    /** All members, ascending. */
+    /** Returns the ids of all voters and observers, ascending. */
     public List<Integer> all() {
         return joined(voters, observers);
     }
 
-    /** All that run, ascending: the members and those that are about to become members. */
+    /** Returns the ids that should have a running Pod, ascending: the members and the joining learners. */
     public List<Integer> running() {
         return joined(all(), joining);
     }
 
-    /** How many voters are more than half of them. */
+    /** Returns the size of a majority of the voters. */
     public int quorum() {
         return voters.size() / 2 + 1;
     }

@@ -17,21 +17,22 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Everything that is seen of one ensemble in one moment.
+ * An immutable snapshot of everything that the operator has observed about one ensemble. It is the planner's only
+ * input.
  *
- * @param nowMs the moment, on the clock that {@link MemberReport#atMs} is of
- * @param founded the cluster that the Ensemble is marked as founded of
- * @param foundAgain consent to found anew
- * @param claims by member id
+ * @param nowMs the time of the snapshot, on the same clock as {@link MemberReport#atMs}
+ * @param bootstrappedClusterId the cluster id in the Ensemble's {@code quorate.dev/founded} annotation
+ * @param rebootstrapToken the value of the Ensemble's {@code quorate.dev/found-again} annotation
+ * @param pvcs by member id
  * @param pods by member id
- * @param answers by member id, of the present Pods only
- * @param objects the other objects with names of ours, whoever made them, and every ConfigMap of the ensemble
- * @param asides what only some rules look at
+ * @param reports by member id, from the current Pods only
+ * @param objects all other objects with one of the ensemble's names, regardless of owner, and all its ConfigMaps
+ * @param planningInputs additional inputs that only some rules use
  */
 public record Observed(long nowMs, Names names, Owner owner, EnsembleSpec spec, @Nullable String founded,
         @Nullable String foundAgain, SortedMap<Integer, ObservedPvc> claims, SortedMap<Integer, ObservedPod> pods,
         SortedMap<Integer, MemberReport> answers, List<HasMetadata> objects, Asides asides) {
-    /** An answer older than this says nothing about now: three polls of a settled ensemble. */
+    /** Reports older than this are ignored. It equals three polling intervals of a settled ensemble. */
     public static final long ANSWER_LIFE_MS = 15_000;
 
     private static final long JUST_NOW_MS = 3_000;
@@ -39,19 +40,17 @@ public record Observed(long nowMs, Names names, Owner owner, EnsembleSpec spec, 
     private static final long LONGEST_PAUSE_MS = 60_000;
 
     /**
-     * What only some rules look at.
+     * Additional inputs that only some rules use. Durations cover only what this operator process has observed.
      *
-     * @param time of day, by the operator's clock
-     * @param replace ids of members that somebody asked to replace
-     * @param steadyMs for how long each member serves, or does not, without a break, as far as this operator saw it;
-     *     by member id
-     * @param cutOffMs for how long members look for a leader while there is one, as far as this operator saw it; by
-     *     member id
-     * @param zones of the nodes on which members run, by the name of the node; without those that have none
+     * @param time the wall-clock time
+     * @param replace the member ids in the replace annotation
+     * @param steadyMs how long each member has been continuously serving, or continuously not serving, by member id
+     * @param cutOffMs how long each member has been searching for a leader while one exists, by member id
+     * @param zones the zone of each node that runs a member, by node name; nodes without a zone are absent
      */
     public record Asides(Instant time, SortedSet<Integer> replace, SortedMap<Integer, Long> steadyMs,
             SortedMap<Integer, Long> cutOffMs, SortedMap<String, String> zones) {
-        /** Nobody is to be replaced, and nothing is known of the past. */
+        /** No requested replacements and no history. */
         public static final Asides NONE = new Asides(Instant.EPOCH, new TreeSet<>(), new TreeMap<>(),
                 new TreeMap<>(), new TreeMap<>());
 
@@ -61,18 +60,18 @@ public record Observed(long nowMs, Names names, Owner owner, EnsembleSpec spec, 
             cutOffMs = Collections.unmodifiableSortedMap(new TreeMap<>(cutOffMs));
         }
 
-        /** For how long a member is as it is. */
+        /** Returns how long the member has been continuously serving, or continuously not serving. */
         public long steadyMs(int id) {
             return steadyMs.getOrDefault(id, 0L);
         }
 
-        /** For how long a member has been cut off from the others; 0 when it is not. */
+        /** Returns how long the member has been cut off from the others, or 0. */
         public long cutOffMs(int id) {
             return cutOffMs.getOrDefault(id, 0L);
         }
     }
 
-    /** A picture without asides. */
+    /** Creates a snapshot without additional planning inputs. */
     public Observed(long nowMs, Names names, Owner owner, EnsembleSpec spec, @Nullable String founded,
             @Nullable String foundAgain, SortedMap<Integer, ObservedPvc> claims, SortedMap<Integer, ObservedPod> pods,
             SortedMap<Integer, MemberReport> answers, List<HasMetadata> objects) {
@@ -86,7 +85,7 @@ public record Observed(long nowMs, Names names, Owner owner, EnsembleSpec spec, 
         objects = List.copyOf(objects);
     }
 
-    /** What runs in a Pod of somebody else, an earlier Ensemble of this name for example, is no member of this one. */
+    /** Drops reports from Pods with another owner, such as an earlier Ensemble of the same name. */
     private static SortedMap<Integer, MemberReport> ofMembers(SortedMap<Integer, MemberReport> answers,
             SortedMap<Integer, ObservedPod> pods) {
         var ofMembers = new TreeMap<>(answers);
@@ -94,29 +93,31 @@ public record Observed(long nowMs, Names names, Owner owner, EnsembleSpec spec, 
         return ofMembers;
     }
 
-    /** The same with what only some rules look at. */
+    /** Returns a copy with other planning inputs. */
     public Observed with(Asides others) {
         return new Observed(nowMs, names, owner, spec, founded, foundAgain, claims, pods, answers, objects, others);
     }
 
-    /** The same with another spec. */
+    /** Returns a copy with another spec. */
     public Observed with(EnsembleSpec other) {
         return new Observed(nowMs, names, owner, other, founded, foundAgain, claims, pods, answers, objects, asides);
     }
 
-    /** The same without the Pod of a member. */
+    /** Returns a copy without the Pod of the given member. */
     public Observed without(int id) {
         var others = new TreeMap<>(pods);
         others.remove(id);
         return new Observed(nowMs, names, owner, spec, founded, foundAgain, claims, others, answers, objects, asides);
     }
 
-    /** The answer of a member that speaks of now, in words that the operator understands. */
+    /** Returns the member's report if it is fresh and uses the supported admin API version. */
     public Optional<MemberReport> answer(int id) {
         return heard(id).filter(answer -> answer.apiVersion().equals(MemberReport.API_VERSION));
     }
 
-    /** Whether the member answers in words that the operator does not know yet: it may well serve. */
+    /**
+     * Whether the member responds with an admin API version that the operator does not support. It may well be serving.
+     */
     public boolean isMisunderstood(int id) {
         return heard(id).isPresent() && answer(id).isEmpty();
     }
@@ -125,41 +126,41 @@ public record Observed(long nowMs, Names names, Owner owner, EnsembleSpec spec, 
         return Optional.ofNullable(answers.get(id)).filter(answer -> nowMs - answer.atMs() <= ANSWER_LIFE_MS);
     }
 
-    /** Whether the member answered just now: what is done of free will is not decided on anything older. */
+    /** Whether the member reported within the last few seconds. Voluntary disruptions never rely on older reports. */
     public boolean isAsked(int id) {
         return answer(id).filter(answer -> nowMs - answer.atMs() <= JUST_NOW_MS).isPresent();
     }
 
     /**
-     * Whether a Pod that its node rejected is left there for a while, since the next one may fare no better: for as
-     * long as its member was missing before, so that each pause is about twice the last.
+     * Whether a Pod that its node rejected is left in place for now, because the next one may be rejected too. The
+     * delay equals the time for which the member was already down, so it roughly doubles with each attempt.
      */
     public boolean isPausing(ObservedPod pod) {
         long missingMs = asides.steadyMs(pod.id()) - pod.unreadyMs();
         return pod.isRejected() && pod.unreadyMs() < Math.min(missingMs, LONGEST_PAUSE_MS);
     }
 
-    /** Hash of what a member takes up only with a restart. */
+    /** Returns the hash of the spec fields that require a restart. */
     public String inputHash() {
         return InputHash.of(spec);
     }
 
-    /** The answers that speak of now. */
+    /** Returns all reports that are fresh and use the supported admin API version. */
     public List<MemberReport> freshAnswers() {
         return answers.keySet().stream().flatMap(id -> answer(id).stream()).toList();
     }
 
-    /** The claims whose members are not removed. */
+    /** Returns the PVCs that are not marked as removed. */
     public Collection<ObservedPvc> memberClaims() {
         return claims.values().stream().filter(claim -> !claim.removed()).toList();
     }
 
-    /** A live object of the kind and name of the given one. */
+    /** Returns the live object with the same kind and name as the given one. */
     public Optional<HasMetadata> live(HasMetadata like) {
         return live(like.getKind(), like.getMetadata().getName());
     }
 
-    /** A live object by kind and name. */
+    /** Returns the live object with the given kind and name. */
     public Optional<HasMetadata> live(String kind, String name) {
         return objects.stream()
                 .filter(object -> object.getKind().equals(kind) && object.getMetadata().getName().equals(name))

@@ -9,22 +9,22 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The Pod of a member.
+ * The observed state of a member's Pod.
  *
  * @param ours whether this Ensemble is its controller
- * @param ended whether Kubernetes starts nothing of it again: phase Failed or Succeeded. It proves no end of
- *     processes
- * @param stopped whether its node said that no container of it runs any more
+ * @param terminal whether its phase is Failed or Succeeded, so that Kubernetes never restarts it; this does not prove
+ *     that its processes have exited
+ * @param stopped whether its node reported that none of its containers is running
  * @param ready its Ready condition
- * @param voterLabel value of the label that the disruption budget counts
- * @param unreadyMs for how long it is not Ready; 0 while it is
- * @param crashing whether its container ended several times in a row and is not ready
- * @param exitCode how its container ended last, where it is not ready since; null where it never did
- * @param trouble why it does not run, in the words of Kubernetes
- * @param inputs the fields of the spec that it was made by; null where it does not tell
- * @param claimUid the claim that it was made for; null where it does not tell
- * @param admission the ConfigMap without which it does not start; null where there is no such thing
- * @param begun whether its container has ever run
+ * @param voterLabel the value of the label that the PodDisruptionBudget selects
+ * @param unreadyMs how long it has not been Ready, or 0
+ * @param crashing whether its container has exited several times in a row and is not ready
+ * @param exitCode the container's last exit code if it has not been ready since, or null
+ * @param trouble the reason from Kubernetes why it is not running, or null
+ * @param inputs the spec fields from which it was created, or null if not recorded
+ * @param pvcUid the uid of the PVC for which it was created, or null if not recorded
+ * @param admission the name of the ConfigMap that it needs in order to start, or null
+ * @param started whether its container has ever run
  */
 public record ObservedPod(int id, String name, String uid, @Nullable String ip, @Nullable String node, boolean ours,
         boolean ended, boolean stopped, boolean terminating, boolean ready, @Nullable String inputHash,
@@ -32,7 +32,7 @@ public record ObservedPod(int id, String name, String uid, @Nullable String ip, 
         boolean crashing,
         @Nullable Integer exitCode, @Nullable String trouble, @Nullable PodInputs inputs, @Nullable String claimUid,
         @Nullable String admission, boolean begun) {
-    /** A Pod that does not tell for which claim it was made. */
+    /** Creates a Pod with no recorded PVC uid and no start gate. */
     public ObservedPod(int id, String name, String uid, @Nullable String ip, @Nullable String node, boolean ours,
             boolean ended, boolean stopped, boolean terminating, boolean ready, @Nullable String inputHash,
             @Nullable String config, @Nullable String voterLabel, @Nullable String roleLabel, long unreadyMs,
@@ -41,12 +41,12 @@ public record ObservedPod(int id, String name, String uid, @Nullable String ip, 
                 roleLabel, unreadyMs, crashing, exitCode, trouble, inputs, null, null, false);
     }
 
-    /** Whether Kubernetes starts nothing of a Pod again. */
+    /** Whether the Pod is in a terminal phase, so that Kubernetes never restarts it. */
     public static boolean hasEnded(Pod pod) {
         return Set.of("Failed", "Succeeded").contains(Objects.toString(pod.getStatus().getPhase(), ""));
     }
 
-    /** Whether the container of the member has ever run. */
+    /** Whether the member's container has ever run. */
     public static boolean hasBegun(Pod pod) {
         return pod.getStatus().getContainerStatuses().stream()
                 .filter(container -> Desired.CONTAINER.equals(container.getName()))
@@ -54,17 +54,17 @@ public record ObservedPod(int id, String name, String uid, @Nullable String ip, 
                 .anyMatch(state -> state != null && (state.getRunning() != null || state.getTerminated() != null));
     }
 
-    /** Whether its node did not take it: it has ended without having run, and its trouble says why. */
+    /** Whether the node rejected the Pod, which then failed without running. {@link #trouble} gives the reason. */
     public boolean isRejected() {
         return ended && !terminating && trouble != null;
     }
 
-    /** Whether the claim that it was made for is gone. Of the name there may be another one, null for none. */
+    /** Whether the PVC for which the Pod was created is gone, given the PVC that has its name now (null for none). */
     public boolean hasLost(@Nullable ObservedPvc claim) {
         return claim == null || (claimUid != null && !claimUid.equals(claim.uid()));
     }
 
-    /** Whether the disruption budget counts it among the voters. */
+    /** Whether the PodDisruptionBudget counts the Pod as a voter. */
     public boolean labelledVoter() {
         return "true".equals(voterLabel);
     }

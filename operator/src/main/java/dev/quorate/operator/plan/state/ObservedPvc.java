@@ -5,27 +5,27 @@ import dev.quorate.operator.desired.PodInputs;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A claim of a member.
+ * The observed state of a member's PVC.
  *
- * @param identity what stands on it; null where it can't be read
- * @param foundedMark the cluster that it is marked as founded of
- * @param removed whether its member was removed for good
- * @param toDelete whether it was to be deleted when its member was removed
- * @param owner who deletes it
- * @param node where a process of its member may be running; null where none was started since the last ended
- * @param nodeSeen what is known of that node
- * @param size as requested
- * @param capacity as provided; null where none is yet
- * @param className the StorageClass that was asked for, or else its own; null where it has none
- * @param inputs the fields of the spec that its member was Ready with last; null where it never was, or can't run with
- *     them any more
+ * @param identity the cluster identity in its annotations, or null if they cannot be parsed
+ * @param bootstrapMark the cluster id in its {@code quorate.dev/founded} annotation
+ * @param removed whether its member was permanently removed
+ * @param toDelete whether the policy was to delete it when its member was removed
+ * @param owner the object whose deletion also deletes the PVC
+ * @param node the node on which the member's process may be running, or null if the last process has exited
+ * @param nodeState the state of that node
+ * @param size the requested size
+ * @param capacity the provisioned size, or null if no volume is bound yet
+ * @param className the StorageClass that the spec asked for, or else the PVC's own, or null
+ * @param inputs the spec fields with which its member was last Ready; null if it never was, or can no longer run with
+ *     them
  */
 public record ObservedPvc(int id, String name, String uid, String resourceVersion, @Nullable Identity identity,
         @Nullable String foundedMark, boolean removed, boolean toDelete, boolean terminating, ClaimOwner owner,
         @Nullable String node,
         NodeSeen nodeSeen, String size, @Nullable String capacity, @Nullable String className,
         @Nullable PodInputs inputs) {
-    /** A claim whose member was never Ready. */
+    /** Creates a PVC whose member has never been Ready. */
     public ObservedPvc(int id, String name, String uid, String resourceVersion, @Nullable Identity identity,
             @Nullable String foundedMark, boolean removed, boolean toDelete, boolean terminating, ClaimOwner owner,
             @Nullable String node, NodeSeen nodeSeen, String size, @Nullable String capacity,
@@ -34,25 +34,25 @@ public record ObservedPvc(int id, String name, String uid, String resourceVersio
                 nodeSeen, size, capacity, className, null);
     }
 
-    /** Who deletes the claim when it is deleted itself. */
+    /** The owner of a PVC for the purpose of garbage collection. */
     public enum ClaimOwner {
         NOBODY,
         THIS_ENSEMBLE,
         ANOTHER
     }
 
-    /** What is known of a node. */
+    /** What the operator knows about a node. */
     public enum NodeSeen {
         /**
-         * A Pod that is gone has ended: its kubelet answers, somebody declared the node to be out of service, or the
-         * node is gone and the volume detached from it.
+         * The processes of a deleted Pod have exited: the kubelet is responding, the node is tainted as out of service,
+         * or the node is gone and the volume is detached from it.
          */
         READY,
-        /** It does not answer: what ran there may still run. */
+        /** The node is not responding. Its processes may still be running. */
         NOT_READY,
-        /** It is no object of the cluster any more: what ran there may still run. */
+        /** The Node object no longer exists. Its processes may still be running. */
         GONE,
-        /** The operator is not allowed to look. */
+        /** The operator is not allowed to read nodes. */
         UNREADABLE
     }
 }

@@ -7,27 +7,27 @@ import static dev.quorate.operator.plan.state.Problem.Gravity.PASSING;
 import static dev.quorate.operator.plan.state.Problem.Gravity.PLANNED;
 
 /**
- * Why something is not as it should be.
+ * A reason why the ensemble is not in its desired state, as shown in conditions and events.
  *
- * @param reason one word for programs
- * @param message a sentence for people, with what to do where there is something to do
+ * @param reason the machine-readable reason
+ * @param message the cause and, if there is one, the action to take
  */
 public record Problem(Reason reason, String message) {
-    /** What a problem means for the ensemble. */
+    /** How serious a problem is, most severe first. */
     public enum Gravity {
-        /** Something is broken, or too doubtful to go on. */
+        /** Something is broken, or the operator cannot tell whether it is safe to continue. */
         BROKEN,
-        /** The spec asks for what is left to a human; what runs is sound. */
+        /** The ensemble is healthy, but the spec cannot be applied until an administrator acts. */
         ASKS_A_HUMAN,
-        /** It gets better by itself. */
+        /** The problem resolves by itself. */
         PASSING,
-        /** Something is done as the spec asks; nothing is wrong. */
+        /** A change that the spec asks for is in progress. */
         PLANNED,
-        /** Something is done later, as the spec asks, or stays as others want it; nothing is wrong. */
+        /** A change is deferred as the spec asks, or another field manager overrides it. Nothing is broken. */
         LATER
     }
 
-    /** The reasons, which appear in conditions. */
+    /** The reasons in conditions and events. The names of the constants are public API and must not change. */
     public enum Reason {
         InvalidSpec(BROKEN),
         ForeignObject(BROKEN),
@@ -72,7 +72,6 @@ public record Problem(Reason reason, String message) {
         }
     }
 
-    /** What the problem means for the ensemble. */
     public Gravity gravity() {
         return reason.gravity();
     }

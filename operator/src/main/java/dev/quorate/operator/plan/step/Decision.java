@@ -1,8 +1,8 @@
 package dev.quorate.operator.plan.step;
 
 /**
- * What is done next.
+ * The planner's result: a step and the rule that selected it.
  *
- * @param rule the name of the rule that spoke
+ * @param rule the rule's name, which is also the value of the {@code rule} metric label
  */
 public record Decision(String rule, Step step) {}

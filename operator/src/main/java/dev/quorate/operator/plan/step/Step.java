@@ -18,9 +18,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** What the operator does next. Each case is complete: whoever performs it decides nothing. */
+/** What the operator does next. A step carries all the data needed to perform it, so the actuator decides nothing. */
 public sealed interface Step {
-    /** What is done, for people. */
+    /** Describes the step for logs, conditions and events. */
     String summary();
 
     /** A step that changes something: every step except {@link Wait} and {@link Done}. */
@@ -58,132 +58,135 @@ public sealed interface Step {
         }
     }
 
-    /** Makes the missing claims of a founding. Done only if no claim of another founding exists. */
+    /** Creates the missing PVCs of the initial members, unless a PVC of another cluster exists. */
     record Bootstrap(Identity identity, List<PersistentVolumeClaim> missing) implements Action {
         @Override
         public String summary() {
-            return "Makes the volumes of the founding members: " + names(missing);
+            return "Creating the PVCs of the initial members: " + names(missing);
         }
     }
 
-    /** Makes the Secret of the ensemble, once. */
+    /** Creates the ensemble's credentials Secret. */
     record MakeCredentials() implements Action {
         @Override
         public String summary() {
-            return "Makes the Secret with the key of the members";
+            return "Creating the Secret with the peer key and the admin token";
         }
     }
 
-    /** Starts members on their claims. The old process of each is proven to have ended. */
+    /** Creates the Pods of members whose previous process is known to have exited. */
     record StartMembers(List<Start> starts) implements Action {
         /**
-         * @param claimNode what must still stand on the claim, so that a decision on old news is not carried out
-         * @param former the Pod as others run, for an API server that refuses the one that the spec asks for; null
-         *     where there is no such thing
+         * One Pod to create.
+         *
+         * @param pvcNode the node annotation that the PVC must still have, which guards against a stale decision
+         * @param former a Pod with a previous spec to fall back to if the API server rejects {@code pod}, or null
          */
         public record Start(Pod pod, String claim, String claimUid, @Nullable String claimNode, @Nullable Pod former) {}
 
         @Override
         public String summary() {
-            return "Starts " + names(starts.stream().map(Start::pod).toList());
+            return "Starting " + names(starts.stream().map(Start::pod).toList());
         }
     }
 
-    /** Brings objects into their desired state by server-side apply. It lowers no disruption budget. */
+    /** Brings objects into their desired state with server-side apply. It never lowers a PodDisruptionBudget. */
     record ApplyObjects(List<HasMetadata> objects) implements Action {
         @Override
         public String summary() {
-            return "Applies " + objects.stream().map(object -> object.getKind() + " " + object.getMetadata().getName())
+            return "Applying " + objects.stream().map(object -> object.getKind() + " " + object.getMetadata().getName())
                     .collect(Collectors.joining(", "));
         }
     }
 
-    /** Lets the disruption budget stand for fewer voters, unless more of them vote, or are about to. */
+    /** Lowers the PodDisruptionBudget, unless more members vote, or are about to, than it would cover. */
     record LowerBudget(PodDisruptionBudget budget, Contact leader) implements Action {
         @Override
         public String summary() {
-            return "Lets the disruption budget stand for " + VoterBudget.voters(budget).orElseThrow() + " voters";
+            return "Lowering the PodDisruptionBudget to cover " + VoterBudget.voters(budget).orElseThrow() + " voters";
         }
     }
 
-    /** Makes an object that never changes; one that exists already is left as it is. */
+    /** Creates an immutable object. An existing one is left unchanged. */
     record CreateObject(HasMetadata object) implements Action {
         @Override
         public String summary() {
-            return "Makes " + object.getKind() + " " + object.getMetadata().getName();
+            return "Creating " + object.getKind() + " " + object.getMetadata().getName();
         }
     }
 
-    /** Deletes an object, if it still is the one that was seen. */
+    /** Deletes an object if it still has the observed uid. */
     record DeleteObject(String kind, String name, String uid, String why) implements Action {
         @Override
         public String summary() {
-            return "Deletes " + kind + " " + name + ": " + why;
+            return "Deleting " + kind + " " + name + ": " + why;
         }
     }
 
-    /** Marks the Ensemble, then claims, as founded. */
+    /** Marks the Ensemble, and then its PVCs, as bootstrapped. */
     record MarkFounded(String clusterId, boolean ensemble, List<String> claims) implements Action {
         @Override
         public String summary() {
-            return "Marks the ensemble as founded";
+            return "Marking the ensemble as bootstrapped";
         }
     }
 
-    /** Notes on claims where the process of their member may run, and lets Pods start that waited for it. */
+    /** Records on PVCs the node on which each member may be running, and admits the Pods that were waiting for that. */
     record NoteNodes(List<Note> notes) implements Action {
         /**
-         * @param node null takes the note away
-         * @param waiting who starts when the note stands on this very claim; null for nobody
+         * One PVC to annotate.
+         *
+         * @param node the node's name, or null to remove the annotation
+         * @param waiting the Pod to admit once this exact PVC is annotated, or null
          */
         public record Note(String claim, String claimUid, @Nullable String node, @Nullable Waiting waiting) {}
 
-        /** @param admission the ConfigMap that the Pod waits for */
+        /** A Pod that cannot start until the ConfigMap named {@code admission} exists. */
         public record Waiting(String pod, String podUid, String admission) {}
 
         @Override
         public String summary() {
             String waiting = notes.stream().flatMap(note -> Stream.ofNullable(note.waiting())).map(Waiting::pod)
                     .collect(Collectors.joining(", "));
-            return "Notes where members run" + (waiting.isEmpty() ? "" : ", and lets " + waiting + " start");
+            return "Recording the members' nodes on their PVCs" + (waiting.isEmpty() ? "" : ", and allowing " + waiting + " to start");
         }
     }
 
-    /** Notes on claims with what their members are Ready. */
+    /** Records on PVCs the inputs with which their members are Ready. */
     record NoteInputs(List<ReadyWith> notes) implements Action {
-        /** @param inputs null takes the note away */
+        /** The inputs to record on one PVC. Null removes the annotation. */
         public record ReadyWith(String claim, @Nullable PodInputs inputs) {}
 
         @Override
         public String summary() {
-            return "Notes with what members run";
+            return "Recording on the PVCs the spec with which each member is Ready";
         }
     }
 
-    /** Gives claims an owner, or takes it away, by the claim policy. */
+    /** Sets or removes the owner references of PVCs according to {@code claimPolicy}. */
     record OwnClaims(List<Ownership> claims) implements Action {
-        /** @param owner null for nobody */
+        /** The owner to set on one PVC. Null removes the owner. */
         public record Ownership(String claim, String resourceVersion, @Nullable OwnerReference owner) {}
 
         @Override
         public String summary() {
-            return "Applies the claim policy to the volumes";
+            return "Applying spec.storage.claimPolicy to the PVCs";
         }
     }
 
     /**
-     * Sets labels of Pods that follow what members say; a null value takes the label away.
+     * Sets the voter labels of Pods. A null value removes the label.
      *
-     * @param leader who tells whether somebody votes that is to lose its label; null where nobody can vote yet
+     * @param leader confirms that a Pod losing its label no longer votes; null if no leader is known
      */
     record LabelPods(SortedMap<String, Map<String, @Nullable String>> labelsByPod, @Nullable Contact leader)
             implements Action {
-        /** The Pods that the disruption budget counts from now on. */
+        /** Returns the Pods that gain the voter label. */
         public List<String> voters() {
             return pods("true");
         }
 
-        /** The Pods that it counts no more. */
+        /** Returns the Pods that lose the voter label. */
         public List<String> dismissed() {
             return pods(null);
         }
@@ -196,168 +199,168 @@ public sealed interface Step {
 
         @Override
         public String summary() {
-            return "Labels " + String.join(", ", labelsByPod.keySet());
+            return "Updating the voter label of " + String.join(", ", labelsByPod.keySet());
         }
     }
 
     /**
-     * A member that a step talks to.
+     * A member to which a step sends an admin command.
      *
-     * @param podUid the Pod that was seen
-     * @param ip its address
+     * @param podUid the uid of the observed Pod
+     * @param ip the Pod's IP address
      */
     record Contact(int id, String podUid, String ip) {}
 
-    /** Makes the claims of new members, which then start as learners. */
+    /** Creates the PVCs of new members, which then start as learners. */
     record AddLearners(Identity identity, List<PersistentVolumeClaim> claims) implements Action {
         @Override
         public String summary() {
-            return "Makes the volumes of new members: " + names(claims);
+            return "Creating the PVCs of new members: " + names(claims);
         }
     }
 
     /**
-     * Changes the members in one joint change.
+     * Adds, removes, promotes and demotes members in one joint reconfiguration.
      *
-     * @param fromVersion the configuration that it is decided on; another one refuses it
-     * @param add lines of members that come or change their role
-     * @param claims of members that come; none of them may be given up
-     * @param remove ids of members that leave
+     * @param fromVersion the configuration version on which the decision is based; any other version rejects it
+     * @param add the {@code server.N} lines of members that join or change their role
+     * @param pvcs the PVCs of the joining members, none of which may be marked as removed
+     * @param remove the ids of the members that leave
      */
     record ChangeMembers(long fromVersion, List<String> add, List<String> claims, List<Integer> remove,
             Contact leader) implements Action {
         @Override
         public String summary() {
-            return "Changes the members: " + Stream.concat(
+            return "Reconfiguring the ensemble: " + Stream.concat(
                     add.stream().map(line -> "+" + line.substring(0, line.indexOf('='))),
                     remove.stream().map(id -> "-server." + id)).collect(Collectors.joining(", "));
         }
     }
 
     /**
-     * Lets a member go on alone where a quorum is lost for good.
+     * Makes one member the only voter after a permanent loss of quorum.
      *
-     * @param lost ids of the members that are given up, with what only they have
+     * @param lost the ids of the members to remove; transactions that only they hold are discarded
      */
     record RecoverQuorum(Contact member, List<Integer> lost) implements Action {
         @Override
         public String summary() {
-            return "Lets member " + member.id() + " go on alone with the data that it has" + (lost.isEmpty()
+            return "Recovering the quorum from the data of member " + member.id() + (lost.isEmpty()
                     ? ""
-                    : ", and gives up members "
+                    : ", and removing the lost members "
                             + lost.stream().map(String::valueOf).collect(Collectors.joining(", ")));
         }
     }
 
-    /** Changes settings that members take up while they run; who has them already is left alone. */
+    /** Changes dynamic settings on running members. Members that already have them are skipped. */
     record ChangeSettings(List<Contact> members, SortedMap<String, String> settings) implements Action {
         @Override
         public String summary() {
-            return "Changes the settings of members "
+            return "Applying dynamic settings to members "
                     + members.stream().map(member -> Integer.toString(member.id())).collect(Collectors.joining(", "))
-                    + " while they run: " + settings;
+                    + ": " + settings;
         }
     }
 
-    /** Lets the leader hand over to another voter. */
+    /** Asks the leader to hand leadership over to another voter. */
     record HandOverLeader(Contact leader) implements Action {
         @Override
         public String summary() {
-            return "Lets member " + leader.id() + " hand over the lead";
+            return "Asking member " + leader.id() + " to hand leadership over";
         }
     }
 
     /**
-     * Restarts a member that serves, if the disruption budget allows it.
+     * Restarts a serving member if the PodDisruptionBudget allows it.
      *
-     * @param next the Pod that takes its place: nobody is taken away for one that the API server refuses
+     * @param next the replacement Pod; the member is not stopped if the API server would reject it
      */
     record EvictMember(int id, String pod, String uid, Pod next) implements Action {
         @Override
         public String summary() {
-            return "Restarts " + pod + " for the changed spec";
+            return "Restarting " + pod + " to apply the spec change";
         }
     }
 
     /**
-     * Restarts a member that does not serve, if it still does not.
+     * Restarts a member if it is still not serving.
      *
-     * @param newcomer whether nobody relies on it, be it in sync or not
-     * @param next the Pod that takes its place: nobody is taken away for one that the API server refuses
+     * @param newcomer whether the member is still joining, so that it may be restarted even if it is in sync
+     * @param next the replacement Pod; the member is not stopped if the API server would reject it
      */
     record RestartBroken(int id, String pod, String uid, boolean newcomer, Pod next) implements Action {
         @Override
         public String summary() {
-            return "Restarts " + pod + ", which does not serve, with the changed spec";
+            return "Restarting " + pod + ", which is not serving, to apply the spec change";
         }
     }
 
     /**
-     * Restarts a member that is in sync in a Pod that is not Ready, if all others are in sync, too.
+     * Restarts a member that is in sync but not Ready, if all other members are in sync too.
      *
-     * @param next the Pod that takes its place: nobody is taken away for one that the API server refuses
-     * @param others who is asked for it at the last moment
+     * @param next the replacement Pod; the member is not stopped if the API server would reject it
+     * @param others the members to check immediately before the restart
      */
     record RestartUnready(int id, String pod, String uid, Pod next, List<Contact> others) implements Action {
         @Override
         public String summary() {
-            return "Restarts " + pod + ", which is in sync but not Ready, with the changed spec";
+            return "Restarting " + pod + ", which is in sync but not Ready, to apply the spec change";
         }
     }
 
-    /** Ends one that is no member any more, if it still is none. */
+    /** Deletes the Pod of a removed member, after the leader confirms the removal. */
     record EndRemoved(int id, String pod, String uid, Contact leader) implements Action {
         @Override
         public String summary() {
-            return "Ends " + pod + ", which is no member any more";
+            return "Deleting Pod " + pod + " of a removed member";
         }
     }
 
     /**
-     * Marks claims of those that are no members any more, and never start again on them.
+     * Marks the PVCs of removed members, so that no member ever starts on them again.
      *
-     * @param kept whether they stay even when the claim policy is changed later
+     * @param kept whether the PVCs are retained even if {@code claimPolicy} changes later
      */
     record GiveUpClaims(List<String> claims, List<Integer> ids, boolean kept, Contact leader) implements Action {
         @Override
         public String summary() {
-            return "Marks " + String.join(", ", claims) + " as removed";
+            return "Marking " + String.join(", ", claims) + " as removed";
         }
     }
 
-    /** Takes the mark of removal from claims whose members are members all the same. */
+    /** Clears the removal mark from PVCs whose members are still in the configuration. */
     record KeepClaims(List<String> claims) implements Action {
         @Override
         public String summary() {
-            return "Keeps " + String.join(", ", claims);
+            return "Clearing the removal mark from " + String.join(", ", claims);
         }
     }
 
-    /** Deletes the claim of one that is no member any more. */
+    /** Deletes the PVC of a removed member. */
     record DeleteClaim(String claim, String uid, int id, Contact leader) implements Action {
         @Override
         public String summary() {
-            return "Deletes the volume " + claim + " of a removed member, as the claim policy says";
+            return "Deleting PVC " + claim + " of a removed member because spec.storage.claimPolicy is Delete";
         }
     }
 
-    /** Lets a claim ask for more. */
+    /** Raises the storage request of a PVC. */
     record GrowVolume(String claim, String uid, String size) implements Action {
         @Override
         public String summary() {
-            return "Grows " + claim + " to " + size;
+            return "Expanding PVC " + claim + " to " + size;
         }
     }
 
-    /** Raises the level of rules and formats, which never goes down again. */
+    /** Raises the feature level. This cannot be undone. */
     record RaiseLevel(int level, Contact leader) implements Action {
         @Override
         public String summary() {
-            return "Takes up level " + level + " of rules and formats, which all members know";
+            return "Activating feature level " + level + ", which all members support";
         }
     }
 
-    /** Nothing can be done now. */
+    /** Nothing can be done until the problem is resolved. */
     record Wait(Problem until) implements Step {
         @Override
         public String summary() {
@@ -365,11 +368,11 @@ public sealed interface Step {
         }
     }
 
-    /** Everything is as it shall be. */
+    /** The ensemble is in its desired state. */
     record Done() implements Step {
         @Override
         public String summary() {
-            return "All is as the spec says";
+            return "The ensemble matches its spec";
         }
     }
 
