@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.crds.EnsembleSpec;
 import dev.quorate.crds.StorageSpec;
-import dev.quorate.operator.desired.Desired;
-import dev.quorate.operator.desired.Identity;
-import dev.quorate.operator.desired.Names;
+import dev.quorate.operator.desired.DesiredState;
+import dev.quorate.operator.desired.ClusterIdentity;
+import dev.quorate.operator.desired.ResourceNames;
 import dev.quorate.operator.desired.Owner;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.fabric8.kubernetes.api.model.HasMetadata;
@@ -19,9 +19,9 @@ import org.junit.jupiter.api.Test;
 
 /** What the chart tells a Prometheus to scrape is what the operator makes. */
 class MonitorsTest {
-    private static final Identity IDENTITY = Identity.ofNew("cluster", 3, Set.of());
-    private static final Desired DESIRED = new Desired(new Names("ns", "zk"), new Owner("zk", "uid"),
-            EnsembleSpec.of(3, "i", StorageSpec.defaults()), IDENTITY, IDENTITY.founders());
+    private static final ClusterIdentity IDENTITY = ClusterIdentity.ofNew("cluster", 3, Set.of());
+    private static final DesiredState DESIRED = new DesiredState(new ResourceNames("ns", "zk"), new Owner("zk", "uid"),
+            EnsembleSpec.of(3, "i", StorageSpec.defaults()), IDENTITY, IDENTITY.initialMembers());
 
     @Test
     void thePodMonitorSelectsMembersByAPortThatTheyHave() {
@@ -35,7 +35,7 @@ class MonitorsTest {
     @Test
     void theServiceMonitorFindsEachMemberThroughExactlyOneService() {
         var monitor = members("ServiceMonitor");
-        List<HasMetadata> made = Stream.concat(DESIRED.prerequisites().stream(), DESIRED.surroundings(3).stream())
+        List<HasMetadata> made = Stream.concat(DESIRED.prerequisites().stream(), DESIRED.supportingObjects(3).stream())
                 .toList();
         assertThat(made).filteredOn(object -> object instanceof Service service
                 && service.getMetadata().getLabels().entrySet().containsAll(selector(monitor).entrySet())

@@ -8,7 +8,7 @@ import static org.awaitility.Awaitility.await;
 import dev.quorate.crds.Condition;
 import dev.quorate.crds.Ensemble;
 import dev.quorate.localcluster.Cluster;
-import dev.quorate.operator.desired.Desired;
+import dev.quorate.operator.desired.DesiredState;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResourceBuilder;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
@@ -192,7 +192,7 @@ class EnsembleScenarioTest {
         awaitChange(() -> client.resource(old).get() == null);
         var next = new PodBuilder(old).withMetadata(copyMetadata(old)).editSpec().withNodeName(null)
                 .addNewSchedulingGate("scenario.quorate.dev/pending").endSpec().withStatus(null).build();
-        return client.resource(Desired.askingFor(next, "zk-admission-" + UUID.randomUUID())).create();
+        return client.resource(DesiredState.withStartGate(next, "zk-admission-" + UUID.randomUUID())).create();
     }
 
     /** Recreates a PVC as a backup tool does. */

@@ -1,7 +1,7 @@
 package dev.quorate.e2e.failpoint;
 
 import com.sun.net.httpserver.HttpServer;
-import dev.quorate.operator.desired.Desired;
+import dev.quorate.operator.desired.DesiredState;
 import io.fabric8.kubernetes.api.model.BindingBuilder;
 import io.fabric8.kubernetes.api.model.NodeBuilder;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
@@ -135,7 +135,7 @@ final class ModelKubelet implements AutoCloseable {
 
     /** Before that its container lacks a variable. */
     private boolean isAdmitted(Pod pod) {
-        return client.configMaps().inNamespace(pod.getMetadata().getNamespace()).withName(Desired.admission(pod))
+        return client.configMaps().inNamespace(pod.getMetadata().getNamespace()).withName(DesiredState.admission(pod))
                 .get() != null;
     }
 

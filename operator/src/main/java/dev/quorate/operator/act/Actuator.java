@@ -4,18 +4,18 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.quorate.crds.Ensemble;
 import dev.quorate.operator.desired.Credentials;
-import dev.quorate.operator.desired.Desired;
-import dev.quorate.operator.desired.Identity;
+import dev.quorate.operator.desired.DesiredState;
+import dev.quorate.operator.desired.ClusterIdentity;
 import dev.quorate.operator.desired.Labels;
-import dev.quorate.operator.desired.Names;
+import dev.quorate.operator.desired.ResourceNames;
 import dev.quorate.operator.desired.Owner;
 import dev.quorate.operator.plan.Drift;
-import dev.quorate.operator.plan.VoterBudget;
+import dev.quorate.operator.plan.state.VoterBudget;
 import dev.quorate.operator.plan.state.ObservedPod;
-import dev.quorate.operator.plan.state.ObservedPvc.NodeSeen;
+import dev.quorate.operator.plan.state.ObservedPvc.NodeState;
 import dev.quorate.operator.plan.state.Problem.Reason;
 import dev.quorate.operator.plan.step.Step;
-import dev.quorate.operator.plan.step.Step.OwnClaims.Ownership;
+import dev.quorate.operator.plan.step.Step.SetPvcOwners.Ownership;
 import dev.quorate.operator.plan.step.Step.StartMembers.Start;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
@@ -75,20 +75,20 @@ public final class Actuator {
      * @throws StepRefusedException if it can't be done now
      * @throws KubernetesClientException if the API server refused
      */
-    public boolean perform(Step step, Names names, Owner owner) {
+    public boolean perform(Step step, ResourceNames names, Owner owner) {
         return switch (step) {
             case Step.Bootstrap bootstrap -> bootstrap(bootstrap, names, owner);
-            case Step.MakeCredentials credentials -> api.create(
+            case Step.CreateCredentials credentials -> api.create(
                     Credentials.secret(names, owner, randomText(), randomText()));
             case Step.StartMembers start -> start(start.starts(), names, owner);
             case Step.ApplyObjects apply -> apply(apply.objects());
             case Step.LowerBudget lower -> lowerBudget(lower, names);
             case Step.CreateObject create -> api.create(create.object());
             case Step.DeleteObject delete -> delete(delete, names);
-            case Step.MarkFounded mark -> markFounded(mark, names, owner);
-            case Step.NoteNodes note -> notes.nodes(note, names);
-            case Step.NoteInputs note -> notes.inputs(note, names, owner);
-            case Step.OwnClaims own -> own(own.claims(), names);
+            case Step.MarkBootstrapped mark -> markFounded(mark, names, owner);
+            case Step.RecordNodes note -> notes.nodes(note, names);
+            case Step.RecordInputs note -> notes.inputs(note, names, owner);
+            case Step.SetPvcOwners own -> own(own.pvcs(), names);
             case Step.LabelPods label -> label(label, names);
             case Step.AddLearners add -> members.add(add, names, owner);
             case Step.ChangeMembers change -> members.change(change, names);
@@ -98,26 +98,26 @@ public final class Actuator {
             case Step.EvictMember evict -> members.evict(evict, names);
             case Step.RestartBroken restart -> members.restart(restart, names);
             case Step.RestartUnready restart -> members.restart(restart, names);
-            case Step.EndRemoved end -> members.end(end, names);
-            case Step.GiveUpClaims giveUp -> members.giveUp(giveUp, names);
-            case Step.KeepClaims keep -> members.keep(keep, names);
-            case Step.DeleteClaim delete -> members.deleteClaim(delete, names);
-            case Step.GrowVolume grow -> members.grow(grow, names);
-            case Step.RaiseLevel raise -> members.raiseLevel(raise, names);
+            case Step.DeleteRemovedPod end -> members.end(end, names);
+            case Step.MarkPvcsRemoved giveUp -> members.giveUp(giveUp, names);
+            case Step.UnmarkPvcs keep -> members.keep(keep, names);
+            case Step.DeletePvc delete -> members.deleteClaim(delete, names);
+            case Step.ExpandPvc grow -> members.grow(grow, names);
+            case Step.RaiseFeatureLevel raise -> members.raiseLevel(raise, names);
             case Step.Wait wait -> false;
             case Step.Done done -> false;
         };
     }
 
     /** Founding is decided on live state only: what a cache has not seen yet would be founded a second time. */
-    private boolean bootstrap(Step.Bootstrap step, Names names, Owner owner) {
+    private boolean bootstrap(Step.Bootstrap step, ResourceNames names, Owner owner) {
         Ensemble ensemble = api.live(names, owner);
         String clusterId = step.identity().clusterId();
         if (clusterId.equals(ApiCalls.annotation(ensemble, Labels.FOUNDED))) {
             throw new StaleViewException("cluster " + clusterId + " is founded already");
         }
         for (PersistentVolumeClaim claim : api.claims(names)) {
-            boolean foreign = !step.identity().equals(Identity.of(claim))
+            boolean foreign = !step.identity().equals(ClusterIdentity.of(claim))
                     && (ApiCalls.annotation(claim, Labels.REMOVED) == null || isFounder(claim, step.identity(), names));
             if (foreign || clusterId.equals(ApiCalls.annotation(claim, Labels.FOUNDED))) {
                 throw new StaleViewException("claim " + claim.getMetadata().getName() + " was not known");
@@ -130,28 +130,28 @@ public final class Actuator {
         return changed;
     }
 
-    private static boolean isFounder(PersistentVolumeClaim claim, Identity identity, Names names) {
-        return identity.founders().stream().map(names::claim).anyMatch(claim.getMetadata().getName()::equals);
+    private static boolean isFounder(PersistentVolumeClaim claim, ClusterIdentity identity, ResourceNames names) {
+        return identity.initialMembers().stream().map(names::pvc).anyMatch(claim.getMetadata().getName()::equals);
     }
 
     /** A Pod that is refused holds no other one up. */
-    private boolean start(List<Start> starts, Names names, Owner owner) {
+    private boolean start(List<Start> starts, ResourceNames names, Owner owner) {
         api.live(names, owner);
         boolean changed = false;
         KubernetesClientException refusal = null;
         for (Start start : starts) {
             PersistentVolumeClaim claim = client.persistentVolumeClaims().inNamespace(names.namespace())
-                    .withName(start.claim()).get();
-            if (claim == null || !claim.getMetadata().getUid().equals(start.claimUid())
+                    .withName(start.pvc()).get();
+            if (claim == null || !claim.getMetadata().getUid().equals(start.pvcUid())
                     || claim.getMetadata().getDeletionTimestamp() != null
                     || ApiCalls.annotation(claim, Labels.REMOVED) != null
-                    || !Objects.equals(Labels.node(claim), start.claimNode())) {
-                throw new StaleViewException("claim " + start.claim() + " has changed");
+                    || !Objects.equals(Labels.node(claim), start.pvcNode())) {
+                throw new StaleViewException("claim " + start.pvc() + " has changed");
             }
             // Since the decision another operator may have started the member there, and the node may have gone.
-            if (start.claimNode() != null
-                    && nodes.of(start.claimNode(), claim.getSpec().getVolumeName()) != NodeSeen.READY) {
-                throw new StaleViewException("node " + start.claimNode() + " does not answer any more");
+            if (start.pvcNode() != null
+                    && nodes.of(start.pvcNode(), claim.getSpec().getVolumeName()) != NodeState.READY) {
+                throw new StaleViewException("node " + start.pvcNode() + " does not answer any more");
             }
             try {
                 changed |= start(start, names.admission(UUID.randomUUID().toString()));
@@ -167,12 +167,12 @@ public final class Actuator {
 
     private boolean start(Start start, String admission) {
         try {
-            return api.create(Desired.askingFor(start.pod(), admission));
+            return api.create(DesiredState.withStartGate(start.pod(), admission));
         } catch (KubernetesClientException e) {
             if (start.former() == null || !ApiCalls.isRefusal(e)) {
                 throw e;
             }
-            return api.create(Desired.askingFor(start.former(), admission));
+            return api.create(DesiredState.withStartGate(start.former(), admission));
         }
     }
 
@@ -205,7 +205,7 @@ public final class Actuator {
         return changed;
     }
 
-    private boolean lowerBudget(Step.LowerBudget step, Names names) {
+    private boolean lowerBudget(Step.LowerBudget step, ResourceNames names) {
         members.checkVoters(step, names);
         var held = new ArrayList<String>();
         return checkedForHeld(patch(step.budget(), client.resource(step.budget()).get(), held), held);
@@ -230,7 +230,7 @@ public final class Actuator {
                 .equals(after.getMetadata().getResourceVersion());
     }
 
-    private boolean delete(Step.DeleteObject step, Names names) {
+    private boolean delete(Step.DeleteObject step, ResourceNames names) {
         HasMetadata live = switch (step.kind()) {
             case "Pod" -> client.pods().inNamespace(names.namespace()).withName(step.name()).get();
             case "ConfigMap" -> client.configMaps().inNamespace(names.namespace()).withName(step.name()).get();
@@ -248,15 +248,15 @@ public final class Actuator {
     }
 
     private boolean mayRun(Pod pod) {
-        String admission = Desired.admission(pod);
-        return !ObservedPod.hasEnded(pod) && pod.getSpec().getNodeName() != null
-                && (admission == null || ObservedPod.hasBegun(pod)
+        String admission = DesiredState.admission(pod);
+        return !ObservedPod.isTerminal(pod) && pod.getSpec().getNodeName() != null
+                && (admission == null || ObservedPod.hasStarted(pod)
                         || client.configMaps().inNamespace(pod.getMetadata().getNamespace())
                                 .withName(admission).get() != null);
     }
 
     /** The Ensemble first: it is what would found again. Claims last: as long as one lacks the mark this is repeated. */
-    private boolean markFounded(Step.MarkFounded step, Names names, Owner owner) {
+    private boolean markFounded(Step.MarkBootstrapped step, ResourceNames names, Owner owner) {
         if (step.ensemble()) {
             ObjectNode patch = api.annotations(Labels.FOUNDED, step.clusterId());
             ApiCalls.metadata(patch).put("uid", owner.uid());
@@ -268,13 +268,13 @@ public final class Actuator {
                 .stream().filter(pod -> !"true".equals(ApiCalls.annotation(pod, Labels.FOUNDED)))
                 .forEach(pod -> ApiCalls.unlessGone(
                         () -> client.resource(pod).patch(ApiCalls.merge(FIELD_MANAGER), founded)));
-        for (String claim : step.claims()) {
+        for (String claim : step.pvcs()) {
             api.patchClaim(names, claim, api.annotations(Labels.FOUNDED, step.clusterId()));
         }
         return true;
     }
 
-    private boolean own(List<Ownership> claims, Names names) {
+    private boolean own(List<Ownership> claims, ResourceNames names) {
         for (Ownership ownership : claims) {
             ObjectNode patch = mapper.createObjectNode();
             // The list is replaced as a whole, so nobody may have changed it since it was read.
@@ -282,12 +282,12 @@ public final class Actuator {
             var owner = ownership.owner();
             ApiCalls.metadata(patch).set("ownerReferences",
                     mapper.valueToTree(owner == null ? List.of() : List.of(owner)));
-            api.patchClaim(names, ownership.claim(), patch);
+            api.patchClaim(names, ownership.pvc(), patch);
         }
         return true;
     }
 
-    private boolean label(Step.LabelPods step, Names names) {
+    private boolean label(Step.LabelPods step, ResourceNames names) {
         members.checkBudget(step, names);
         members.checkDismissed(step, names);
         step.labelsByPod().forEach((pod, labels) -> {

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.quorate.crds.Ensemble;
 import dev.quorate.operator.desired.Labels;
-import dev.quorate.operator.desired.Names;
+import dev.quorate.operator.desired.ResourceNames;
 import dev.quorate.operator.desired.Owner;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
@@ -46,7 +46,7 @@ final class ApiCalls {
     }
 
     /** The Ensemble as it is now: for one that is gone nothing is started. */
-    Ensemble live(Names names, Owner owner) {
+    Ensemble live(ResourceNames names, Owner owner) {
         Ensemble ensemble = client.resources(Ensemble.class).inNamespace(names.namespace())
                 .withName(names.ensemble()).get();
         if (ensemble == null || !ensemble.getMetadata().getUid().equals(owner.uid())
@@ -57,14 +57,14 @@ final class ApiCalls {
     }
 
     /** The claims of an ensemble's members, former ones included, as they are now. */
-    List<PersistentVolumeClaim> claims(Names names) {
+    List<PersistentVolumeClaim> claims(ResourceNames names) {
         return client.persistentVolumeClaims().inNamespace(names.namespace())
                 .withLabel(Labels.ENSEMBLE, names.ensemble()).list().getItems().stream()
-                .filter(claim -> Labels.memberId(claim, names::claim).isPresent()).toList();
+                .filter(claim -> Labels.memberId(claim, names::pvc).isPresent()).toList();
     }
 
     /** The claim as it is then; empty where it is gone. */
-    Optional<PersistentVolumeClaim> patchClaim(Names names, String claim, ObjectNode patch) {
+    Optional<PersistentVolumeClaim> patchClaim(ResourceNames names, String claim, ObjectNode patch) {
         return unlessGone(() -> client.persistentVolumeClaims().inNamespace(names.namespace()).withName(claim)
                 .patch(merge(Actuator.FIELD_MANAGER), patch.toString()));
     }

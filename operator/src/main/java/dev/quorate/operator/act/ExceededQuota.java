@@ -1,6 +1,6 @@
 package dev.quorate.operator.act;
 
-import dev.quorate.operator.desired.Desired;
+import dev.quorate.operator.desired.DesiredState;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Quantity;
@@ -55,7 +55,7 @@ final class ExceededQuota {
             return BigDecimal.ONE;
         }
         if (resource.endsWith("configmaps")) {
-            return Desired.admission(pod) == null ? BigDecimal.ZERO : BigDecimal.ONE; // it goes with the Pod
+            return DesiredState.admission(pod) == null ? BigDecimal.ZERO : BigDecimal.ONE; // it goes with the Pod
         }
         boolean limits = resource.startsWith("limits.");
         String name = resource.substring(resource.indexOf('.') + 1);

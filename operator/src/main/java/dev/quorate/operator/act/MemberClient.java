@@ -6,7 +6,7 @@ import dev.quorate.operator.plan.state.MemberReport;
 import dev.quorate.operator.plan.state.MemberReport.Committed;
 import dev.quorate.operator.plan.state.MemberReport.Disk;
 import dev.quorate.operator.plan.state.MemberReport.Role;
-import dev.quorate.operator.plan.state.MemberReport.SetAside;
+import dev.quorate.operator.plan.state.MemberReport.QuarantinedData;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -103,9 +103,9 @@ public final class MemberClient implements AutoCloseable {
         return settings;
     }
 
-    private static @Nullable SetAside setAside(JsonNode node) {
+    private static @Nullable QuarantinedData setAside(JsonNode node) {
         return node.isObject()
-                ? new SetAside(node.path("epoch").asLong(), zxid(node.path("lastZxid").asText()),
+                ? new QuarantinedData(node.path("epoch").asLong(), zxid(node.path("lastZxid").asText()),
                         text(node.path("damage")) != null)
                 : null;
     }

@@ -4,8 +4,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.quorate.operator.desired.Credentials;
-import dev.quorate.operator.desired.Desired;
-import dev.quorate.operator.desired.Names;
+import dev.quorate.operator.desired.DesiredState;
+import dev.quorate.operator.desired.ResourceNames;
 import dev.quorate.operator.plan.state.MemberReport;
 import dev.quorate.operator.plan.state.Problem.Reason;
 import dev.quorate.operator.plan.step.Step.ChangeMembers;
@@ -63,7 +63,7 @@ final class MemberCommands {
     }
 
     private MemberReport ask(Contact member) {
-        return await(admin.status(member.ip(), Desired.adminPort(), member.podUid(), 0));
+        return await(admin.status(member.ip(), DesiredState.adminPort(), member.podUid(), 0));
     }
 
     /**
@@ -80,7 +80,7 @@ final class MemberCommands {
     }
 
     /** Changes the members, unless the configuration is another one by now. */
-    void change(ChangeMembers step, Names names) {
+    void change(ChangeMembers step, ResourceNames names) {
         MemberReport now = askLeader(step.leader());
         if (now.committed().version() != step.fromVersion() || now.committed().changing()) {
             throw new StaleViewException("the members were changed in between");
@@ -93,7 +93,7 @@ final class MemberCommands {
     }
 
     /** Lets a member go on alone, unless it is part of a quorum by now. It looks for itself who else is there. */
-    void recover(RecoverQuorum step, Names names) {
+    void recover(RecoverQuorum step, ResourceNames names) {
         Contact member = step.member();
         if (ask(member).inSync()) {
             throw new StaleViewException("a quorum serves by now");
@@ -104,7 +104,7 @@ final class MemberCommands {
     }
 
     /** Lets the leader hand over, if it still leads. */
-    void handOver(Contact leader, Names names) {
+    void handOver(Contact leader, ResourceNames names) {
         askLeader(leader);
         send(leader, "handover", "", names);
     }
@@ -114,7 +114,7 @@ final class MemberCommands {
      *
      * @return false where it has these settings already
      */
-    boolean changeSettings(Contact member, Map<String, String> settings, Names names) {
+    boolean changeSettings(Contact member, Map<String, String> settings, ResourceNames names) {
         MemberReport now = ask(member);
         if (settings.equals(now.settings())) {
             return false;
@@ -124,7 +124,7 @@ final class MemberCommands {
     }
 
     /** Raises the level, unless that is done already. Members refuse what one of them does not know. */
-    void raiseLevel(Contact leader, int level, Names names) {
+    void raiseLevel(Contact leader, int level, ResourceNames names) {
         MemberReport now = askLeader(leader);
         if (now.committed().level() != level - 1 || now.committed().changing()) {
             throw new StaleViewException("the level is " + now.committed().level());
@@ -132,18 +132,18 @@ final class MemberCommands {
         send(leader, "level", mapper.createObjectNode().put("level", level).toString(), names);
     }
 
-    private void send(Contact to, String command, String body, Names names) {
+    private void send(Contact to, String command, String body, ResourceNames names) {
         HttpResponse<String> response = await(
-                admin.command(to.ip(), Desired.adminPort(), command, body, token(names)));
+                admin.command(to.ip(), DesiredState.adminPort(), command, body, token(names)));
         if (response.statusCode() / 100 != 2) {
             throw new StepRefusedException(Reason.MemberRefused, "Member " + to.id() + " refused " + command + ": "
                     + sentence(response.body()));
         }
     }
 
-    private String token(Names names) {
+    private String token(ResourceNames names) {
         Secret secret = client.secrets().inNamespace(names.namespace()).withName(names.credentials()).get();
-        if (secret == null || !Credentials.complete(secret)) {
+        if (secret == null || !Credentials.isComplete(secret)) {
             throw new StaleViewException("Secret " + names.credentials() + " is not there");
         }
         return new String(Base64.getDecoder().decode(secret.getData().get(Credentials.ADMIN_TOKEN)),

@@ -1,11 +1,11 @@
 package dev.quorate.operator.act;
 
-import dev.quorate.operator.desired.Desired;
-import dev.quorate.operator.desired.Identity;
+import dev.quorate.operator.desired.DesiredState;
+import dev.quorate.operator.desired.ClusterIdentity;
 import dev.quorate.operator.desired.Labels;
-import dev.quorate.operator.desired.Names;
+import dev.quorate.operator.desired.ResourceNames;
 import dev.quorate.operator.desired.Owner;
-import dev.quorate.operator.plan.VoterBudget;
+import dev.quorate.operator.plan.state.VoterBudget;
 import dev.quorate.operator.plan.state.MemberReport;
 import dev.quorate.operator.plan.state.Problem;
 import dev.quorate.operator.plan.step.Step;
@@ -38,23 +38,23 @@ final class MemberSteps {
     }
 
     /** A claim of a cluster that is gone would make it unclear which one the ensemble is. */
-    boolean add(Step.AddLearners step, Names names, Owner owner) {
+    boolean add(Step.AddLearners step, ResourceNames names, Owner owner) {
         api.live(names, owner);
         for (PersistentVolumeClaim claim : api.claims(names)) {
-            if (ApiCalls.annotation(claim, Labels.REMOVED) == null && !step.identity().equals(Identity.of(claim))) {
+            if (ApiCalls.annotation(claim, Labels.REMOVED) == null && !step.identity().equals(ClusterIdentity.of(claim))) {
                 throw new StaleViewException("claim " + claim.getMetadata().getName() + " is of another cluster");
             }
         }
         boolean changed = false;
-        for (PersistentVolumeClaim claim : step.claims()) {
+        for (PersistentVolumeClaim claim : step.pvcs()) {
             changed |= api.create(claim);
         }
         return changed;
     }
 
     /** Nobody becomes a member whose claim was given up in between. */
-    boolean change(Step.ChangeMembers step, Names names) {
-        for (String name : step.claims()) {
+    boolean change(Step.ChangeMembers step, ResourceNames names) {
+        for (String name : step.pvcs()) {
             PersistentVolumeClaim claim = api.client().persistentVolumeClaims().inNamespace(names.namespace())
                     .withName(name).get();
             if (claim == null || ApiCalls.annotation(claim, Labels.REMOVED) != null
@@ -67,7 +67,7 @@ final class MemberSteps {
     }
 
     /** Whoever votes, or is labelled because it soon will, is counted by the disruption budget. */
-    void checkVoters(Step.LowerBudget step, Names names) {
+    void checkVoters(Step.LowerBudget step, ResourceNames names) {
         int counted = VoterBudget.voters(step.budget()).orElseThrow();
         MemberReport now = commands.askLeader(step.leader());
         if (now.committed().changing() || now.committed().voters().size() > counted
@@ -77,7 +77,7 @@ final class MemberSteps {
     }
 
     /** The disruption budget is ahead of the labels: one that counts fewer Pods would let several of them go. */
-    void checkBudget(Step.LabelPods step, Names names) {
+    void checkBudget(Step.LabelPods step, ResourceNames names) {
         if (step.voters().isEmpty()) {
             return;
         }
@@ -91,31 +91,31 @@ final class MemberSteps {
     }
 
     /** No budget stands guard over the Pod of a voter without a label. */
-    void checkDismissed(Step.LabelPods step, Names names) {
-        if (step.leader() == null || step.dismissed().isEmpty()) {
+    void checkDismissed(Step.LabelPods step, ResourceNames names) {
+        if (step.leader() == null || step.formerVoters().isEmpty()) {
             return;
         }
         MemberReport.Committed now = commands.askLeader(step.leader()).committed();
-        if (now.changing() || now.voters().stream().map(names::pod).anyMatch(step.dismissed()::contains)) {
-            throw new StaleViewException("one of " + step.dismissed() + " votes by now, or may soon");
+        if (now.changing() || now.voters().stream().map(names::pod).anyMatch(step.formerVoters()::contains)) {
+            throw new StaleViewException("one of " + step.formerVoters() + " votes by now, or may soon");
         }
     }
 
     /** The Pods that the disruption budget counts. */
-    private Set<String> labelledVoters(Names names) {
+    private Set<String> labelledVoters(ResourceNames names) {
         return api.client().pods().inNamespace(names.namespace()).withLabel(Labels.ENSEMBLE, names.ensemble())
                 .withLabel(Labels.VOTER, "true").list().getItems().stream().map(Pod::getMetadata)
                 .filter(pod -> pod.getDeletionTimestamp() == null).map(ObjectMeta::getName)
                 .collect(Collectors.toCollection(TreeSet::new));
     }
 
-    boolean recover(Step.RecoverQuorum step, Names names) {
+    boolean recover(Step.RecoverQuorum step, ResourceNames names) {
         commands.recover(step, names);
         return true;
     }
 
     /** The answers that it was decided on may be older than the last such step. */
-    boolean changeSettings(Step.ChangeSettings step, Names names) {
+    boolean changeSettings(Step.ChangeSettings step, ResourceNames names) {
         boolean changed = false;
         for (Step.Contact member : step.members()) {
             changed |= commands.changeSettings(member, step.settings(), names);
@@ -126,13 +126,13 @@ final class MemberSteps {
         return true;
     }
 
-    boolean handOver(Step.HandOverLeader step, Names names) {
+    boolean handOver(Step.HandOverLeader step, ResourceNames names) {
         commands.handOver(step.leader(), names);
         return true;
     }
 
     /** A Pod that is going already is not taken a second time, nor another one of the same name. */
-    boolean evict(Step.EvictMember step, Names names) {
+    boolean evict(Step.EvictMember step, ResourceNames names) {
         Pod present = pod(names, step.pod(), step.uid());
         try {
             checkNext(step.next(), present, names);
@@ -162,9 +162,9 @@ final class MemberSteps {
      *
      * @throws KubernetesClientException if it does not want this one, or can't tell: then the present one stays
      */
-    private void checkNext(Pod next, Pod present, Names names) {
+    private void checkNext(Pod next, Pod present, ResourceNames names) {
         check(next, present);
-        check(Desired.admission(names, names.admission("next"), next.getMetadata().getName(), "next"), present);
+        check(DesiredState.admission(names, names.admission("next"), next.getMetadata().getName(), "next"), present);
     }
 
     private void check(HasMetadata wanted, Pod present) {
@@ -193,7 +193,7 @@ final class MemberSteps {
     }
 
     /** In a Pod that is not Ready it may be in sync by now: then the quorum may need it. */
-    boolean restart(Step.RestartBroken step, Names names) {
+    boolean restart(Step.RestartBroken step, ResourceNames names) {
         Pod pod = unready(step.pod(), step.uid(), step.next(), names);
         String ip = pod.getStatus().getPodIP();
         if (!step.newcomer() && ip != null && commands.isInSync(new Contact(step.id(), step.uid(), ip))) {
@@ -204,7 +204,7 @@ final class MemberSteps {
     }
 
     /** The disruption budget does not stand guard over the quorum here, so the other members are asked. */
-    boolean restart(Step.RestartUnready step, Names names) {
+    boolean restart(Step.RestartUnready step, ResourceNames names) {
         Pod pod = unready(step.pod(), step.uid(), step.next(), names);
         commands.checkInSync(step.others());
         delete(pod);
@@ -212,7 +212,7 @@ final class MemberSteps {
     }
 
     /** The Pod that is to make room for the next one. It may be Ready by now: then it is left alone. */
-    private Pod unready(String name, String uid, Pod next, Names names) {
+    private Pod unready(String name, String uid, Pod next, ResourceNames names) {
         Pod pod = pod(names, name, uid);
         boolean ready = pod.getStatus().getConditions().stream()
                 .anyMatch(condition -> condition.getType().equals("Ready") && condition.getStatus().equals("True"));
@@ -223,13 +223,13 @@ final class MemberSteps {
         return pod;
     }
 
-    boolean end(Step.EndRemoved step, Names names) {
+    boolean end(Step.DeleteRemovedPod step, ResourceNames names) {
         checkNoMembers(List.of(step.id()), step.leader());
         delete(pod(names, step.pod(), step.uid()));
         return true;
     }
 
-    private Pod pod(Names names, String name, String uid) {
+    private Pod pod(ResourceNames names, String name, String uid) {
         Pod pod = api.client().pods().inNamespace(names.namespace()).withName(name).get();
         if (pod == null || !pod.getMetadata().getUid().equals(uid)
                 || pod.getMetadata().getDeletionTimestamp() != null) {
@@ -244,47 +244,47 @@ final class MemberSteps {
     }
 
     /** Whoever is a member by now, or may become one by a change under way, keeps its claim. */
-    boolean giveUp(Step.GiveUpClaims step, Names names) {
+    boolean giveUp(Step.MarkPvcsRemoved step, ResourceNames names) {
         checkNoMembers(step.ids(), step.leader());
-        step.claims().forEach(claim -> api.patchClaim(names, claim,
+        step.pvcs().forEach(claim -> api.patchClaim(names, claim,
                 api.annotations(Labels.REMOVED, step.kept() ? Labels.KEPT : Labels.TO_DELETE)));
         return true;
     }
 
-    boolean keep(Step.KeepClaims step, Names names) {
-        step.claims().forEach(claim -> api.patchClaim(names, claim, api.annotations(Labels.REMOVED, null)));
+    boolean keep(Step.UnmarkPvcs step, ResourceNames names) {
+        step.pvcs().forEach(claim -> api.patchClaim(names, claim, api.annotations(Labels.REMOVED, null)));
         return true;
     }
 
-    boolean deleteClaim(Step.DeleteClaim step, Names names) {
+    boolean deleteClaim(Step.DeletePvc step, ResourceNames names) {
         checkNoMembers(List.of(step.id()), step.leader());
         PersistentVolumeClaim claim = api.client().persistentVolumeClaims().inNamespace(names.namespace())
-                .withName(step.claim()).get();
+                .withName(step.pvc()).get();
         if (claim == null || !claim.getMetadata().getUid().equals(step.uid())
                 || ApiCalls.annotation(claim, Labels.REMOVED) == null) {
-            throw new StaleViewException("claim " + step.claim() + " has changed");
+            throw new StaleViewException("claim " + step.pvc() + " has changed");
         }
         delete(claim);
         return true;
     }
 
     /** The storage has the last word, and says what it lacks. */
-    boolean grow(Step.GrowVolume step, Names names) {
+    boolean grow(Step.ExpandPvc step, ResourceNames names) {
         PersistentVolumeClaim claim = api.client().persistentVolumeClaims().inNamespace(names.namespace())
-                .withName(step.claim()).get();
+                .withName(step.pvc()).get();
         if (claim == null || !claim.getMetadata().getUid().equals(step.uid())
                 || bytes(claim.getSpec().getResources().getRequests().get("storage"))
                         .compareTo(bytes(Quantity.parse(step.size()))) >= 0) {
-            throw new StaleViewException("claim " + step.claim() + " is another one by now, or has grown");
+            throw new StaleViewException("claim " + step.pvc() + " is another one by now, or has grown");
         }
         try {
-            api.patchClaim(names, step.claim(), api.request("storage", step.size()));
+            api.patchClaim(names, step.pvc(), api.request("storage", step.size()));
             return true;
         } catch (KubernetesClientException e) {
             if (e.getCode() != HttpURLConnection.HTTP_FORBIDDEN && e.getCode() != ApiCalls.UNPROCESSABLE) {
                 throw e;
             }
-            throw new StepRefusedException(Problem.Reason.VolumeCannotGrow, "Volume claim " + step.claim()
+            throw new StepRefusedException(Problem.Reason.VolumeCannotGrow, "Volume claim " + step.pvc()
                     + " can't grow to " + step.size() + ": " + e.getStatus().getMessage()
                     + ". Set spec.storage.size back, or "
                     + "spec.storage.className to a class that allows it, which replaces the members one by one");
@@ -295,14 +295,14 @@ final class MemberSteps {
         return quantity == null ? BigDecimal.ZERO : Quantity.getAmountInBytes(quantity);
     }
 
-    boolean raiseLevel(Step.RaiseLevel step, Names names) {
+    boolean raiseLevel(Step.RaiseFeatureLevel step, ResourceNames names) {
         commands.raiseLevel(step.leader(), step.level(), names);
         return true;
     }
 
     private void checkNoMembers(List<Integer> ids, Contact leader) {
         MemberReport now = commands.askLeader(leader);
-        if (now.committed().changing() || ids.stream().anyMatch(now.committed()::names)) {
+        if (now.committed().changing() || ids.stream().anyMatch(now.committed()::contains)) {
             throw new StaleViewException("one of " + ids + " is a member, or may become one");
         }
     }

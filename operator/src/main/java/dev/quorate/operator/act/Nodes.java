@@ -1,6 +1,6 @@
 package dev.quorate.operator.act;
 
-import dev.quorate.operator.plan.state.ObservedPvc.NodeSeen;
+import dev.quorate.operator.plan.state.ObservedPvc.NodeState;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.PersistentVolume;
 import io.fabric8.kubernetes.api.model.storage.CSIDriver;
@@ -32,16 +32,16 @@ public final class Nodes {
      *
      * @param volume that a process there may use; null where none is known
      */
-    public NodeSeen of(String name, @Nullable String volume) {
+    public NodeState of(String name, @Nullable String volume) {
         try {
             Node node = client.nodes().withName(name).get();
             if (node == null) {
-                return volume != null && isDetached(volume, name) ? NodeSeen.READY : NodeSeen.GONE;
+                return volume != null && isDetached(volume, name) ? NodeState.READY : NodeState.GONE;
             }
-            return hasEndedWhatIsGone(node) ? NodeSeen.READY : NodeSeen.NOT_READY;
+            return hasEndedWhatIsGone(node) ? NodeState.READY : NodeState.NOT_READY;
         } catch (KubernetesClientException e) {
             if (e.getCode() == HttpURLConnection.HTTP_FORBIDDEN) {
-                return NodeSeen.UNREADABLE;
+                return NodeState.UNREADABLE;
             }
             throw e;
         }

@@ -1,9 +1,9 @@
 package dev.quorate.operator.act;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.quorate.operator.desired.Desired;
+import dev.quorate.operator.desired.DesiredState;
 import dev.quorate.operator.desired.Labels;
-import dev.quorate.operator.desired.Names;
+import dev.quorate.operator.desired.ResourceNames;
 import dev.quorate.operator.desired.Owner;
 import dev.quorate.operator.plan.step.Step;
 import io.fabric8.kubernetes.client.KubernetesClientException;
@@ -22,9 +22,9 @@ final class PvcAnnotations {
     }
 
     /** A note that is refused holds no other one up. */
-    boolean nodes(Step.NoteNodes step, Names names) {
+    boolean nodes(Step.RecordNodes step, ResourceNames names) {
         KubernetesClientException refusal = null;
-        for (Step.NoteNodes.Note note : step.notes()) {
+        for (Step.RecordNodes.Note note : step.notes()) {
             try {
                 node(note, names);
             } catch (KubernetesClientException e) {
@@ -37,19 +37,19 @@ final class PvcAnnotations {
         return true;
     }
 
-    private void node(Step.NoteNodes.Note note, Names names) {
-        ObjectNode patch = patch(Labels.NODE, note.node(), Labels.NODE_CLAIM, note.claimUid());
-        ApiCalls.metadata(patch).put("uid", note.claimUid()); // a precondition
+    private void node(Step.RecordNodes.Note note, ResourceNames names) {
+        ObjectNode patch = patch(Labels.NODE, note.node(), Labels.NODE_CLAIM, note.pvcUid());
+        ApiCalls.metadata(patch).put("uid", note.pvcUid()); // a precondition
         // Its Pod has a node, so a claim that nobody has deleted by now stays for as long as the Pod.
-        boolean stays = api.patchClaim(names, note.claim(), patch)
+        boolean stays = api.patchClaim(names, note.pvc(), patch)
                 .filter(claim -> claim.getMetadata().getDeletionTimestamp() == null).isPresent();
         if (note.waiting() != null && stays) {
             admit(note.waiting(), names);
         }
     }
 
-    private void admit(Step.NoteNodes.Waiting pod, Names names) {
-        api.create(Desired.admission(names, pod.admission(), pod.pod(), pod.podUid()));
+    private void admit(Step.RecordNodes.Waiting pod, ResourceNames names) {
+        api.create(DesiredState.admission(names, pod.admission(), pod.pod(), pod.podUid()));
         // A node that looked too early looks again after ten seconds, or when it hears of the Pod.
         ObjectNode patch = api.annotations(Labels.ADMITTED, "true");
         ApiCalls.metadata(patch).put("uid", pod.podUid());
@@ -61,8 +61,8 @@ final class PvcAnnotations {
         }
     }
 
-    boolean inputs(Step.NoteInputs step, Names names, Owner owner) {
-        step.notes().forEach(note -> api.patchClaim(names, note.claim(), patch(Labels.INPUTS,
+    boolean inputs(Step.RecordInputs step, ResourceNames names, Owner owner) {
+        step.notes().forEach(note -> api.patchClaim(names, note.pvc(), patch(Labels.INPUTS,
                 note.inputs() == null ? null : note.inputs().text(), Labels.INPUTS_OF, owner.uid())));
         return true;
     }

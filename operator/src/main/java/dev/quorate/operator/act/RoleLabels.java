@@ -3,8 +3,8 @@ package dev.quorate.operator.act;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.quorate.operator.desired.Labels;
-import dev.quorate.operator.desired.Names;
-import dev.quorate.operator.plan.Roles;
+import dev.quorate.operator.desired.ResourceNames;
+import dev.quorate.operator.plan.RoleLabelPlanner;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
@@ -31,22 +31,22 @@ public final class RoleLabels {
      *
      * @return whether the API server took all of them, but for those of Pods that are gone
      */
-    public boolean write(List<Roles.Change> changes, Names names) {
+    public boolean write(List<RoleLabelPlanner.Change> changes, ResourceNames names) {
         return write(changes, change -> write(change, names));
     }
 
-    static boolean write(List<Roles.Change> changes, Predicate<Roles.Change> one) {
+    static boolean write(List<RoleLabelPlanner.Change> changes, Predicate<RoleLabelPlanner.Change> one) {
         boolean all = true;
         boolean stillLed = false;
-        for (Roles.Change change : changes) {
+        for (RoleLabelPlanner.Change change : changes) {
             boolean written = !(stillLed && Labels.LEADER.equals(change.role())) && one.test(change);
-            stillLed |= change.led() && !written;
+            stillLed |= change.wasLeader() && !written;
             all &= written;
         }
         return all;
     }
 
-    private boolean write(Roles.Change change, Names names) {
+    private boolean write(RoleLabelPlanner.Change change, ResourceNames names) {
         ObjectNode patch = mapper.createObjectNode();
         // With the uid a role can't land on a Pod that was made again meanwhile.
         ApiCalls.metadata(patch).put("uid", change.uid()).withObjectProperty("labels").put(Labels.ROLE, change.role());
@@ -65,7 +65,7 @@ public final class RoleLabels {
     }
 
     /** A conflict may mean another Pod of the same name, or only that somebody else wrote to it at the same time. */
-    private boolean isGone(Roles.Change change, Names names) {
+    private boolean isGone(RoleLabelPlanner.Change change, ResourceNames names) {
         Pod live = client.pods().inNamespace(names.namespace()).withName(change.pod()).get();
         return live == null || !live.getMetadata().getUid().equals(change.uid());
     }

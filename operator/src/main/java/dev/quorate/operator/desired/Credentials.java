@@ -16,7 +16,7 @@ public final class Credentials {
     private Credentials() {}
 
     /** Builds the Secret from a key and a token that the caller has generated. */
-    public static Secret secret(Names names, Owner owner, String peerKey, String adminToken) {
+    public static Secret secret(ResourceNames names, Owner owner, String peerKey, String adminToken) {
         return new SecretBuilder().withNewMetadata().withName(names.credentials()).withNamespace(names.namespace())
                 .withLabels(Labels.common(names)).withOwnerReferences(owner.reference()).endMetadata()
                 .withType("Opaque").withStringData(new TreeMap<>(Map.of(PEER_KEY, peerKey, ADMIN_TOKEN, adminToken)))
@@ -24,7 +24,7 @@ public final class Credentials {
     }
 
     /** Whether the Secret contains both the peer key and the admin token. */
-    public static boolean complete(Secret secret) {
+    public static boolean isComplete(Secret secret) {
         Map<String, String> data = secret.getData();
         return data != null && data.containsKey(PEER_KEY) && data.containsKey(ADMIN_TOKEN);
     }

@@ -106,7 +106,7 @@ public final class Labels {
     private Labels() {}
 
     /** Returns the labels of every object that the operator creates for an ensemble, except PVCs. */
-    public static Map<String, String> common(Names names) {
+    public static Map<String, String> common(ResourceNames names) {
         var labels = new TreeMap<>(selector(names));
         labels.put(MANAGED_BY, "quorate-operator");
         labels.put(ENSEMBLE, names.ensemble());
@@ -129,20 +129,20 @@ public final class Labels {
     }
 
     /** Returns the node on which the member's process may be running, or null if none is recorded for this PVC. */
-    public static @Nullable String node(PersistentVolumeClaim claim) {
-        Map<String, String> annotations = Objects.requireNonNullElse(claim.getMetadata().getAnnotations(), Map.of());
+    public static @Nullable String node(PersistentVolumeClaim pvc) {
+        Map<String, String> annotations = Objects.requireNonNullElse(pvc.getMetadata().getAnnotations(), Map.of());
         String notedFor = annotations.get(NODE_CLAIM);
-        return notedFor == null || notedFor.equals(claim.getMetadata().getUid()) ? annotations.get(NODE) : null;
+        return notedFor == null || notedFor.equals(pvc.getMetadata().getUid()) ? annotations.get(NODE) : null;
     }
 
     /** Returns {@link #selector} as a label selector string. */
-    public static String selectorText(Names names) {
+    public static String selectorText(ResourceNames names) {
         return selector(names).entrySet().stream().map(label -> label.getKey() + "=" + label.getValue())
                 .collect(Collectors.joining(","));
     }
 
     /** Returns the labels that Services select. They never change during an ensemble's lifetime. */
-    static Map<String, String> selector(Names names) {
+    static Map<String, String> selector(ResourceNames names) {
         var labels = new TreeMap<String, String>();
         labels.put(APP, "quorate");
         labels.put(INSTANCE, names.ensemble());

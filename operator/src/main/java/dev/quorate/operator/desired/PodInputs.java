@@ -56,7 +56,7 @@ public record PodInputs(String image, @Nullable ResourceSpec resources, @Nullabl
     }
 
     /** Returns the spec with these inputs, paused so that no member is added, removed or restarted for it. */
-    public EnsembleSpec keeping(EnsembleSpec spec) {
+    public EnsembleSpec intoPaused(EnsembleSpec spec) {
         return into(spec, true, null);
     }
 

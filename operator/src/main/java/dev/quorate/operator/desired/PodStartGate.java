@@ -32,7 +32,7 @@ final class PodStartGate {
 
     private PodStartGate() {}
 
-    static ConfigMap configMap(Names names, String name, String pod, String podUid) {
+    static ConfigMap configMap(ResourceNames names, String name, String pod, String podUid) {
         var labels = new TreeMap<>(Labels.common(names));
         labels.put(NOT_IN_BACKUPS, "true");
         return new ConfigMapBuilder().withNewMetadata().withName(name).withNamespace(names.namespace())
@@ -42,7 +42,7 @@ final class PodStartGate {
     }
 
     /** Adds the gate to a Pod. The ConfigMap's name must never have been used before. */
-    static Pod asking(Pod pod, String configMap) {
+    static Pod addTo(Pod pod, String configMap) {
         EnvVar variable = new EnvVarBuilder().withName(VARIABLE).withNewValueFrom()
                 .withNewConfigMapKeyRef(KEY, configMap, false).endValueFrom().build();
         return new PodBuilder(pod).editSpec().editFirstContainer()

@@ -44,7 +44,7 @@ final class Pods {
 
     static final String CONTAINER = "member";
 
-    private static final String CLAIM_UID = "QUORATE_CLAIM_UID";
+    private static final String PVC_UID = "QUORATE_CLAIM_UID";
 
     /** Covers the leadership hand-over (1 s), draining clients (5 s) and a slow final fsync. */
     private static final long TERMINATION_GRACE_SECONDS = 30;
@@ -58,23 +58,23 @@ final class Pods {
      * Requests that apply if the spec sets none. Without a CPU request, a member on a busy node may stall for seconds
      * and be considered dead. Without a memory request, it is the first to be evicted.
      */
-    private static final Map<String, Quantity> LEAST_REQUESTS = Map.of("cpu", new Quantity("100m"), "memory",
+    private static final Map<String, Quantity> DEFAULT_REQUESTS = Map.of("cpu", new Quantity("100m"), "memory",
             new Quantity("256Mi"));
 
     /**
      * The lowest default memory limit. The heap is a fraction of the limit, and without one it would be a fraction of
      * the node's memory.
      */
-    private static final Quantity LEAST_MEMORY_LIMIT = new Quantity("1Gi");
+    private static final Quantity DEFAULT_MEMORY_LIMIT = new Quantity("1Gi");
 
     private Pods() {}
 
-    static Pod pod(Desired desired, int id, String claimUid, boolean founded, List<Integer> leaving) {
-        Names names = desired.names();
+    static Pod pod(DesiredState desired, int id, String pvcUid, boolean bootstrapped, List<Integer> leaving) {
+        ResourceNames names = desired.names();
         EnsembleSpec spec = desired.spec();
         PodTemplate template = Objects.requireNonNullElse(spec.podTemplate(), PodTemplate.empty());
         return new PodBuilder().withNewMetadata().withName(names.pod(id)).withNamespace(names.namespace())
-                .withLabels(labels(names, template, id)).withAnnotations(annotations(spec, template, founded))
+                .withLabels(labels(names, template, id)).withAnnotations(annotations(spec, template, bootstrapped))
                 .withOwnerReferences(desired.owner().reference()).endMetadata().withNewSpec()
                 .withHostname(names.pod(id)).withSubdomain(names.members())
                 .withServiceAccountName(names.serviceAccount()).withAutomountServiceAccountToken(false)
@@ -84,14 +84,14 @@ final class Pods {
                 .withPriorityClassName(template.priorityClassName())
                 .withImagePullSecrets(orEmpty(template.imagePullSecrets()))
                 .withTopologySpreadConstraints(orEmpty(template.topologySpreadConstraints()))
-                .withContainers(container(desired, template, id, claimUid)).withVolumes(volumes(desired, id))
+                .withContainers(container(desired, template, id, pvcUid)).withVolumes(volumes(desired, id))
                 .endSpec().build();
     }
 
     /** Searches all containers, because admission webhooks may add their own. */
-    static @Nullable String claimUid(Pod pod) {
+    static @Nullable String pvcUid(Pod pod) {
         return pod.getSpec().getContainers().stream().flatMap(container -> container.getEnv().stream())
-                .filter(env -> env.getName().equals(CLAIM_UID)).map(EnvVar::getValue).filter(Objects::nonNull)
+                .filter(env -> env.getName().equals(PVC_UID)).map(EnvVar::getValue).filter(Objects::nonNull)
                 .findFirst().orElse(null);
     }
 
@@ -99,19 +99,19 @@ final class Pods {
         return Objects.requireNonNullElse(list, List.of());
     }
 
-    private static Map<String, String> labels(Names names, PodTemplate template, int id) {
+    private static Map<String, String> labels(ResourceNames names, PodTemplate template, int id) {
         var labels = new TreeMap<>(Objects.requireNonNullElse(template.labels(), Map.of()));
         labels.putAll(Labels.common(names));
         labels.put(Labels.MEMBER_ID, Integer.toString(id));
         return labels;
     }
 
-    private static Map<String, String> annotations(EnsembleSpec spec, PodTemplate template, boolean founded) {
+    private static Map<String, String> annotations(EnsembleSpec spec, PodTemplate template, boolean bootstrapped) {
         var annotations = new TreeMap<String, String>();
         // The data is on a PVC and the PodDisruptionBudget protects the quorum, so the autoscaler may evict the Pod.
         annotations.put("cluster-autoscaler.kubernetes.io/safe-to-evict", "true");
         annotations.putAll(Objects.requireNonNullElse(template.annotations(), Map.of()));
-        annotations.put(Labels.FOUNDED, Boolean.toString(founded));
+        annotations.put(Labels.FOUNDED, Boolean.toString(bootstrapped));
         annotations.put(Labels.INPUT_HASH, InputHash.of(spec));
         annotations.put(Labels.INPUTS, PodInputs.of(spec).text());
         annotations.put(Labels.TEMPLATE_REVISION, Integer.toString(TEMPLATE_REVISION));
@@ -134,7 +134,7 @@ final class Pods {
      * anti-affinity rather than such constraints, because the scheduler ignores all of them on nodes that lack one of
      * the topology labels, and usually only cloud nodes have a zone label.
      */
-    private static @Nullable Affinity affinity(Names names, PodTemplate template, List<Integer> leaving) {
+    private static @Nullable Affinity affinity(ResourceNames names, PodTemplate template, List<Integer> leaving) {
         if (template.topologySpreadConstraints() != null) {
             return template.affinity();
         }
@@ -153,12 +153,12 @@ final class Pods {
                 .endPodAntiAffinity().build();
     }
 
-    private static Container container(Desired desired, PodTemplate template, int id, String claimUid) {
+    private static Container container(DesiredState desired, PodTemplate template, int id, String pvcUid) {
         return new ContainerBuilder().withName(CONTAINER).withImage(desired.spec().image())
                 .withImagePullPolicy(Objects.requireNonNullElse(template.imagePullPolicy(), "IfNotPresent"))
                 .withEnv(env("QUORATE_ID", Integer.toString(id)),
                         env("QUORATE_CLUSTER_ID", desired.identity().clusterId()),
-                        env(CLAIM_UID, claimUid), founded())
+                        env(PVC_UID, pvcUid), bootstrapped())
                 .withPorts(port("client", ServerConfig.CLIENT_PORT), port("peer", ServerConfig.PEER_PORT),
                         port("admin", ServerConfig.ADMIN_PORT))
                 .withResources(resources(desired.spec().resources())).withSecurityContext(restricted())
@@ -174,7 +174,7 @@ final class Pods {
      * Reads the annotation at every container start. By then the ensemble may have bootstrapped and the disk may be
      * empty.
      */
-    private static EnvVar founded() {
+    private static EnvVar bootstrapped() {
         return new EnvVarBuilder().withName("QUORATE_FOUNDED").withNewValueFrom().withNewFieldRef()
                 .withFieldPath("metadata.annotations['" + Labels.FOUNDED + "']").endFieldRef().endValueFrom().build();
     }
@@ -186,16 +186,16 @@ final class Pods {
     private static ResourceRequirements resources(@Nullable ResourceSpec spec) {
         Map<String, Quantity> limits = quantities(spec == null ? null : spec.limits());
         Map<String, Quantity> requests = quantities(spec == null ? null : spec.requests());
-        LEAST_REQUESTS.forEach((resource, quantity) -> {
+        DEFAULT_REQUESTS.forEach((resource, quantity) -> {
             if (!limits.containsKey(resource)) { // Kubernetes uses a limit as the default request
                 requests.putIfAbsent(resource, quantity);
             }
         });
-        Quantity requested = requests.getOrDefault("memory", LEAST_MEMORY_LIMIT);
+        Quantity requested = requests.getOrDefault("memory", DEFAULT_MEMORY_LIMIT);
         limits.putIfAbsent("memory",
-                requested.getNumericalAmount().compareTo(LEAST_MEMORY_LIMIT.getNumericalAmount()) > 0
+                requested.getNumericalAmount().compareTo(DEFAULT_MEMORY_LIMIT.getNumericalAmount()) > 0
                         ? requested
-                        : LEAST_MEMORY_LIMIT);
+                        : DEFAULT_MEMORY_LIMIT);
         return new ResourceRequirementsBuilder().withRequests(requests).withLimits(limits).build();
     }
 
@@ -221,15 +221,15 @@ final class Pods {
     private static List<VolumeMount> mounts() {
         return List.of(new VolumeMountBuilder().withName("data").withMountPath(ServerConfig.DATA_DIRECTORY).build(),
                 new VolumeMountBuilder().withName("config").withMountPath(ServerConfig.CONFIG_FILE)
-                        .withSubPath(Configs.KEY).withReadOnly(true).build(),
+                        .withSubPath(ConfigMaps.KEY).withReadOnly(true).build(),
                 new VolumeMountBuilder().withName("credentials").withMountPath(ServerConfig.CREDENTIALS_DIRECTORY)
                         .withReadOnly(true).build(),
                 new VolumeMountBuilder().withName("tmp").withMountPath("/tmp").build());
     }
 
-    private static List<Volume> volumes(Desired desired, int id) {
+    private static List<Volume> volumes(DesiredState desired, int id) {
         return List.of(
-                new VolumeBuilder().withName("data").withNewPersistentVolumeClaim(desired.names().claim(id), false)
+                new VolumeBuilder().withName("data").withNewPersistentVolumeClaim(desired.names().pvc(id), false)
                         .build(),
                 new VolumeBuilder().withName("config").withNewConfigMap()
                         .withName(desired.config().getMetadata().getName()).endConfigMap().build(),

@@ -19,7 +19,7 @@ final class ServerConfig {
 
     private ServerConfig() {}
 
-    static String text(Names names, EnsembleSpec spec, List<Integer> seeds) {
+    static String text(ResourceNames names, EnsembleSpec spec, List<Integer> seeds) {
         var text = new StringBuilder("# Written by the operator. Change spec.config of the Ensemble instead.\n");
         line(text, "dataDir", DATA_DIRECTORY);
         line(text, "clientPort", CLIENT_PORT);
@@ -37,11 +37,11 @@ final class ServerConfig {
     }
 
     /** Returns the member's {@code server.N} line for a reconfiguration. */
-    static String memberLine(Names names, int id, boolean voter) {
+    static String memberLine(ResourceNames names, int id, boolean voter) {
         return "server." + id + "=" + address(names, id) + (voter ? ":participant;" : ":observer;") + CLIENT_PORT;
     }
 
-    private static String address(Names names, int id) {
+    private static String address(ResourceNames names, int id) {
         return names.host(id) + ":" + PEER_PORT + ":" + ELECTION_PORT;
     }
 

@@ -86,13 +86,14 @@ public final class ServerSettings {
             Range range = RANGES.get(key);
             if (range != null) {
                 if (!range.holds(value)) {
-                    problems.add(noValue(key, value) + "a number from " + range.min() + " to " + range.max() + " ("
+                    problems.add(invalidValue(key, value) + "a number from " + range.min() + " to " + range.max() + " ("
                             + range.unit() + "), in quotes");
                 }
             } else if (!key.equals(WHITELIST)) {
-                problems.add("spec.config: '" + key + "' is not a supported setting: remove it or use one of " + String.join(", ", RANGES.keySet()) + ", " + WHITELIST);
+                problems.add("spec.config: '" + key + "' is not a supported setting: remove it or use one of "
+                        + String.join(", ", RANGES.keySet()) + ", " + WHITELIST);
             } else if (!WORDS.matcher(value).matches()) {
-                problems.add(noValue(key, value) + "a comma-separated list of four-letter words, or *");
+                problems.add(invalidValue(key, value) + "a comma-separated list of four-letter words, or *");
             }
         });
         if (problems.isEmpty()) {
@@ -101,7 +102,7 @@ public final class ServerSettings {
         return problems;
     }
 
-    private static String noValue(String key, String value) {
+    private static String invalidValue(String key, String value) {
         return "spec.config: '" + value + "' is not a valid value for " + key + ": use ";
     }
 
@@ -109,7 +110,8 @@ public final class ServerSettings {
         long minMs = sessionTimeoutMs(settings, MIN_SESSION_TIMEOUT, MIN_SESSION_TICKS);
         long maxMs = sessionTimeoutMs(settings, MAX_SESSION_TIMEOUT, MAX_SESSION_TICKS);
         if (minMs > maxMs) {
-            problems.add("spec.config: minSessionTimeout (" + minMs + " ms) is greater than maxSessionTimeout (" + maxMs + " ms): set both, with the minimum at or below the maximum");
+            problems.add("spec.config: minSessionTimeout (" + minMs + " ms) is greater than maxSessionTimeout (" + maxMs
+                    + " ms): set both, with the minimum at or below the maximum");
         }
     }
 

@@ -77,6 +77,7 @@ public final class SpecCheck {
         }
         new TreeMap<>(given).keySet().stream()
                 .filter(key -> key.startsWith("quorate.dev/") || Labels.RESERVED.contains(key))
-                .forEach(key -> problems.add(path + ": '" + key + "' is reserved for the operator: choose another key"));
+                .forEach(key -> problems.add(path + ": '" + key + "' is reserved for the operator: choose another "
+                        + "key"));
     }
 }

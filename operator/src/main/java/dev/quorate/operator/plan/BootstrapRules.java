@@ -1,14 +1,14 @@
 package dev.quorate.operator.plan;
 
 import dev.quorate.crds.StorageSpec.ClaimPolicy;
-import dev.quorate.operator.desired.Desired;
-import dev.quorate.operator.desired.Identity;
+import dev.quorate.operator.desired.DesiredState;
+import dev.quorate.operator.desired.ClusterIdentity;
 import dev.quorate.operator.plan.state.MemberReport;
 import dev.quorate.operator.plan.state.Membership;
-import dev.quorate.operator.plan.state.Observed;
+import dev.quorate.operator.plan.state.ObservedState;
 import dev.quorate.operator.plan.state.ObservedPod;
 import dev.quorate.operator.plan.state.ObservedPvc;
-import dev.quorate.operator.plan.state.ObservedPvc.ClaimOwner;
+import dev.quorate.operator.plan.state.ObservedPvc.PvcOwner;
 import dev.quorate.operator.plan.state.Problem;
 import dev.quorate.operator.plan.state.Problem.Reason;
 import dev.quorate.operator.plan.step.Step;
@@ -28,12 +28,12 @@ final class BootstrapRules {
      * an empty disk next to a bootstrapped one cannot bootstrap again. Afterwards it may not, because an id whose disk
      * is gone must never vote again.
      */
-    static Optional<Step> bootstrap(Observed seen, Desired desired, Membership membership) {
-        if (Diagnosis.isFounded(seen)) {
+    static Optional<Step> bootstrap(ObservedState observed, DesiredState desired, Membership membership) {
+        if (Diagnosis.isBootstrapped(observed)) {
             return Optional.empty();
         }
-        List<PersistentVolumeClaim> missing = desired.identity().founders().stream()
-                .filter(id -> !seen.claims().containsKey(id)).map(desired::claim).toList();
+        List<PersistentVolumeClaim> missing = desired.identity().initialMembers().stream()
+                .filter(id -> !observed.pvcs().containsKey(id)).map(desired::pvc).toList();
         return missing.isEmpty() ? Optional.empty() : Optional.of(new Step.Bootstrap(desired.identity(), missing));
     }
 
@@ -44,53 +44,61 @@ final class BootstrapRules {
      * could then bootstrap a second time. Only a volume that was never provisioned proves that bootstrap has not
      * happened.
      */
-    static Optional<Problem> stuck(Observed seen, Identity identity) {
-        List<Integer> missing = identity.founders().stream().filter(id -> isMissing(seen, id)).toList();
-        if (missing.isEmpty() || Diagnosis.isFounded(seen)
-                || seen.freshAnswers().stream().anyMatch(MemberReport::founded)
-                || seen.spec().voters() >= identity.founders().size()) {
+    static Optional<Problem> stuckProblem(ObservedState observed, ClusterIdentity identity) {
+        List<Integer> missing = identity.initialMembers().stream().filter(id -> isMissing(observed, id)).toList();
+        if (missing.isEmpty() || Diagnosis.isBootstrapped(observed)
+                || observed.freshReports().stream().anyMatch(MemberReport::bootstrapped)
+                || observed.spec().voters() >= identity.initialMembers().size()) {
             return Optional.empty();
         }
-        boolean empty = missing.stream().anyMatch(id -> hasNoVolume(seen, id));
-        return Optional.of(new Problem(Reason.FoundersMissing, "The PVCs were created for " + identity.founders().size() + " voters, and all of them must run once to bootstrap the ensemble before spec.replicas can be lowered. Provide capacity for " + missing.stream().map(seen.names()::pod).collect(Collectors.joining(", ")) + ", or " + (empty ? "start over, since nothing is stored yet" : "if the ensemble never served, start over") + ": " + seen.names().kubectl() + "delete ensemble " + seen.names().ensemble() + " && " + seen.names().kubectl() + "delete pvc --ignore-not-found " + identity.founders().stream().map(seen.names()::claim).collect(Collectors.joining(" ")) + ", then apply the Ensemble again"));
+        boolean empty = missing.stream().anyMatch(id -> hasNoVolume(observed, id));
+        return Optional.of(new Problem(Reason.FoundersMissing, "The PVCs were created for "
+                + identity.initialMembers().size() + " voters, and all of them must run once to bootstrap the ensemble "
+                + "before spec.replicas can be lowered. Provide capacity for "
+                + missing.stream().map(observed.names()::pod).collect(Collectors.joining(", ")) + ", or " + (empty
+                ? "start over, since nothing is stored yet" : "if the ensemble never served, start over") + ": "
+                + observed.names().kubectl() + "delete ensemble " + observed.names().ensemble() + " && "
+                + observed.names().kubectl() + "delete pvc --ignore-not-found "
+                + identity.initialMembers().stream().map(observed.names()::pvc).collect(Collectors.joining(" "))
+                + ", then apply the Ensemble again"));
     }
 
-    private static boolean hasNoVolume(Observed seen, int id) {
-        ObservedPvc claim = seen.claims().get(id);
-        return claim != null && claim.capacity() == null;
+    private static boolean hasNoVolume(ObservedState observed, int id) {
+        ObservedPvc pvc = observed.pvcs().get(id);
+        return pvc != null && pvc.capacity() == null;
     }
 
-    private static boolean isMissing(Observed seen, int id) {
-        ObservedPod pod = seen.pods().get(id);
-        return !seen.claims().containsKey(id) || (pod != null && pod.trouble() != null);
+    private static boolean isMissing(ObservedState observed, int id) {
+        ObservedPod pod = observed.pods().get(id);
+        return !observed.pvcs().containsKey(id) || (pod != null && pod.trouble() != null);
     }
 
     /** Marks the Ensemble and every PVC as bootstrapped once the first configuration is committed. */
-    static Optional<Step> markFounded(Observed seen, Desired desired, Membership membership) {
-        if (!Diagnosis.isFounded(seen)) {
+    static Optional<Step> markBootstrapped(ObservedState observed, DesiredState desired, Membership membership) {
+        if (!Diagnosis.isBootstrapped(observed)) {
             return Optional.empty();
         }
         String clusterId = desired.identity().clusterId();
-        boolean ensemble = !clusterId.equals(seen.founded());
-        List<String> claims = seen.memberClaims().stream()
-                .filter(claim -> !clusterId.equals(claim.foundedMark()) && !claim.terminating()).map(ObservedPvc::name)
+        boolean ensemble = !clusterId.equals(observed.bootstrappedClusterId());
+        List<String> pvcs = observed.memberPvcs().stream()
+                .filter(pvc -> !clusterId.equals(pvc.bootstrapMark()) && !pvc.terminating()).map(ObservedPvc::name)
                 .toList();
-        return ensemble || !claims.isEmpty()
-                ? Optional.of(new Step.MarkFounded(clusterId, ensemble, claims))
+        return ensemble || !pvcs.isEmpty()
+                ? Optional.of(new Step.MarkBootstrapped(clusterId, ensemble, pvcs))
                 : Optional.empty();
     }
 
     /**
      * Makes the Ensemble the owner of its PVCs if {@code claimPolicy} is {@code Delete}, and releases them otherwise.
      */
-    static Optional<Step> ownClaims(Observed seen, Desired desired, Membership membership) {
-        boolean delete = seen.spec().storage().claimPolicy() == ClaimPolicy.Delete;
-        ClaimOwner wanted = delete ? ClaimOwner.THIS_ENSEMBLE : ClaimOwner.NOBODY;
-        List<Step.OwnClaims.Ownership> changes = seen.memberClaims().stream()
-                .filter(claim -> claim.owner() != wanted && !claim.terminating())
-                .map(claim -> new Step.OwnClaims.Ownership(claim.name(), claim.resourceVersion(),
+    static Optional<Step> ownPvcs(ObservedState observed, DesiredState desired, Membership membership) {
+        boolean delete = observed.spec().storage().claimPolicy() == ClaimPolicy.Delete;
+        PvcOwner wanted = delete ? PvcOwner.THIS_ENSEMBLE : PvcOwner.NONE;
+        List<Step.SetPvcOwners.Ownership> changes = observed.memberPvcs().stream()
+                .filter(pvc -> pvc.owner() != wanted && !pvc.terminating())
+                .map(pvc -> new Step.SetPvcOwners.Ownership(pvc.name(), pvc.resourceVersion(),
                         delete ? desired.owner().reference() : null))
                 .toList();
-        return changes.isEmpty() ? Optional.empty() : Optional.of(new Step.OwnClaims(changes));
+        return changes.isEmpty() ? Optional.empty() : Optional.of(new Step.SetPvcOwners(changes));
     }
 }

@@ -1,14 +1,14 @@
 package dev.quorate.operator.plan;
 
-import dev.quorate.operator.desired.Desired;
-import dev.quorate.operator.desired.Identity;
-import dev.quorate.operator.plan.state.Identities;
+import dev.quorate.operator.desired.DesiredState;
+import dev.quorate.operator.desired.ClusterIdentity;
+import dev.quorate.operator.plan.state.IdentityResolver;
 import dev.quorate.operator.plan.state.MemberReport;
 import dev.quorate.operator.plan.state.Membership;
-import dev.quorate.operator.plan.state.Observed;
+import dev.quorate.operator.plan.state.ObservedState;
 import dev.quorate.operator.plan.state.ObservedPod;
 import dev.quorate.operator.plan.state.ObservedPvc;
-import dev.quorate.operator.plan.state.ObservedPvc.NodeSeen;
+import dev.quorate.operator.plan.state.ObservedPvc.NodeState;
 import dev.quorate.operator.plan.state.Problem;
 import dev.quorate.operator.plan.state.Problem.Reason;
 import java.util.ArrayList;
@@ -26,45 +26,46 @@ public final class Diagnosis {
     private Diagnosis() {}
 
     /** Returns everything that is wrong or unfinished. The list is empty for a healthy, settled ensemble. */
-    public static List<Problem> of(Observed seen) {
+    public static List<Problem> of(ObservedState observed) {
         var problems = new ArrayList<Problem>();
-        Planner.blockingProblem(seen).ifPresent(problems::add);
-        Optional<Identity> identity = Identities.of(seen);
+        Planner.blockingProblem(observed).ifPresent(problems::add);
+        Optional<ClusterIdentity> identity = IdentityResolver.of(observed);
         if (identity.isPresent()) {
-            Membership membership = Membership.of(seen, identity.get());
-            SortedMap<Integer, String> lost = QuorumLoss.lost(seen, membership);
+            Membership membership = Membership.of(observed, identity.get());
+            SortedMap<Integer, String> lost = QuorumLoss.lost(observed, membership);
             if (!lost.isEmpty()) {
-                problems.add(QuorumLoss.problem(seen, membership, lost));
+                problems.add(QuorumLoss.problem(observed, membership, lost));
             }
-            BootstrapRules.stuck(seen, identity.get()).ifPresent(problems::add);
-            VolumeRules.shortOfRoom(seen).ifPresent(problems::add);
-            problems.addAll(PendingChanges.of(seen, membership));
+            BootstrapRules.stuckProblem(observed, identity.get()).ifPresent(problems::add);
+            VolumeRules.lowDiskSpace(observed).ifPresent(problems::add);
+            problems.addAll(PendingChanges.of(observed, membership));
             for (int id : membership.all()) {
                 // If the membership is only a guess, a member without a PVC may have been removed long ago. A lost
                 // quorum is reported above.
-                if (!membership.isGuess() || seen.claims().containsKey(id) || !isFounded(seen)) {
-                    justRemoved(seen, identity.get(), membership, id).or(() -> member(seen, identity.get(), id))
-                            .filter(problem -> problem.reason() != Reason.ClaimLost || !isTold(lost, membership, id))
+                if (!membership.isGuess() || observed.pvcs().containsKey(id) || !isBootstrapped(observed)) {
+                    justRemoved(observed, identity.get(), membership, id).or(() -> member(observed, identity.get(), id))
+                            .filter(problem -> problem.reason() != Reason.ClaimLost || !isCoveredByQuorumLoss(lost, membership, id))
                             .ifPresent(problems::add);
                 }
             }
             for (int id : membership.joining()) {
-                newcomer(seen, identity.get(), id).ifPresent(problems::add);
+                newcomer(observed, identity.get(), id).ifPresent(problems::add);
             }
         }
-        problems.sort(Comparator.comparing(Problem::gravity));
+        problems.sort(Comparator.comparing(Problem::severity));
         return problems;
     }
 
     /** Recognizes a member that reports its own removal before the other members have been polled again. */
-    private static Optional<Problem> justRemoved(Observed seen, Identity identity, Membership membership, int id) {
-        return seen.answer(id).filter(answer -> membership.known() && answer.clusterId().equals(identity.clusterId()))
-                .map(MemberReport::committed).filter(own -> own.version() > membership.version() && !own.names(id))
-                .map(own -> new Problem(Reason.Scaling, seen.names().pod(id) + " has just been removed from the ensemble"));
+    private static Optional<Problem> justRemoved(ObservedState observed, ClusterIdentity identity, Membership membership, int id) {
+        return observed.report(id).filter(report -> membership.known() && report.clusterId().equals(identity.clusterId()))
+                .map(MemberReport::committed).filter(own -> own.version() > membership.version() && !own.contains(id))
+                .map(own -> new Problem(Reason.Scaling, observed.names().pod(id) + " has just been removed from the "
+                        + "ensemble"));
     }
 
     /** Whether the QuorumLost message already describes this member. */
-    private static boolean isTold(SortedMap<Integer, String> lost, Membership membership, int id) {
+    private static boolean isCoveredByQuorumLoss(SortedMap<Integer, String> lost, Membership membership, int id) {
         return lost.containsKey(id) && membership.voters().contains(id);
     }
 
@@ -72,174 +73,188 @@ public final class Diagnosis {
      * Diagnoses a joining member. The ensemble does not depend on it, and its empty disk is a problem only if it stays
      * empty.
      */
-    private static Optional<Problem> newcomer(Observed seen, Identity identity, int id) {
-        ObservedPod pod = seen.pods().get(id);
-        boolean late = pod != null && pod.unreadyMs() > CUT_OFF_MS && seen.answer(id).filter(
-                answer -> answer.leader() != 0).isEmpty();
-        return member(seen, identity, id).map(problem -> switch (problem.reason()) {
+    private static Optional<Problem> newcomer(ObservedState observed, ClusterIdentity identity, int id) {
+        ObservedPod pod = observed.pods().get(id);
+        boolean late = pod != null && pod.unreadyMs() > CUT_OFF_MS && observed.report(id).filter(
+                report -> report.leader() != 0).isEmpty();
+        return member(observed, identity, id).map(problem -> switch (problem.reason()) {
             case MemberNotReady -> new Problem(Reason.Scaling, problem.message());
             case MemberStaysOut -> late
                     ? problem
-                    : new Problem(Reason.Scaling, seen.names().pod(id) + " is receiving its data from the ensemble");
+                    : new Problem(Reason.Scaling, observed.names().pod(id) + " is receiving its data from the "
+                            + "ensemble");
             default -> problem;
         });
     }
 
     /** Diagnoses one member, reporting the cause rather than its effects. */
-    private static Optional<Problem> member(Observed seen, Identity identity, int id) {
-        ObservedPvc claim = seen.claims().get(id);
-        ObservedPod pod = seen.pods().get(id);
-        if (claim == null) {
-            return isFounded(seen)
-                    ? Optional.of(claimLost(seen, id))
-                    : Optional.of(notReady(seen, id, "is being created"));
+    private static Optional<Problem> member(ObservedState observed, ClusterIdentity identity, int id) {
+        ObservedPvc pvc = observed.pvcs().get(id);
+        ObservedPod pod = observed.pods().get(id);
+        if (pvc == null) {
+            return isBootstrapped(observed)
+                    ? Optional.of(pvcLost(observed, id))
+                    : Optional.of(notReady(observed, id, "is being created"));
         }
-        if (claim.terminating()) {
-            return Optional.of(new Problem(Reason.ClaimTerminating, "PVC " + claim.name() + " is being deleted. Its data is lost as soon as Pod " + seen.names().pod(id) + " terminates. "
-                    + (serves(seen, id)
+        if (pvc.terminating()) {
+            return Optional.of(new Problem(Reason.ClaimTerminating, "PVC " + pvc.name() + " is being deleted. "
+                    + "Its data is lost as soon as Pod " + observed.names().pod(id) + " terminates. "
+                    + (serves(observed, id)
                             ? "The operator replaces the member as soon as all members are serving"
-                            : replacement(seen, id))));
+                            : replacementAdvice(observed, id))));
         }
         if (pod == null || !pod.ours()) {
-            return oldProcess(seen, claim).or(() -> Optional.of(notReady(seen, id, pod == null
+            return oldProcess(observed, pvc).or(() -> Optional.of(notReady(observed, id, pod == null
                     ? "is waiting to be started"
                     : "starts as soon as the Pod of the same name, left by an earlier Ensemble, has terminated")));
         }
         if (pod.trouble() != null) {
             return Optional.of(new Problem(Reason.PodTrouble, pod.name() + ": " + pod.trouble()));
         }
-        return answer(seen, identity, pod);
+        return report(observed, identity, pod);
     }
 
-    private static Problem claimLost(Observed seen, int id) {
-        return new Problem(Reason.ClaimLost, "PVC " + seen.names().claim(id) + " of member " + id + " is gone, so the member can no longer vote. The other members continue without it. " + replacement(seen, id));
+    private static Problem pvcLost(ObservedState observed, int id) {
+        return new Problem(Reason.ClaimLost, "PVC " + observed.names().pvc(id) + " of member " + id
+                + " is gone, so the member can no longer vote. The other members continue without it. "
+                + replacementAdvice(observed, id));
     }
 
     /** Returns the advice on how to replace a member that is permanently lost. */
-    static String replacement(Observed seen, int id) {
-        Integer limitSeconds = seen.spec().heal().replaceAfterSeconds();
-        String command = seen.names().kubectl() + "annotate ensemble " + seen.names().ensemble()
+    static String replacementAdvice(ObservedState observed, int id) {
+        Integer limitSeconds = observed.spec().heal().replaceAfterSeconds();
+        String command = observed.names().kubectl() + "annotate ensemble " + observed.names().ensemble()
                 + " --overwrite quorate.dev/replace="
                 + id;
         return limitSeconds == null
                 ? "If the member is permanently lost, replace it: " + command
-                : "The operator replaces the member when it has not served for " + limitSeconds + " s. To replace it now: "
+                : "The operator replaces the member when it has not served for " + limitSeconds
+                        + " s. To replace it now: "
                         + command;
     }
 
     /** Reports that a process of the PVC's member may still be running although its Pod is gone. */
-    static Optional<Problem> oldProcess(Observed seen, ObservedPvc claim) {
-        String node = claim.node();
-        if (node == null || claim.nodeSeen() == NodeSeen.READY) {
+    static Optional<Problem> oldProcess(ObservedState observed, ObservedPvc pvc) {
+        String node = pvc.node();
+        if (node == null || pvc.nodeState() == NodeState.READY) {
             return Optional.empty();
         }
-        String state = switch (claim.nodeSeen()) {
+        String state = switch (pvc.nodeState()) {
             case READY -> throw new IllegalStateException("A Ready node is handled above");
             case NOT_READY -> "The node is not Ready. The member starts as soon as it is. "
-                    + replacement(seen, claim.id());
-            case GONE -> "The node is no longer part of the cluster. If you are sure that it is powered off, remove the annotation quorate.dev/node from PVC " + claim.name() + ". "
-                    + replacement(seen, claim.id());
+                    + replacementAdvice(observed, pvc.id());
+            case GONE -> "The node is no longer part of the cluster. If you are sure that it is powered off, remove "
+                    + "the annotation quorate.dev/node from PVC " + pvc.name() + ". "
+                    + replacementAdvice(observed, pvc.id());
             case UNREADABLE ->
-                "The operator is not allowed to read nodes. Install it with rbac.readNodes=true, or bind it to the ClusterRole quorate-operator-nodes";
+                "The operator is not allowed to read nodes. Install it with rbac.readNodes=true, or bind it to the "
+                        + "ClusterRole quorate-operator-nodes";
         };
-        return Optional.of(new Problem(Reason.OldProcessMayRun, seen.names().pod(claim.id())
+        return Optional.of(new Problem(Reason.OldProcessMayRun, observed.names().pod(pvc.id())
                 + " is not restarted because its old process may still be running on node " + node + ". " + state));
     }
 
-    private static Optional<Problem> answer(Observed seen, Identity identity, ObservedPod pod) {
-        MemberReport any = seen.answers().get(pod.id());
+    private static Optional<Problem> report(ObservedState observed, ClusterIdentity identity, ObservedPod pod) {
+        MemberReport any = observed.reports().get(pod.id());
         if (any != null && !any.apiVersion().equals(MemberReport.API_VERSION)) {
-            return Optional.of(new Problem(Reason.UnknownAdminApi, pod.name() + " uses version " + any.apiVersion() + " of the admin API, which this operator does not support. Upgrade the operator"));
+            return Optional.of(new Problem(Reason.UnknownAdminApi, pod.name() + " uses version " + any.apiVersion()
+                    + " of the admin API, which this operator does not support. Upgrade the operator"));
         }
-        MemberReport answer = seen.answer(pod.id()).orElse(null);
-        if (answer == null) {
-            return Optional.of(notReady(seen, pod.id(), pod.terminating() ? "is terminating" : "is not responding yet"));
+        MemberReport report = observed.report(pod.id()).orElse(null);
+        if (report == null) {
+            return Optional.of(notReady(observed, pod.id(), pod.terminating() ? "is terminating"
+                    : "is not responding yet"));
         }
-        if (!answer.clusterId().isEmpty() && !answer.clusterId().equals(identity.clusterId())) {
-            return Optional.of(new Problem(Reason.WrongCluster, pod.name() + " holds data of cluster " + answer.clusterId() + ", but this ensemble is cluster " + identity.clusterId() + ". Check which volume is bound to PVC " + seen.names().claim(pod.id())));
+        if (!report.clusterId().isEmpty() && !report.clusterId().equals(identity.clusterId())) {
+            return Optional.of(new Problem(Reason.WrongCluster, pod.name() + " holds data of cluster "
+                    + report.clusterId() + ", but this ensemble is cluster " + identity.clusterId()
+                    + ". Check which volume is bound to PVC " + observed.names().pvc(pod.id())));
         }
-        String stayOut = answer.stayOutReason();
-        if (stayOut != null) {
-            return Optional.of(new Problem(Reason.MemberStaysOut, pod.name() + " is excluded from the quorum: " + stayOut));
+        String exclusion = report.exclusionReason();
+        if (exclusion != null) {
+            return Optional.of(new Problem(Reason.MemberStaysOut, pod.name() + " is excluded from the quorum: "
+                    + exclusion));
         }
-        if (seen.asides().cutOffMs(pod.id()) > CUT_OFF_MS) {
+        if (observed.planningInputs().cutOffMs(pod.id()) > CUT_OFF_MS) {
             return Optional
-                    .of(notReady(seen, pod.id(), "cannot find the leader, although one exists. Check that it and the other members can reach each other's peer ports. " + replacement(seen, pod.id())));
+                    .of(notReady(observed, pod.id(), "cannot find the leader, although one exists. Check that it and "
+                            + "the other members can reach each other's peer ports. "
+                            + replacementAdvice(observed, pod.id())));
         }
-        return isReady(seen, pod.id()) ? Optional.empty() : Optional.of(notReady(seen, pod.id(), state(answer)));
+        return isReady(observed, pod.id()) ? Optional.empty() : Optional.of(notReady(observed, pod.id(), state(report)));
     }
 
-    private static String state(MemberReport answer) {
-        return answer.inSync()
+    private static String state(MemberReport report) {
+        return report.inSync()
                 ? "is in sync, but its Pod is not Ready yet"
-                : "is not in sync yet (role: " + answer.role().text() + ")";
+                : "is not in sync yet (role: " + report.role().text() + ")";
     }
 
-    private static Problem notReady(Observed seen, int id, String why) {
-        return new Problem(Reason.MemberNotReady, seen.names().pod(id) + " " + why);
+    private static Problem notReady(ObservedState observed, int id, String why) {
+        return new Problem(Reason.MemberNotReady, observed.names().pod(id) + " " + why);
     }
 
     /** Whether the member reports that it is in sync and its Pod is Ready. */
-    public static boolean isReady(Observed seen, int id) {
-        ObservedPod pod = seen.pods().get(id);
+    public static boolean isReady(ObservedState observed, int id) {
+        ObservedPod pod = observed.pods().get(id);
         return pod != null && pod.ready() && !pod.terminating()
-                && seen.answer(id).filter(MemberReport::inSync).isPresent();
+                && observed.report(id).filter(MemberReport::inSync).isPresent();
     }
 
     /** Whether the member reports that it is in sync, regardless of its Pod's readiness. */
-    static boolean isInSync(Observed seen, int id) {
-        return seen.answer(id).filter(MemberReport::inSync).isPresent();
+    static boolean isInSync(ObservedState observed, int id) {
+        return observed.report(id).filter(MemberReport::inSync).isPresent();
     }
 
     /** Whether all members are Ready. For member {@code exempt} (0 for none) it is enough to be in sync. */
-    static boolean areReady(Observed seen, Membership membership, int one) {
-        return membership.all().stream().allMatch(id -> isReady(seen, id) || (id == one && isInSync(seen, id)));
+    static boolean areReady(ObservedState observed, Membership membership, int exempt) {
+        return membership.all().stream().allMatch(id -> isReady(observed, id) || (id == exempt && isInSync(observed, id)));
     }
 
     /**
      * Whether the member's Pod is Ready or the member reports that it is in sync. Either is enough, because the kubelet
      * and the operator's connection to the member can each fail on their own.
      */
-    public static boolean serves(Observed seen, int id) {
-        ObservedPod pod = seen.pods().get(id);
+    public static boolean serves(ObservedState observed, int id) {
+        ObservedPod pod = observed.pods().get(id);
         return pod != null && ((pod.ready() && !pod.terminating())
-                || seen.answer(id).filter(MemberReport::inSync).isPresent());
+                || observed.report(id).filter(MemberReport::inSync).isPresent());
     }
 
     /**
      * Whether the member is running and searching for a leader although one exists, which means that it cannot reach
      * the other members. A member that is still loading its data (epoch 0) does not count.
      */
-    public static boolean isCutOff(Observed seen, int id) {
-        return Contacts.leader(seen).isPresent() && seen.answer(id)
-                .filter(answer -> !answer.inSync() && answer.epoch() > 0 && answer.leader() == 0
-                        && answer.stayOutReason() == null)
+    public static boolean isCutOff(ObservedState observed, int id) {
+        return MemberContacts.leader(observed).isPresent() && observed.report(id)
+                .filter(report -> !report.inSync() && report.epoch() > 0 && report.leader() == 0
+                        && report.exclusionReason() == null)
                 .isPresent();
     }
 
     /** Whether the ensemble is known to have bootstrapped. */
-    public static boolean isFounded(Observed seen) {
-        String clusterId = Identities.of(seen).map(Identity::clusterId).orElse(null);
-        return clusterId != null && (clusterId.equals(seen.founded())
-                || seen.memberClaims().stream().anyMatch(claim -> clusterId.equals(claim.foundedMark()))
-                || foundedByAnswer(seen, clusterId)
-                || seen.freshAnswers().stream().anyMatch(answer -> answer.setAside() != null));
+    public static boolean isBootstrapped(ObservedState observed) {
+        String clusterId = IdentityResolver.of(observed).map(ClusterIdentity::clusterId).orElse(null);
+        return clusterId != null && (clusterId.equals(observed.bootstrappedClusterId())
+                || observed.memberPvcs().stream().anyMatch(pvc -> clusterId.equals(pvc.bootstrapMark()))
+                || isBootstrapReported(observed, clusterId)
+                || observed.freshReports().stream().anyMatch(report -> report.quarantined() != null));
     }
 
     /** Whether a member that is in sync currently reports that the ensemble has bootstrapped. */
-    static boolean foundedByAnswer(Observed seen, @Nullable String clusterId) {
-        return seen.freshAnswers().stream()
-                .anyMatch(answer -> answer.founded() && answer.inSync() && answer.clusterId().equals(clusterId));
+    static boolean isBootstrapReported(ObservedState observed, @Nullable String clusterId) {
+        return observed.freshReports().stream()
+                .anyMatch(report -> report.bootstrapped() && report.inSync() && report.clusterId().equals(clusterId));
     }
 
     /** Returns the desired state, or empty if the ensemble's identity cannot be determined. */
-    static Optional<Desired> desired(Observed seen) {
-        return Identities.of(seen).map(identity -> desired(seen, identity, Membership.of(seen, identity)));
+    static Optional<DesiredState> desired(ObservedState observed) {
+        return IdentityResolver.of(observed).map(identity -> desired(observed, identity, Membership.of(observed, identity)));
     }
 
     /** Returns the desired state of an ensemble whose identity is known. */
-    public static Desired desired(Observed seen, Identity identity, Membership membership) {
-        return new Desired(seen.names(), seen.owner(), seen.spec(), identity,
-                isFounded(seen) ? membership.all() : identity.founders());
+    public static DesiredState desired(ObservedState observed, ClusterIdentity identity, Membership membership) {
+        return new DesiredState(observed.names(), observed.owner(), observed.spec(), identity,
+                isBootstrapped(observed) ? membership.all() : identity.initialMembers());
     }
 }

@@ -1,12 +1,12 @@
 package dev.quorate.operator.plan;
 
-import dev.quorate.operator.desired.Desired;
+import dev.quorate.operator.desired.DesiredState;
 import dev.quorate.operator.desired.Labels;
 import dev.quorate.operator.plan.state.Membership;
-import dev.quorate.operator.plan.state.Observed;
+import dev.quorate.operator.plan.state.ObservedState;
 import dev.quorate.operator.plan.state.ObservedPod;
 import dev.quorate.operator.plan.state.ObservedPvc;
-import dev.quorate.operator.plan.state.ObservedPvc.ClaimOwner;
+import dev.quorate.operator.plan.state.ObservedPvc.PvcOwner;
 import dev.quorate.operator.plan.step.Step;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.util.ArrayList;
@@ -22,53 +22,53 @@ final class MemberRules {
     private MemberRules() {}
 
     /** Records on each PVC the node on which its member's process may be running, and only then admits the Pod. */
-    static Optional<Step> recordNodes(Observed seen) {
-        List<Step.NoteNodes.Note> notes = pendingNotes(seen);
-        return areRecorded(seen, notes) ? Optional.empty() : Optional.of(new Step.NoteNodes(notes));
+    static Optional<Step> recordNodes(ObservedState observed) {
+        List<Step.RecordNodes.Note> notes = pendingNotes(observed);
+        return areRecorded(observed, notes) ? Optional.empty() : Optional.of(new Step.RecordNodes(notes));
     }
 
     /**
      * Admits Pods whose nodes are already recorded. This is a rule of its own because a quota may reject the admission
      * ConfigMap, while the other rules depend only on the annotations.
      */
-    static Optional<Step> admitPods(Observed seen) {
-        List<Step.NoteNodes.Note> notes = pendingNotes(seen);
-        return !notes.isEmpty() && areRecorded(seen, notes) ? Optional.of(new Step.NoteNodes(notes)) : Optional.empty();
+    static Optional<Step> admitPods(ObservedState observed) {
+        List<Step.RecordNodes.Note> notes = pendingNotes(observed);
+        return !notes.isEmpty() && areRecorded(observed, notes) ? Optional.of(new Step.RecordNodes(notes)) : Optional.empty();
     }
 
-    private static List<Step.NoteNodes.Note> pendingNotes(Observed seen) {
-        return seen.pods().values().stream().flatMap(pod -> note(seen, pod).stream()).toList();
+    private static List<Step.RecordNodes.Note> pendingNotes(ObservedState observed) {
+        return observed.pods().values().stream().flatMap(pod -> note(observed, pod).stream()).toList();
     }
 
-    private static boolean areRecorded(Observed seen, List<Step.NoteNodes.Note> notes) {
-        return notes.stream().allMatch(note -> seen.memberClaims().stream()
-                .anyMatch(claim -> claim.name().equals(note.claim()) && Objects.equals(claim.node(), note.node())));
+    private static boolean areRecorded(ObservedState observed, List<Step.RecordNodes.Note> notes) {
+        return notes.stream().allMatch(note -> observed.memberPvcs().stream()
+                .anyMatch(pvc -> pvc.name().equals(note.pvc()) && Objects.equals(pvc.node(), note.node())));
     }
 
     /**
      * A Pod that has no node or still waits for admission has no process. An earlier Pod may have one, so the
      * annotation stays.
      */
-    private static Optional<Step.NoteNodes.Note> note(Observed seen, ObservedPod pod) {
-        ObservedPvc claim = seen.claims().get(pod.id());
+    private static Optional<Step.RecordNodes.Note> note(ObservedState observed, ObservedPod pod) {
+        ObservedPvc pvc = observed.pvcs().get(pod.id());
         String node = pod.stopped() ? null : pod.node();
-        if (claim == null || claim.owner() == ClaimOwner.ANOTHER || pod.node() == null) {
+        if (pvc == null || pvc.owner() == PvcOwner.ANOTHER || pod.node() == null) {
             return Optional.empty();
         }
-        if (pod.admission() != null && waitsForAdmission(seen, pod)) {
-            boolean mayRun = pod.ours() && !pod.ended() && !pod.terminating() && !claim.terminating();
-            return mayRun && !pod.hasLost(claim)
-                    ? Optional.of(new Step.NoteNodes.Note(claim.name(), claim.uid(), node,
-                            new Step.NoteNodes.Waiting(pod.name(), pod.uid(), pod.admission())))
+        if (pod.admission() != null && waitsForAdmission(observed, pod)) {
+            boolean mayRun = pod.ours() && !pod.terminal() && !pod.terminating() && !pvc.terminating();
+            return mayRun && !pod.hasLost(pvc)
+                    ? Optional.of(new Step.RecordNodes.Note(pvc.name(), pvc.uid(), node,
+                            new Step.RecordNodes.Waiting(pod.name(), pod.uid(), pod.admission())))
                     : Optional.empty();
         }
-        return Objects.equals(node, claim.node())
+        return Objects.equals(node, pvc.node())
                 ? Optional.empty()
-                : Optional.of(new Step.NoteNodes.Note(claim.name(), claim.uid(), node, null));
+                : Optional.of(new Step.RecordNodes.Note(pvc.name(), pvc.uid(), node, null));
     }
 
-    private static boolean waitsForAdmission(Observed seen, ObservedPod pod) {
-        return pod.admission() != null && seen.live("ConfigMap", pod.admission()).isEmpty();
+    private static boolean waitsForAdmission(ObservedState observed, ObservedPod pod) {
+        return pod.admission() != null && observed.live("ConfigMap", pod.admission()).isEmpty();
     }
 
     /**
@@ -77,51 +77,51 @@ final class MemberRules {
      * <p>Kubernetes deletes a PVC immediately while its Pod has no node. On a PVC restored under the same name the
      * member would vote with stale data, so the Pod is never admitted and has to be recreated.
      */
-    static Optional<Step> removePodWithLostPvc(Observed seen) {
-        return seen.pods().values().stream()
-                .filter(pod -> pod.ours() && !pod.terminating() && !pod.ended()
-                        && !pod.begun() && (pod.node() == null || waitsForAdmission(seen, pod))
-                        && pod.hasLost(seen.claims().get(pod.id())))
+    static Optional<Step> removePodWithLostPvc(ObservedState observed) {
+        return observed.pods().values().stream()
+                .filter(pod -> pod.ours() && !pod.terminating() && !pod.terminal()
+                        && !pod.started() && (pod.node() == null || waitsForAdmission(observed, pod))
+                        && pod.hasLost(observed.pvcs().get(pod.id())))
                 .findFirst()
                 .map(pod -> new Step.DeleteObject("Pod", pod.name(), pod.uid(),
                         "the PVC for which it was created is gone"));
     }
 
     /** Deletes a Pod in a terminal phase, which never restarts its containers. The node annotation on its PVC stays. */
-    static Optional<Step> removeEndedPod(Observed seen, Desired desired, Membership membership) {
-        return seen.pods().values().stream()
-                .filter(pod -> pod.ended() && !pod.terminating() && !seen.isPausing(pod)).findFirst()
+    static Optional<Step> removeTerminalPod(ObservedState observed, DesiredState desired, Membership membership) {
+        return observed.pods().values().stream()
+                .filter(pod -> pod.terminal() && !pod.terminating() && !observed.isBackingOff(pod)).findFirst()
                 .map(pod -> new Step.DeleteObject("Pod", pod.name(), pod.uid(),
                         "it has terminated and will be recreated on the same PVC"));
     }
 
     /** Starts every current or joining member that has a PVC, no Pod, and provably no running process. */
-    static Optional<Step> startMembers(Observed seen, Desired desired, Membership membership) {
-        boolean founded = Diagnosis.isFounded(seen);
-        List<Integer> leaving = TargetMembership.of(seen, membership).leaving(membership);
+    static Optional<Step> startMembers(ObservedState observed, DesiredState desired, Membership membership) {
+        boolean bootstrapped = Diagnosis.isBootstrapped(observed);
+        List<Integer> leaving = TargetMembership.of(observed, membership).leaving(membership);
         var starts = new ArrayList<Step.StartMembers.Start>();
-        for (ObservedPvc claim : startable(seen, membership)) {
-            Desired as = StartupSpecSelector.of(seen, desired, membership, claim.id(), starts.isEmpty());
-            if (seen.live(as.config()).isEmpty()) {
-                return Optional.of(new Step.ApplyObjects(List.of(as.config())));
+        for (ObservedPvc pvc : startable(observed, membership)) {
+            DesiredState selected = StartupSpecSelector.of(observed, desired, membership, pvc.id(), starts.isEmpty());
+            if (observed.live(selected.config()).isEmpty()) {
+                return Optional.of(new Step.ApplyObjects(List.of(selected.config())));
             }
-            Pod former = StartupSpecSelector.former(seen, desired, membership, claim.id())
-                    .filter(other -> seen.live(other.config()).isPresent())
-                    .map(other -> other.pod(claim.id(), claim.uid(), founded, leaving)).orElse(null);
-            starts.add(new Step.StartMembers.Start(as.pod(claim.id(), claim.uid(), founded, leaving),
-                    claim.name(), claim.uid(), claim.node(), former));
+            Pod former = StartupSpecSelector.former(observed, desired, membership, pvc.id())
+                    .filter(other -> observed.live(other.config()).isPresent())
+                    .map(other -> other.pod(pvc.id(), pvc.uid(), bootstrapped, leaving)).orElse(null);
+            starts.add(new Step.StartMembers.Start(selected.pod(pvc.id(), pvc.uid(), bootstrapped, leaving),
+                    pvc.name(), pvc.uid(), pvc.node(), former));
         }
         return starts.isEmpty() ? Optional.empty() : Optional.of(new Step.StartMembers(starts));
     }
 
-    private static List<ObservedPvc> startable(Observed seen, Membership membership) {
-        List<Integer> retired = ScaleRules.retired(seen, membership);
+    private static List<ObservedPvc> startable(ObservedState observed, Membership membership) {
+        List<Integer> retired = ScaleRules.retired(observed, membership);
         return membership.running().stream()
                 .filter(id -> !retired.contains(id))
-                .filter(id -> !seen.pods().containsKey(id) && seen.claims().containsKey(id))
-                .map(id -> Objects.requireNonNull(seen.claims().get(id)))
-                .filter(claim -> !claim.removed() && !claim.terminating()
-                        && Diagnosis.oldProcess(seen, claim).isEmpty())
+                .filter(id -> !observed.pods().containsKey(id) && observed.pvcs().containsKey(id))
+                .map(id -> Objects.requireNonNull(observed.pvcs().get(id)))
+                .filter(pvc -> !pvc.removed() && !pvc.terminating()
+                        && Diagnosis.oldProcess(observed, pvc).isEmpty())
                 .toList();
     }
 
@@ -130,17 +130,17 @@ final class MemberRules {
      * bootstrap the labels stay unchanged while the membership is unknown, and a label is removed only if a leader can
      * confirm the removal.
      */
-    static Optional<Step> labels(Observed seen, Desired desired, Membership membership) {
+    static Optional<Step> labels(ObservedState observed, DesiredState desired, Membership membership) {
         var changes = new TreeMap<String, Map<String, @Nullable String>>();
-        boolean founded = Diagnosis.isFounded(seen);
-        if (founded && !membership.known()) {
+        boolean bootstrapped = Diagnosis.isBootstrapped(observed);
+        if (bootstrapped && !membership.known()) {
             return Optional.empty();
         }
-        Step.Contact leader = Contacts.leader(seen).orElse(null);
-        for (ObservedPod pod : seen.pods().values()) {
-            String voter = ScaleRules.isVoterSoon(seen, membership, pod.id()) ? "true" : null;
-            boolean told = voter != null || leader != null || !founded;
-            if (!Objects.equals(voter, pod.voterLabel()) && !pod.terminating() && told) {
+        Step.Contact leader = MemberContacts.leader(observed).orElse(null);
+        for (ObservedPod pod : observed.pods().values()) {
+            String voter = ScaleRules.isVoterSoon(observed, membership, pod.id()) ? "true" : null;
+            boolean confirmed = voter != null || leader != null || !bootstrapped;
+            if (!Objects.equals(voter, pod.voterLabel()) && !pod.terminating() && confirmed) {
                 var label = new TreeMap<String, @Nullable String>();
                 label.put(Labels.VOTER, voter);
                 changes.put(pod.name(), label);

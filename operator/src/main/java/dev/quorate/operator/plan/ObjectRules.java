@@ -1,8 +1,9 @@
 package dev.quorate.operator.plan;
 
-import dev.quorate.operator.desired.Desired;
+import dev.quorate.operator.plan.state.VoterBudget;
+import dev.quorate.operator.desired.DesiredState;
 import dev.quorate.operator.plan.state.Membership;
-import dev.quorate.operator.plan.state.Observed;
+import dev.quorate.operator.plan.state.ObservedState;
 import dev.quorate.operator.plan.step.Step;
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.ConfigMapBuilder;
@@ -19,74 +20,74 @@ final class ObjectRules {
     private ObjectRules() {}
 
     /** Deletes an immutable ConfigMap with the wrong content, since it can only be recreated. */
-    static Optional<Step> replaceConfig(Observed seen, Desired desired, Membership membership) {
+    static Optional<Step> replaceConfig(ObservedState observed, DesiredState desired, Membership membership) {
         ConfigMap config = desired.config();
-        return seen.live(config).filter(live -> live instanceof ConfigMap other
+        return observed.live(config).filter(live -> live instanceof ConfigMap other
                 && Boolean.TRUE.equals(other.getImmutable()) && !Objects.equals(other.getData(), config.getData()))
                 .map(live -> delete(live, "its content does not match the hash in its name"));
     }
 
     /** Creates missing objects that Pods need in order to start. Drift in existing ones is repaired later. */
-    static Optional<Step> missingPrerequisites(Observed seen, Desired desired, Membership membership) {
-        return apply(Stream.concat(desired.prerequisites().stream().filter(object -> seen.live(object).isEmpty()),
-                missingConfigs(seen, desired)).distinct().toList());
+    static Optional<Step> missingPrerequisites(ObservedState observed, DesiredState desired, Membership membership) {
+        return apply(Stream.concat(desired.prerequisites().stream().filter(object -> observed.live(object).isEmpty()),
+                missingConfigs(observed, desired)).distinct().toList());
     }
 
     /**
      * Recreates the ConfigMaps that existing Pods mount, which a node needs again after a reboot. The seed list in them
      * may differ from the original. That is harmless, because a member with data reads the configuration from its disk.
      */
-    private static Stream<HasMetadata> missingConfigs(Observed seen, Desired desired) {
-        return seen.pods().values().stream()
+    private static Stream<HasMetadata> missingConfigs(ObservedState observed, DesiredState desired) {
+        return observed.pods().values().stream()
                 .filter(pod -> pod.ours() && pod.config() != null && pod.inputs() != null
-                        && seen.live("ConfigMap", pod.config()).isEmpty())
+                        && observed.live("ConfigMap", pod.config()).isEmpty())
                 .map(pod -> new ConfigMapBuilder(desired.with(pod.inputs()).config()).editMetadata()
                         .withName(pod.config()).endMetadata().build());
     }
 
-    static Optional<Step> credentials(Observed seen, Desired desired, Membership membership) {
-        return seen.live("Secret", seen.names().credentials()).isPresent()
+    static Optional<Step> credentials(ObservedState observed, DesiredState desired, Membership membership) {
+        return observed.live("Secret", observed.names().credentials()).isPresent()
                 ? Optional.empty()
-                : Optional.of(new Step.MakeCredentials());
+                : Optional.of(new Step.CreateCredentials());
     }
 
     /** Corrects the PodDisruptionBudget's selector and {@code minAvailable}, on which every reconfiguration relies. */
-    static Optional<Step> budget(Observed seen, Desired desired, Membership membership) {
-        List<HasMetadata> unsafe = drifted(seen, desired, membership, object -> isUnsafeBudget(seen, object));
+    static Optional<Step> budget(ObservedState observed, DesiredState desired, Membership membership) {
+        List<HasMetadata> unsafe = drifted(observed, desired, membership, object -> isUnsafeBudget(observed, object));
         // A budget that is too high only delays drains, so it is lowered only when a leader can confirm the voters.
-        return unsafe.stream().filter(object -> VoterBudget.isLowered(object, seen.live(object).orElse(null)))
-                .findFirst().map(budget -> lower(seen, membership, (PodDisruptionBudget) budget))
+        return unsafe.stream().filter(object -> VoterBudget.isLowered(object, observed.live(object).orElse(null)))
+                .findFirst().map(budget -> lower(observed, membership, (PodDisruptionBudget) budget))
                 .orElseGet(() -> apply(unsafe));
     }
 
-    private static Optional<Step> lower(Observed seen, Membership membership, PodDisruptionBudget budget) {
+    private static Optional<Step> lower(ObservedState observed, Membership membership, PodDisruptionBudget budget) {
         return membership.known() && !membership.changing()
-                ? Contacts.leader(seen).map(leader -> new Step.LowerBudget(budget, leader))
+                ? MemberContacts.leader(observed).map(leader -> new Step.LowerBudget(budget, leader))
                 : Optional.empty();
     }
 
-    private static boolean isUnsafeBudget(Observed seen, HasMetadata object) {
+    private static boolean isUnsafeBudget(ObservedState observed, HasMetadata object) {
         return object instanceof PodDisruptionBudget budget
-                && seen.live(budget).filter(live -> live instanceof PodDisruptionBudget other
+                && observed.live(budget).filter(live -> live instanceof PodDisruptionBudget other
                         && Objects.equals(other.getSpec().getMinAvailable(), budget.getSpec().getMinAvailable())
                         && Objects.equals(other.getSpec().getSelector(), budget.getSpec().getSelector())).isEmpty();
     }
 
     /** Reverts external changes to the supporting objects and creates the missing ones. */
-    static Optional<Step> drift(Observed seen, Desired desired, Membership membership) {
-        return apply(drifted(seen, desired, membership, object -> !isUnsafeBudget(seen, object)));
+    static Optional<Step> drift(ObservedState observed, DesiredState desired, Membership membership) {
+        return apply(drifted(observed, desired, membership, object -> !isUnsafeBudget(observed, object)));
     }
 
-    private static List<HasMetadata> drifted(Observed seen, Desired desired, Membership membership,
+    private static List<HasMetadata> drifted(ObservedState observed, DesiredState desired, Membership membership,
             Predicate<HasMetadata> which) {
         return Stream.concat(desired.prerequisites().stream(),
-                desired.surroundings(ScaleRules.budgetedVoters(seen, membership)).stream()).filter(which)
-                .filter(object -> seen.live(object).filter(live -> !Drift.between(object, live)).isEmpty()).toList();
+                desired.supportingObjects(ScaleRules.budgetedVoters(observed, membership)).stream()).filter(which)
+                .filter(object -> observed.live(object).filter(live -> !Drift.between(object, live)).isEmpty()).toList();
     }
 
     /** Creates the binding Secret. It is immutable, so it needs no drift check. */
-    static Optional<Step> binding(Observed seen, Desired desired, Membership membership) {
-        return seen.live(desired.binding()).isPresent()
+    static Optional<Step> binding(ObservedState observed, DesiredState desired, Membership membership) {
+        return observed.live(desired.binding()).isPresent()
                 ? Optional.empty()
                 : Optional.of(new Step.CreateObject(desired.binding()));
     }
@@ -95,15 +96,15 @@ final class ObjectRules {
      * Deletes a ConfigMap that no Pod mounts. Waits while a member has no Pod, because that member may be about to
      * start with an older ConfigMap.
      */
-    static Optional<Step> pruneConfig(Observed seen, Desired desired, Membership membership) {
-        if (!seen.pods().keySet().containsAll(membership.running())) {
+    static Optional<Step> pruneConfig(ObservedState observed, DesiredState desired, Membership membership) {
+        if (!observed.pods().keySet().containsAll(membership.running())) {
             return Optional.empty();
         }
         String current = desired.config().getMetadata().getName();
-        return seen.objects().stream().filter(object -> object instanceof ConfigMap)
+        return observed.objects().stream().filter(object -> object instanceof ConfigMap)
                 .filter(config -> desired.owner().controls(config.getMetadata()))
                 .filter(config -> !config.getMetadata().getName().equals(current))
-                .filter(config -> seen.pods().values().stream()
+                .filter(config -> observed.pods().values().stream()
                         .noneMatch(pod -> config.getMetadata().getName().equals(pod.config())))
                 .findFirst().map(config -> delete(config, "no member uses it any more"));
     }

@@ -3,10 +3,10 @@ package dev.quorate.operator.plan;
 import static dev.quorate.operator.plan.Rule.podRule;
 import static dev.quorate.operator.plan.Rule.rule;
 
-import dev.quorate.operator.desired.Desired;
+import dev.quorate.operator.desired.DesiredState;
 import dev.quorate.operator.desired.SpecCheck;
 import dev.quorate.operator.plan.state.Membership;
-import dev.quorate.operator.plan.state.Observed;
+import dev.quorate.operator.plan.state.ObservedState;
 import dev.quorate.operator.plan.state.Problem;
 import dev.quorate.operator.plan.step.Decision;
 import dev.quorate.operator.plan.step.Step;
@@ -29,7 +29,7 @@ public final class Planner {
      * Runs before the blockers. The record of where a process may be running must always be current, and a Pod that
      * has a node must not be held up by an unrelated problem.
      */
-    private static final List<Rule<Observed>> POD_ADMISSION = List.of(
+    private static final List<Rule<ObservedState>> POD_ADMISSION = List.of(
             podRule("note-nodes", MemberRules::recordNodes),
             podRule("admit-pods", MemberRules::admitPods).dispensable(),
             podRule("remove-bereft-pod", MemberRules::removePodWithLostPvc));
@@ -40,7 +40,7 @@ public final class Planner {
     /** Each of these stops all rules below, except those marked "alsoOnInvalidSpec" or "alsoWithoutCredentials". */
     private static final List<Blocker> BLOCKERS = List.of(
             new Blocker("invalid-spec", Blockers::invalidSpec),
-            new Blocker("claims-disagree", Blockers::claimsDisagree),
+            new Blocker("claims-disagree", Blockers::pvcsDisagree),
             new Blocker("data-lost", Blockers::dataLost),
             new Blocker("foreign-object", Blockers::foreignObject),
             CREDENTIALS);
@@ -48,20 +48,20 @@ public final class Planner {
     /** The PVCs carry the ensemble's identity, and the mark must be set before a Pod could bootstrap a second time. */
     private static final List<Rule<Rule.Input>> IDENTITY = List.of(
             rule("bootstrap", BootstrapRules::bootstrap),
-            rule("mark-founded", BootstrapRules::markFounded));
+            rule("mark-founded", BootstrapRules::markBootstrapped));
 
     /**
      * Bringing members back comes before any change. Each rule up to "start-members" prepares what a Pod needs. Quorum
      * recovery follows, because it needs a report from every member that can still run.
      */
     private static final List<Rule<Rule.Input>> AVAILABILITY = List.of(
-            rule("remove-ended-pod", MemberRules::removeEndedPod).dispensable().alsoOnInvalidSpec(),
+            rule("remove-ended-pod", MemberRules::removeTerminalPod).dispensable().alsoOnInvalidSpec(),
             rule("replace-config", ObjectRules::replaceConfig),
             rule("prerequisites", ObjectRules::missingPrerequisites).alsoOnInvalidSpec(),
             rule("credentials", ObjectRules::credentials),
-            rule("keep-claims", ScaleRules::keepClaims),
+            rule("keep-claims", ScaleRules::keepPvcs),
             rule("start-members", MemberRules::startMembers).dispensable().alsoOnInvalidSpec(),
-            rule("recover", Recovery::recover));
+            rule("recover", QuorumRecovery::recover));
 
     /**
      * Objects and metadata are current before any member is disrupted. The budget must cover a new voter before its Pod
@@ -71,10 +71,10 @@ public final class Planner {
             rule("budget", ObjectRules::budget).independent().alsoOnInvalidSpec(),
             rule("objects", ObjectRules::drift).dispensable().independent().alsoOnInvalidSpec(),
             rule("binding", ObjectRules::binding).dispensable().independent(),
-            rule("claim-owners", BootstrapRules::ownClaims).dispensable().independent().alsoOnInvalidSpec()
+            rule("claim-owners", BootstrapRules::ownPvcs).dispensable().independent().alsoOnInvalidSpec()
                     .alsoWithoutCredentials(),
             rule("labels", MemberRules::labels).alsoOnInvalidSpec(),
-            rule("note-inputs", StartupSpecSelector::note).dispensable());
+            rule("note-inputs", StartupSpecSelector::recordInputs).dispensable());
 
     /** Restarting a member that is not serving costs nothing, and may unblock the changes below. */
     private static final List<Rule<Rule.Input>> REPAIR = List.of(
@@ -93,7 +93,7 @@ public final class Planner {
     /** A new feature level needs all members updated, and a restart applies the dynamic settings as well. */
     private static final List<Rule<Rule.Input>> UPDATE = List.of(
             rule("restart-next", RollingUpdateRules::restartNext),
-            rule("raise-level", LevelRules::raise),
+            rule("raise-level", FeatureLevelRules::raise),
             rule("settings", SettingRules::change).dispensable());
 
     /** No rule depends on these. Expansion is last because the storage provider may refuse it indefinitely. */
@@ -106,13 +106,13 @@ public final class Planner {
             .toList();
 
     /** A named check for a problem that stops the rules. */
-    private record Blocker(String name, Function<Observed, Optional<Problem>> check) {}
+    private record Blocker(String name, Function<ObservedState, Optional<Problem>> check) {}
 
     private Planner() {}
 
     /** Returns the next step. */
-    public static Decision plan(Observed seen) {
-        return plan(seen, Set.of());
+    public static Decision plan(ObservedState observed) {
+        return plan(observed, Set.of());
     }
 
     /**
@@ -120,12 +120,12 @@ public final class Planner {
      *
      * @param refused the names of the rules whose steps were refused
      */
-    public static Decision plan(Observed seen, Set<String> refused) {
-        return firstDecision(POD_ADMISSION.stream().filter(rule -> !refused.contains(rule.name())), seen)
-                .or(() -> planWithLastValidSpec(seen, refused))
-                .or(() -> planWhileBlocked(seen, refused))
-                .or(() -> evaluate(seen, refused, rule -> true))
-                .orElseGet(() -> waitOrDone(seen));
+    public static Decision plan(ObservedState observed, Set<String> refused) {
+        return firstDecision(POD_ADMISSION.stream().filter(rule -> !refused.contains(rule.name())), observed)
+                .or(() -> planWithLastValidSpec(observed, refused))
+                .or(() -> planWhileBlocked(observed, refused))
+                .or(() -> evaluate(observed, refused, rule -> true))
+                .orElseGet(() -> waitOrDone(observed));
     }
 
     /** Whether all other rules continue when the named rule's step is refused. */
@@ -135,25 +135,25 @@ public final class Planner {
     }
 
     /** Returns the problem of the first blocker that applies. */
-    static Optional<Problem> blockingProblem(Observed seen) {
-        return BLOCKERS.stream().flatMap(blocker -> blocker.check().apply(seen).stream()).findFirst();
+    static Optional<Problem> blockingProblem(ObservedState observed) {
+        return BLOCKERS.stream().flatMap(blocker -> blocker.check().apply(observed).stream()).findFirst();
     }
 
     /** An invalid spec is never applied and stops no member. Lost members restart with the last valid spec. */
-    private static Optional<Decision> planWithLastValidSpec(Observed seen, Set<String> refused) {
-        return SpecCheck.problems(seen.spec()).isEmpty()
+    private static Optional<Decision> planWithLastValidSpec(ObservedState observed, Set<String> refused) {
+        return SpecCheck.problems(observed.spec()).isEmpty()
                 ? Optional.empty()
-                : StartupSpecSelector.lastSound(seen).filter(valid -> blockingProblem(valid).isEmpty())
+                : StartupSpecSelector.withLastValidSpec(observed).filter(valid -> blockingProblem(valid).isEmpty())
                         .flatMap(valid -> evaluate(valid, refused, Rule::runsOnInvalidSpec));
     }
 
-    private static Optional<Decision> planWhileBlocked(Observed seen, Set<String> refused) {
+    private static Optional<Decision> planWhileBlocked(ObservedState observed, Set<String> refused) {
         for (Blocker blocker : BLOCKERS) {
-            Optional<Decision> blocked = blocker.check().apply(seen)
+            Optional<Decision> blocked = blocker.check().apply(observed)
                     .map(problem -> new Decision(blocker.name(), new Step.Wait(problem)));
             if (blocked.isPresent()) {
                 return blocker.equals(CREDENTIALS)
-                        ? evaluate(seen, refused, Rule::runsWithoutCredentials).or(() -> blocked)
+                        ? evaluate(observed, refused, Rule::runsWithoutCredentials).or(() -> blocked)
                         : blocked;
             }
         }
@@ -161,11 +161,11 @@ public final class Planner {
     }
 
     /** Evaluates the selected rules. Once an indispensable step has been refused, only independent rules remain. */
-    private static Optional<Decision> evaluate(Observed seen, Set<String> refused,
+    private static Optional<Decision> evaluate(ObservedState observed, Set<String> refused,
             Predicate<Rule<Rule.Input>> selected) {
-        Desired desired = Diagnosis.desired(seen)
+        DesiredState desired = Diagnosis.desired(observed)
                 .orElseThrow(() -> new IllegalStateException("An ensemble without an identity must be blocked"));
-        var input = new Rule.Input(seen, desired, Membership.of(seen, desired.identity()));
+        var input = new Rule.Input(observed, desired, Membership.of(observed, desired.identity()));
         boolean allDispensable = refused.stream().allMatch(Planner::isDispensable);
         return firstDecision(RULES.stream().filter(selected)
                 .filter(rule -> !refused.contains(rule.name()) && (allDispensable || rule.isIndependent())), input);
@@ -175,8 +175,8 @@ public final class Planner {
         return rules.flatMap(rule -> rule.decide(input).stream()).findFirst();
     }
 
-    private static Decision waitOrDone(Observed seen) {
-        return Diagnosis.of(seen).stream().findFirst()
+    private static Decision waitOrDone(ObservedState observed) {
+        return Diagnosis.of(observed).stream().findFirst()
                 .map(problem -> new Decision("wait", new Step.Wait(problem)))
                 .orElseGet(() -> new Decision("done", new Step.Done()));
     }

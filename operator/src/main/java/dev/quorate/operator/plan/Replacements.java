@@ -1,7 +1,7 @@
 package dev.quorate.operator.plan;
 
 import dev.quorate.operator.plan.state.Membership;
-import dev.quorate.operator.plan.state.Observed;
+import dev.quorate.operator.plan.state.ObservedState;
 import dev.quorate.operator.plan.state.ObservedPod;
 import dev.quorate.operator.plan.state.ObservedPvc;
 import java.util.Comparator;
@@ -20,46 +20,46 @@ final class Replacements {
     private Replacements() {}
 
     /** Returns the members to replace now, by id, each with the reason. */
-    static SortedMap<Integer, String> of(Observed seen, Membership membership) {
+    static SortedMap<Integer, String> of(ObservedState observed, Membership membership) {
         var replaced = new TreeMap<Integer, String>();
-        if (!membership.known() || seen.spec().paused()) {
+        if (!membership.known() || observed.spec().paused()) {
             return replaced;
         }
         for (int id : membership.all()) {
-            if (!Diagnosis.serves(seen, id)) {
-                lost(seen, membership, id).ifPresent(why -> replaced.put(id, why));
+            if (!Diagnosis.serves(observed, id)) {
+                lost(observed, membership, id).ifPresent(why -> replaced.put(id, why));
             }
         }
         // A joining member is replaced only on request. If no new member can start, each automatic attempt would leave
         // another PVC behind.
-        membership.joining().stream().filter(id -> seen.asides().replace().contains(id))
-                .forEach(id -> replaced.put(id, wish(seen, id).orElseThrow()));
+        membership.joining().stream().filter(id -> observed.planningInputs().replace().contains(id))
+                .forEach(id -> replaced.put(id, requestReason(observed, id).orElseThrow()));
         if (replaced.isEmpty()) {
-            next(seen, membership).ifPresent(id -> replaced.put(id, wish(seen, id).orElseThrow()));
+            next(observed, membership).ifPresent(id -> replaced.put(id, requestReason(observed, id).orElseThrow()));
         }
         return replaced;
     }
 
     /** Whether a replacement of the member is requested, now or later. */
-    static boolean isWished(Observed seen, int id) {
-        return wish(seen, id).isPresent();
+    static boolean isRequested(ObservedState observed, int id) {
+        return requestReason(observed, id).isPresent();
     }
 
     /**
      * Whether other members should be kept in preference to this one, because it is due for replacement or has lost its
      * PVC. The second case lets a replacement finish if the PVC disappears in the middle of it.
      */
-    static boolean hasNoFuture(Observed seen, int id) {
-        return isWished(seen, id) || (!seen.claims().containsKey(id) && !Diagnosis.serves(seen, id));
+    static boolean isExpendable(ObservedState observed, int id) {
+        return isRequested(observed, id) || (!observed.pvcs().containsKey(id) && !Diagnosis.serves(observed, id));
     }
 
-    private static Optional<String> lost(Observed seen, Membership membership, int id) {
-        if (seen.asides().replace().contains(id)) {
-            return wish(seen, id);
+    private static Optional<String> lost(ObservedState observed, Membership membership, int id) {
+        if (observed.planningInputs().replace().contains(id)) {
+            return requestReason(observed, id);
         }
-        Integer limitSeconds = seen.spec().heal().replaceAfterSeconds();
-        return limitSeconds == null || seen.asides().steadyMs(id) < limitSeconds * 1000L
-                || comesBack(seen, membership, id, limitSeconds * 1000L)
+        Integer limitSeconds = observed.spec().heal().replaceAfterSeconds();
+        return limitSeconds == null || observed.planningInputs().steadyMs(id) < limitSeconds * 1000L
+                || comesBack(observed, membership, id, limitSeconds * 1000L)
                         ? Optional.empty()
                         : Optional.of("it has not served for " + limitSeconds + " s");
     }
@@ -68,11 +68,11 @@ final class Replacements {
      * Whether a replacement would not help: the member is running and catching up, or it is down because of a spec
      * change that would affect a new member too.
      */
-    private static boolean comesBack(Observed seen, Membership membership, int id, long limitMs) {
-        ObservedPod pod = seen.pods().get(id);
-        boolean runs = seen.answer(id).filter(answer -> answer.stayOutReason() == null).isPresent();
-        boolean learns = runs && seen.asides().cutOffMs(id) < limitMs;
-        return learns || (pod != null && Roll.isTried(seen, membership, pod) && (runs || Roll.halts(pod)));
+    private static boolean comesBack(ObservedState observed, Membership membership, int id, long limitMs) {
+        ObservedPod pod = observed.pods().get(id);
+        boolean runs = observed.report(id).filter(report -> report.exclusionReason() == null).isPresent();
+        boolean learns = runs && observed.planningInputs().cutOffMs(id) < limitMs;
+        return learns || (pod != null && RollingUpdate.isCanary(observed, membership, pod) && (runs || RollingUpdate.isFailing(pod)));
     }
 
     /**
@@ -80,37 +80,37 @@ final class Replacements {
      * Ready and, unless it is urgent, a maintenance window is open. Once the new member exists, the replacement
      * continues regardless.
      */
-    private static Optional<Integer> next(Observed seen, Membership membership) {
-        boolean begun = membership.running().size() > seen.spec().replicas();
+    private static Optional<Integer> next(ObservedState observed, Membership membership) {
+        boolean begun = membership.running().size() > observed.spec().replicas();
         return membership.all().stream()
-                .filter(id -> Diagnosis.serves(seen, id) && isWished(seen, id)
-                        && (begun || mayBegin(seen, membership, id)))
-                .min(Comparator.<Integer>comparingInt(id -> Contacts.isLeader(seen, id) ? 1 : 0)
+                .filter(id -> Diagnosis.serves(observed, id) && isRequested(observed, id)
+                        && (begun || mayBegin(observed, membership, id)))
+                .min(Comparator.<Integer>comparingInt(id -> MemberContacts.isLeader(observed, id) ? 1 : 0)
                         .thenComparingInt(id -> membership.voters().contains(id) ? 1 : 0)
                         .thenComparing(Comparator.reverseOrder()));
     }
 
-    private static boolean mayBegin(Observed seen, Membership membership, int id) {
-        return !membership.changing() && Diagnosis.areReady(seen, membership, id)
-                && (Windows.isOpen(seen) || losesVolume(seen, id));
+    private static boolean mayBegin(ObservedState observed, Membership membership, int id) {
+        return !membership.changing() && Diagnosis.areReady(observed, membership, id)
+                && (MaintenanceWindows.isOpen(observed) || losesVolume(observed, id));
     }
 
     /** Whether the member's PVC is being deleted. It disappears as soon as no Pod uses it. */
-    static boolean losesVolume(Observed seen, int id) {
-        ObservedPvc claim = seen.claims().get(id);
-        return claim != null && claim.terminating();
+    static boolean losesVolume(ObservedState observed, int id) {
+        ObservedPvc pvc = observed.pvcs().get(id);
+        return pvc != null && pvc.terminating();
     }
 
-    private static Optional<String> wish(Observed seen, int id) {
-        if (seen.asides().replace().contains(id)) {
+    private static Optional<String> requestReason(ObservedState observed, int id) {
+        if (observed.planningInputs().replace().contains(id)) {
             return Optional.of("the annotation quorate.dev/replace requests it");
         }
-        ObservedPvc claim = seen.claims().get(id);
-        if (losesVolume(seen, id)) {
+        ObservedPvc pvc = observed.pvcs().get(id);
+        if (losesVolume(observed, id)) {
             return Optional.of("its PVC is being deleted");
         }
-        String wanted = seen.spec().storage().className();
-        String present = claim == null ? null : claim.className();
+        String wanted = observed.spec().storage().className();
+        String present = pvc == null ? null : pvc.className();
         return wanted == null || present == null || present.equals(wanted)
                 ? Optional.empty()
                 : Optional.of("its PVC has StorageClass " + present + ", but the spec asks for " + wanted);

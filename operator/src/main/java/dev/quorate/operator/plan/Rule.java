@@ -1,8 +1,8 @@
 package dev.quorate.operator.plan;
 
-import dev.quorate.operator.desired.Desired;
+import dev.quorate.operator.desired.DesiredState;
 import dev.quorate.operator.plan.state.Membership;
-import dev.quorate.operator.plan.state.Observed;
+import dev.quorate.operator.plan.state.ObservedState;
 import dev.quorate.operator.plan.step.Decision;
 import dev.quorate.operator.plan.step.Step;
 import java.util.Optional;
@@ -23,22 +23,22 @@ import java.util.function.Function;
 record Rule<I>(String name, Function<I, Optional<? extends Step>> function, boolean isDispensable,
         boolean isIndependent, boolean runsOnInvalidSpec, boolean runsWithoutCredentials) {
     /** The input of a rule that needs to know the ensemble's identity. */
-    record Input(Observed seen, Desired desired, Membership membership) {}
+    record Input(ObservedState observed, DesiredState desired, Membership membership) {}
 
     /** Returns the step that a rule asks for, or empty if the rule does not apply. */
     @FunctionalInterface
     interface Evaluator {
-        Optional<? extends Step> evaluate(Observed seen, Desired desired, Membership membership);
+        Optional<? extends Step> evaluate(ObservedState observed, DesiredState desired, Membership membership);
     }
 
     /** Creates a rule that needs the ensemble's identity. */
     static Rule<Input> rule(String name, Evaluator evaluator) {
-        return new Rule<>(name, input -> evaluator.evaluate(input.seen(), input.desired(), input.membership()), false,
+        return new Rule<>(name, input -> evaluator.evaluate(input.observed(), input.desired(), input.membership()), false,
                 false, false, false);
     }
 
     /** Creates a rule that looks only at Pods and PVCs, and works even if the ensemble's identity is unknown. */
-    static Rule<Observed> podRule(String name, Function<Observed, Optional<? extends Step>> function) {
+    static Rule<ObservedState> podRule(String name, Function<ObservedState, Optional<? extends Step>> function) {
         return new Rule<>(name, function, false, false, false, false);
     }
 

@@ -1,7 +1,7 @@
 package dev.quorate.operator.plan;
 
 import dev.quorate.operator.plan.state.Membership;
-import dev.quorate.operator.plan.state.Observed;
+import dev.quorate.operator.plan.state.ObservedState;
 import dev.quorate.operator.plan.state.ObservedPod;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -27,39 +27,39 @@ import org.jspecify.annotations.Nullable;
  */
 record TargetMembership(List<Integer> voters, List<Integer> observers, List<Integer> newcomers) {
     /** Returns the effective target, which is the current membership while the spec is paused. */
-    static TargetMembership of(Observed seen, Membership membership) {
-        return seen.spec().paused()
+    static TargetMembership of(ObservedState observed, Membership membership) {
+        return observed.spec().paused()
                 ? new TargetMembership(membership.voters(), membership.observers(), List.of())
-                : wanted(seen, membership);
+                : wanted(observed, membership);
     }
 
     /** Returns the target that the spec asks for, paused or not. */
-    static TargetMembership wanted(Observed seen, Membership membership) {
-        int replicas = seen.spec().replicas();
-        Set<Integer> replaced = Replacements.of(seen, membership).keySet();
+    static TargetMembership wanted(ObservedState observed, Membership membership) {
+        int replicas = observed.spec().replicas();
+        Set<Integer> replaced = Replacements.of(observed, membership).keySet();
         List<Integer> running = membership.running().stream().filter(id -> !replaced.contains(id)).toList();
-        List<Integer> kept = choose(seen, running, replicas, Comparator
-                .<Integer>comparingInt(id -> Contacts.isLeader(seen, id) ? 0 : 1)
-                .thenComparingInt(id -> Replacements.hasNoFuture(seen, id) ? 1 : 0)
+        List<Integer> kept = choose(observed, running, replicas, Comparator
+                .<Integer>comparingInt(id -> MemberContacts.isLeader(observed, id) ? 0 : 1)
+                .thenComparingInt(id -> Replacements.isExpendable(observed, id) ? 1 : 0)
                 .thenComparingInt(id -> membership.joining().contains(id) ? 1 : 0)
-                .thenComparingInt(id -> rank(seen, id)),
+                .thenComparingInt(id -> rank(observed, id)),
                 Comparator.comparingInt(id -> membership.voters().contains(id) ? 0 : 1));
-        List<Integer> newcomers = newcomers(seen, membership, replicas - kept.size());
+        List<Integer> newcomers = newcomers(observed, membership, replicas - kept.size());
         var all = new ArrayList<>(kept);
         all.addAll(newcomers);
         // Current voters keep their vote as long as the number of voters allows.
-        List<Integer> voters = choose(seen, all, seen.spec().voters(), Comparator
-                .<Integer>comparingInt(id -> Contacts.isLeader(seen, id) ? 0 : 1)
+        List<Integer> voters = choose(observed, all, observed.spec().voters(), Comparator
+                .<Integer>comparingInt(id -> MemberContacts.isLeader(observed, id) ? 0 : 1)
                 .thenComparingInt(id -> membership.voters().contains(id) ? 0 : 1)
-                .thenComparingInt(id -> rank(seen, id)),
+                .thenComparingInt(id -> rank(observed, id)),
                 Comparator.comparingInt(id -> membership.observers().contains(id) ? 0 : 1));
         return new TargetMembership(voters, all.stream().filter(id -> !voters.contains(id)).sorted().toList(),
                 newcomers);
     }
 
     /** Lower ranks are kept first: members with an unsupported admin API, which may be healthy, then Ready members. */
-    private static int rank(Observed seen, int id) {
-        return seen.isMisunderstood(id) ? 0 : Diagnosis.isReady(seen, id) ? 1 : 2;
+    private static int rank(ObservedState observed, int id) {
+        return observed.hasUnsupportedApi(id) ? 0 : Diagnosis.isReady(observed, id) ? 1 : 2;
     }
 
     /**
@@ -69,15 +69,15 @@ record TargetMembership(List<Integer> voters, List<Integer> observers, List<Inte
      *
      * @param tieBreaker decides the remaining ties
      */
-    private static List<Integer> choose(Observed seen, List<Integer> ids, int count, Comparator<Integer> order,
-            Comparator<Integer> atLast) {
+    private static List<Integer> choose(ObservedState observed, List<Integer> ids, int count, Comparator<Integer> order,
+            Comparator<Integer> tieBreaker) {
         var left = new TreeSet<>(ids);
         var chosen = new TreeSet<Integer>();
         while (chosen.size() < count && !left.isEmpty()) {
             Integer next = Collections.min(left,
-                    order.thenComparingLong(id -> sharing(each -> zone(seen, each), chosen, id))
-                            .thenComparingLong(id -> sharing(each -> node(seen, each), chosen, id))
-                            .thenComparing(atLast));
+                    order.thenComparingLong(id -> sharing(each -> zone(observed, each), chosen, id))
+                            .thenComparingLong(id -> sharing(each -> node(observed, each), chosen, id))
+                            .thenComparing(tieBreaker));
             left.remove(next);
             chosen.add(next);
         }
@@ -90,18 +90,18 @@ record TargetMembership(List<Integer> voters, List<Integer> observers, List<Inte
         return place == null ? 0 : others.stream().filter(other -> place.equals(places.apply(other))).count();
     }
 
-    private static @Nullable String zone(Observed seen, int id) {
-        String node = node(seen, id);
-        return node == null ? null : seen.asides().zones().get(node);
+    private static @Nullable String zone(ObservedState observed, int id) {
+        String node = node(observed, id);
+        return node == null ? null : observed.planningInputs().zones().get(node);
     }
 
-    private static @Nullable String node(Observed seen, int id) {
-        ObservedPod pod = seen.pods().get(id);
+    private static @Nullable String node(ObservedState observed, int id) {
+        ObservedPod pod = observed.pods().get(id);
         return pod == null ? null : pod.node();
     }
 
     /** Whether the id belongs to the target membership. */
-    boolean names(int id) {
+    boolean contains(int id) {
         return voters.contains(id) || observers.contains(id);
     }
 
@@ -112,7 +112,7 @@ record TargetMembership(List<Integer> voters, List<Integer> observers, List<Inte
 
     /** Returns the current members that are not in the target. */
     List<Integer> leaving(Membership membership) {
-        return membership.all().stream().filter(id -> !names(id)).toList();
+        return membership.all().stream().filter(id -> !contains(id)).toList();
     }
 
     /** Returns the target members that are new or change their role. */
@@ -124,7 +124,7 @@ record TargetMembership(List<Integer> voters, List<Integer> observers, List<Inte
     /**
      * Returns the joining members and the observers to be promoted. They must be in sync before the reconfiguration.
      */
-    List<Integer> rising(Membership membership) {
+    List<Integer> needingSync(Membership membership) {
         return changed(membership).stream()
                 .filter(id -> voters.contains(id) || membership.joining().contains(id)).toList();
     }
@@ -133,11 +133,11 @@ record TargetMembership(List<Integer> voters, List<Integer> observers, List<Inte
      * Allocates ids above every id that was ever assigned or still has a PVC or Pod, skipping ids marked for
      * replacement.
      */
-    private static List<Integer> newcomers(Observed seen, Membership membership, int count) {
+    private static List<Integer> newcomers(ObservedState observed, Membership membership, int count) {
         int highest = Math.max(membership.highestId(), Math.max(
-                seen.claims().isEmpty() ? 0 : seen.claims().lastKey(),
-                seen.pods().isEmpty() ? 0 : seen.pods().lastKey()));
-        return IntStream.iterate(highest + 1, id -> id + 1).filter(id -> !seen.asides().replace().contains(id))
+                observed.pvcs().isEmpty() ? 0 : observed.pvcs().lastKey(),
+                observed.pods().isEmpty() ? 0 : observed.pods().lastKey()));
+        return IntStream.iterate(highest + 1, id -> id + 1).filter(id -> !observed.planningInputs().replace().contains(id))
                 .limit(Math.max(0, count)).boxed().toList();
     }
 }

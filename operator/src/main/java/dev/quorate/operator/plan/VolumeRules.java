@@ -1,8 +1,8 @@
 package dev.quorate.operator.plan;
 
-import dev.quorate.operator.desired.Desired;
+import dev.quorate.operator.desired.DesiredState;
 import dev.quorate.operator.plan.state.Membership;
-import dev.quorate.operator.plan.state.Observed;
+import dev.quorate.operator.plan.state.ObservedState;
 import dev.quorate.operator.plan.state.ObservedPvc;
 import dev.quorate.operator.plan.state.Problem;
 import dev.quorate.operator.plan.state.Problem.Reason;
@@ -23,90 +23,96 @@ final class VolumeRules {
     private VolumeRules() {}
 
     /** Expands the next PVC that is too small, once no other expansion is in progress. */
-    static Optional<Step> grow(Observed seen, Desired desired, Membership membership) {
-        if (seen.spec().paused() || !growing(seen, membership).isEmpty()) {
+    static Optional<Step> grow(ObservedState observed, DesiredState desired, Membership membership) {
+        if (observed.spec().paused() || !growing(observed, membership).isEmpty()) {
             return Optional.empty();
         }
-        return due(seen, membership).stream()
-                .min(Comparator.<ObservedPvc>comparingInt(claim -> isUrgent(seen, claim.id()) ? 0 : 1)
+        return due(observed, membership).stream()
+                .min(Comparator.<ObservedPvc>comparingInt(pvc -> isUrgent(observed, pvc.id()) ? 0 : 1)
                         .thenComparingInt(ObservedPvc::id))
-                .map(claim -> new Step.GrowVolume(claim.name(), claim.uid(), seen.spec().storage().size()));
+                .map(pvc -> new Step.ExpandPvc(pvc.name(), pvc.uid(), observed.spec().storage().size()));
     }
 
     /** Returns the member PVCs that request less than the spec. */
-    static List<ObservedPvc> small(Observed seen, Membership membership) {
-        return claims(seen, membership).stream()
-                .filter(claim -> isLess(claim.size(), seen.spec().storage().size())).toList();
+    static List<ObservedPvc> undersized(ObservedState observed, Membership membership) {
+        return pvcs(observed, membership).stream()
+                .filter(pvc -> isLess(pvc.size(), observed.spec().storage().size())).toList();
     }
 
     /**
      * Returns the PVCs that may be expanded now. A member that is down or low on disk space does not wait for a window.
      */
-    static List<ObservedPvc> due(Observed seen, Membership membership) {
-        return small(seen, membership).stream()
-                .filter(claim -> Windows.isOpen(seen) || isUrgent(seen, claim.id())).toList();
+    static List<ObservedPvc> due(ObservedState observed, Membership membership) {
+        return undersized(observed, membership).stream()
+                .filter(pvc -> MaintenanceWindows.isOpen(observed) || isUrgent(observed, pvc.id())).toList();
     }
 
-    private static boolean isUrgent(Observed seen, int id) {
-        return !Diagnosis.serves(seen, id) || isShort(seen, id);
+    private static boolean isUrgent(ObservedState observed, int id) {
+        return !Diagnosis.serves(observed, id) || isLowOnSpace(observed, id);
     }
 
-    private static boolean isShort(Observed seen, int id) {
-        return seen.answer(id).filter(answer -> answer.disk().isShort()).isPresent();
+    private static boolean isLowOnSpace(ObservedState observed, int id) {
+        return observed.report(id).filter(report -> report.disk().isLow()).isPresent();
     }
 
     /**
      * Reports members that are low on disk space. All members hold the same data, so they run out at about the same
      * time.
      */
-    static Optional<Problem> shortOfRoom(Observed seen) {
-        String members = seen.pods().keySet().stream().filter(id -> isShort(seen, id)).map(seen.names()::pod)
+    static Optional<Problem> lowDiskSpace(ObservedState observed) {
+        String members = observed.pods().keySet().stream().filter(id -> isLowOnSpace(observed, id)).map(observed.names()::pod)
                 .collect(Collectors.joining(", "));
         if (members.isEmpty()) {
             return Optional.empty();
         }
-        boolean refused = seen.freshAnswers().stream().anyMatch(answer -> answer.disk().refusesWrites());
-        return Optional.of(new Problem(Reason.DiskShort, "Disk space is low on " + members + (refused ? ", and writes that grow the data are rejected" : "") + ". Raise spec.storage.size (now " + seen.spec().storage().size() + "), or delete data that is not needed"));
+        boolean refused = observed.freshReports().stream().anyMatch(report -> report.disk().refusesWrites());
+        return Optional.of(new Problem(Reason.DiskShort, "Disk space is low on " + members + (refused
+                ? ", and writes that grow the data are rejected" : "") + ". Raise spec.storage.size (now "
+                + observed.spec().storage().size() + "), or delete data that is not needed"));
     }
 
     /** Returns the member PVCs whose capacity is still below their request. */
-    private static List<ObservedPvc> growing(Observed seen, Membership membership) {
-        return claims(seen, membership).stream()
-                .filter(claim -> claim.capacity() != null && isLess(claim.capacity(), claim.size())).toList();
+    private static List<ObservedPvc> growing(ObservedState observed, Membership membership) {
+        return pvcs(observed, membership).stream()
+                .filter(pvc -> pvc.capacity() != null && isLess(pvc.capacity(), pvc.size())).toList();
     }
 
-    private static List<ObservedPvc> claims(Observed seen, Membership membership) {
-        return seen.memberClaims().stream()
-                .filter(claim -> membership.running().contains(claim.id()) && !claim.terminating()).toList();
+    private static List<ObservedPvc> pvcs(ObservedState observed, Membership membership) {
+        return observed.memberPvcs().stream()
+                .filter(pvc -> membership.running().contains(pvc.id()) && !pvc.terminating()).toList();
     }
 
     /** Reports the expansions that are in progress or pending. */
-    static Optional<Problem> problem(Observed seen, Membership membership) {
-        List<ObservedPvc> growing = growing(seen, membership);
-        List<ObservedPvc> due = due(seen, membership);
+    static Optional<Problem> problem(ObservedState observed, Membership membership) {
+        List<ObservedPvc> growing = growing(observed, membership);
+        List<ObservedPvc> due = due(observed, membership);
         if (growing.isEmpty() && due.isEmpty()) {
             return Optional.empty();
         }
-        String now = growing.stream().map(claim -> claim.name() + " from " + claim.capacity() + " to " + claim.size())
+        String now = growing.stream().map(pvc -> pvc.name() + " from " + pvc.capacity() + " to " + pvc.size())
                 .collect(Collectors.joining(", "));
-        return Optional.of(new Problem(Reason.VolumesGrowing, "Expanding PVCs to " + seen.spec().storage().size() + ", one at a time" + (now.isEmpty() ? "" : ". Waiting for the storage provider to expand " + now) + (due.isEmpty() ? "" : ". Remaining: " + names(due))));
+        return Optional.of(new Problem(Reason.VolumesGrowing, "Expanding PVCs to " + observed.spec().storage().size()
+                + ", one at a time" + (now.isEmpty() ? "" : ". Waiting for the storage provider to expand " + now)
+                + (due.isEmpty() ? "" : ". Remaining: " + names(due))));
     }
 
     /** Reports PVCs that are larger than the spec. */
-    static Optional<Problem> differs(Observed seen) {
-        String size = seen.spec().storage().size();
-        List<ObservedPvc> larger = seen.memberClaims().stream().filter(claim -> isLess(size, claim.size())).toList();
+    static Optional<Problem> oversized(ObservedState observed) {
+        String size = observed.spec().storage().size();
+        List<ObservedPvc> larger = observed.memberPvcs().stream().filter(pvc -> isLess(size, pvc.size())).toList();
         return larger.isEmpty()
                 ? Optional.empty()
-                : Optional.of(new Problem(Reason.StorageDiffers, "spec.storage.size is " + size + ", but these PVCs are larger: "
-                        + larger.stream().map(claim -> claim.name() + " (" + claim.size() + ")")
+                : Optional.of(new Problem(Reason.StorageDiffers, "spec.storage.size is " + size
+                        + ", but these PVCs are larger: "
+                        + larger.stream().map(pvc -> pvc.name() + " (" + pvc.size() + ")")
                                 .collect(Collectors.joining(", "))
-                        + ". A PVC cannot shrink. Set the size back, or replace the member with one that has a smaller PVC: " + seen.names().kubectl() + "annotate ensemble " + seen.names().ensemble()
+                        + ". A PVC cannot shrink. Set the size back, or replace the member with one that has a smaller "
+                        + "PVC: " + observed.names().kubectl() + "annotate ensemble " + observed.names().ensemble()
                         + " --overwrite quorate.dev/replace=" + larger.getFirst().id()));
     }
 
-    private static String names(List<ObservedPvc> claims) {
-        return claims.stream().map(ObservedPvc::name).collect(Collectors.joining(", "));
+    private static String names(List<ObservedPvc> pvcs) {
+        return pvcs.stream().map(ObservedPvc::name).collect(Collectors.joining(", "));
     }
 
     private static boolean isLess(@Nullable String one, String other) {

@@ -2,11 +2,11 @@ package dev.quorate.operator.reconcile;
 
 import dev.quorate.crds.Condition;
 import dev.quorate.crds.EnsembleStatus;
-import dev.quorate.operator.desired.Names;
-import dev.quorate.operator.plan.state.Identities;
+import dev.quorate.operator.desired.ResourceNames;
+import dev.quorate.operator.plan.state.IdentityResolver;
 import dev.quorate.operator.plan.state.MemberReport;
 import dev.quorate.operator.plan.state.Membership;
-import dev.quorate.operator.plan.state.Observed;
+import dev.quorate.operator.plan.state.ObservedState;
 import dev.quorate.operator.plan.state.ObservedPod;
 import dev.quorate.operator.plan.state.Problem;
 import dev.quorate.operator.plan.step.Decision;
@@ -60,7 +60,7 @@ final class EnsembleMetrics extends Collector implements Collector.Describable {
             int lastLeader, long leaderChanges, String rule, long sinceMs, Map<String, Double> conditions,
             @Nullable String error, double errorAtSeconds) {}
 
-    private final Map<Names, View> views = new ConcurrentHashMap<>();
+    private final Map<ResourceNames, View> views = new ConcurrentHashMap<>();
     private final LongSupplier clockMs;
 
     /** @param clockMs the clock that observations are dated by */
@@ -73,14 +73,14 @@ final class EnsembleMetrics extends Collector implements Collector.Describable {
      *
      * @param failure why the step was not done, where it was not
      */
-    void report(Observed seen, Decision decision, EnsembleStatus status, Optional<Problem> failure, Instant now) {
+    void report(ObservedState seen, Decision decision, EnsembleStatus status, Optional<Problem> failure, Instant now) {
         views.compute(seen.names(), (names, before) -> {
             int leader = leader(seen, status);
             int lastLeader = before == null ? 0 : before.lastLeader();
             boolean another = leader != 0 && lastLeader != 0 && leader != lastLeader;
             boolean sameStep = before != null && before.rule().equals(decision.rule());
             return new View(seen.spec().replicas(), status.replicas(), status.readyMembers(),
-                    (int) seen.freshAnswers().stream().filter(MemberReport::inSync).count(), voters(seen),
+                    (int) seen.freshReports().stream().filter(MemberReport::inSync).count(), voters(seen),
                     updated(seen),
                     leader, leader == 0 ? lastLeader : leader,
                     (before == null ? 0 : before.leaderChanges()) + (another ? 1 : 0), decision.rule(),
@@ -91,16 +91,16 @@ final class EnsembleMetrics extends Collector implements Collector.Describable {
         });
     }
 
-    private static int leader(Observed seen, EnsembleStatus status) {
+    private static int leader(ObservedState seen, EnsembleStatus status) {
         return seen.pods().values().stream().filter(pod -> pod.name().equals(status.leader())).map(ObservedPod::id)
                 .findFirst().orElse(0);
     }
 
-    private static int voters(Observed seen) {
-        return Identities.of(seen).map(identity -> Membership.of(seen, identity).voters().size()).orElse(0);
+    private static int voters(ObservedState seen) {
+        return IdentityResolver.of(seen).map(identity -> Membership.of(seen, identity).voters().size()).orElse(0);
     }
 
-    private static int updated(Observed seen) {
+    private static int updated(ObservedState seen) {
         return (int) seen.pods().values().stream().filter(pod -> pod.ours() && seen.inputHash().equals(pod.inputHash()))
                 .count();
     }
@@ -117,7 +117,7 @@ final class EnsembleMetrics extends Collector implements Collector.Describable {
         return conditions;
     }
 
-    void forget(Names names) {
+    void forget(ResourceNames names) {
         views.remove(names);
     }
 
@@ -132,13 +132,13 @@ final class EnsembleMetrics extends Collector implements Collector.Describable {
         return families(Map.of());
     }
 
-    private Map<Names, View> sorted() {
-        var sorted = new TreeMap<Names, View>(Comparator.comparing(Names::namespace).thenComparing(Names::ensemble));
+    private Map<ResourceNames, View> sorted() {
+        var sorted = new TreeMap<ResourceNames, View>(Comparator.comparing(ResourceNames::namespace).thenComparing(ResourceNames::ensemble));
         sorted.putAll(views);
         return sorted;
     }
 
-    private List<MetricFamilySamples> families(Map<Names, View> of) {
+    private List<MetricFamilySamples> families(Map<ResourceNames, View> of) {
         var families = new ArrayList<MetricFamilySamples>();
         for (Shown number : NUMBERS) {
             var family = new GaugeMetricFamily(PREFIX + number.name(), number.help(), LABELS);
@@ -168,7 +168,7 @@ final class EnsembleMetrics extends Collector implements Collector.Describable {
         return new GaugeMetricFamily(PREFIX + name, help, List.of("namespace", "ensemble", label));
     }
 
-    private static List<String> labels(Names names, String... more) {
+    private static List<String> labels(ResourceNames names, String... more) {
         var labels = new ArrayList<>(List.of(names.namespace(), names.ensemble()));
         labels.addAll(List.of(more));
         return labels;

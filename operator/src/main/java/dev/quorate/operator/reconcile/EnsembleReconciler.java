@@ -5,9 +5,9 @@ import dev.quorate.crds.EnsembleStatus;
 import dev.quorate.operator.act.Actuator;
 import dev.quorate.operator.act.MemberClient;
 import dev.quorate.operator.act.RoleLabels;
-import dev.quorate.operator.desired.Names;
-import dev.quorate.operator.plan.Roles;
-import dev.quorate.operator.plan.state.Observed;
+import dev.quorate.operator.desired.ResourceNames;
+import dev.quorate.operator.plan.RoleLabelPlanner;
+import dev.quorate.operator.plan.state.ObservedState;
 import dev.quorate.operator.plan.state.Problem;
 import dev.quorate.operator.plan.step.Step;
 import dev.quorate.operator.reconcile.Steps.Outcome;
@@ -94,8 +94,8 @@ public final class EnsembleReconciler implements Reconciler<Ensemble>, AutoClose
         secrets.forget(ResourceID.fromResource(ensemble));
     }
 
-    private static Names names(Ensemble ensemble) {
-        return new Names(ensemble.getMetadata().getNamespace(), ensemble.getMetadata().getName());
+    private static ResourceNames names(Ensemble ensemble) {
+        return new ResourceNames(ensemble.getMetadata().getNamespace(), ensemble.getMetadata().getName());
     }
 
     private static long monotonicMs() {
@@ -117,12 +117,12 @@ public final class EnsembleReconciler implements Reconciler<Ensemble>, AutoClose
         Histogram.Timer round = metrics.startRound();
         try {
             var id = ResourceID.fromResource(ensemble);
-            Observed seen = Objects.requireNonNull(observation, "event sources come first").of(ensemble);
+            ObservedState seen = Objects.requireNonNull(observation, "event sources come first").of(ensemble);
             if (!answers.isAcquainted(id, seen.pods().values())) {
                 forgetWhatIsGone(ensemble, context);
                 return UpdateControl.<Ensemble>noUpdate().rescheduleAfter(STALE);
             }
-            boolean labelled = roles.write(Roles.changes(seen), seen.names());
+            boolean labelled = roles.write(RoleLabelPlanner.changes(seen), seen.names());
             Outcome outcome = steps.next(seen);
             Instant now = Instant.now().truncatedTo(ChronoUnit.SECONDS);
             EnsembleStatus status = StatusWriter.status(seen, outcome.reported(), outcome.problem(),
@@ -154,8 +154,8 @@ public final class EnsembleReconciler implements Reconciler<Ensemble>, AutoClose
     /** Nothing changes until somebody does something, or a window opens. */
     private static boolean isAtRest(Step step) {
         return step instanceof Step.Done || (step instanceof Step.Wait wait
-                && (wait.until().gravity() == Problem.Gravity.LATER
-                        || wait.until().gravity() == Problem.Gravity.ASKS_A_HUMAN));
+                && (wait.until().severity() == Problem.Severity.DEFERRED
+                        || wait.until().severity() == Problem.Severity.NEEDS_ACTION));
     }
 
     private static Duration soonest(Duration one, Duration other) {

@@ -2,9 +2,9 @@ package dev.quorate.operator.reconcile;
 
 import dev.quorate.crds.Ensemble;
 import dev.quorate.operator.act.MemberClient;
-import dev.quorate.operator.desired.Desired;
-import dev.quorate.operator.plan.state.MemberReport;
+import dev.quorate.operator.desired.DesiredState;
 import dev.quorate.operator.plan.state.MemberReport.Role;
+import dev.quorate.operator.plan.state.MemberReport;
 import dev.quorate.operator.plan.state.ObservedPod;
 import io.javaoperatorsdk.operator.processing.event.Event;
 import io.javaoperatorsdk.operator.processing.event.ResourceID;
@@ -159,7 +159,7 @@ final class MemberReports extends AbstractEventSource<MemberReport, Ensemble> im
         if (ip == null || !asked.inFlight.add(pod.uid())) {
             return;
         }
-        var unused = admin.status(ip, Desired.adminPort(), pod.uid(), clockMs.getAsLong())
+        var unused = admin.status(ip, DesiredState.adminPort(), pod.uid(), clockMs.getAsLong())
                 .handle((answer, failure) -> {
                     asked.inFlight.remove(pod.uid());
                     if (answer == null && asked.leader().filter(pod::equals).isPresent()) {
@@ -221,7 +221,7 @@ final class MemberReports extends AbstractEventSource<MemberReport, Ensemble> im
             }
             failures.remove(id);
             MemberReport before = answers.put(id, answer);
-            return before == null || !Objects.equals(before.news(), answer.news());
+            return before == null || !Objects.equals(before.withoutProgress(), answer.withoutProgress());
         }
     }
 }

@@ -1,9 +1,9 @@
 package dev.quorate.operator.reconcile;
 
-import dev.quorate.operator.desired.Identity;
+import dev.quorate.operator.desired.ClusterIdentity;
 import dev.quorate.operator.plan.Diagnosis;
 import dev.quorate.operator.plan.state.Membership;
-import dev.quorate.operator.plan.state.Observed;
+import dev.quorate.operator.plan.state.ObservedState;
 import dev.quorate.operator.plan.state.ObservedPod;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.javaoperatorsdk.operator.processing.event.ResourceID;
@@ -42,7 +42,7 @@ final class MemberStateTimers {
     }
 
     /** What is known by member id, the given picture included. */
-    SortedMap<Integer, Long> steadyMs(ResourceID ensemble, Observed seen, Identity identity) {
+    SortedMap<Integer, Long> steadyMs(ResourceID ensemble, ObservedState seen, ClusterIdentity identity) {
         Membership membership = Membership.of(seen, identity);
         unreadySinceMs.getOrDefault(ensemble, new HashMap<>()).keySet()
                 .retainAll(seen.pods().values().stream().map(ObservedPod::uid).toList());
@@ -65,7 +65,7 @@ final class MemberStateTimers {
     }
 
     /** For how long members have looked for a leader without a break while there was one. */
-    SortedMap<Integer, Long> cutOffMs(ResourceID ensemble, Observed seen) {
+    SortedMap<Integer, Long> cutOffMs(ResourceID ensemble, ObservedState seen) {
         Map<Integer, Long> since = cutOffSinceMs.computeIfAbsent(ensemble, unknown -> new ConcurrentHashMap<>());
         since.keySet().removeIf(id -> !Diagnosis.isCutOff(seen, id));
         var cutOffMs = new TreeMap<Integer, Long>();

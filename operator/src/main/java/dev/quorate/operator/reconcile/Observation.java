@@ -3,16 +3,16 @@ package dev.quorate.operator.reconcile;
 import dev.quorate.crds.Ensemble;
 import dev.quorate.crds.StorageSpec.ClaimPolicy;
 import dev.quorate.operator.act.Nodes;
-import dev.quorate.operator.desired.Desired;
-import dev.quorate.operator.desired.Identity;
+import dev.quorate.operator.desired.DesiredState;
+import dev.quorate.operator.desired.ClusterIdentity;
 import dev.quorate.operator.desired.Labels;
-import dev.quorate.operator.desired.Names;
+import dev.quorate.operator.desired.ResourceNames;
 import dev.quorate.operator.desired.Owner;
 import dev.quorate.operator.plan.Diagnosis;
-import dev.quorate.operator.plan.state.Identities;
+import dev.quorate.operator.plan.state.IdentityResolver;
 import dev.quorate.operator.plan.state.Membership;
-import dev.quorate.operator.plan.state.Observed;
-import dev.quorate.operator.plan.state.Observed.Asides;
+import dev.quorate.operator.plan.state.ObservedState;
+import dev.quorate.operator.plan.state.ObservedState.PlanningInputs;
 import dev.quorate.operator.plan.state.ObservedPod;
 import dev.quorate.operator.plan.state.ObservedPvc;
 import io.fabric8.kubernetes.api.model.ConfigMap;
@@ -59,28 +59,28 @@ final class Observation {
         this.clockMs = clockMs;
     }
 
-    Observed of(Ensemble ensemble) {
-        var names = new Names(ensemble.getMetadata().getNamespace(), ensemble.getMetadata().getName());
+    ObservedState of(Ensemble ensemble) {
+        var names = new ResourceNames(ensemble.getMetadata().getNamespace(), ensemble.getMetadata().getName());
         var owner = new Owner(names.ensemble(), ensemble.getMetadata().getUid());
         String foundAgain = ObservedStateMapper.annotation(ensemble, Labels.FOUND_AGAIN);
         SortedMap<Integer, ObservedPvc> claims = claims(ensemble, names, owner);
-        Optional<Identity> identity = Identities.of(ensemble.getSpec(), owner, foundAgain, claims.values());
+        Optional<ClusterIdentity> identity = IdentityResolver.of(ensemble.getSpec(), owner, foundAgain, claims.values());
         SortedMap<Integer, ObservedPod> pods = pods(ensemble, names, owner,
                 claims.values().stream().filter(claim -> !claim.removed()).map(ObservedPvc::id).toList());
-        var first = new Observed(clockMs.getAsLong(), names, owner, ensemble.getSpec(),
+        var first = new ObservedState(clockMs.getAsLong(), names, owner, ensemble.getSpec(),
                 ObservedStateMapper.annotation(ensemble, Labels.FOUNDED), foundAgain, claims, pods,
                 answers.of(ResourceID.fromResource(ensemble), pods.values()), configMaps(ensemble, names, pods));
         return identity.map(known -> complete(first, ensemble, known).with(asides(first, ensemble, known)))
                 .orElse(first);
     }
 
-    private Asides asides(Observed seen, Ensemble ensemble, Identity identity) {
-        return new Asides(Instant.ofEpochMilli(wallMs.getAsLong()), ObservedStateMapper.replace(ensemble),
+    private PlanningInputs asides(ObservedState seen, Ensemble ensemble, ClusterIdentity identity) {
+        return new PlanningInputs(Instant.ofEpochMilli(wallMs.getAsLong()), ObservedStateMapper.replace(ensemble),
                 spells.steadyMs(ResourceID.fromResource(ensemble), seen, identity),
                 spells.cutOffMs(ResourceID.fromResource(ensemble), seen), zones(seen));
     }
 
-    private SortedMap<String, String> zones(Observed seen) {
+    private SortedMap<String, String> zones(ObservedState seen) {
         var zones = new TreeMap<String, String>();
         for (ObservedPod pod : seen.pods().values()) {
             String node = pod.node();
@@ -92,35 +92,35 @@ final class Observation {
     }
 
     /** Adds what can only be looked for once it is known who the ensemble is. */
-    private Observed complete(Observed seen, Ensemble ensemble, Identity identity) {
+    private ObservedState complete(ObservedState seen, Ensemble ensemble, ClusterIdentity identity) {
         Membership membership = Membership.of(seen, identity);
         boolean missing = membership.running().stream()
-                .anyMatch(id -> !hasPod(seen, id) || !seen.claims().containsKey(id))
-                || (!membership.known() && Diagnosis.isFounded(seen));
-        SortedMap<Integer, ObservedPvc> claims = missing || isClaimToGo(seen) ? nodes(seen) : seen.claims();
+                .anyMatch(id -> !hasPod(seen, id) || !seen.pvcs().containsKey(id))
+                || (!membership.known() && Diagnosis.isBootstrapped(seen));
+        SortedMap<Integer, ObservedPvc> claims = missing || isClaimToGo(seen) ? nodes(seen) : seen.pvcs();
         return with(seen, claims, objects(seen, ensemble, identity));
     }
 
-    private static boolean hasPod(Observed seen, int id) {
+    private static boolean hasPod(ObservedState seen, int id) {
         ObservedPod pod = seen.pods().get(id);
         return pod != null && pod.ours();
     }
 
     /** A claim is deleted only where nothing runs on it any more. */
-    private static boolean isClaimToGo(Observed seen) {
+    private static boolean isClaimToGo(ObservedState seen) {
         return seen.spec().storage().claimPolicy() == ClaimPolicy.Delete
-                && seen.claims().values().stream().anyMatch(ObservedPvc::removed);
+                && seen.pvcs().values().stream().anyMatch(ObservedPvc::removed);
     }
 
-    private static Observed with(Observed seen, SortedMap<Integer, ObservedPvc> claims, List<HasMetadata> objects) {
-        return new Observed(seen.nowMs(), seen.names(), seen.owner(), seen.spec(), seen.founded(), seen.foundAgain(),
-                claims, seen.pods(), seen.answers(), objects);
+    private static ObservedState with(ObservedState seen, SortedMap<Integer, ObservedPvc> claims, List<HasMetadata> objects) {
+        return new ObservedState(seen.nowMs(), seen.names(), seen.owner(), seen.spec(), seen.bootstrappedClusterId(), seen.rebootstrapToken(),
+                claims, seen.pods(), seen.reports(), objects);
     }
 
-    private SortedMap<Integer, ObservedPvc> claims(Ensemble ensemble, Names names, Owner owner) {
+    private SortedMap<Integer, ObservedPvc> claims(Ensemble ensemble, ResourceNames names, Owner owner) {
         var claims = new TreeMap<Integer, ObservedPvc>();
         for (PersistentVolumeClaim claim : caches.all(PersistentVolumeClaim.class, ensemble)) {
-            Labels.memberId(claim, names::claim)
+            Labels.memberId(claim, names::pvc)
                     .ifPresent(id -> claims.put(id, ObservedStateMapper.claim(id, claim, owner)));
         }
         // Those that a founding would make, and that the cache may not know yet.
@@ -128,14 +128,14 @@ final class Observation {
         for (int id = 1; id <= ensemble.getSpec().voters(); id++) {
             int member = id;
             if (!founded && !claims.containsKey(member)) {
-                caches.find(PersistentVolumeClaim.class, names.namespace(), names.claim(member))
+                caches.find(PersistentVolumeClaim.class, names.namespace(), names.pvc(member))
                         .ifPresent(claim -> claims.put(member, ObservedStateMapper.claim(member, claim, owner)));
             }
         }
         return claims;
     }
 
-    private SortedMap<Integer, ObservedPod> pods(Ensemble ensemble, Names names, Owner owner, List<Integer> ids) {
+    private SortedMap<Integer, ObservedPod> pods(Ensemble ensemble, ResourceNames names, Owner owner, List<Integer> ids) {
         var pods = new TreeMap<Integer, ObservedPod>();
         for (Pod pod : caches.all(Pod.class, ensemble)) {
             Labels.memberId(pod, names::pod).ifPresent(id -> pods.put(id, pod(id, pod, ensemble, owner)));
@@ -155,24 +155,24 @@ final class Observation {
     }
 
     /** Looks at the nodes of members that are to be started again, or that say nothing. */
-    private SortedMap<Integer, ObservedPvc> nodes(Observed seen) {
-        var claims = new TreeMap<>(seen.claims());
+    private SortedMap<Integer, ObservedPvc> nodes(ObservedState seen) {
+        var claims = new TreeMap<>(seen.pvcs());
         claims.replaceAll((id, claim) -> {
             String node = claim.node();
-            return node == null || seen.answer(id).isPresent()
+            return node == null || seen.report(id).isPresent()
                     ? claim
                     : ObservedStateMapper.withNode(claim, nodes.of(node, volume(seen.names(), claim)));
         });
         return claims;
     }
 
-    private @Nullable String volume(Names names, ObservedPvc claim) {
+    private @Nullable String volume(ResourceNames names, ObservedPvc claim) {
         return caches.find(PersistentVolumeClaim.class, names.namespace(), claim.name())
                 .map(live -> live.getSpec().getVolumeName()).orElse(null);
     }
 
     /** Also those that let Pods start and are too new for the cache, which they would be made for again and again. */
-    private List<HasMetadata> configMaps(Ensemble ensemble, Names names, SortedMap<Integer, ObservedPod> pods) {
+    private List<HasMetadata> configMaps(Ensemble ensemble, ResourceNames names, SortedMap<Integer, ObservedPod> pods) {
         var maps = new ArrayList<HasMetadata>(caches.all(ConfigMap.class, ensemble));
         Set<String> known = maps.stream().map(map -> map.getMetadata().getName()).collect(Collectors.toSet());
         pods.values().stream().filter(pod -> pod.node() != null).map(ObservedPod::admission)
@@ -181,17 +181,17 @@ final class Observation {
         return maps;
     }
 
-    private List<HasMetadata> objects(Observed seen, Ensemble ensemble, Identity identity) {
-        Desired desired = Diagnosis.desired(seen, identity, Membership.of(seen, identity));
+    private List<HasMetadata> objects(ObservedState seen, Ensemble ensemble, ClusterIdentity identity) {
+        DesiredState desired = Diagnosis.desired(seen, identity, Membership.of(seen, identity));
         var objects = new ArrayList<>(seen.objects());
-        Stream.concat(desired.prerequisites().stream(), desired.surroundings(1).stream())
+        Stream.concat(desired.prerequisites().stream(), desired.supportingObjects(1).stream())
                 .filter(like -> objects.stream().noneMatch(
                         object -> object.getMetadata().getName().equals(like.getMetadata().getName())
                                 && object.getKind().equals(like.getKind())))
                 .flatMap(like -> caches
                         .find(like.getClass(), seen.names().namespace(), like.getMetadata().getName()).stream())
                 .forEach(objects::add);
-        boolean settled = !seen.pods().isEmpty() && seen.pods().size() >= seen.memberClaims().size()
+        boolean settled = !seen.pods().isEmpty() && seen.pods().size() >= seen.memberPvcs().size()
                 && seen.pods().values().stream().allMatch(ObservedPod::ready);
         objects.addAll(secrets.of(ensemble, seen.names(), settled));
         return objects;

@@ -1,14 +1,14 @@
 package dev.quorate.operator.reconcile;
 
-import dev.quorate.operator.desired.Desired;
-import dev.quorate.operator.desired.Identity;
+import dev.quorate.operator.desired.DesiredState;
+import dev.quorate.operator.desired.ClusterIdentity;
 import dev.quorate.operator.desired.Labels;
 import dev.quorate.operator.desired.Owner;
 import dev.quorate.operator.desired.PodInputs;
 import dev.quorate.operator.plan.state.ObservedPod;
 import dev.quorate.operator.plan.state.ObservedPvc;
-import dev.quorate.operator.plan.state.ObservedPvc.ClaimOwner;
-import dev.quorate.operator.plan.state.ObservedPvc.NodeSeen;
+import dev.quorate.operator.plan.state.ObservedPvc.PvcOwner;
+import dev.quorate.operator.plan.state.ObservedPvc.NodeState;
 import io.fabric8.kubernetes.api.model.ContainerState;
 import io.fabric8.kubernetes.api.model.ContainerStateTerminated;
 import io.fabric8.kubernetes.api.model.ContainerStatus;
@@ -60,11 +60,11 @@ final class ObservedStateMapper {
 
     static ObservedPvc claim(int id, PersistentVolumeClaim claim, Owner owner) {
         return new ObservedPvc(id, claim.getMetadata().getName(), claim.getMetadata().getUid(),
-                claim.getMetadata().getResourceVersion(), Identity.of(claim), annotation(claim, Labels.FOUNDED),
+                claim.getMetadata().getResourceVersion(), ClusterIdentity.of(claim), annotation(claim, Labels.FOUNDED),
                 annotation(claim, Labels.REMOVED) != null,
                 Labels.TO_DELETE.equals(annotation(claim, Labels.REMOVED)),
                 claim.getMetadata().getDeletionTimestamp() != null,
-                claimOwner(claim, owner), Labels.node(claim), NodeSeen.NOT_READY,
+                claimOwner(claim, owner), Labels.node(claim), NodeState.NOT_READY,
                 Objects.toString(claim.getSpec().getResources().getRequests().get("storage"), "0"), capacity(claim),
                 className(claim), owner.uid().equals(annotation(claim, Labels.INPUTS_OF))
                         ? PodInputs.parse(annotation(claim, Labels.INPUTS)).orElse(null)
@@ -82,23 +82,23 @@ final class ObservedStateMapper {
                 : Objects.toString(claim.getStatus().getCapacity().get("storage"), null);
     }
 
-    static ObservedPvc withNode(ObservedPvc claim, NodeSeen node) {
+    static ObservedPvc withNode(ObservedPvc claim, NodeState node) {
         return new ObservedPvc(claim.id(), claim.name(), claim.uid(), claim.resourceVersion(), claim.identity(),
-                claim.foundedMark(), claim.removed(), claim.toDelete(), claim.terminating(), claim.owner(),
+                claim.bootstrapMark(), claim.removed(), claim.toDelete(), claim.terminating(), claim.owner(),
                 claim.node(), node,
                 claim.size(), claim.capacity(), claim.className(), claim.inputs());
     }
 
-    private static ClaimOwner claimOwner(PersistentVolumeClaim claim, Owner owner) {
+    private static PvcOwner claimOwner(PersistentVolumeClaim claim, Owner owner) {
         if (owner.controls(claim.getMetadata())) {
-            return ClaimOwner.THIS_ENSEMBLE;
+            return PvcOwner.THIS_ENSEMBLE;
         }
-        return claim.getMetadata().getOwnerReferences().isEmpty() ? ClaimOwner.NOBODY : ClaimOwner.ANOTHER;
+        return claim.getMetadata().getOwnerReferences().isEmpty() ? PvcOwner.NONE : PvcOwner.ANOTHER;
     }
 
     /** @param unreadyMs for how long it is not Ready */
     static ObservedPod pod(int id, Pod pod, Owner owner, long unreadyMs) {
-        boolean ended = ObservedPod.hasEnded(pod);
+        boolean ended = ObservedPod.isTerminal(pod);
         boolean terminating = pod.getMetadata().getDeletionTimestamp() != null;
         return new ObservedPod(id, pod.getMetadata().getName(), pod.getMetadata().getUid(), pod.getStatus().getPodIP(),
                 pod.getSpec().getNodeName(), owner.controls(pod.getMetadata()), ended,
@@ -106,8 +106,8 @@ final class ObservedStateMapper {
                 annotation(pod, Labels.INPUT_HASH), config(pod), label(pod, Labels.VOTER), label(pod, Labels.ROLE),
                 unreadyMs, isCrashing(pod), exitCode(pod),
                 terminating ? null : (ended ? rejection(pod) : trouble(pod, unreadyMs)).orElse(null),
-                PodInputs.parse(annotation(pod, Labels.INPUTS)).orElse(null), Desired.claimUid(pod),
-                Desired.admission(pod), ObservedPod.hasBegun(pod));
+                PodInputs.parse(annotation(pod, Labels.INPUTS)).orElse(null), DesiredState.pvcUid(pod),
+                DesiredState.admission(pod), ObservedPod.hasStarted(pod));
     }
 
     static boolean isReady(Pod pod) {
@@ -207,7 +207,7 @@ final class ObservedStateMapper {
                 : container.getState().getWaiting().getReason();
         if (reason == null || NORMAL_WAITS.contains(reason)
                 || Objects.toString(container.getState().getWaiting().getMessage(), "")
-                        .contains(Objects.toString(Desired.admission(pod), "no admission"))) {
+                        .contains(Objects.toString(DesiredState.admission(pod), "no admission"))) {
             return Optional.empty();
         }
         ContainerStateTerminated last = container.getLastState() == null

@@ -2,7 +2,7 @@ package dev.quorate.operator.reconcile;
 
 import dev.quorate.crds.Ensemble;
 import dev.quorate.operator.desired.Credentials;
-import dev.quorate.operator.desired.Names;
+import dev.quorate.operator.desired.ResourceNames;
 import io.fabric8.kubernetes.api.model.Secret;
 import io.javaoperatorsdk.operator.processing.event.ResourceID;
 import java.util.List;
@@ -25,7 +25,7 @@ final class Secrets {
     private record Known(String uid, long generation, long readMs, List<Secret> secrets) {
         /** What has to be repaired, or belongs to somebody else, is looked at again soon. */
         private boolean isSound() {
-            return Credentials.complete(secrets.getFirst()) && secrets.stream()
+            return Credentials.isComplete(secrets.getFirst()) && secrets.stream()
                     .flatMap(secret -> secret.getMetadata().getOwnerReferences().stream())
                     .allMatch(owner -> owner.getUid().equals(uid));
         }
@@ -46,7 +46,7 @@ final class Secrets {
      *
      * @param settled whether all members run: then it may be minutes ago that somebody looked, unless the spec changed
      */
-    List<Secret> of(Ensemble ensemble, Names names, boolean settled) {
+    List<Secret> of(Ensemble ensemble, ResourceNames names, boolean settled) {
         var id = ResourceID.fromResource(ensemble);
         String uid = ensemble.getMetadata().getUid();
         long generation = ensemble.getMetadata().getGeneration();

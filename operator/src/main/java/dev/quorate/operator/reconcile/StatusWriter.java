@@ -5,18 +5,18 @@ import dev.quorate.crds.Condition;
 import dev.quorate.crds.Condition.Status;
 import dev.quorate.crds.EnsembleStatus;
 import dev.quorate.crds.MemberStatus;
-import dev.quorate.operator.desired.Desired;
-import dev.quorate.operator.desired.Identity;
+import dev.quorate.operator.desired.DesiredState;
+import dev.quorate.operator.desired.ClusterIdentity;
 import dev.quorate.operator.desired.Labels;
 import dev.quorate.operator.plan.Diagnosis;
-import dev.quorate.operator.plan.state.Identities;
+import dev.quorate.operator.plan.state.IdentityResolver;
 import dev.quorate.operator.plan.state.MemberReport;
 import dev.quorate.operator.plan.state.MemberReport.Role;
 import dev.quorate.operator.plan.state.Membership;
-import dev.quorate.operator.plan.state.Observed;
+import dev.quorate.operator.plan.state.ObservedState;
 import dev.quorate.operator.plan.state.ObservedPod;
 import dev.quorate.operator.plan.state.Problem;
-import dev.quorate.operator.plan.state.Problem.Gravity;
+import dev.quorate.operator.plan.state.Problem.Severity;
 import dev.quorate.operator.plan.step.Decision;
 import dev.quorate.operator.plan.step.Step;
 import java.time.Instant;
@@ -31,14 +31,14 @@ import org.jspecify.annotations.Nullable;
  * ensemble has an unchanged status; the status before is looked at only for the times of transitions.
  */
 final class StatusWriter {
-    private final Observed seen;
+    private final ObservedState seen;
     private final Decision decision;
     private final List<Problem> problems;
     private final @Nullable EnsembleStatus before;
     private final long generation;
     private final Instant now;
 
-    private StatusWriter(Observed seen, Decision decision, List<Problem> problems, @Nullable EnsembleStatus before,
+    private StatusWriter(ObservedState seen, Decision decision, List<Problem> problems, @Nullable EnsembleStatus before,
             long generation, Instant now) {
         this.seen = seen;
         this.decision = decision;
@@ -54,11 +54,11 @@ final class StatusWriter {
      * @param failure why the step could not be performed, empty where it could
      * @param before the status reported last
      */
-    static EnsembleStatus status(Observed seen, Decision decision, Optional<Problem> failure,
+    static EnsembleStatus status(ObservedState seen, Decision decision, Optional<Problem> failure,
             @Nullable EnsembleStatus before, long generation, Instant now) {
         List<Problem> problems = new ArrayList<>(Diagnosis.of(seen));
         // What holds nothing up is said where there is nothing else to say.
-        failure.ifPresent(problem -> problems.add(problem.gravity() == Gravity.LATER ? problems.size() : 0, problem));
+        failure.ifPresent(problem -> problems.add(problem.severity() == Severity.DEFERRED ? problems.size() : 0, problem));
         return new StatusWriter(seen, decision, problems, before, generation, now).write();
     }
 
@@ -67,15 +67,15 @@ final class StatusWriter {
         List<MemberStatus> members = ids.stream().map(this::member).toList();
         int ready = (int) members.stream().filter(MemberStatus::ready).count();
         Optional<Integer> leader = leader();
-        return new EnsembleStatus(generation, identity().map(Identity::clusterId).orElse(null),
+        return new EnsembleStatus(generation, identity().map(ClusterIdentity::clusterId).orElse(null),
                 leader.map(seen.names()::pod).orElse(null), ready, ids.size(), Labels.selectorText(seen.names()),
                 version(),
-                ids.stream().map(id -> Desired.clientEndpoint(seen.names(), id)).toList(), binding(), members,
+                ids.stream().map(id -> DesiredState.clientEndpoint(seen.names(), id)).toList(), binding(), members,
                 List.of(available(leader), ready(ready, ids.size()), progressing(), degraded(), initialized()));
     }
 
-    private Optional<Identity> identity() {
-        return Identities.of(seen);
+    private Optional<ClusterIdentity> identity() {
+        return IdentityResolver.of(seen);
     }
 
     private Optional<Membership> membership() {
@@ -83,7 +83,7 @@ final class StatusWriter {
     }
 
     private MemberStatus member(int id) {
-        Role role = seen.answer(id).map(MemberReport::role).orElse(Role.UNKNOWN);
+        Role role = seen.report(id).map(MemberReport::role).orElse(Role.UNKNOWN);
         return new MemberStatus(id, seen.names().pod(id), role.text(), Diagnosis.isReady(seen, id));
     }
 
@@ -93,7 +93,7 @@ final class StatusWriter {
     }
 
     private @Nullable String version() {
-        String versions = seen.freshAnswers().stream().map(MemberReport::version).distinct().sorted()
+        String versions = seen.freshReports().stream().map(MemberReport::version).distinct().sorted()
                 .collect(Collectors.joining(", "));
         return versions.isEmpty() ? null : versions;
     }
@@ -108,7 +108,7 @@ final class StatusWriter {
     }
 
     private long followers(Membership membership, int leader) {
-        return membership.voters().stream().flatMap(id -> seen.answer(id).stream())
+        return membership.voters().stream().flatMap(id -> seen.report(id).stream())
                 .filter(answer -> answer.inSync() && answer.leader() == leader).count();
     }
 
@@ -138,17 +138,17 @@ final class StatusWriter {
     /** A Pod that its node calls Ready but that does not answer the operator. */
     private boolean mayServeUnseen(int id) {
         ObservedPod pod = seen.pods().get(id);
-        return pod != null && pod.ours() && pod.ready() && seen.answer(id).isEmpty();
+        return pod != null && pod.ours() && pod.ready() && seen.report(id).isEmpty();
     }
 
     private Condition ready(int ready, int members) {
         Problem first = problems.stream().findFirst().orElse(null);
-        if (first != null && first.gravity() == Gravity.LATER && members > 0 && ready == members) {
+        if (first != null && first.severity() == Severity.DEFERRED && members > 0 && ready == members) {
             return condition("Ready", Status.True, first.reason().name(), "All members serve. " + first.message());
         }
         if (first != null) {
             return condition("Ready", Status.False, first.reason().name(),
-                    messages(problems.stream().filter(problem -> problem.gravity() == first.gravity()).toList()));
+                    messages(problems.stream().filter(problem -> problem.severity() == first.severity()).toList()));
         }
         return members > 0 && ready == members
                 ? condition("Ready", Status.True, StatusReason.AllMembersServe.name(),
@@ -177,19 +177,19 @@ final class StatusWriter {
     }
 
     private Condition waiting(Problem until) {
-        return switch (until.gravity()) {
-            case PASSING, PLANNED -> condition("Progressing", Status.True, until.reason().name(), until.message());
-            case ASKS_A_HUMAN ->
+        return switch (until.severity()) {
+            case TRANSIENT, PLANNED -> condition("Progressing", Status.True, until.reason().name(), until.message());
+            case NEEDS_ACTION ->
                 condition("Progressing", Status.False, StatusReason.WaitsForHuman.name(), until.message());
-            case BROKEN, LATER -> condition("Progressing", Status.False, until.reason().name(), until.message());
+            case BROKEN, DEFERRED -> condition("Progressing", Status.False, until.reason().name(), until.message());
         };
     }
 
     /** Broken, or not whole although it was founded. */
     private Condition degraded() {
-        boolean founded = Diagnosis.isFounded(seen);
-        List<Problem> grave = problems.stream().filter(problem -> problem.gravity() == Gravity.BROKEN
-                || (problem.gravity() == Gravity.PASSING && founded)).toList();
+        boolean founded = Diagnosis.isBootstrapped(seen);
+        List<Problem> grave = problems.stream().filter(problem -> problem.severity() == Severity.BROKEN
+                || (problem.severity() == Severity.TRANSIENT && founded)).toList();
         if (grave.isEmpty()) {
             return condition("Degraded", Status.False, StatusReason.Sound.name(), "Nothing is broken");
         }
@@ -205,7 +205,7 @@ final class StatusWriter {
         if (problems.stream().anyMatch(problem -> problem.reason() == Problem.Reason.DataLost)) {
             return condition("Initialized", Status.False, "DataLost", "The data of the ensemble is gone");
         }
-        return Diagnosis.isFounded(seen)
+        return Diagnosis.isBootstrapped(seen)
                 ? condition("Initialized", Status.True, StatusReason.Founded.name(), "The ensemble was founded")
                 : condition("Initialized", Status.False, StatusReason.Founding.name(),
                         "The first configuration is not committed yet");

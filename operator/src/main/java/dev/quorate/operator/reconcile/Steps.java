@@ -4,7 +4,7 @@ import dev.quorate.operator.act.Actuator;
 import dev.quorate.operator.act.StaleViewException;
 import dev.quorate.operator.act.StepRefusedException;
 import dev.quorate.operator.plan.Planner;
-import dev.quorate.operator.plan.state.Observed;
+import dev.quorate.operator.plan.state.ObservedState;
 import dev.quorate.operator.plan.state.Problem;
 import dev.quorate.operator.plan.step.Decision;
 import dev.quorate.operator.plan.step.Step;
@@ -74,7 +74,7 @@ final class Steps {
 
         /** What waits for a human is no progress. */
         Decision reported() {
-            return problem.filter(refused -> refused.gravity() == Problem.Gravity.ASKS_A_HUMAN
+            return problem.filter(refused -> refused.severity() == Problem.Severity.NEEDS_ACTION
                     || refused.reason() == Problem.Reason.InvalidSpec)
                     .map(refused -> new Decision(decision.rule(), new Step.Wait(refused))).orElse(decision);
         }
@@ -102,7 +102,7 @@ final class Steps {
         }
     }
 
-    Outcome next(Observed seen) {
+    Outcome next(ObservedState seen) {
         Outcome last = perform(seen, Planner.plan(seen));
         Outcome first = last;
         var refused = new TreeSet<String>();
@@ -113,10 +113,10 @@ final class Steps {
         return refused.isEmpty() ? last : last.beside(first);
     }
 
-    private Outcome perform(Observed seen, Decision decision) {
+    private Outcome perform(ObservedState seen, Decision decision) {
         Step step = decision.step();
         if (step instanceof Step.Wait wait) {
-            boolean soon = passes(wait.until()) || seen.pods().values().stream().anyMatch(seen::isPausing);
+            boolean soon = passes(wait.until()) || seen.pods().values().stream().anyMatch(seen::isBackingOff);
             return Outcome.of(decision, soon ? PASSING : RESYNC);
         }
         if (step instanceof Step.Done) {
@@ -159,9 +159,9 @@ final class Steps {
 
     /** What gets better by itself is looked at again soon: time alone may be what it waits for. */
     private static boolean passes(Problem until) {
-        return switch (until.gravity()) {
-            case PASSING, PLANNED -> true;
-            case BROKEN, ASKS_A_HUMAN, LATER -> false;
+        return switch (until.severity()) {
+            case TRANSIENT, PLANNED -> true;
+            case BROKEN, NEEDS_ACTION, DEFERRED -> false;
         };
     }
 }

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import dev.quorate.operator.act.FixedApi.Reply;
-import dev.quorate.operator.desired.Desired;
+import dev.quorate.operator.desired.DesiredState;
 import dev.quorate.operator.desired.Labels;
 import dev.quorate.operator.plan.step.Step;
 import dev.quorate.operator.plan.step.Step.Contact;
@@ -35,7 +35,7 @@ class BudgetStepsTest {
     private final List<String> made = new CopyOnWriteArrayList<>();
 
     private void perform(Step step, int voters, int labelled) throws IOException {
-        var leader = HttpServer.create(new InetSocketAddress(LEADER, Desired.adminPort()), 0);
+        var leader = HttpServer.create(new InetSocketAddress(LEADER, DesiredState.adminPort()), 0);
         leader.createContext("/", exchange -> {
             byte[] status = ("{\"apiVersion\":\"v1\",\"leader\":1,\"inSync\":true,\"voters\":" + ids(voters) + "}")
                     .getBytes(UTF_8);

@@ -2,8 +2,8 @@ package dev.quorate.operator.act;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
-import dev.quorate.operator.desired.Names;
 import dev.quorate.operator.desired.Owner;
+import dev.quorate.operator.desired.ResourceNames;
 import dev.quorate.operator.plan.step.Step;
 import io.fabric8.kubernetes.client.ConfigBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
@@ -57,7 +57,7 @@ final class FixedApi implements AutoCloseable {
     }
 
     void perform(Step step) {
-        new Actuator(client, new MemberClient()).perform(step, new Names("ns", "zk"), new Owner("zk", "cr"));
+        new Actuator(client, new MemberClient()).perform(step, new ResourceNames("ns", "zk"), new Owner("zk", "cr"));
     }
 
     @Override

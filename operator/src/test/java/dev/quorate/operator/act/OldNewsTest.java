@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.operator.act.FixedApi.Reply;
-import dev.quorate.operator.desired.Identity;
+import dev.quorate.operator.desired.ClusterIdentity;
 import dev.quorate.operator.plan.step.Step;
 import dev.quorate.operator.plan.step.Step.StartMembers.Start;
 import io.fabric8.kubernetes.api.model.IntOrString;
@@ -20,7 +20,7 @@ class OldNewsTest {
     private static final String CLAIM = "{\"apiVersion\":\"v1\",\"kind\":\"PersistentVolumeClaim\",\"metadata\":{"
             + "\"name\":\"data-zk-1\",\"uid\":\"c\",\"labels\":{\"quorate.dev/member-id\":\"1\"},\"annotations\":{\"quorate.dev/cluster-id\":\"cr\","
             + "\"quorate.dev/founders\":\"1,2,3\",\"quorate.dev/node\":\"n\"}},\"spec\":{}}";
-    private static final Identity LARGER = new Identity("cr", List.of(1, 2, 3, 4, 5));
+    private static final ClusterIdentity LARGER = new ClusterIdentity("cr", List.of(1, 2, 3, 4, 5));
 
     private final List<String> made = new CopyOnWriteArrayList<>();
 

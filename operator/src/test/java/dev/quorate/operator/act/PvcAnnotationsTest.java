@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.operator.act.FixedApi.Reply;
 import dev.quorate.operator.plan.step.Step;
-import dev.quorate.operator.plan.step.Step.NoteNodes.Note;
-import dev.quorate.operator.plan.step.Step.NoteNodes.Waiting;
+import dev.quorate.operator.plan.step.Step.RecordNodes.Note;
+import dev.quorate.operator.plan.step.Step.RecordNodes.Waiting;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -30,7 +30,7 @@ class PvcAnnotationsTest {
                     ? claim
                     : Reply.ok("{\"metadata\":{\"name\":\"" + name + "\"}}");
         })) {
-            api.perform(new Step.NoteNodes(List.of(new Note("data-zk-1", "c", "n",
+            api.perform(new Step.RecordNodes(List.of(new Note("data-zk-1", "c", "n",
                     new Waiting("zk-1", "p", "zk-admission-1")))));
         }
     }

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.HttpServer;
 import dev.quorate.operator.act.FixedApi.Reply;
-import dev.quorate.operator.desired.Desired;
+import dev.quorate.operator.desired.DesiredState;
 import dev.quorate.operator.plan.step.Step;
 import io.fabric8.kubernetes.api.model.PodBuilder;
 import java.io.IOException;
@@ -21,7 +21,7 @@ class RestartTest {
     private final AtomicInteger deleted = new AtomicInteger();
 
     private void restart(boolean newcomer, boolean inSync) throws IOException {
-        var member = HttpServer.create(new InetSocketAddress(MEMBER, Desired.adminPort()), 0);
+        var member = HttpServer.create(new InetSocketAddress(MEMBER, DesiredState.adminPort()), 0);
         member.createContext("/", exchange -> {
             byte[] status = ("{\"apiVersion\":\"v1\",\"inSync\":" + inSync + "}").getBytes(UTF_8);
             try (exchange) {

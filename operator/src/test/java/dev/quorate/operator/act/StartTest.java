@@ -51,8 +51,8 @@ class StartTest {
             }
             return Reply.ok("{\"apiVersion\":\"v1\",\"kind\":\"PersistentVolumeClaim\"}");
         })) {
-            api.perform(new Step.NoteInputs(List.of(new Step.NoteInputs.ReadyWith("data-zk-1", inputs),
-                    new Step.NoteInputs.ReadyWith("data-zk-2", null))));
+            api.perform(new Step.RecordInputs(List.of(new Step.RecordInputs.ReadyWith("data-zk-1", inputs),
+                    new Step.RecordInputs.ReadyWith("data-zk-2", null))));
         }
         assertThat(patches).containsExactly(
                 "{\"metadata\":{\"annotations\":{\"quorate.dev/inputs\":\"{\\\"image\\\":\\\"i:1\\\"}\","

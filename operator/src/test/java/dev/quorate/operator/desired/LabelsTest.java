@@ -8,17 +8,17 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class LabelsTest {
-    private static final Names NAMES = new Names("ns", "zk");
+    private static final ResourceNames NAMES = new ResourceNames("ns", "zk");
 
-    private static PersistentVolumeClaim claim(String name, String id) {
+    private static PersistentVolumeClaim pvc(String name, String id) {
         return new PersistentVolumeClaimBuilder().withNewMetadata().withName(name)
                 .withLabels(Map.of(Labels.MEMBER_ID, id)).endMetadata().build();
     }
 
     @Test
     void copyUnderAnotherNameBelongsToNoMember() {
-        assertThat(Labels.memberId(claim("data-zk-1", "1"), NAMES::claim)).contains(1);
-        assertThat(Labels.memberId(claim("data-zk-1-copy", "1"), NAMES::claim)).isEmpty();
-        assertThat(Labels.memberId(claim("data-zk-1", "one"), NAMES::claim)).isEmpty();
+        assertThat(Labels.memberId(pvc("data-zk-1", "1"), NAMES::pvc)).contains(1);
+        assertThat(Labels.memberId(pvc("data-zk-1-copy", "1"), NAMES::pvc)).isEmpty();
+        assertThat(Labels.memberId(pvc("data-zk-1", "one"), NAMES::pvc)).isEmpty();
     }
 }

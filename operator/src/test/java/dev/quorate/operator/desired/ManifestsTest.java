@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 /** Compares the generated manifests with golden files. {@code -Dtest.jvm.args=-Dquorate.rewrite=true} rewrites them. */
 class ManifestsTest {
     private static final Path GOLDEN = Path.of("src/test/resources/golden");
-    private static final Names NAMES = new Names("prod", "zk");
+    private static final ResourceNames NAMES = new ResourceNames("prod", "zk");
     private static final Owner OWNER = new Owner("zk", "uid-of-zk");
 
     @Test
@@ -108,15 +108,15 @@ class ManifestsTest {
 
     @Test
     void namesStayWithinTheLimitOfADnsLabel() {
-        var names = new Names("prod", "a".repeat(40));
+        var names = new ResourceNames("prod", "a".repeat(40));
         assertThat(List.of(names.members(), names.client(), names.credentials(), names.leader(),
                 names.metrics(), names.binding(), names.config("0123456789"),
-                names.pod(2_000_000_000), names.claim(2_000_000_000))).allMatch(name -> name.length() <= 63);
+                names.pod(2_000_000_000), names.pvc(2_000_000_000))).allMatch(name -> name.length() <= 63);
     }
 
-    private static Desired desired(EnsembleSpec spec) {
-        Identity identity = Identity.ofNew("cluster", spec.voters(), Set.of());
-        return new Desired(NAMES, OWNER, spec, identity, identity.founders());
+    private static DesiredState desired(EnsembleSpec spec) {
+        ClusterIdentity identity = ClusterIdentity.ofNew("cluster", spec.voters(), Set.of());
+        return new DesiredState(NAMES, OWNER, spec, identity, identity.initialMembers());
     }
 
     private static EnsembleSpec spec(int replicas, @Nullable Map<String, String> config,
@@ -129,14 +129,15 @@ class ManifestsTest {
                 false, 600, 0, HealSpec.defaults(), null, null);
     }
 
-    private static void golden(String name, Desired desired, boolean founded) throws IOException {
+    private static void golden(String name, DesiredState desired, boolean bootstrapped) throws IOException {
         var objects = new ArrayList<HasMetadata>();
-        objects.add(desired.claim(1));
+        objects.add(desired.pvc(1));
         objects.addAll(desired.prerequisites());
-        objects.addAll(desired.surroundings(desired.identity().founders().size()));
+        objects.addAll(desired.supportingObjects(desired.identity().initialMembers().size()));
         objects.add(desired.binding());
-        objects.add(Desired.askingFor(desired.pod(1, "uid-of-claim", founded, List.of()), "zk-admission-1"));
-        objects.add(Desired.admission(NAMES, "zk-admission-1", NAMES.pod(1), "uid-of-pod"));
+        objects.add(DesiredState.withStartGate(desired.pod(1, "uid-of-claim", bootstrapped, List.of()),
+                "zk-admission-1"));
+        objects.add(DesiredState.admission(NAMES, "zk-admission-1", NAMES.pod(1), "uid-of-pod"));
         objects.add(Credentials.secret(NAMES, OWNER, "key", "token"));
         String yaml = objects.stream().map(Serialization::asYaml).collect(Collectors.joining());
         Path file = GOLDEN.resolve(name + ".yaml");

@@ -43,7 +43,8 @@ class SpecCheckTest {
 
     @Test
     void numberOutOfRangeIsReportedWithTheRange() {
-        assertThat(problems(Map.of("jute.maxbuffer", "1"), null, null)).containsExactly("spec.config: '1' is not a valid value for jute.maxbuffer: use a number from 1024 to 67108864 (bytes), in quotes");
+        assertThat(problems(Map.of("jute.maxbuffer", "1"), null, null)).containsExactly("spec.config: '1' is not a "
+                + "valid value for jute.maxbuffer: use a number from 1024 to 67108864 (bytes), in quotes");
         assertThat(problems(Map.of("tickTime", "0", "snapCount", "99", "maxClientCnxns", "many"), null, null))
                 .hasSize(3);
         assertThat(problems(Map.of("snapCount", "99999999999999999999"), null, null)).hasSize(1);
@@ -76,7 +77,8 @@ class SpecCheckTest {
         var maintenance = new MaintenanceSpec("Europe/Atlantis", List.of());
         var spec = new EnsembleSpec(3, 7, "i", StorageSpec.defaults(), null, null, null, false, 600, 0,
                 HealSpec.defaults(), maintenance, null);
-        assertThat(SpecCheck.problems(spec)).containsExactly("spec.maintenance.timeZone: 'Europe/Atlantis' is not a known time zone: use a name such as UTC or Europe/Berlin");
+        assertThat(SpecCheck.problems(spec)).containsExactly("spec.maintenance.timeZone: 'Europe/Atlantis' is not a "
+                + "known time zone: use a name such as UTC or Europe/Berlin");
     }
 
     private static List<String> problems(@Nullable Map<String, String> config, @Nullable ResourceSpec resources,

@@ -14,29 +14,29 @@ import org.junit.jupiter.api.Test;
 
 /** Tests ConfigMap handling when the membership has changed since the Pods started and a config change is paused. */
 class ConfigRulesTest {
-    private final World world = new World(3, new Owner("zk", "cr"));
+    private final ClusterModel cluster = new ClusterModel(3, new Owner("zk", "cr"));
 
     @BeforeEach
     void replaceAMemberAndPause() {
         run();
-        world.replace.add(2);
+        cluster.replace.add(2);
         run();
-        world.spec = Specs.with(Specs.spec(3, 7, "i:1", ClaimPolicy.Retain, true), Map.of("tickTime", "4000"));
+        cluster.spec = Specs.with(Specs.spec(3, 7, "i:1", ClaimPolicy.Retain, true), Map.of("tickTime", "4000"));
         run();
     }
 
     /** A quota may reject the Pod, for example. */
     @Test
     void configMapOfLostMemberIsKeptWhileItsPodIsRejected() {
-        world.podDeleted(4);
+        cluster.podDeleted(4);
         var steps = new ArrayList<Step>();
         for (int round = 0; round < 10; round++) {
-            world.settle();
-            Step step = Planner.plan(world.look()).step();
+            cluster.settle();
+            Step step = Planner.plan(cluster.observe()).step();
             if (step instanceof Step.StartMembers) {
-                step = Planner.plan(world.look(), Set.of("start-members")).step();
+                step = Planner.plan(cluster.observe(), Set.of("start-members")).step();
             }
-            new ModelActuator(world).perform(step);
+            new ModelActuator(cluster).perform(step);
             steps.add(step);
         }
         assertThat(steps).noneMatch(Step.DeleteObject.class::isInstance);
@@ -45,14 +45,14 @@ class ConfigRulesTest {
 
     @Test
     void mountedConfigMapsAreRecreated() {
-        List<String> named = world.look().pods().values().stream().map(pod -> "ConfigMap/" + pod.config()).distinct()
+        List<String> named = cluster.observe().pods().values().stream().map(pod -> "ConfigMap/" + pod.config()).distinct()
                 .toList();
-        world.objects.keySet().removeAll(named);
+        cluster.objects.keySet().removeAll(named);
         run();
-        assertThat(world.objects).containsKeys(named.toArray(String[]::new));
+        assertThat(cluster.objects).containsKeys(named.toArray(String[]::new));
     }
 
     private void run() {
-        new ModelActuator(world).rounds();
+        new ModelActuator(cluster).rounds();
     }
 }

@@ -16,21 +16,21 @@ import org.junit.jupiter.api.Test;
 
 /** Tests members that are low on disk space. They stay in sync and Ready, but may reject writes. */
 class FullDiskRulesTest {
-    private final World world = new World(3, new Owner("zk", "cr"));
+    private final ClusterModel cluster = new ClusterModel(3, new Owner("zk", "cr"));
 
     @BeforeEach
     void run() {
-        new ModelActuator(world).rounds();
+        new ModelActuator(cluster).rounds();
     }
 
     @Test
     void membersLowOnDiskSpaceAreReported() {
-        world.full.add(2);
-        Problem one = Diagnosis.of(world.look()).getFirst();
+        cluster.full.add(2);
+        Problem one = Diagnosis.of(cluster.observe()).getFirst();
         assertThat(one.reason()).isEqualTo(Reason.DiskShort);
         assertThat(one.message()).contains("zk-2", "spec.storage.size (now 1Gi)").doesNotContain("zk-1", "rejected");
-        world.full.add(1);
-        assertThat(Diagnosis.of(world.look()).getFirst().message()).contains("zk-1, zk-2",
+        cluster.full.add(1);
+        assertThat(Diagnosis.of(cluster.observe()).getFirst().message()).contains("zk-1, zk-2",
                 "writes that grow the data are rejected");
     }
 
@@ -38,10 +38,10 @@ class FullDiskRulesTest {
     @Test
     void onlyFullVolumesExpandOutsideMaintenanceWindow() {
         var night = new MaintenanceSpec("UTC", List.of(new MaintenanceWindow(null, "02:00", 60)));
-        world.spec = Specs.with(Specs.with(world.spec, StorageSpec.of("2Gi", null, ClaimPolicy.Retain)), 3600,
+        cluster.spec = Specs.with(Specs.with(cluster.spec, StorageSpec.of("2Gi", null, ClaimPolicy.Retain)), 3600,
                 HealSpec.defaults(), night);
-        world.full.addAll(List.of(2, 3));
+        cluster.full.addAll(List.of(2, 3));
         run();
-        assertThat(world.claims.values()).extracting(claim -> claim.size).containsExactly("1Gi", "2Gi", "2Gi");
+        assertThat(cluster.pvcs.values()).extracting(pvc -> pvc.size).containsExactly("1Gi", "2Gi", "2Gi");
     }
 }

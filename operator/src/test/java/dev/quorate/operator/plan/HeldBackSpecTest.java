@@ -19,139 +19,139 @@ class HeldBackSpecTest {
     private static final MaintenanceSpec NIGHT = new MaintenanceSpec("UTC",
             List.of(new MaintenanceWindow(null, "02:00", 60)));
 
-    private final World world = new World(3, new Owner("zk", "cr"));
+    private final ClusterModel cluster = new ClusterModel(3, new Owner("zk", "cr"));
 
     @Test
     void singleMemberRestartsWithPreviousSpecWhilePaused() {
-        world.spec = Specs.spec(1, "i:1");
+        cluster.spec = Specs.spec(1, "i:1");
         run();
-        world.spec = paused(1, World.BAD);
+        cluster.spec = paused(1, ClusterModel.BAD);
         run();
         losePods(1);
-        assertThat(world.serving()).containsExactly(1);
-        assertThat(world.images()).containsExactly("i:1");
+        assertThat(cluster.serving()).containsExactly(1);
+        assertThat(cluster.images()).containsExactly("i:1");
     }
 
     @Test
     void allMembersRestartWithPreviousSpecWhilePaused() {
         run();
-        world.spec = paused(3, World.BAD);
+        cluster.spec = paused(3, ClusterModel.BAD);
         run();
         losePods(1, 2, 3);
-        assertThat(world.serving()).hasSize(3);
-        assertThat(world.images()).containsExactly("i:1");
+        assertThat(cluster.serving()).hasSize(3);
+        assertThat(cluster.images()).containsExactly("i:1");
     }
 
     @Test
     void onlyOneMemberTriesNewSpecAfterAllPodsAreLost() {
         run();
-        world.spec = Specs.spec(3, World.BAD);
+        cluster.spec = Specs.spec(3, ClusterModel.BAD);
         losePods(1, 2, 3);
-        assertThat(world.serving()).hasSize(2);
+        assertThat(cluster.serving()).hasSize(2);
     }
 
     @Test
     void invalidSpecDoesNotPreventRestartAfterAllPodsAreLost() {
         run();
-        world.spec = Specs.with(Specs.spec(3, "i:2"), Map.of("no", "setting"));
+        cluster.spec = Specs.with(Specs.spec(3, "i:2"), Map.of("no", "setting"));
         losePods(1, 2, 3);
-        assertThat(world.serving()).hasSize(3);
-        assertThat(world.images()).containsExactly("i:1");
+        assertThat(cluster.serving()).hasSize(3);
+        assertThat(cluster.images()).containsExactly("i:1");
     }
 
     @Test
     void lostMembersRestartWithPreviousSpecOutsideWindow() {
         run();
-        world.spec = atNight(3, World.BAD);
+        cluster.spec = atNight(3, ClusterModel.BAD);
         run();
         losePods(1);
         losePods(1, 2, 3);
-        assertThat(world.serving()).hasSize(3);
-        assertThat(world.images()).containsExactly("i:1");
-        world.spec = atNight(3, "i:2");
-        world.nowMs = 7_200_000;
+        assertThat(cluster.serving()).hasSize(3);
+        assertThat(cluster.images()).containsExactly("i:1");
+        cluster.spec = atNight(3, "i:2");
+        cluster.nowMs = 7_200_000;
         run();
-        assertThat(world.images()).containsExactly("i:2");
+        assertThat(cluster.images()).containsExactly("i:2");
     }
 
     @Test
     void dynamicSettingsDoNotWaitForWindow() {
         run();
-        world.spec = Specs.with(atNight(3, "i:2"), Map.of("maxClientCnxns", "500"));
+        cluster.spec = Specs.with(atNight(3, "i:2"), Map.of("maxClientCnxns", "500"));
         run();
-        assertThat(world.images()).containsExactly("i:1");
-        assertThat(world.pods.values()).allMatch(pod -> pod.settings.equals(Map.of("maxClientCnxns", "500")));
+        assertThat(cluster.images()).containsExactly("i:1");
+        assertThat(cluster.pods.values()).allMatch(pod -> pod.settings.equals(Map.of("maxClientCnxns", "500")));
     }
 
     @Test
     void newMemberUsesSpecOfOthersOutsideWindow() {
         run();
-        world.spec = atNight(5, World.BAD);
+        cluster.spec = atNight(5, ClusterModel.BAD);
         run();
-        assertThat(world.serving()).hasSize(5);
-        assertThat(world.images()).containsExactly("i:1");
+        assertThat(cluster.serving()).hasSize(5);
+        assertThat(cluster.images()).containsExactly("i:1");
     }
 
     /** One member serves with the new spec, while new members that started with the old one never become Ready. */
     @Test
     void newMemberUsesSpecOfReadyMembers() {
-        world.spec = Specs.spec(1, "i:1");
+        cluster.spec = Specs.spec(1, "i:1");
         run();
-        world.spec = Specs.spec(3, World.UNREADY);
-        new ModelActuator(world).round();
-        new ModelActuator(world).round();
-        world.spec = atNight(3, "i:1");
+        cluster.spec = Specs.spec(3, ClusterModel.UNREADY);
+        new ModelActuator(cluster).round();
+        new ModelActuator(cluster).round();
+        cluster.spec = atNight(3, "i:1");
         run();
-        assertThat(world.serving()).hasSize(3);
-        assertThat(world.images()).containsExactly("i:1");
+        assertThat(cluster.serving()).hasSize(3);
+        assertThat(cluster.images()).containsExactly("i:1");
     }
 
     /** A maintenance window never delays the recovery of a lost member. */
     @Test
     void memberThatCannotRunPreviousSpecDoesNotWaitForWindow() {
-        world.spec = Specs.spec(1, "i:1");
+        cluster.spec = Specs.spec(1, "i:1");
         run();
-        world.level = 2; // image i:1 does not support this feature level
+        cluster.level = 2; // image i:1 does not support this feature level
         run();
-        assertThat(world.serving()).isEmpty();
-        world.spec = atNight(1, World.LATER);
+        assertThat(cluster.serving()).isEmpty();
+        cluster.spec = atNight(1, ClusterModel.LATER);
         run();
-        assertThat(world.serving()).containsExactly(1);
+        assertThat(cluster.serving()).containsExactly(1);
     }
 
     @Test
     void inSyncMembersThatStayUnreadyDoNotWaitForWindow() {
-        world.spec = Specs.spec(3, World.UNREADY);
+        cluster.spec = Specs.spec(3, ClusterModel.UNREADY);
         run();
-        world.pods.forEach((id, member) -> world.inputs.put("cr" + world.claim("data-zk-" + id).uid,
+        cluster.pods.forEach((id, member) -> cluster.inputs.put("cr" + cluster.pvc("data-zk-" + id).uid,
                 member.pod.getMetadata().getAnnotations().get(Labels.INPUTS))); // they were Ready earlier
-        world.spec = atNight(3, "i:1");
+        cluster.spec = atNight(3, "i:1");
         run();
-        assertThat(world.images()).as("the problem may be transient").containsExactly(World.UNREADY);
-        world.nowMs += 601_000;
+        assertThat(cluster.images()).as("the problem may be transient").containsExactly(ClusterModel.UNREADY);
+        cluster.nowMs += 601_000;
         run();
-        assertThat(world.serving()).hasSize(3).allMatch(world::isReady);
+        assertThat(cluster.serving()).hasSize(3).allMatch(cluster::isReady);
     }
 
     /** A full volume may be the reason why the member is not serving. */
     @Test
     void volumeOfNonServingMemberExpandsOutsideWindow() {
         run();
-        world.spec = Specs.with(atNight(3, "i:1"), StorageSpec.of("2Gi", null, ClaimPolicy.Retain));
-        world.cutOff.add(1);
+        cluster.spec = Specs.with(atNight(3, "i:1"), StorageSpec.of("2Gi", null, ClaimPolicy.Retain));
+        cluster.cutOff.add(1);
         run();
-        assertThat(world.claims.values()).extracting(claim -> claim.size).containsExactly("2Gi", "1Gi", "1Gi");
+        assertThat(cluster.pvcs.values()).extracting(pvc -> pvc.size).containsExactly("2Gi", "1Gi", "1Gi");
     }
 
     @Test
     void failedCanaryRevertsWhenSpecIsCorrectedOutsideWindow() {
         run();
-        world.spec = Specs.spec(3, World.BAD);
+        cluster.spec = Specs.spec(3, ClusterModel.BAD);
         run();
-        world.spec = atNight(3, "i:2");
+        cluster.spec = atNight(3, "i:2");
         run();
-        assertThat(world.serving()).hasSize(3);
-        assertThat(world.images()).containsExactly("i:1");
+        assertThat(cluster.serving()).hasSize(3);
+        assertThat(cluster.images()).containsExactly("i:1");
     }
 
     private static EnsembleSpec paused(int replicas, String image) {
@@ -164,13 +164,13 @@ class HeldBackSpecTest {
 
     private void losePods(int... ids) {
         for (int id : ids) {
-            world.podDeleted(id);
+            cluster.podDeleted(id);
         }
         run();
     }
 
     /** Reconciles until the planner is idle. */
     private void run() {
-        new ModelActuator(world).rounds();
+        new ModelActuator(cluster).rounds();
     }
 }

@@ -1,5 +1,6 @@
 package dev.quorate.operator.plan;
 
+import dev.quorate.operator.plan.state.VoterBudget;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.crds.EnsembleSpec;
@@ -26,107 +27,107 @@ import org.junit.jupiter.api.Test;
 
 /** Tests which steps the planner takes, and in which order, to scale, update and replace members. */
 class LifeCycleRulesTest {
-    private final World world = new World(3, new Owner("zk", "cr"));
+    private final ClusterModel cluster = new ClusterModel(3, new Owner("zk", "cr"));
 
     @Test
     void stuckBootstrapExplainsHowToStartOver() {
-        world.spec = Specs.spec(5, "i:1");
-        world.rejected.addAll(List.of(4, 5));
+        cluster.spec = Specs.spec(5, "i:1");
+        cluster.rejected.addAll(List.of(4, 5));
         run();
-        world.spec = Specs.spec(3, "i:1");
+        cluster.spec = Specs.spec(3, "i:1");
         run();
-        assertThat(world.isFounded()).isFalse();
-        assertThat(beginAnew()).contains("capacity for zk-4, zk-5, or if the ensemble never served,",
+        assertThat(cluster.isBootstrapped()).isFalse();
+        assertThat(stuckBootstrapMessage()).contains("capacity for zk-4, zk-5, or if the ensemble never served,",
                 "delete pvc --ignore-not-found data-zk-1 data-zk-2 data-zk-3 data-zk-4 data-zk-5,");
-        Objects.requireNonNull(world.claims.get(5)).capacity = null;
-        assertThat(beginAnew()).contains("or start over, since nothing is stored yet:");
-        world.rejected.clear();
-        world.nowMs += 60_000; // the longest backoff
+        Objects.requireNonNull(cluster.pvcs.get(5)).capacity = null;
+        assertThat(stuckBootstrapMessage()).contains("or start over, since nothing is stored yet:");
+        cluster.rejected.clear();
+        cluster.nowMs += 60_000; // the longest backoff
         run();
-        assertThat(world.serving()).as("bootstrapped with five, then scaled down").hasSize(3);
+        assertThat(cluster.serving()).as("bootstrapped with five, then scaled down").hasSize(3);
     }
 
-    private String beginAnew() {
-        return Diagnosis.of(world.look()).stream().filter(problem -> problem.reason() == Reason.FoundersMissing)
+    private String stuckBootstrapMessage() {
+        return Diagnosis.of(cluster.observe()).stream().filter(problem -> problem.reason() == Reason.FoundersMissing)
                 .map(Problem::message).findFirst().orElse("");
     }
 
     @Test
     void scaleUpSynchronizesLearnersAndRaisesBudgetFirst() {
         run();
-        world.spec = Specs.spec(5, "i:1");
+        cluster.spec = Specs.spec(5, "i:1");
         List<Step> steps = run();
         assertThat(steps.stream().map(LifeCycleRulesTest::name).toList()).containsSubsequence("AddLearners",
                 "StartMembers", "budget 4", "label [zk-4, zk-5]", "ChangeMembers");
         assertThat(only(steps, ChangeMembers.class).add()).containsExactly(
                 "server.4=zk-4.zk-members.ns.svc:2888:3888:participant;2181",
                 "server.5=zk-5.zk-members.ns.svc:2888:3888:participant;2181");
-        assertThat(world.voters).containsExactly(1, 2, 3, 4, 5);
+        assertThat(cluster.voters).containsExactly(1, 2, 3, 4, 5);
     }
 
     @Test
     void noVoterIsAddedWhileBudgetIsRejected() {
         run();
-        world.spec = Specs.spec(5, "i:1");
-        while (!Planner.plan(world.look()).rule().equals("budget")) {
-            new ModelActuator(world).round();
-            world.settle();
+        cluster.spec = Specs.spec(5, "i:1");
+        while (!Planner.plan(cluster.observe()).rule().equals("budget")) {
+            new ModelActuator(cluster).round();
+            cluster.settle();
         }
-        assertThat(Planner.plan(world.look(), Set.of("budget")).step()).isInstanceOf(Step.Wait.class);
-        assertThat(Planner.plan(world.look(), Set.of("objects")).rule()).isEqualTo("budget");
+        assertThat(Planner.plan(cluster.observe(), Set.of("budget")).step()).isInstanceOf(Step.Wait.class);
+        assertThat(Planner.plan(cluster.observe(), Set.of("objects")).rule()).isEqualTo("budget");
     }
 
     @Test
     void scaleDownKeepsLeaderAndLowersBudgetAfterwards() {
         run();
-        world.spec = Specs.spec(5, "i:1");
+        cluster.spec = Specs.spec(5, "i:1");
         run();
-        world.leader = 5;
-        world.spec = Specs.spec(3, "i:1");
+        cluster.leader = 5;
+        cluster.spec = Specs.spec(3, "i:1");
         List<Step> steps = run();
         assertThat(only(steps, ChangeMembers.class).remove()).as("2 is on the node of the leader").containsExactly(2,
                 4);
         assertThat(steps.stream().map(LifeCycleRulesTest::name).toList()).containsSubsequence("ChangeMembers",
                 "label [zk-2, zk-4]", "budget 2", "GiveUpClaims", "EndRemoved", "EndRemoved");
-        assertThat(world.voters).containsExactly(1, 3, 5);
-        assertThat(world.look().claims().get(2)).matches(ObservedPvc::removed, "kept and marked");
+        assertThat(cluster.voters).containsExactly(1, 3, 5);
+        assertThat(cluster.observe().pvcs().get(2)).matches(ObservedPvc::removed, "kept and marked");
     }
 
     @Test
     void scaleDownKeepsMembersInDistinctZones() {
-        world.spec = Specs.spec(5, "i:1");
+        cluster.spec = Specs.spec(5, "i:1");
         run();
-        world.voters.forEach(id -> moveTo(id, "n" + id));
-        world.zones.putAll(Map.of("n1", "a", "n2", "b", "n3", "c", "n4", "a", "n5", "b"));
-        world.leader = 4;
-        world.spec = Specs.spec(3, "i:1");
+        cluster.voters.forEach(id -> moveTo(id, "n" + id));
+        cluster.zones.putAll(Map.of("n1", "a", "n2", "b", "n3", "c", "n4", "a", "n5", "b"));
+        cluster.leader = 4;
+        cluster.spec = Specs.spec(3, "i:1");
         run();
-        assertThat(world.voters).containsExactly(2, 3, 4);
+        assertThat(cluster.voters).containsExactly(2, 3, 4);
     }
 
     @Test
     void scaleDownKeepsMembersOnDistinctNodes() {
-        world.spec = Specs.spec(4, "i:1");
+        cluster.spec = Specs.spec(4, "i:1");
         run();
         moveTo(3, "node1"); // the leader's node; the observer moves elsewhere
         moveTo(4, "node0");
-        world.spec = Specs.spec(3, "i:1");
+        cluster.spec = Specs.spec(3, "i:1");
         run();
-        assertThat(world.voters).containsExactly(1, 2, 4);
+        assertThat(cluster.voters).containsExactly(1, 2, 4);
     }
 
     private void moveTo(int id, String node) {
-        ModelPvc claim = Objects.requireNonNull(world.claims.get(id));
-        claim.home = node;
-        claim.node = node;
-        claim.processNode = node;
-        Objects.requireNonNull(world.pods.get(id)).node = node;
+        ModelPvc pvc = Objects.requireNonNull(cluster.pvcs.get(id));
+        pvc.home = node;
+        pvc.node = node;
+        pvc.processNode = node;
+        Objects.requireNonNull(cluster.pods.get(id)).node = node;
     }
 
     @Test
     void newMemberMayShareNodeWithMemberItReplaces() {
         run();
-        world.replace.add(2);
+        cluster.replace.add(2);
         assertThat(only(run(), Step.StartMembers.class).starts().getFirst().pod().getSpec().getAffinity()
                 .getPodAntiAffinity().getPreferredDuringSchedulingIgnoredDuringExecution()).hasSize(2).allSatisfy(
                         apart -> assertThat(apart.getPodAffinityTerm().getLabelSelector().getMatchExpressions())
@@ -136,65 +137,65 @@ class LifeCycleRulesTest {
 
     @Test
     void scaleDownRemovesOutOfSyncMembersFirst() {
-        world.spec = Specs.spec(5, "i:1");
+        cluster.spec = Specs.spec(5, "i:1");
         run();
-        world.nodeFails(2); // the node of members 2 and 5
-        world.spec = Specs.spec(3, "i:1");
-        world.settle();
+        cluster.nodeFails(2); // the node of members 2 and 5
+        cluster.spec = Specs.spec(3, "i:1");
+        cluster.settle();
         assertThat(only(run(), ChangeMembers.class).remove()).containsExactly(2, 5);
     }
 
     @Test
     void evenReplicaCountAddsObserver() {
-        world.spec = Specs.spec(4, "i:1");
+        cluster.spec = Specs.spec(4, "i:1");
         run();
-        assertThat(world.voters).containsExactly(1, 2, 3);
-        assertThat(world.members()).containsExactly(1, 2, 3, 4);
-        world.spec = Specs.spec(2, "i:1");
+        assertThat(cluster.voters).containsExactly(1, 2, 3);
+        assertThat(cluster.members()).containsExactly(1, 2, 3, 4);
+        cluster.spec = Specs.spec(2, "i:1");
         run();
-        assertThat(world.voters).hasSize(1);
-        assertThat(world.members()).hasSize(2);
+        assertThat(cluster.voters).hasSize(1);
+        assertThat(cluster.members()).hasSize(2);
     }
 
     @Test
     void membersBeyondMaxVotersObserve() {
-        world.spec = Specs.spec(5, 3, "i:1", ClaimPolicy.Retain, false);
+        cluster.spec = Specs.spec(5, 3, "i:1", ClaimPolicy.Retain, false);
         run();
-        assertThat(world.voters).hasSize(3);
-        assertThat(world.serving()).hasSize(5);
+        assertThat(cluster.voters).hasSize(3);
+        assertThat(cluster.serving()).hasSize(5);
     }
 
     @Test
     void revertedScaleUpDoesNotReuseIds() {
         run();
-        world.spec = Specs.spec(5, "i:1");
+        cluster.spec = Specs.spec(5, "i:1");
         while (!(step() instanceof Step.StartMembers)) {
-            world.settle();
+            cluster.settle();
         }
-        world.spec = Specs.spec(3, "i:1");
+        cluster.spec = Specs.spec(3, "i:1");
         List<Step> steps = run();
         assertThat(steps).noneMatch(step -> step instanceof ChangeMembers);
-        world.spec = Specs.spec(5, "i:1");
+        cluster.spec = Specs.spec(5, "i:1");
         run();
-        assertThat(world.voters).containsExactly(1, 2, 3, 6, 7);
+        assertThat(cluster.voters).containsExactly(1, 2, 3, 6, 7);
     }
 
     @Test
     void pvcsOfRemovedMembersAreDeletedUnderDeletePolicy() {
-        world.spec = Specs.spec(3, 7, "i:1", ClaimPolicy.Delete, false);
+        cluster.spec = Specs.spec(3, 7, "i:1", ClaimPolicy.Delete, false);
         run();
-        world.spec = Specs.spec(1, 7, "i:1", ClaimPolicy.Delete, false);
+        cluster.spec = Specs.spec(1, 7, "i:1", ClaimPolicy.Delete, false);
         assertThat(run().stream().map(LifeCycleRulesTest::name).toList()).containsSubsequence("EndRemoved",
                 "DeleteClaim");
-        assertThat(world.look().claims()).hasSize(1);
+        assertThat(cluster.observe().pvcs()).hasSize(1);
     }
 
     @Test
     void observersThenFollowersThenTheLeaderAreRestarted() {
-        world.spec = Specs.spec(4, "i:1");
+        cluster.spec = Specs.spec(4, "i:1");
         run();
-        int leader = world.leader;
-        world.spec = Specs.spec(4, "i:2");
+        int leader = cluster.leader;
+        cluster.spec = Specs.spec(4, "i:2");
         List<Step> steps = run();
         assertThat(steps.stream().filter(step -> step instanceof EvictMember).map(step -> ((EvictMember) step).id())
                 .toList()).containsExactly(4, 3, 2, leader);
@@ -202,72 +203,72 @@ class LifeCycleRulesTest {
                 .toList()).containsExactly("EvictMember", "EvictMember", "EvictMember", "HandOverLeader",
                         "EvictMember");
         assertThat(only(steps, HandOverLeader.class).leader().id()).isEqualTo(leader);
-        assertThat(world.images()).containsExactly("i:2");
+        assertThat(cluster.images()).containsExactly("i:2");
     }
 
     @Test
     void badSpecHaltsAtFirstMemberAndCanBeReverted() {
         run();
-        world.spec = Specs.spec(3, World.BAD);
+        cluster.spec = Specs.spec(3, ClusterModel.BAD);
         List<Step> steps = run();
         assertThat(steps.stream().filter(step -> step instanceof EvictMember).toList()).hasSize(1);
-        assertThat(((Step.Wait) Planner.plan(world.look()).step()).until().reason()).isEqualTo(Reason.RollHalted);
-        assertThat(world.serving()).hasSize(2);
-        world.spec = Specs.spec(3, "i:1");
+        assertThat(((Step.Wait) Planner.plan(cluster.observe()).step()).until().reason()).isEqualTo(Reason.RollHalted);
+        assertThat(cluster.serving()).hasSize(2);
+        cluster.spec = Specs.spec(3, "i:1");
         assertThat(run().stream().map(LifeCycleRulesTest::name).toList()).contains("RestartBroken")
                 .doesNotContain("EvictMember");
-        assertThat(world.serving()).hasSize(3);
+        assertThat(cluster.serving()).hasSize(3);
     }
 
     @Test
     void revertedSpecReachesInSyncMemberThatIsNotReady() {
         run();
-        world.spec = Specs.spec(3, World.UNREADY);
+        cluster.spec = Specs.spec(3, ClusterModel.UNREADY);
         assertThat(run()).filteredOn(step -> step instanceof EvictMember).hasSize(1);
-        world.nowMs += 601_000;
-        assertThat(((Step.Wait) Planner.plan(world.look()).step()).until().reason()).isEqualTo(Reason.RollHalted);
-        world.spec = Specs.spec(3, "i:1");
+        cluster.nowMs += 601_000;
+        assertThat(((Step.Wait) Planner.plan(cluster.observe()).step()).until().reason()).isEqualTo(Reason.RollHalted);
+        cluster.spec = Specs.spec(3, "i:1");
         assertThat(run()).filteredOn(step -> step instanceof EvictMember).hasSize(1);
-        assertThat(world.images()).containsExactly("i:1");
+        assertThat(cluster.images()).containsExactly("i:1");
     }
 
     @Test
     void ensembleThatNeverServedAppliesCorrectedSpec() {
-        world.spec = Specs.spec(3, World.BAD);
+        cluster.spec = Specs.spec(3, ClusterModel.BAD);
         run();
-        world.spec = Specs.spec(3, "i:1");
+        cluster.spec = Specs.spec(3, "i:1");
         run();
-        assertThat(world.serving()).hasSize(3);
+        assertThat(cluster.serving()).hasSize(3);
     }
 
     @Test
     void dynamicSettingsAreAppliedWithoutRestart() {
         run();
-        world.spec = withConfig(Map.of("snapCount", "5000"));
+        cluster.spec = withConfig(Map.of("snapCount", "5000"));
         List<Step> steps = run();
         assertThat(only(steps, Step.ChangeSettings.class).members()).extracting(Step.Contact::id).containsExactly(1, 2,
                 3);
         assertThat(steps).noneMatch(step -> step instanceof EvictMember || step instanceof HandOverLeader);
-        world.podDeleted(2);
+        cluster.podDeleted(2);
         steps = run();
         assertThat(steps).noneMatch(step -> step instanceof Step.ChangeSettings);
         assertThat(config(2)).as("reads the new settings from its ConfigMap").isNotEqualTo(config(1));
-        assertThat(world.objects).containsKeys("ConfigMap/" + config(1), "ConfigMap/" + config(2));
-        world.spec = withConfig(Map.of());
+        assertThat(cluster.objects).containsKeys("ConfigMap/" + config(1), "ConfigMap/" + config(2));
+        cluster.spec = withConfig(Map.of());
         assertThat(only(run(), Step.ChangeSettings.class).settings()).isEmpty();
     }
 
     @Test
     void restartAlsoAppliesDynamicSettings() {
         run();
-        world.spec = withConfig(Map.of("snapCount", "5000", "tickTime", "3000"));
+        cluster.spec = withConfig(Map.of("snapCount", "5000", "tickTime", "3000"));
         List<Step> steps = run();
         assertThat(steps).filteredOn(step -> step instanceof EvictMember).hasSize(3);
         assertThat(steps).noneMatch(step -> step instanceof Step.ChangeSettings);
     }
 
     private @Nullable String config(int id) {
-        return Objects.requireNonNull(world.look().pods().get(id)).config();
+        return Objects.requireNonNull(cluster.observe().pods().get(id)).config();
     }
 
     private static EnsembleSpec withConfig(Map<String, String> config) {
@@ -278,137 +279,137 @@ class LifeCycleRulesTest {
     @Test
     void noMemberIsRestartedWhileOneIsDown() {
         run();
-        world.nodeFails(0); // the node of member 3
-        world.spec = Specs.spec(3, "i:2");
-        world.settle();
+        cluster.nodeFails(0); // the node of member 3
+        cluster.spec = Specs.spec(3, "i:2");
+        cluster.settle();
         assertThat(run()).noneMatch(step -> step instanceof EvictMember || step instanceof HandOverLeader);
     }
 
     @Test
     void singleMemberIsRestarted() {
-        world.spec = Specs.spec(1, "i:1");
+        cluster.spec = Specs.spec(1, "i:1");
         run();
-        world.spec = Specs.spec(1, "i:2");
+        cluster.spec = Specs.spec(1, "i:2");
         assertThat(run()).anyMatch(step -> step instanceof EvictMember);
-        assertThat(world.images()).containsExactly("i:2");
+        assertThat(cluster.images()).containsExactly("i:2");
     }
 
     @Test
     void noChangeStartsWhilePaused() {
         run();
-        world.spec = Specs.spec(5, 7, "i:2", ClaimPolicy.Retain, true);
+        cluster.spec = Specs.spec(5, 7, "i:2", ClaimPolicy.Retain, true);
         assertThat(run().stream().map(LifeCycleRulesTest::name).toList())
                 .doesNotContain("AddLearners", "EvictMember", "HandOverLeader");
-        assertThat(((Step.Wait) Planner.plan(world.look()).step()).until().reason()).isEqualTo(Reason.Paused);
+        assertThat(((Step.Wait) Planner.plan(cluster.observe()).step()).until().reason()).isEqualTo(Reason.Paused);
     }
 
     @Test
     void requestedReplacementUsesOneReconfigurationAndMarksPvc() {
         run();
-        world.replace.add(2);
+        cluster.replace.add(2);
         List<Step> steps = run();
         assertThat(steps.stream().map(LifeCycleRulesTest::name).toList()).containsSubsequence("AddLearners",
                 "StartMembers", "budget 3", "label [zk-4]", "ChangeMembers", "label [zk-2]", "budget 2",
                 "GiveUpClaims", "EndRemoved");
         assertThat(only(steps, ChangeMembers.class).remove()).containsExactly(2);
-        assertThat(world.voters).containsExactly(1, 3, 4);
-        assertThat(world.look().claims().get(2)).matches(ObservedPvc::removed, "kept and marked");
+        assertThat(cluster.voters).containsExactly(1, 3, 4);
+        assertThat(cluster.observe().pvcs().get(2)).matches(ObservedPvc::removed, "kept and marked");
     }
 
     @Test
     void leaderHandsOverBeforeItIsReplaced() {
         run();
-        world.replace.add(world.leader);
+        cluster.replace.add(cluster.leader);
         assertThat(run().stream().map(LifeCycleRulesTest::name).toList()).containsSubsequence("AddLearners",
                 "HandOverLeader", "ChangeMembers");
     }
 
     @Test
     void singleMemberIsReplaced() {
-        world.spec = Specs.spec(1, "i:1");
+        cluster.spec = Specs.spec(1, "i:1");
         run();
-        world.replace.add(1);
+        cluster.replace.add(1);
         run();
-        assertThat(world.serving()).containsExactly(2);
+        assertThat(cluster.serving()).containsExactly(2);
     }
 
     @Test
     void stuckJoiningMemberIsReplacedOnRequest() {
         run();
-        world.spec = Specs.spec(5, "i:1");
+        cluster.spec = Specs.spec(5, "i:1");
         while (!(step() instanceof Step.StartMembers)) {
-            world.settle();
+            cluster.settle();
         }
-        world.nodeGoes(2); // the node intended for member 5
-        world.claim("data-zk-5").home = "node2";
+        cluster.nodeDeleted(2); // the node intended for member 5
+        cluster.pvc("data-zk-5").home = "node2";
         run();
-        assertThat(world.voters).containsExactly(1, 2, 3);
-        world.replace.add(5);
-        world.replace.add(2);
+        assertThat(cluster.voters).containsExactly(1, 2, 3);
+        cluster.replace.add(5);
+        cluster.replace.add(2);
         run();
-        assertThat(world.serving()).containsExactly(1, 3, 4, 6, 7);
+        assertThat(cluster.serving()).containsExactly(1, 3, 4, 6, 7);
     }
 
     @Test
     void lostMemberIsReplacedOnlyAfterTimeout() {
         run();
-        world.nodeFails(2); // the node of member 2
+        cluster.nodeFails(2); // the node of member 2
         assertThat(run()).noneMatch(step -> step instanceof Step.AddLearners);
         assertThat(problems()).contains(Reason.MemberNotReady);
-        world.spec = Specs.with(world.spec, 3600, new HealSpec(60), null);
-        world.nowMs += 30_000;
+        cluster.spec = Specs.with(cluster.spec, 3600, new HealSpec(60), null);
+        cluster.nowMs += 30_000;
         assertThat(run()).noneMatch(step -> step instanceof Step.AddLearners);
-        world.nowMs += 30_000;
+        cluster.nowMs += 30_000;
         run();
-        assertThat(world.serving()).containsExactly(1, 3, 4);
+        assertThat(cluster.serving()).containsExactly(1, 3, 4);
     }
 
     @Test
     void memberThatReturnsInTimeIsNotReplaced() {
-        world.spec = Specs.with(world.spec, 3600, new HealSpec(60), null);
+        cluster.spec = Specs.with(cluster.spec, 3600, new HealSpec(60), null);
         run();
-        world.nodeFails(2);
+        cluster.nodeFails(2);
         run();
-        world.nowMs += 50_000;
-        world.nodesReturn();
+        cluster.nowMs += 50_000;
+        cluster.nodesReturn();
         run();
-        world.nodeFails(2);
+        cluster.nodeFails(2);
         run();
-        world.nowMs += 50_000;
+        cluster.nowMs += 50_000;
         assertThat(run()).noneMatch(step -> step instanceof Step.AddLearners);
     }
 
     @Test
     void drainDuringReplacementKeepsQuorum() {
         run();
-        world.nodeFails(2);
-        world.replace.add(2);
+        cluster.nodeFails(2);
+        cluster.replace.add(2);
         while (!(step() instanceof Step.LabelPods)) {
-            world.settle();
+            cluster.settle();
         }
-        world.drain();
-        assertThat(world.quorumRuns()).isTrue();
+        cluster.drain();
+        assertThat(cluster.quorumRuns()).isTrue();
     }
 
     @Test
     void storageClassChangeReplacesMembersOneAtATime() {
         run();
-        world.spec = Specs.with(world.spec, StorageSpec.of("1Gi", "old", ClaimPolicy.Retain));
+        cluster.spec = Specs.with(cluster.spec, StorageSpec.of("1Gi", "old", ClaimPolicy.Retain));
         assertThat(run()).as("PVCs with an unknown StorageClass").noneMatch(step -> step instanceof Step.AddLearners);
-        world.claims.values().forEach(claim -> claim.className = "old");
-        world.spec = Specs.with(world.spec, StorageSpec.of("1Gi", "fast", ClaimPolicy.Retain));
+        cluster.pvcs.values().forEach(pvc -> pvc.className = "old");
+        cluster.spec = Specs.with(cluster.spec, StorageSpec.of("1Gi", "fast", ClaimPolicy.Retain));
         List<Step> steps = run();
         assertThat(steps.stream().filter(step -> step instanceof ChangeMembers).toList()).hasSize(3);
-        assertThat(world.voters).containsExactly(4, 5, 6);
+        assertThat(cluster.voters).containsExactly(4, 5, 6);
     }
 
     @Test
     void volumesExpandOneAtATime() {
         run();
-        world.spec = Specs.with(world.spec, StorageSpec.of("2Gi", null, ClaimPolicy.Retain));
-        assertThat(run().stream().filter(step -> step instanceof Step.GrowVolume).toList()).hasSize(3);
-        assertThat(world.claims.values()).allMatch(claim -> claim.size.equals("2Gi"));
-        world.spec = Specs.with(world.spec, StorageSpec.of("1Gi", null, ClaimPolicy.Retain));
+        cluster.spec = Specs.with(cluster.spec, StorageSpec.of("2Gi", null, ClaimPolicy.Retain));
+        assertThat(run().stream().filter(step -> step instanceof Step.ExpandPvc).toList()).hasSize(3);
+        assertThat(cluster.pvcs.values()).allMatch(pvc -> pvc.size.equals("2Gi"));
+        cluster.spec = Specs.with(cluster.spec, StorageSpec.of("1Gi", null, ClaimPolicy.Retain));
         run();
         assertThat(problems()).containsExactly(Reason.StorageDiffers);
     }
@@ -417,52 +418,52 @@ class LifeCycleRulesTest {
     void disruptionsWaitForWindowButLostMembersRestart() {
         run();
         var night = new MaintenanceSpec("UTC", List.of(new MaintenanceWindow(null, "02:00", 60)));
-        world.spec = Specs.with(Specs.with(Specs.spec(3, "i:2"), StorageSpec.of("2Gi", null, ClaimPolicy.Retain)),
+        cluster.spec = Specs.with(Specs.with(Specs.spec(3, "i:2"), StorageSpec.of("2Gi", null, ClaimPolicy.Retain)),
                 3600, HealSpec.defaults(), night);
-        world.replace.add(3);
+        cluster.replace.add(3);
         assertThat(run()).allMatch(step -> step instanceof Step.Wait || step instanceof Step.ApplyObjects);
         assertThat(problems()).containsExactly(Reason.MaintenanceWindow);
-        assertThat(Diagnosis.of(world.look()).getFirst().message()).contains("02:00Z[UTC]", "zk-1", "zk-3",
+        assertThat(Diagnosis.of(cluster.observe()).getFirst().message()).contains("02:00Z[UTC]", "zk-1", "zk-3",
                 "data-zk-2");
-        world.podEnds(1);
+        cluster.podTerminates(1);
         assertThat(run()).anyMatch(step -> step instanceof Step.StartMembers);
-        world.nowMs = 7_200_000;
+        cluster.nowMs = 7_200_000;
         run();
-        assertThat(world.images()).containsExactly("i:2");
-        assertThat(world.voters).containsExactly(1, 2, 4);
+        assertThat(cluster.images()).containsExactly("i:2");
+        assertThat(cluster.voters).containsExactly(1, 2, 4);
     }
 
     @Test
     void featureLevelIsRaisedAfterSettlingAndRollbackWorksUntilThen() {
         run();
-        world.spec = Specs.spec(3, World.LATER);
-        assertThat(run()).noneMatch(step -> step instanceof Step.RaiseLevel);
+        cluster.spec = Specs.spec(3, ClusterModel.LATER);
+        assertThat(run()).noneMatch(step -> step instanceof Step.RaiseFeatureLevel);
         assertThat(problems()).containsExactly(Reason.LevelSettling);
-        world.spec = Specs.spec(3, "i:1");
+        cluster.spec = Specs.spec(3, "i:1");
         run();
-        assertThat(world.serving()).hasSize(3);
-        world.spec = Specs.spec(3, World.LATER);
+        assertThat(cluster.serving()).hasSize(3);
+        cluster.spec = Specs.spec(3, ClusterModel.LATER);
         run();
-        world.nowMs += 3_600_000;
-        assertThat(only(run(), Step.RaiseLevel.class).level()).isEqualTo(2);
-        world.spec = Specs.spec(3, "i:1");
+        cluster.nowMs += 3_600_000;
+        assertThat(only(run(), Step.RaiseFeatureLevel.class).level()).isEqualTo(2);
+        cluster.spec = Specs.spec(3, "i:1");
         run();
         assertThat(problems()).startsWith(Reason.DowngradeRefused);
-        assertThat(world.serving()).hasSize(2);
-        world.spec = Specs.spec(3, World.LATER);
+        assertThat(cluster.serving()).hasSize(2);
+        cluster.spec = Specs.spec(3, ClusterModel.LATER);
         run();
-        assertThat(world.serving()).hasSize(3);
+        assertThat(cluster.serving()).hasSize(3);
     }
 
     @Test
     void quorumLossMessageNamesMissingMembers() {
         run();
-        world.nodeGoes(1);
-        world.nodeFails(2);
-        world.podDeleted(1);
-        world.podDeleted(2);
+        cluster.nodeDeleted(1);
+        cluster.nodeFails(2);
+        cluster.podDeleted(1);
+        cluster.podDeleted(2);
         run();
-        Problem problem = Diagnosis.of(world.look()).getFirst();
+        Problem problem = Diagnosis.of(cluster.observe()).getFirst();
         assertThat(problem.reason()).isEqualTo(Reason.QuorumLost);
         assertThat(problem.message()).contains("2 of 3 voters", "1 can", "at least 1 of",
                 "zk-1 (its node node1 is no",
@@ -470,16 +471,16 @@ class LifeCycleRulesTest {
     }
 
     private List<Reason> problems() {
-        return Diagnosis.of(world.look()).stream().map(Problem::reason).distinct().toList();
+        return Diagnosis.of(cluster.observe()).stream().map(Problem::reason).distinct().toList();
     }
 
     /** Reconciles until the planner is idle and returns the steps. */
     private List<Step> run() {
-        return new ModelActuator(world).rounds();
+        return new ModelActuator(cluster).rounds();
     }
 
     private Step step() {
-        return new ModelActuator(world).round();
+        return new ModelActuator(cluster).round();
     }
 
     private static <S extends Step> S only(List<Step> steps, Class<S> kind) {

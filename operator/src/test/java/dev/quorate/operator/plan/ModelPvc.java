@@ -1,14 +1,14 @@
 package dev.quorate.operator.plan;
 
-import dev.quorate.operator.desired.Identity;
+import dev.quorate.operator.desired.ClusterIdentity;
 import org.jspecify.annotations.Nullable;
 
-/** A PVC and its volume in the {@link World}. Its content outlives Pods. */
+/** A PVC and its volume in the {@link ClusterModel}. Its content outlives Pods. */
 final class ModelPvc {
     final String uid;
-    final Identity identity;
+    final ClusterIdentity identity;
     @Nullable
-    String foundedMark;
+    String bootstrapMark;
     boolean owned;
     boolean removed;
     boolean toDelete;
@@ -32,7 +32,7 @@ final class ModelPvc {
     /** The last logged zxid. */
     long logged;
 
-    ModelPvc(String uid, Identity identity, boolean owned) {
+    ModelPvc(String uid, ClusterIdentity identity, boolean owned) {
         this.uid = uid;
         this.identity = identity;
         this.owned = owned;

@@ -11,87 +11,87 @@ import org.junit.jupiter.api.Test;
 
 /** Tests members that join during a spec change. */
 class NewcomerRulesTest {
-    private final World world = new World(3, new Owner("zk", "cr"));
+    private final ClusterModel cluster = new ClusterModel(3, new Owner("zk", "cr"));
 
     @Test
     void replacementDuringHaltedUpdateUsesPreviousSpec() {
-        world.spec = Specs.spec(5, "i:1");
+        cluster.spec = Specs.spec(5, "i:1");
         run();
-        world.spec = Specs.spec(5, World.BAD);
+        cluster.spec = Specs.spec(5, ClusterModel.BAD);
         run();
-        assertThat(world.serving()).as("halted").hasSize(4).contains(2);
-        world.replace.add(2);
-        world.podDeleted(2);
-        world.claims.remove(2);
+        assertThat(cluster.serving()).as("halted").hasSize(4).contains(2);
+        cluster.replace.add(2);
+        cluster.podDeleted(2);
+        cluster.pvcs.remove(2);
         run();
-        assertThat(world.serving()).hasSize(4).contains(6);
-        world.spec = Specs.spec(5, "i:2");
+        assertThat(cluster.serving()).hasSize(4).contains(6);
+        cluster.spec = Specs.spec(5, "i:2");
         run();
-        assertThat(world.serving()).hasSize(5);
-        assertThat(world.images()).containsExactly("i:2");
+        assertThat(cluster.serving()).hasSize(5);
+        assertThat(cluster.images()).containsExactly("i:2");
     }
 
     @Test
     void unschedulableNewMembersDoNotBlockRollingUpdate() {
         run();
-        world.spec = Specs.spec(5, "i:1");
-        world.unschedulable.addAll(List.of(4, 5));
+        cluster.spec = Specs.spec(5, "i:1");
+        cluster.unschedulable.addAll(List.of(4, 5));
         run();
-        world.spec = Specs.spec(5, "i:2");
+        cluster.spec = Specs.spec(5, "i:2");
         run();
-        assertThat(world.serving()).hasSize(3);
-        assertThat(world.images()).containsExactly("i:2");
+        assertThat(cluster.serving()).hasSize(3);
+        assertThat(cluster.images()).containsExactly("i:2");
         assertThat(problems()).contains(Reason.Scaling, Reason.PodTrouble).doesNotContain(Reason.RollHalted);
-        world.unschedulable.remove(4);
-        world.spec = Specs.spec(5, "i:3");
+        cluster.unschedulable.remove(4);
+        cluster.spec = Specs.spec(5, "i:3");
         run();
-        assertThat(world.images()).as("one of them is ready and waits for the other").containsExactly("i:3");
-        world.unschedulable.clear();
+        assertThat(cluster.images()).as("one of them is ready and waits for the other").containsExactly("i:3");
+        cluster.unschedulable.clear();
         run();
-        assertThat(world.serving()).hasSize(5);
-        assertThat(world.images()).containsExactly("i:3");
+        assertThat(cluster.serving()).hasSize(5);
+        assertThat(cluster.images()).containsExactly("i:3");
     }
 
     /** No member reports the configuration while the only voter restarts. */
     @Test
     void onlyVoterIsUpdatedWhileNewMemberIsUnschedulable() {
-        world.spec = Specs.spec(1, "i:1");
+        cluster.spec = Specs.spec(1, "i:1");
         run();
-        world.spec = Specs.spec(3, "i:2");
-        world.unschedulable.add(3);
+        cluster.spec = Specs.spec(3, "i:2");
+        cluster.unschedulable.add(3);
         run();
-        assertThat(world.serving()).containsExactly(1);
-        assertThat(world.images()).containsExactly("i:2");
+        assertThat(cluster.serving()).containsExactly(1);
+        assertThat(cluster.images()).containsExactly("i:2");
     }
 
     /** The API server may reject their PVCs or Pods because of a quota. */
     @Test
     void rejectedNewMembersDoNotBlockRollingUpdate() {
         run();
-        world.spec = Specs.spec(5, "i:2");
-        assertThat(Planner.plan(world.look(), Set.of("add-learners")).rule()).isEqualTo("restart-next");
-        while (!Planner.plan(world.look()).rule().equals("start-members")) {
-            new ModelActuator(world).round();
+        cluster.spec = Specs.spec(5, "i:2");
+        assertThat(Planner.plan(cluster.observe(), Set.of("add-learners")).rule()).isEqualTo("restart-next");
+        while (!Planner.plan(cluster.observe()).rule().equals("start-members")) {
+            new ModelActuator(cluster).round();
         }
-        assertThat(Planner.plan(world.look(), Set.of("start-members")).rule()).isEqualTo("restart-next");
+        assertThat(Planner.plan(cluster.observe(), Set.of("start-members")).rule()).isEqualTo("restart-next");
     }
 
     @Test
     void newMemberThatFailsWithNewSpecHaltsRollingUpdate() {
         run();
-        world.spec = Specs.spec(5, World.BAD);
+        cluster.spec = Specs.spec(5, ClusterModel.BAD);
         run();
-        assertThat(world.serving()).hasSize(3);
-        assertThat(world.images()).containsExactly("i:1");
+        assertThat(cluster.serving()).hasSize(3);
+        assertThat(cluster.images()).containsExactly("i:1");
         assertThat(problems()).contains(Reason.RollHalted);
     }
 
     private List<Reason> problems() {
-        return Diagnosis.of(world.look()).stream().map(Problem::reason).distinct().toList();
+        return Diagnosis.of(cluster.observe()).stream().map(Problem::reason).distinct().toList();
     }
 
     /** Reconciles until the planner is idle. */
     private void run() {
-        new ModelActuator(world).rounds();
+        new ModelActuator(cluster).rounds();
     }
 }

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.crds.StorageSpec;
 import dev.quorate.crds.StorageSpec.ClaimPolicy;
 import dev.quorate.operator.desired.Owner;
-import dev.quorate.operator.plan.state.Observed;
+import dev.quorate.operator.plan.state.ObservedState;
 import dev.quorate.operator.plan.state.ObservedPod;
 import dev.quorate.operator.plan.step.Step;
 import java.util.List;
@@ -18,35 +18,35 @@ import org.junit.jupiter.api.Test;
 
 /** Tests restarts of members that are lost, unresponsive or misconfigured during a spec change. */
 class RestartRulesTest {
-    private final World world = new World(3, new Owner("zk", "cr"));
+    private final ClusterModel cluster = new ClusterModel(3, new Owner("zk", "cr"));
 
     private List<Step> run() {
-        return new ModelActuator(world).rounds();
+        return new ModelActuator(cluster).rounds();
     }
 
     /** Returns a state in which the given members' containers run but never respond. */
-    private Observed silent(Set<Integer> ids) {
-        Observed seen = world.look();
-        var pods = new TreeMap<>(seen.pods());
-        var answers = new TreeMap<>(seen.answers());
+    private ObservedState silent(Set<Integer> ids) {
+        ObservedState observed = cluster.observe();
+        var pods = new TreeMap<>(observed.pods());
+        var reports = new TreeMap<>(observed.reports());
         for (int id : ids) {
             pods.computeIfPresent(id,
                     (same, pod) -> new ObservedPod(pod.id(), pod.name(), pod.uid(), pod.ip(), pod.node(),
                             true, false, false, pod.terminating(), false, pod.inputHash(), pod.config(),
                             pod.voterLabel(),
-                            pod.roleLabel(), 3_000_000, false, null, null, pod.inputs(), pod.claimUid(),
-                            pod.admission(), pod.begun()));
-            answers.remove(id);
+                            pod.roleLabel(), 3_000_000, false, null, null, pod.inputs(), pod.pvcUid(),
+                            pod.admission(), pod.started()));
+            reports.remove(id);
         }
-        return new Observed(seen.nowMs(), seen.names(), seen.owner(), seen.spec(), seen.founded(), seen.foundAgain(),
-                seen.claims(), pods, answers, seen.objects(), seen.asides());
+        return new ObservedState(observed.nowMs(), observed.names(), observed.owner(), observed.spec(), observed.bootstrappedClusterId(), observed.rebootstrapToken(),
+                observed.pvcs(), pods, reports, observed.objects(), observed.planningInputs());
     }
 
     /** Returns the first restart planned while the given members are unresponsive, or else the final Wait or Done. */
     private Step nextRestart(Set<Integer> silent) {
         Step step = Planner.plan(silent(silent)).step();
         while (!(step instanceof Step.RestartBroken || step instanceof Step.Wait || step instanceof Step.Done)) {
-            new ModelActuator(world).perform(step);
+            new ModelActuator(cluster).perform(step);
             step = Planner.plan(silent(silent)).step();
         }
         return step;
@@ -54,34 +54,34 @@ class RestartRulesTest {
 
     @Test
     void badImageIsRevertedWhileAnotherNodeIsLost() {
-        world.spec = Specs.spec(5, "i:1");
+        cluster.spec = Specs.spec(5, "i:1");
         run();
-        world.spec = Specs.spec(5, World.BAD);
+        cluster.spec = Specs.spec(5, ClusterModel.BAD);
         run();
-        assertThat(world.serving()).containsExactly(1, 2, 3, 4);
-        world.nodeFails(0); // the node of member 3 only
-        world.deletePod(3);
+        assertThat(cluster.serving()).containsExactly(1, 2, 3, 4);
+        cluster.nodeFails(0); // the node of member 3 only
+        cluster.deletePod(3);
         run();
-        world.spec = Specs.spec(5, "i:1");
+        cluster.spec = Specs.spec(5, "i:1");
         run();
-        assertThat(world.serving()).containsExactly(1, 2, 4, 5);
+        assertThat(cluster.serving()).containsExactly(1, 2, 4, 5);
     }
 
     @Test
     void imageThatRunsButNeverRespondsIsCorrected() {
-        world.spec = Specs.spec(3, World.BAD);
+        cluster.spec = Specs.spec(3, ClusterModel.BAD);
         run();
-        world.spec = Specs.spec(3, "i:1");
+        cluster.spec = Specs.spec(3, "i:1");
         assertThat(nextRestart(Set.of(1, 2, 3))).isInstanceOf(Step.RestartBroken.class);
     }
 
     @Test
     void singleMemberRevertsToImageThatServed() {
-        world.spec = Specs.spec(1, "i:1");
+        cluster.spec = Specs.spec(1, "i:1");
         run();
-        world.spec = Specs.spec(1, World.BAD);
+        cluster.spec = Specs.spec(1, ClusterModel.BAD);
         run();
-        world.spec = Specs.spec(1, "i:1");
+        cluster.spec = Specs.spec(1, "i:1");
         assertThat(nextRestart(Set.of(1))).isInstanceOf(Step.RestartBroken.class);
     }
 
@@ -89,33 +89,33 @@ class RestartRulesTest {
     @Test
     void twoUnresponsiveVotersAreNotRestartedTogether() {
         run();
-        world.spec = Specs.spec(3, "i:2");
-        var silent = new TreeSet<>(world.voters);
-        silent.remove(world.leader);
+        cluster.spec = Specs.spec(3, "i:2");
+        var silent = new TreeSet<>(cluster.voters);
+        silent.remove(cluster.leader);
         Step first = nextRestart(silent);
         assertThat(first).isInstanceOf(Step.RestartBroken.class);
-        Objects.requireNonNull(world.pods.get(((Step.RestartBroken) first).id())).terminating = true;
+        Objects.requireNonNull(cluster.pods.get(((Step.RestartBroken) first).id())).terminating = true;
         assertThat(nextRestart(silent)).isInstanceOf(Step.Wait.class);
     }
 
     @Test
     void retainPolicyAppliesDespiteInvalidSpec() {
-        world.spec = Specs.with(world.spec, StorageSpec.of("1Gi", null, ClaimPolicy.Delete));
+        cluster.spec = Specs.with(cluster.spec, StorageSpec.of("1Gi", null, ClaimPolicy.Delete));
         run();
-        assertThat(world.claims.values()).allMatch(claim -> claim.owned);
-        world.spec = Specs.with(Specs.with(world.spec, StorageSpec.of("1Gi", null, ClaimPolicy.Retain)),
+        assertThat(cluster.pvcs.values()).allMatch(pvc -> pvc.owned);
+        cluster.spec = Specs.with(Specs.with(cluster.spec, StorageSpec.of("1Gi", null, ClaimPolicy.Retain)),
                 Map.of("no", "setting"));
         run();
-        assertThat(world.claims.values()).noneMatch(claim -> claim.owned);
+        assertThat(cluster.pvcs.values()).noneMatch(pvc -> pvc.owned);
     }
 
     /** The model fails the test if an ensemble bootstraps twice. */
     @Test
     void memberWithWipedDiskDoesNotBootstrapAgain() {
-        world.spec = Specs.spec(1, "i:1");
+        cluster.spec = Specs.spec(1, "i:1");
         run();
-        world.claims.values().forEach(claim -> claim.diskOf = null);
+        cluster.pvcs.values().forEach(pvc -> pvc.diskOf = null);
         run();
-        assertThat(world.serving()).isEmpty();
+        assertThat(cluster.serving()).isEmpty();
     }
 }

@@ -47,7 +47,7 @@ final class Specs {
     }
 
     /** Returns the spec with {@code recovery.lostMembers} set. */
-    static EnsembleSpec giveUp(EnsembleSpec spec, List<Integer> lostMembers) {
+    static EnsembleSpec withLostMembers(EnsembleSpec spec, List<Integer> lostMembers) {
         return new EnsembleSpec(spec.replicas(), spec.maxVoters(), spec.image(), spec.storage(), null,
                 spec.config(), null, spec.paused(), 600, spec.levelSettleSeconds(), spec.heal(), spec.maintenance(),
                 new RecoverySpec(lostMembers));

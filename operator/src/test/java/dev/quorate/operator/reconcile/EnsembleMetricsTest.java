@@ -6,18 +6,18 @@ import dev.quorate.crds.EnsembleSpec;
 import dev.quorate.crds.EnsembleStatus;
 import dev.quorate.crds.StorageSpec;
 import dev.quorate.operator.desired.Credentials;
-import dev.quorate.operator.desired.Identity;
+import dev.quorate.operator.desired.ClusterIdentity;
 import dev.quorate.operator.desired.InputHash;
-import dev.quorate.operator.desired.Names;
+import dev.quorate.operator.desired.ResourceNames;
 import dev.quorate.operator.desired.Owner;
 import dev.quorate.operator.plan.state.MemberReport;
 import dev.quorate.operator.plan.state.MemberReport.Committed;
 import dev.quorate.operator.plan.state.MemberReport.Role;
-import dev.quorate.operator.plan.state.Observed;
+import dev.quorate.operator.plan.state.ObservedState;
 import dev.quorate.operator.plan.state.ObservedPod;
 import dev.quorate.operator.plan.state.ObservedPvc;
-import dev.quorate.operator.plan.state.ObservedPvc.ClaimOwner;
-import dev.quorate.operator.plan.state.ObservedPvc.NodeSeen;
+import dev.quorate.operator.plan.state.ObservedPvc.PvcOwner;
+import dev.quorate.operator.plan.state.ObservedPvc.NodeState;
 import dev.quorate.operator.plan.state.Problem;
 import dev.quorate.operator.plan.step.Decision;
 import dev.quorate.operator.plan.step.Step;
@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class EnsembleMetricsTest {
-    private static final Names NAMES = new Names("ns", "zk");
+    private static final ResourceNames NAMES = new ResourceNames("ns", "zk");
     private static final Instant NOON = Instant.parse("2026-01-01T12:00:00Z");
     private static final EnsembleSpec SPEC = EnsembleSpec.of(5, "i", StorageSpec.defaults());
 
@@ -89,7 +89,7 @@ class EnsembleMetricsTest {
     }
 
     private void report(int leader, String rule, Optional<Problem> failure) {
-        Observed seen = seen(leader);
+        ObservedState seen = seen(leader);
         var decision = new Decision(rule, new Step.Done());
         EnsembleStatus status = StatusWriter.status(seen, decision, failure, null, 1, NOON);
         metrics.report(seen, decision, status, failure, NOON);
@@ -104,14 +104,14 @@ class EnsembleMetricsTest {
     }
 
     /** Three members, of which one runs an older spec, and a Pod that an earlier Ensemble left behind. */
-    private Observed seen(int leader) {
+    private ObservedState seen(int leader) {
         var claims = new TreeMap<Integer, ObservedPvc>();
         var pods = new TreeMap<Integer, ObservedPod>();
         var answers = new TreeMap<Integer, MemberReport>();
         for (int id = 1; id <= 3; id++) {
             claims.put(id,
-                    new ObservedPvc(id, NAMES.claim(id), "c" + id, "1", new Identity("cr", List.of(1, 2, 3)), "cr",
-                            false, false, false, ClaimOwner.NOBODY, null, NodeSeen.READY, "10Gi",
+                    new ObservedPvc(id, NAMES.pvc(id), "c" + id, "1", new ClusterIdentity("cr", List.of(1, 2, 3)), "cr",
+                            false, false, false, PvcOwner.NONE, null, NodeState.READY, "10Gi",
                             "10Gi", null));
             pods.put(id,
                     new ObservedPod(id, NAMES.pod(id), "p" + id, "10.0.0." + id, "n", true, false, false, false, true,
@@ -123,7 +123,7 @@ class EnsembleMetricsTest {
         }
         pods.put(4, new ObservedPod(4, NAMES.pod(4), "p4", null, "lost", false, false, false, true, false,
                 InputHash.of(SPEC), "config", "true", null, 0, false, null, null, null));
-        return new Observed(nowMs, NAMES, new Owner("zk", "cr"), SPEC, "cr", null, claims, pods, answers,
+        return new ObservedState(nowMs, NAMES, new Owner("zk", "cr"), SPEC, "cr", null, claims, pods, answers,
                 List.of(new SecretBuilder(Credentials.secret(NAMES, new Owner("zk", "cr"), "k", "t"))
                         .withData(Map.of(Credentials.PEER_KEY, "", Credentials.ADMIN_TOKEN, "")).build()));
     }

@@ -10,16 +10,16 @@ import dev.quorate.crds.StorageSpec;
 import dev.quorate.operator.act.Actuator;
 import dev.quorate.operator.act.MemberClient;
 import dev.quorate.operator.desired.Credentials;
-import dev.quorate.operator.desired.Desired;
-import dev.quorate.operator.desired.Identity;
+import dev.quorate.operator.desired.DesiredState;
+import dev.quorate.operator.desired.ClusterIdentity;
 import dev.quorate.operator.desired.InputHash;
-import dev.quorate.operator.desired.Names;
+import dev.quorate.operator.desired.ResourceNames;
 import dev.quorate.operator.desired.Owner;
-import dev.quorate.operator.plan.state.Observed;
+import dev.quorate.operator.plan.state.ObservedState;
 import dev.quorate.operator.plan.state.ObservedPod;
 import dev.quorate.operator.plan.state.ObservedPvc;
-import dev.quorate.operator.plan.state.ObservedPvc.ClaimOwner;
-import dev.quorate.operator.plan.state.ObservedPvc.NodeSeen;
+import dev.quorate.operator.plan.state.ObservedPvc.PvcOwner;
+import dev.quorate.operator.plan.state.ObservedPvc.NodeState;
 import dev.quorate.operator.plan.state.Problem.Reason;
 import dev.quorate.operator.reconcile.Steps.Outcome;
 import io.fabric8.kubernetes.api.model.HasMetadata;
@@ -46,11 +46,11 @@ import org.junit.jupiter.api.Test;
  * labelled.
  */
 class HeldFieldTest {
-    private static final Names NAMES = new Names("ns", "zk");
+    private static final ResourceNames NAMES = new ResourceNames("ns", "zk");
     private static final Owner OWNER = new Owner("zk", "cr");
-    private static final Identity IDENTITY = new Identity("cr", List.of(1, 2, 3));
+    private static final ClusterIdentity IDENTITY = new ClusterIdentity("cr", List.of(1, 2, 3));
     private static final EnsembleSpec SPEC = EnsembleSpec.of(3, "i", StorageSpec.defaults());
-    private static final Desired DESIRED = new Desired(NAMES, OWNER, SPEC, IDENTITY, IDENTITY.founders());
+    private static final DesiredState DESIRED = new DesiredState(NAMES, OWNER, SPEC, IDENTITY, IDENTITY.initialMembers());
 
     private final List<String> patched = new CopyOnWriteArrayList<>();
 
@@ -76,7 +76,7 @@ class HeldFieldTest {
     }
 
     private static PodDisruptionBudgetBuilder budget() {
-        PodDisruptionBudget budget = DESIRED.surroundings(3).stream().filter(PodDisruptionBudget.class::isInstance)
+        PodDisruptionBudget budget = DESIRED.supportingObjects(3).stream().filter(PodDisruptionBudget.class::isInstance)
                 .map(PodDisruptionBudget.class::cast).findFirst().orElseThrow();
         return new PodDisruptionBudgetBuilder(budget).editMetadata().withResourceVersion("1").endMetadata();
     }
@@ -112,12 +112,12 @@ class HeldFieldTest {
         }
     }
 
-    private static Observed seen(PodDisruptionBudget budget) {
+    private static ObservedState seen(PodDisruptionBudget budget) {
         var claims = new TreeMap<Integer, ObservedPvc>();
         var pods = new TreeMap<Integer, ObservedPod>();
-        for (int id : IDENTITY.founders()) {
-            claims.put(id, new ObservedPvc(id, NAMES.claim(id), "c" + id, "1", IDENTITY, null, false, false, false,
-                    ClaimOwner.NOBODY, "n", NodeSeen.READY, "10Gi", "10Gi", null));
+        for (int id : IDENTITY.initialMembers()) {
+            claims.put(id, new ObservedPvc(id, NAMES.pvc(id), "c" + id, "1", IDENTITY, null, false, false, false,
+                    PvcOwner.NONE, "n", NodeState.READY, "10Gi", "10Gi", null));
             pods.put(id,
                     new ObservedPod(id, NAMES.pod(id), "p" + id, "10.0.0." + id, "n", true, false, false, false, false,
                             InputHash.of(SPEC), DESIRED.config().getMetadata().getName(), null, null, 0, false, null,
@@ -125,10 +125,10 @@ class HeldFieldTest {
                             null));
         }
         var objects = new ArrayList<HasMetadata>(DESIRED.prerequisites());
-        objects.addAll(DESIRED.surroundings(3));
+        objects.addAll(DESIRED.supportingObjects(3));
         objects.removeIf(PodDisruptionBudget.class::isInstance);
         objects.addAll(List.of(budget, DESIRED.binding(), new SecretBuilder(Credentials.secret(NAMES, OWNER, "k", "t"))
                 .withData(Map.of(Credentials.PEER_KEY, "", Credentials.ADMIN_TOKEN, "")).build()));
-        return new Observed(0, NAMES, OWNER, SPEC, null, null, claims, pods, new TreeMap<>(), objects);
+        return new ObservedState(0, NAMES, OWNER, SPEC, null, null, claims, pods, new TreeMap<>(), objects);
     }
 }

@@ -16,7 +16,7 @@ class ObservedStateMapperTest {
     @Test
     void aPhaseAloneDoesNotProveThatAPodHasStopped() {
         ObservedPod seen = seen(running(pod("Failed", "n")));
-        assertThat(seen.ended()).isTrue();
+        assertThat(seen.terminal()).isTrue();
         assertThat(seen.stopped()).isFalse();
         assertThat(seen(pod("Failed", "n")).stopped()).as("its node has not said anything").isFalse();
     }
@@ -59,7 +59,7 @@ class ObservedStateMapperTest {
                 .addNewEnv().withName("QUORATE_ADMITTED").withNewValueFrom()
                 .withNewConfigMapKeyRef("k", "zk-admission-1", false).endValueFrom().endEnv().endContainer()
                 .endSpec();
-        assertThat(seen(pod).claimUid()).isEqualTo("c");
+        assertThat(seen(pod).pvcUid()).isEqualTo("c");
         assertThat(seen(pod).admission()).isEqualTo("zk-admission-1");
     }
 

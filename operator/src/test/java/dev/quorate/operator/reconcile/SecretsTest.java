@@ -3,7 +3,7 @@ package dev.quorate.operator.reconcile;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.crds.Ensemble;
-import dev.quorate.operator.desired.Names;
+import dev.quorate.operator.desired.ResourceNames;
 import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
 import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.api.model.SecretBuilder;
@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 
 /** How often a Secret is read that nobody watches. */
 class SecretsTest {
-    private static final Names NAMES = new Names("default", "zk");
+    private static final ResourceNames NAMES = new ResourceNames("default", "zk");
 
     private final Set<String> present = new TreeSet<>(Set.of("zk-credentials", "zk-binding"));
     private final List<String> reads = new ArrayList<>();

@@ -12,19 +12,19 @@ import dev.quorate.crds.MaintenanceWindow;
 import dev.quorate.crds.RecoverySpec;
 import dev.quorate.crds.StorageSpec;
 import dev.quorate.operator.desired.Credentials;
-import dev.quorate.operator.desired.Identity;
+import dev.quorate.operator.desired.ClusterIdentity;
 import dev.quorate.operator.desired.InputHash;
-import dev.quorate.operator.desired.Names;
+import dev.quorate.operator.desired.ResourceNames;
 import dev.quorate.operator.desired.Owner;
 import dev.quorate.operator.plan.Planner;
 import dev.quorate.operator.plan.state.MemberReport;
 import dev.quorate.operator.plan.state.MemberReport.Committed;
 import dev.quorate.operator.plan.state.MemberReport.Role;
-import dev.quorate.operator.plan.state.Observed;
+import dev.quorate.operator.plan.state.ObservedState;
 import dev.quorate.operator.plan.state.ObservedPod;
 import dev.quorate.operator.plan.state.ObservedPvc;
-import dev.quorate.operator.plan.state.ObservedPvc.ClaimOwner;
-import dev.quorate.operator.plan.state.ObservedPvc.NodeSeen;
+import dev.quorate.operator.plan.state.ObservedPvc.PvcOwner;
+import dev.quorate.operator.plan.state.ObservedPvc.NodeState;
 import dev.quorate.operator.plan.state.Problem;
 import dev.quorate.operator.plan.step.Decision;
 import dev.quorate.operator.plan.step.Step;
@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class StatusWriterTest {
-    private static final Names NAMES = new Names("ns", "zk");
+    private static final ResourceNames NAMES = new ResourceNames("ns", "zk");
     private static final Instant NOON = Instant.parse("2026-01-01T12:00:00Z");
     private static final Decision DONE = new Decision("done", new Step.Done());
     private static final EnsembleSpec SPEC = EnsembleSpec.of(3, "i", StorageSpec.defaults());
@@ -87,13 +87,13 @@ class StatusWriterTest {
     }
 
     /** The others tell of version 1, in which it is a member. */
-    private static Observed thirdIsRemovedBy(long version) {
-        Observed seen = seen(SPEC, Set.of(1, 2, 3), 0);
-        var answers = new TreeMap<>(seen.answers());
+    private static ObservedState thirdIsRemovedBy(long version) {
+        ObservedState seen = seen(SPEC, Set.of(1, 2, 3), 0);
+        var answers = new TreeMap<>(seen.reports());
         answers.put(3, new MemberReport(0, "p3", "v1", "0.1.0", "cr", Role.LOOKING, 0, 1, 0,
                 new Committed(version, 1, 4, List.of(1, 2, 4), List.of(), false, List.of()), true, false, "removed", 1,
                 null));
-        return new Observed(seen.nowMs(), seen.names(), seen.owner(), seen.spec(), seen.founded(), null, seen.claims(),
+        return new ObservedState(seen.nowMs(), seen.names(), seen.owner(), seen.spec(), seen.bootstrappedClusterId(), null, seen.pvcs(),
                 seen.pods(), answers, seen.objects());
     }
 
@@ -107,26 +107,26 @@ class StatusWriterTest {
     /** The Service leads clients to Pods that are Ready and to no other. */
     @Test
     void aQuorumWithoutAReadyPodIsNotAvailable() {
-        Observed seen = seen(SPEC, Set.of(1, 2, 3), 0);
+        ObservedState seen = seen(SPEC, Set.of(1, 2, 3), 0);
         EnsembleStatus status = status(with(seen, Set.of()), DONE, null);
         assertThat(status.leader()).isEqualTo("zk-1");
         is(status, "Available", Status.False, "NoReadyPod");
         is(status(with(seen, Set.of(3)), DONE, null), "Available", Status.True, "QuorumServes");
     }
 
-    private static Observed with(Observed seen, Set<Integer> ready) {
+    private static ObservedState with(ObservedState seen, Set<Integer> ready) {
         var pods = new TreeMap<>(seen.pods());
         pods.replaceAll((id, pod) -> new ObservedPod(id, pod.name(), pod.uid(), pod.ip(), pod.node(), true, false,
                 false,
                 false, ready.contains(id), pod.inputHash(), pod.config(), pod.voterLabel(), null, 0, false, null, null,
                 null));
-        return new Observed(seen.nowMs(), seen.names(), seen.owner(), seen.spec(), seen.founded(), null, seen.claims(),
-                pods, seen.answers(), seen.objects());
+        return new ObservedState(seen.nowMs(), seen.names(), seen.owner(), seen.spec(), seen.bootstrappedClusterId(), null, seen.pvcs(),
+                pods, seen.reports(), seen.objects());
     }
 
     @Test
     void membersThatRunButDoNotAnswerAreUnknown() {
-        EnsembleStatus status = status(seen(SPEC, Set.of(1, 2, 3), Observed.ANSWER_LIFE_MS + 1), DONE, null);
+        EnsembleStatus status = status(seen(SPEC, Set.of(1, 2, 3), ObservedState.REPORT_MAX_AGE_MS + 1), DONE, null);
         is(status, "Available", Status.Unknown, "NoContact");
         assertThat(status.members()).allMatch(member -> member.role().equals("unknown") && !member.ready());
     }
@@ -140,7 +140,7 @@ class StatusWriterTest {
     void whatAsksForAHumanIsNotReadyButServes() {
         var spec = new EnsembleSpec(5, 7, "other", StorageSpec.defaults(), null, null, null, true, 600, 0,
                 HealSpec.defaults(), null, null);
-        Observed seen = seen(spec, Set.of(1, 2, 3), 0);
+        ObservedState seen = seen(spec, Set.of(1, 2, 3), 0);
         EnsembleStatus status = status(seen, Planner.plan(seen), null);
         is(status, "Available", Status.True, "QuorumServes");
         is(status, "Ready", Status.False, "Paused");
@@ -152,7 +152,7 @@ class StatusWriterTest {
         var closed = new MaintenanceSpec("UTC", List.of(new MaintenanceWindow(null, "12:00", 1)));
         var spec = new EnsembleSpec(3, 7, "other", StorageSpec.defaults(), null, null, null, false, 600, 0,
                 HealSpec.defaults(), closed, null);
-        Observed seen = seen(spec, Set.of(1, 2, 3), 0);
+        ObservedState seen = seen(spec, Set.of(1, 2, 3), 0);
         EnsembleStatus status = status(seen, Planner.plan(seen), null);
         is(status, "Ready", Status.True, "MaintenanceWindow");
         is(status(seen(spec, Set.of(1, 2), 0), Planner.plan(seen), null), "Ready", Status.False, "MemberNotReady");
@@ -188,7 +188,7 @@ class StatusWriterTest {
         assertThat(condition(after, "Available").lastTransitionTime()).isEqualTo("2026-01-01T12:00:00Z");
     }
 
-    private static EnsembleStatus status(Observed seen, Decision decision, @Nullable EnsembleStatus before) {
+    private static EnsembleStatus status(ObservedState seen, Decision decision, @Nullable EnsembleStatus before) {
         return StatusWriter.status(seen, decision, Optional.empty(), before, 1, NOON);
     }
 
@@ -205,15 +205,15 @@ class StatusWriterTest {
     }
 
     /** Three members of which some are in sync, with answers of the given age. */
-    private static Observed seen(EnsembleSpec spec, Set<Integer> inSync, long ageMs) {
+    private static ObservedState seen(EnsembleSpec spec, Set<Integer> inSync, long ageMs) {
         var claims = new TreeMap<Integer, ObservedPvc>();
         var pods = new TreeMap<Integer, ObservedPod>();
         var answers = new TreeMap<Integer, MemberReport>();
         for (int id = 1; id <= 3; id++) {
             boolean in = inSync.contains(id);
             claims.put(id,
-                    new ObservedPvc(id, NAMES.claim(id), "c" + id, "1", new Identity("cr", List.of(1, 2, 3)), "cr",
-                            false, false, false, ClaimOwner.NOBODY, null, NodeSeen.READY, "10Gi",
+                    new ObservedPvc(id, NAMES.pvc(id), "c" + id, "1", new ClusterIdentity("cr", List.of(1, 2, 3)), "cr",
+                            false, false, false, PvcOwner.NONE, null, NodeState.READY, "10Gi",
                             "10Gi", null));
             pods.put(id,
                     new ObservedPod(id, NAMES.pod(id), "p" + id, "10.0.0." + id, "n", true, false, false, false, in,
@@ -227,7 +227,7 @@ class StatusWriterTest {
                                 null));
             }
         }
-        return new Observed(ageMs, NAMES, new Owner("zk", "cr"), spec, "cr", null, claims, pods, answers,
+        return new ObservedState(ageMs, NAMES, new Owner("zk", "cr"), spec, "cr", null, claims, pods, answers,
                 List.of(new SecretBuilder(Credentials.secret(NAMES, new Owner("zk", "cr"), "k", "t"))
                         .withData(Map.of(Credentials.PEER_KEY, "", Credentials.ADMIN_TOKEN, "")).build()));
     }

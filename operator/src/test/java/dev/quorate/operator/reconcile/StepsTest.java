@@ -1,20 +1,19 @@
 package dev.quorate.operator.reconcile;
 
 import static org.assertj.core.api.Assertions.assertThat;
-
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import dev.quorate.crds.EnsembleSpec;
 import dev.quorate.crds.StorageSpec;
 import dev.quorate.operator.act.Actuator;
 import dev.quorate.operator.act.MemberClient;
-import dev.quorate.operator.desired.Identity;
-import dev.quorate.operator.desired.Names;
+import dev.quorate.operator.desired.ClusterIdentity;
 import dev.quorate.operator.desired.Owner;
-import dev.quorate.operator.plan.state.Observed;
+import dev.quorate.operator.desired.ResourceNames;
+import dev.quorate.operator.plan.state.ObservedPvc.NodeState;
+import dev.quorate.operator.plan.state.ObservedPvc.PvcOwner;
 import dev.quorate.operator.plan.state.ObservedPvc;
-import dev.quorate.operator.plan.state.ObservedPvc.ClaimOwner;
-import dev.quorate.operator.plan.state.ObservedPvc.NodeSeen;
+import dev.quorate.operator.plan.state.ObservedState;
 import dev.quorate.operator.plan.state.Problem;
 import dev.quorate.operator.reconcile.Steps.Outcome;
 import io.fabric8.kubernetes.client.ConfigBuilder;
@@ -31,7 +30,7 @@ import org.junit.jupiter.api.Test;
 
 /** A step that the API server refuses, for a quota for example, holds up only what relies on it. */
 class StepsTest {
-    private static final Names NAMES = new Names("ns", "zk");
+    private static final ResourceNames NAMES = new ResourceNames("ns", "zk");
     private static final String REFUSAL = "{\"kind\":\"Status\",\"apiVersion\":\"v1\",\"status\":\"Failure\","
             + "\"message\":\"exceeded quota\",\"code\":403}";
 
@@ -88,14 +87,14 @@ class StepsTest {
         }
     }
 
-    private static Observed seen() {
+    private static ObservedState seen() {
         var claims = new TreeMap<Integer, ObservedPvc>();
         for (int id = 1; id <= 3; id++) {
             claims.put(id,
-                    new ObservedPvc(id, NAMES.claim(id), "c" + id, "1", new Identity("cr", List.of(1, 2, 3)), "cr",
-                            false, false, false, ClaimOwner.NOBODY, null, NodeSeen.READY, "10Gi", "10Gi", null));
+                    new ObservedPvc(id, NAMES.pvc(id), "c" + id, "1", new ClusterIdentity("cr", List.of(1, 2, 3)), "cr",
+                            false, false, false, PvcOwner.NONE, null, NodeState.READY, "10Gi", "10Gi", null));
         }
-        return new Observed(0, NAMES, new Owner("zk", "cr"), EnsembleSpec.of(3, "i", StorageSpec.defaults()), "cr",
+        return new ObservedState(0, NAMES, new Owner("zk", "cr"), EnsembleSpec.of(3, "i", StorageSpec.defaults()), "cr",
                 null, claims, new TreeMap<>(), new TreeMap<>(), List.of());
     }
 }

@@ -27,9 +27,9 @@ import org.jspecify.annotations.Nullable;
  *     disk
  */
 public record MemberReport(long atMs, String podUid, String apiVersion, String version, String clusterId, Role role,
-        int leader, long epoch, long lastLoggedZxid, Committed committed, boolean founded, boolean inSync,
-        @Nullable String stayOutReason,
-        int supportedLevel, @Nullable SortedMap<String, String> settings, @Nullable SetAside setAside, Disk disk,
+        int leader, long epoch, long lastLoggedZxid, Committed committed, boolean bootstrapped, boolean inSync,
+        @Nullable String exclusionReason,
+        int supportedLevel, @Nullable SortedMap<String, String> settings, @Nullable QuarantinedData quarantined, Disk disk,
         boolean awaitsReadmission) {
     /**
      * The admin API version that this operator supports. It never voluntarily disrupts a member with another version.
@@ -38,10 +38,10 @@ public record MemberReport(long atMs, String podUid, String apiVersion, String v
 
     /** Creates the report of a member with no quarantined data and enough disk space. */
     public MemberReport(long atMs, String podUid, String apiVersion, String version, String clusterId, Role role,
-            int leader, long epoch, long lastLoggedZxid, Committed committed, boolean founded, boolean inSync,
-            @Nullable String stayOutReason, int supportedLevel, @Nullable SortedMap<String, String> settings) {
-        this(atMs, podUid, apiVersion, version, clusterId, role, leader, epoch, lastLoggedZxid, committed, founded,
-                inSync, stayOutReason, supportedLevel, settings, null, Disk.WITH_ROOM, false);
+            int leader, long epoch, long lastLoggedZxid, Committed committed, boolean bootstrapped, boolean inSync,
+            @Nullable String exclusionReason, int supportedLevel, @Nullable SortedMap<String, String> settings) {
+        this(atMs, podUid, apiVersion, version, clusterId, role, leader, epoch, lastLoggedZxid, committed, bootstrapped,
+                inSync, exclusionReason, supportedLevel, settings, null, Disk.SUFFICIENT, false);
     }
 
     /**
@@ -50,9 +50,9 @@ public record MemberReport(long atMs, String podUid, String apiVersion, String v
      * @param isLow whether free space is below the reserve
      * @param refusesWrites whether the member rejects writes that grow the data, because no quorum has space for them
      */
-    public record Disk(boolean isShort, boolean refusesWrites) {
+    public record Disk(boolean isLow, boolean refusesWrites) {
         /** A disk with enough free space. */
-        public static final Disk WITH_ROOM = new Disk(false, false);
+        public static final Disk SUFFICIENT = new Disk(false, false);
     }
 
     /**
@@ -63,7 +63,7 @@ public record MemberReport(long atMs, String podUid, String apiVersion, String v
      * @param lastZxid the last zxid in the data
      * @param damaged whether the data is unusable for recovery
      */
-    public record SetAside(long epoch, long lastZxid, boolean damaged) {}
+    public record QuarantinedData(long epoch, long lastZxid, boolean damaged) {}
 
     /** The role that a member reports. The lowercase names appear in labels and in the status, and must not change. */
     public enum Role {
@@ -102,14 +102,14 @@ public record MemberReport(long atMs, String podUid, String apiVersion, String v
         }
 
         /** Whether the id is a member now or after the reconfiguration in progress. */
-        public boolean names(int id) {
+        public boolean contains(int id) {
             return voters.contains(id) || observers.contains(id) || coming.contains(id);
         }
     }
 
     /** Returns a copy without the time and the zxid, so that comparing two reports shows only relevant changes. */
-    public MemberReport news() {
-        return new MemberReport(0, podUid, apiVersion, version, clusterId, role, leader, epoch, 0, committed, founded,
-                inSync, stayOutReason, supportedLevel, settings, setAside, disk, awaitsReadmission);
+    public MemberReport withoutProgress() {
+        return new MemberReport(0, podUid, apiVersion, version, clusterId, role, leader, epoch, 0, committed, bootstrapped,
+                inSync, exclusionReason, supportedLevel, settings, quarantined, disk, awaitsReadmission);
     }
 }

@@ -1,6 +1,6 @@
 package dev.quorate.operator.plan.state;
 
-import dev.quorate.operator.desired.Identity;
+import dev.quorate.operator.desired.ClusterIdentity;
 import dev.quorate.operator.plan.state.MemberReport.Committed;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -32,20 +32,20 @@ public record Membership(boolean known, long version, int level, int highestId, 
     }
 
     /** Returns the membership from the best available source. Reports from other clusters are ignored. */
-    public static Membership of(Observed seen, Identity identity) {
-        return newest(seen, identity, true).map(committed -> known(seen, committed))
-                .or(() -> newest(seen, identity, false).map(Membership::remembered))
-                .orElseGet(() -> guessed(seen, identity));
+    public static Membership of(ObservedState observed, ClusterIdentity identity) {
+        return newest(observed, identity, true).map(committed -> known(observed, committed))
+                .or(() -> newest(observed, identity, false).map(Membership::remembered))
+                .orElseGet(() -> guessed(observed, identity));
     }
 
     /**
      * Ignores members with epoch 0, which know only the initial members or the state of an interrupted
      * resynchronization.
      */
-    private static Optional<Committed> newest(Observed seen, Identity identity, boolean inSync) {
-        return seen.freshAnswers().stream().filter(answer -> answer.epoch() > 0)
-                .filter(answer -> (answer.inSync() || !inSync) && answer.clusterId().equals(identity.clusterId())
-                        && !answer.committed().voters().isEmpty())
+    private static Optional<Committed> newest(ObservedState observed, ClusterIdentity identity, boolean inSync) {
+        return observed.freshReports().stream().filter(report -> report.epoch() > 0)
+                .filter(report -> (report.inSync() || !inSync) && report.clusterId().equals(identity.clusterId())
+                        && !report.committed().voters().isEmpty())
                 .map(MemberReport::committed).max(Comparator.comparingLong(Committed::version));
     }
 
@@ -55,10 +55,10 @@ public record Membership(boolean known, long version, int level, int highestId, 
                 committed.changing(), committed.voters(), committed.observers(), coming(committed).toList());
     }
 
-    private static Membership known(Observed seen, Committed committed) {
-        List<Integer> joining = Stream.concat(coming(committed), seen.memberClaims().stream()
-                .filter(claim -> !claim.terminating()).map(ObservedPvc::id)
-                .filter(id -> id > committed.highestId() && !committed.names(id))).toList();
+    private static Membership known(ObservedState observed, Committed committed) {
+        List<Integer> joining = Stream.concat(coming(committed), observed.memberPvcs().stream()
+                .filter(pvc -> !pvc.terminating()).map(ObservedPvc::id)
+                .filter(id -> id > committed.highestId() && !committed.contains(id))).toList();
         return new Membership(true, committed.version(), committed.level(), committed.highestId(),
                 committed.changing(), committed.voters(), committed.observers(), joining);
     }
@@ -70,12 +70,12 @@ public record Membership(boolean known, long version, int level, int highestId, 
     }
 
     /** An initial member without a PVC counts as a member that lost it, unless members were added after bootstrap. */
-    private static Membership guessed(Observed seen, Identity identity) {
+    private static Membership guessed(ObservedState observed, ClusterIdentity identity) {
         var members = new TreeSet<Integer>();
-        seen.memberClaims().forEach(claim -> members.add(claim.id()));
-        if (identity.founders().containsAll(seen.claims().keySet())) {
-            members.addAll(identity.founders());
-            seen.claims().values().stream().filter(ObservedPvc::removed).map(ObservedPvc::id).forEach(members::remove);
+        observed.memberPvcs().forEach(pvc -> members.add(pvc.id()));
+        if (identity.initialMembers().containsAll(observed.pvcs().keySet())) {
+            members.addAll(identity.initialMembers());
+            observed.pvcs().values().stream().filter(ObservedPvc::removed).map(ObservedPvc::id).forEach(members::remove);
         }
         return new Membership(false, 0, 0, 0, false, List.copyOf(members), List.of(), List.of());
     }

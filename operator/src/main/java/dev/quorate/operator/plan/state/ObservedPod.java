@@ -1,6 +1,6 @@
 package dev.quorate.operator.plan.state;
 
-import dev.quorate.operator.desired.Desired;
+import dev.quorate.operator.desired.DesiredState;
 import dev.quorate.operator.desired.PodInputs;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.util.Objects;
@@ -27,45 +27,45 @@ import org.jspecify.annotations.Nullable;
  * @param started whether its container has ever run
  */
 public record ObservedPod(int id, String name, String uid, @Nullable String ip, @Nullable String node, boolean ours,
-        boolean ended, boolean stopped, boolean terminating, boolean ready, @Nullable String inputHash,
+        boolean terminal, boolean stopped, boolean terminating, boolean ready, @Nullable String inputHash,
         @Nullable String config, @Nullable String voterLabel, @Nullable String roleLabel, long unreadyMs,
         boolean crashing,
-        @Nullable Integer exitCode, @Nullable String trouble, @Nullable PodInputs inputs, @Nullable String claimUid,
-        @Nullable String admission, boolean begun) {
+        @Nullable Integer exitCode, @Nullable String trouble, @Nullable PodInputs inputs, @Nullable String pvcUid,
+        @Nullable String admission, boolean started) {
     /** Creates a Pod with no recorded PVC uid and no start gate. */
     public ObservedPod(int id, String name, String uid, @Nullable String ip, @Nullable String node, boolean ours,
-            boolean ended, boolean stopped, boolean terminating, boolean ready, @Nullable String inputHash,
+            boolean terminal, boolean stopped, boolean terminating, boolean ready, @Nullable String inputHash,
             @Nullable String config, @Nullable String voterLabel, @Nullable String roleLabel, long unreadyMs,
             boolean crashing, @Nullable Integer exitCode, @Nullable String trouble, @Nullable PodInputs inputs) {
-        this(id, name, uid, ip, node, ours, ended, stopped, terminating, ready, inputHash, config, voterLabel,
+        this(id, name, uid, ip, node, ours, terminal, stopped, terminating, ready, inputHash, config, voterLabel,
                 roleLabel, unreadyMs, crashing, exitCode, trouble, inputs, null, null, false);
     }
 
     /** Whether the Pod is in a terminal phase, so that Kubernetes never restarts it. */
-    public static boolean hasEnded(Pod pod) {
+    public static boolean isTerminal(Pod pod) {
         return Set.of("Failed", "Succeeded").contains(Objects.toString(pod.getStatus().getPhase(), ""));
     }
 
     /** Whether the member's container has ever run. */
-    public static boolean hasBegun(Pod pod) {
+    public static boolean hasStarted(Pod pod) {
         return pod.getStatus().getContainerStatuses().stream()
-                .filter(container -> Desired.CONTAINER.equals(container.getName()))
+                .filter(container -> DesiredState.CONTAINER.equals(container.getName()))
                 .flatMap(container -> Stream.of(container.getState(), container.getLastState()))
                 .anyMatch(state -> state != null && (state.getRunning() != null || state.getTerminated() != null));
     }
 
     /** Whether the node rejected the Pod, which then failed without running. {@link #trouble} gives the reason. */
     public boolean isRejected() {
-        return ended && !terminating && trouble != null;
+        return terminal && !terminating && trouble != null;
     }
 
     /** Whether the PVC for which the Pod was created is gone, given the PVC that has its name now (null for none). */
-    public boolean hasLost(@Nullable ObservedPvc claim) {
-        return claim == null || (claimUid != null && !claimUid.equals(claim.uid()));
+    public boolean hasLost(@Nullable ObservedPvc pvc) {
+        return pvc == null || (pvcUid != null && !pvcUid.equals(pvc.uid()));
     }
 
     /** Whether the PodDisruptionBudget counts the Pod as a voter. */
-    public boolean labelledVoter() {
+    public boolean isLabeledVoter() {
         return "true".equals(voterLabel);
     }
 }

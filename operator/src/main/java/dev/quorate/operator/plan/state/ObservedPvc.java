@@ -1,6 +1,6 @@
 package dev.quorate.operator.plan.state;
 
-import dev.quorate.operator.desired.Identity;
+import dev.quorate.operator.desired.ClusterIdentity;
 import dev.quorate.operator.desired.PodInputs;
 import org.jspecify.annotations.Nullable;
 
@@ -20,29 +20,29 @@ import org.jspecify.annotations.Nullable;
  * @param inputs the spec fields with which its member was last Ready; null if it never was, or can no longer run with
  *     them
  */
-public record ObservedPvc(int id, String name, String uid, String resourceVersion, @Nullable Identity identity,
-        @Nullable String foundedMark, boolean removed, boolean toDelete, boolean terminating, ClaimOwner owner,
+public record ObservedPvc(int id, String name, String uid, String resourceVersion, @Nullable ClusterIdentity identity,
+        @Nullable String bootstrapMark, boolean removed, boolean toDelete, boolean terminating, PvcOwner owner,
         @Nullable String node,
-        NodeSeen nodeSeen, String size, @Nullable String capacity, @Nullable String className,
+        NodeState nodeState, String size, @Nullable String capacity, @Nullable String className,
         @Nullable PodInputs inputs) {
     /** Creates a PVC whose member has never been Ready. */
-    public ObservedPvc(int id, String name, String uid, String resourceVersion, @Nullable Identity identity,
-            @Nullable String foundedMark, boolean removed, boolean toDelete, boolean terminating, ClaimOwner owner,
-            @Nullable String node, NodeSeen nodeSeen, String size, @Nullable String capacity,
+    public ObservedPvc(int id, String name, String uid, String resourceVersion, @Nullable ClusterIdentity identity,
+            @Nullable String bootstrapMark, boolean removed, boolean toDelete, boolean terminating, PvcOwner owner,
+            @Nullable String node, NodeState nodeState, String size, @Nullable String capacity,
             @Nullable String className) {
-        this(id, name, uid, resourceVersion, identity, foundedMark, removed, toDelete, terminating, owner, node,
-                nodeSeen, size, capacity, className, null);
+        this(id, name, uid, resourceVersion, identity, bootstrapMark, removed, toDelete, terminating, owner, node,
+                nodeState, size, capacity, className, null);
     }
 
     /** The owner of a PVC for the purpose of garbage collection. */
-    public enum ClaimOwner {
-        NOBODY,
+    public enum PvcOwner {
+        NONE,
         THIS_ENSEMBLE,
         ANOTHER
     }
 
     /** What the operator knows about a node. */
-    public enum NodeSeen {
+    public enum NodeState {
         /**
          * The processes of a deleted Pod have exited: the kubelet is responding, the node is tainted as out of service,
          * or the node is gone and the volume is detached from it.

@@ -1,10 +1,10 @@
 package dev.quorate.operator.plan.state;
 
-import static dev.quorate.operator.plan.state.Problem.Gravity.ASKS_A_HUMAN;
-import static dev.quorate.operator.plan.state.Problem.Gravity.BROKEN;
-import static dev.quorate.operator.plan.state.Problem.Gravity.LATER;
-import static dev.quorate.operator.plan.state.Problem.Gravity.PASSING;
-import static dev.quorate.operator.plan.state.Problem.Gravity.PLANNED;
+import static dev.quorate.operator.plan.state.Problem.Severity.NEEDS_ACTION;
+import static dev.quorate.operator.plan.state.Problem.Severity.BROKEN;
+import static dev.quorate.operator.plan.state.Problem.Severity.DEFERRED;
+import static dev.quorate.operator.plan.state.Problem.Severity.TRANSIENT;
+import static dev.quorate.operator.plan.state.Problem.Severity.PLANNED;
 
 /**
  * A reason why the ensemble is not in its desired state, as shown in conditions and events.
@@ -14,17 +14,17 @@ import static dev.quorate.operator.plan.state.Problem.Gravity.PLANNED;
  */
 public record Problem(Reason reason, String message) {
     /** How serious a problem is, most severe first. */
-    public enum Gravity {
+    public enum Severity {
         /** Something is broken, or the operator cannot tell whether it is safe to continue. */
         BROKEN,
         /** The ensemble is healthy, but the spec cannot be applied until an administrator acts. */
-        ASKS_A_HUMAN,
+        NEEDS_ACTION,
         /** The problem resolves by itself. */
-        PASSING,
+        TRANSIENT,
         /** A change that the spec asks for is in progress. */
         PLANNED,
         /** A change is deferred as the spec asks, or another field manager overrides it. Nothing is broken. */
-        LATER
+        DEFERRED
     }
 
     /** The reasons in conditions and events. The names of the constants are public API and must not change. */
@@ -47,32 +47,32 @@ public record Problem(Reason reason, String message) {
         StepFailed(BROKEN),
         RollHalted(BROKEN),
         DowngradeRefused(BROKEN),
-        Paused(ASKS_A_HUMAN),
-        StorageDiffers(ASKS_A_HUMAN),
-        VolumeCannotGrow(ASKS_A_HUMAN),
-        MemberNotReady(PASSING),
+        Paused(NEEDS_ACTION),
+        StorageDiffers(NEEDS_ACTION),
+        VolumeCannotGrow(NEEDS_ACTION),
+        MemberNotReady(TRANSIENT),
         EvictionRefused(PLANNED),
         MemberRefused(PLANNED),
         Scaling(PLANNED),
         Rolling(PLANNED),
         Replacing(PLANNED),
         VolumesGrowing(PLANNED),
-        MaintenanceWindow(LATER),
-        LevelSettling(LATER),
-        FieldHeld(LATER);
+        MaintenanceWindow(DEFERRED),
+        LevelSettling(DEFERRED),
+        FieldHeld(DEFERRED);
 
-        private final Gravity gravity;
+        private final Severity severity;
 
-        Reason(Gravity gravity) {
-            this.gravity = gravity;
+        Reason(Severity severity) {
+            this.severity = severity;
         }
 
-        public Gravity gravity() {
-            return gravity;
+        public Severity severity() {
+            return severity;
         }
     }
 
-    public Gravity gravity() {
-        return reason.gravity();
+    public Severity severity() {
+        return reason.severity();
     }
 }

@@ -1,9 +1,9 @@
 package dev.quorate.operator.plan.step;
 
-import dev.quorate.operator.desired.Identity;
+import dev.quorate.operator.desired.ClusterIdentity;
 import dev.quorate.operator.desired.Labels;
 import dev.quorate.operator.desired.PodInputs;
-import dev.quorate.operator.plan.VoterBudget;
+import dev.quorate.operator.plan.state.VoterBudget;
 import dev.quorate.operator.plan.state.Problem;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.OwnerReference;
@@ -29,16 +29,16 @@ public sealed interface Step {
         default StepReason reason() {
             return switch (this) {
                 case Bootstrap _ -> StepReason.Bootstrap;
-                case MakeCredentials _ -> StepReason.MakeCredentials;
+                case CreateCredentials _ -> StepReason.MakeCredentials;
                 case StartMembers _ -> StepReason.StartMembers;
                 case ApplyObjects _ -> StepReason.ApplyObjects;
                 case LowerBudget _ -> StepReason.LowerBudget;
                 case CreateObject _ -> StepReason.CreateObject;
                 case DeleteObject _ -> StepReason.DeleteObject;
-                case MarkFounded _ -> StepReason.MarkFounded;
-                case NoteNodes _ -> StepReason.NoteNodes;
-                case NoteInputs _ -> StepReason.NoteInputs;
-                case OwnClaims _ -> StepReason.OwnClaims;
+                case MarkBootstrapped _ -> StepReason.MarkFounded;
+                case RecordNodes _ -> StepReason.NoteNodes;
+                case RecordInputs _ -> StepReason.NoteInputs;
+                case SetPvcOwners _ -> StepReason.OwnClaims;
                 case LabelPods _ -> StepReason.LabelPods;
                 case AddLearners _ -> StepReason.AddLearners;
                 case ChangeMembers _ -> StepReason.ChangeMembers;
@@ -48,18 +48,18 @@ public sealed interface Step {
                 case EvictMember _ -> StepReason.EvictMember;
                 case RestartBroken _ -> StepReason.RestartBroken;
                 case RestartUnready _ -> StepReason.RestartUnready;
-                case EndRemoved _ -> StepReason.EndRemoved;
-                case GiveUpClaims _ -> StepReason.GiveUpClaims;
-                case KeepClaims _ -> StepReason.KeepClaims;
-                case DeleteClaim _ -> StepReason.DeleteClaim;
-                case GrowVolume _ -> StepReason.GrowVolume;
-                case RaiseLevel _ -> StepReason.RaiseLevel;
+                case DeleteRemovedPod _ -> StepReason.EndRemoved;
+                case MarkPvcsRemoved _ -> StepReason.GiveUpClaims;
+                case UnmarkPvcs _ -> StepReason.KeepClaims;
+                case DeletePvc _ -> StepReason.DeleteClaim;
+                case ExpandPvc _ -> StepReason.GrowVolume;
+                case RaiseFeatureLevel _ -> StepReason.RaiseLevel;
             };
         }
     }
 
     /** Creates the missing PVCs of the initial members, unless a PVC of another cluster exists. */
-    record Bootstrap(Identity identity, List<PersistentVolumeClaim> missing) implements Action {
+    record Bootstrap(ClusterIdentity identity, List<PersistentVolumeClaim> missing) implements Action {
         @Override
         public String summary() {
             return "Creating the PVCs of the initial members: " + names(missing);
@@ -67,7 +67,7 @@ public sealed interface Step {
     }
 
     /** Creates the ensemble's credentials Secret. */
-    record MakeCredentials() implements Action {
+    record CreateCredentials() implements Action {
         @Override
         public String summary() {
             return "Creating the Secret with the peer key and the admin token";
@@ -82,7 +82,7 @@ public sealed interface Step {
          * @param pvcNode the node annotation that the PVC must still have, which guards against a stale decision
          * @param former a Pod with a previous spec to fall back to if the API server rejects {@code pod}, or null
          */
-        public record Start(Pod pod, String claim, String claimUid, @Nullable String claimNode, @Nullable Pod former) {}
+        public record Start(Pod pod, String pvc, String pvcUid, @Nullable String pvcNode, @Nullable Pod former) {}
 
         @Override
         public String summary() {
@@ -124,7 +124,7 @@ public sealed interface Step {
     }
 
     /** Marks the Ensemble, and then its PVCs, as bootstrapped. */
-    record MarkFounded(String clusterId, boolean ensemble, List<String> claims) implements Action {
+    record MarkBootstrapped(String clusterId, boolean ensemble, List<String> pvcs) implements Action {
         @Override
         public String summary() {
             return "Marking the ensemble as bootstrapped";
@@ -132,14 +132,14 @@ public sealed interface Step {
     }
 
     /** Records on PVCs the node on which each member may be running, and admits the Pods that were waiting for that. */
-    record NoteNodes(List<Note> notes) implements Action {
+    record RecordNodes(List<Note> notes) implements Action {
         /**
          * One PVC to annotate.
          *
          * @param node the node's name, or null to remove the annotation
          * @param waiting the Pod to admit once this exact PVC is annotated, or null
          */
-        public record Note(String claim, String claimUid, @Nullable String node, @Nullable Waiting waiting) {}
+        public record Note(String pvc, String pvcUid, @Nullable String node, @Nullable Waiting waiting) {}
 
         /** A Pod that cannot start until the ConfigMap named {@code admission} exists. */
         public record Waiting(String pod, String podUid, String admission) {}
@@ -148,14 +148,15 @@ public sealed interface Step {
         public String summary() {
             String waiting = notes.stream().flatMap(note -> Stream.ofNullable(note.waiting())).map(Waiting::pod)
                     .collect(Collectors.joining(", "));
-            return "Recording the members' nodes on their PVCs" + (waiting.isEmpty() ? "" : ", and allowing " + waiting + " to start");
+            return "Recording the members' nodes on their PVCs" + (waiting.isEmpty() ? "" : ", and allowing " + waiting
+                    + " to start");
         }
     }
 
     /** Records on PVCs the inputs with which their members are Ready. */
-    record NoteInputs(List<ReadyWith> notes) implements Action {
+    record RecordInputs(List<ReadyWith> notes) implements Action {
         /** The inputs to record on one PVC. Null removes the annotation. */
-        public record ReadyWith(String claim, @Nullable PodInputs inputs) {}
+        public record ReadyWith(String pvc, @Nullable PodInputs inputs) {}
 
         @Override
         public String summary() {
@@ -164,9 +165,9 @@ public sealed interface Step {
     }
 
     /** Sets or removes the owner references of PVCs according to {@code claimPolicy}. */
-    record OwnClaims(List<Ownership> claims) implements Action {
+    record SetPvcOwners(List<Ownership> pvcs) implements Action {
         /** The owner to set on one PVC. Null removes the owner. */
-        public record Ownership(String claim, String resourceVersion, @Nullable OwnerReference owner) {}
+        public record Ownership(String pvc, String resourceVersion, @Nullable OwnerReference owner) {}
 
         @Override
         public String summary() {
@@ -187,7 +188,7 @@ public sealed interface Step {
         }
 
         /** Returns the Pods that lose the voter label. */
-        public List<String> dismissed() {
+        public List<String> formerVoters() {
             return pods(null);
         }
 
@@ -212,10 +213,10 @@ public sealed interface Step {
     record Contact(int id, String podUid, String ip) {}
 
     /** Creates the PVCs of new members, which then start as learners. */
-    record AddLearners(Identity identity, List<PersistentVolumeClaim> claims) implements Action {
+    record AddLearners(ClusterIdentity identity, List<PersistentVolumeClaim> pvcs) implements Action {
         @Override
         public String summary() {
-            return "Creating the PVCs of new members: " + names(claims);
+            return "Creating the PVCs of new members: " + names(pvcs);
         }
     }
 
@@ -227,7 +228,7 @@ public sealed interface Step {
      * @param pvcs the PVCs of the joining members, none of which may be marked as removed
      * @param remove the ids of the members that leave
      */
-    record ChangeMembers(long fromVersion, List<String> add, List<String> claims, List<Integer> remove,
+    record ChangeMembers(long fromVersion, List<String> add, List<String> pvcs, List<Integer> remove,
             Contact leader) implements Action {
         @Override
         public String summary() {
@@ -309,7 +310,7 @@ public sealed interface Step {
     }
 
     /** Deletes the Pod of a removed member, after the leader confirms the removal. */
-    record EndRemoved(int id, String pod, String uid, Contact leader) implements Action {
+    record DeleteRemovedPod(int id, String pod, String uid, Contact leader) implements Action {
         @Override
         public String summary() {
             return "Deleting Pod " + pod + " of a removed member";
@@ -321,39 +322,39 @@ public sealed interface Step {
      *
      * @param kept whether the PVCs are retained even if {@code claimPolicy} changes later
      */
-    record GiveUpClaims(List<String> claims, List<Integer> ids, boolean kept, Contact leader) implements Action {
+    record MarkPvcsRemoved(List<String> pvcs, List<Integer> ids, boolean kept, Contact leader) implements Action {
         @Override
         public String summary() {
-            return "Marking " + String.join(", ", claims) + " as removed";
+            return "Marking " + String.join(", ", pvcs) + " as removed";
         }
     }
 
     /** Clears the removal mark from PVCs whose members are still in the configuration. */
-    record KeepClaims(List<String> claims) implements Action {
+    record UnmarkPvcs(List<String> pvcs) implements Action {
         @Override
         public String summary() {
-            return "Clearing the removal mark from " + String.join(", ", claims);
+            return "Clearing the removal mark from " + String.join(", ", pvcs);
         }
     }
 
     /** Deletes the PVC of a removed member. */
-    record DeleteClaim(String claim, String uid, int id, Contact leader) implements Action {
+    record DeletePvc(String pvc, String uid, int id, Contact leader) implements Action {
         @Override
         public String summary() {
-            return "Deleting PVC " + claim + " of a removed member because spec.storage.claimPolicy is Delete";
+            return "Deleting PVC " + pvc + " of a removed member because spec.storage.claimPolicy is Delete";
         }
     }
 
     /** Raises the storage request of a PVC. */
-    record GrowVolume(String claim, String uid, String size) implements Action {
+    record ExpandPvc(String pvc, String uid, String size) implements Action {
         @Override
         public String summary() {
-            return "Expanding PVC " + claim + " to " + size;
+            return "Expanding PVC " + pvc + " to " + size;
         }
     }
 
     /** Raises the feature level. This cannot be undone. */
-    record RaiseLevel(int level, Contact leader) implements Action {
+    record RaiseFeatureLevel(int level, Contact leader) implements Action {
         @Override
         public String summary() {
             return "Activating feature level " + level + ", which all members support";

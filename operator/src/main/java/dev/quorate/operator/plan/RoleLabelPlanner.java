@@ -3,7 +3,7 @@ package dev.quorate.operator.plan;
 import dev.quorate.operator.desired.Labels;
 import dev.quorate.operator.plan.state.MemberReport;
 import dev.quorate.operator.plan.state.MemberReport.Role;
-import dev.quorate.operator.plan.state.Observed;
+import dev.quorate.operator.plan.state.ObservedState;
 import dev.quorate.operator.plan.state.ObservedPod;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * depends on them. They are therefore updated outside the planner, where they would wait for other steps and delay
  * them.
  */
-public final class Roles {
+public final class RoleLabelPlanner {
     /**
      * A change to one Pod's role label.
      *
@@ -25,16 +25,16 @@ public final class Roles {
      * @param wasLeader whether the Pod currently has the leader label
      * @param role the new value, or null to remove the label
      */
-    public record Change(String pod, String uid, boolean led, @Nullable String role) {}
+    public record Change(String pod, String uid, boolean wasLeader, @Nullable String role) {}
 
-    private Roles() {}
+    private RoleLabelPlanner() {}
 
     /** Returns the changes with the new leader last, because two labeled leaders are worse than none. */
-    public static List<Change> changes(Observed seen) {
-        int leader = leader(seen);
+    public static List<Change> changes(ObservedState observed) {
+        int leader = leader(observed);
         var changes = new ArrayList<Change>();
-        for (ObservedPod pod : seen.pods().values()) {
-            String role = seen.answer(pod.id()).flatMap(answer -> role(answer, pod.id() == leader)).orElse(null);
+        for (ObservedPod pod : observed.pods().values()) {
+            String role = observed.report(pod.id()).flatMap(report -> role(report, pod.id() == leader)).orElse(null);
             if (pod.ours() && !Objects.equals(role, pod.roleLabel())) {
                 changes.add(new Change(pod.name(), pod.uid(), Labels.LEADER.equals(pod.roleLabel()), role));
             }
@@ -44,17 +44,17 @@ public final class Roles {
     }
 
     /** A deposed leader may not know it yet, so the highest epoch wins. */
-    private static int leader(Observed seen) {
-        return seen.pods().keySet().stream()
-                .filter(id -> seen.answer(id).filter(answer -> answer.role() == Role.LEADER && answer.inSync())
+    private static int leader(ObservedState observed) {
+        return observed.pods().keySet().stream()
+                .filter(id -> observed.report(id).filter(report -> report.role() == Role.LEADER && report.inSync())
                         .isPresent())
-                .max(Comparator.comparingLong(id -> seen.answer(id).map(MemberReport::epoch).orElse(0L))).orElse(0);
+                .max(Comparator.comparingLong(id -> observed.report(id).map(MemberReport::epoch).orElse(0L))).orElse(0);
     }
 
-    private static Optional<String> role(MemberReport answer, boolean leads) {
-        return switch (answer.role()) {
+    private static Optional<String> role(MemberReport report, boolean leads) {
+        return switch (report.role()) {
             case LEADER -> leads ? Optional.of(Labels.LEADER) : Optional.empty();
-            case FOLLOWER, OBSERVER -> answer.inSync() ? Optional.of(answer.role().text()) : Optional.empty();
+            case FOLLOWER, OBSERVER -> report.inSync() ? Optional.of(report.role().text()) : Optional.empty();
             case LOOKING, FOUNDING, STOPPED, UNKNOWN -> Optional.empty();
         };
     }

@@ -1,12 +1,12 @@
 package dev.quorate.operator.plan;
 
 import dev.quorate.crds.EnsembleSpec;
-import dev.quorate.operator.desired.Desired;
+import dev.quorate.operator.desired.DesiredState;
 import dev.quorate.operator.desired.Labels;
-import dev.quorate.operator.desired.Names;
+import dev.quorate.operator.desired.ResourceNames;
 import dev.quorate.operator.desired.Owner;
-import dev.quorate.operator.plan.state.Observed;
-import dev.quorate.operator.plan.state.ObservedPvc.NodeSeen;
+import dev.quorate.operator.plan.state.ObservedState;
+import dev.quorate.operator.plan.state.ObservedPvc.NodeState;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudget;
@@ -28,8 +28,8 @@ import org.jspecify.annotations.Nullable;
  * A model of Kubernetes, its nodes and the members, as far as the planner can observe them. It fails the test on any
  * violated invariant, whatever caused it.
  */
-final class World {
-    static final Names NAMES = new Names("ns", "zk");
+final class ClusterModel {
+    static final ResourceNames NAMES = new ResourceNames("ns", "zk");
     private static final int NODES = 3;
 
     static final class Member {
@@ -38,8 +38,8 @@ final class World {
         @Nullable
         String node;
         /** Whether the Pod's process has ever run. */
-        boolean begun;
-        boolean ended;
+        boolean started;
+        boolean terminal;
         boolean terminating;
         long unreadySinceMs;
         @Nullable
@@ -73,11 +73,11 @@ final class World {
     final SortedSet<Integer> replace = new TreeSet<>();
     /** The zone of each node. */
     final SortedMap<String, String> zones = new TreeMap<>();
-    private final Picture picture = new Picture(this);
+    private final ModelObserver observer = new ModelObserver(this);
     int leader;
     @Nullable
-    String founded;
-    final SortedMap<Integer, ModelPvc> claims = new TreeMap<>();
+    String bootstrapped;
+    final SortedMap<Integer, ModelPvc> pvcs = new TreeMap<>();
     /** The inputs with which members were last Ready, keyed by the uids of the Ensemble and the PVC. */
     final Map<String, String> inputs = new TreeMap<>();
     final SortedMap<Integer, Member> pods = new TreeMap<>();
@@ -96,12 +96,12 @@ final class World {
     final Set<Integer> newer = new TreeSet<>();
     /** Members that are low on disk space. */
     final Set<Integer> full = new TreeSet<>();
-    private final List<String> foundings = new ArrayList<>();
-    private final Set<String> lostClaims = new TreeSet<>();
+    private final List<String> bootstraps = new ArrayList<>();
+    private final Set<String> lostPvcs = new TreeSet<>();
     long nowMs;
     private int counter;
 
-    World(int replicas, Owner owner) {
+    ClusterModel(int replicas, Owner owner) {
         this.spec = Specs.spec(replicas, "i:1");
         this.owner = owner;
     }
@@ -118,21 +118,21 @@ final class World {
     void settle() {
         nowMs += 1000;
         collectGarbage();
-        removeUnusedClaims();
+        removeUnusedPvcs();
         pods.forEach((id, member) -> {
-            ModelPvc claim = claims.get(id);
-            if (claim != null && !member.ended && !member.terminating) {
-                schedule(id, member, claim);
-                begin(member, claim);
+            ModelPvc pvc = pvcs.get(id);
+            if (pvc != null && !member.terminal && !member.terminating) {
+                schedule(id, member, pvc);
+                begin(member, pvc);
             }
         });
-        claims.values().forEach(claim -> claim.capacity = claim.size);
-        found();
+        pvcs.values().forEach(pvc -> pvc.capacity = pvc.size);
+        bootstrap();
         learn();
         elect();
         pods.forEach((id, member) -> {
             if (inSync(id)) {
-                Objects.requireNonNull(claims.get(id)).logged = nowMs;
+                Objects.requireNonNull(pvcs.get(id)).logged = nowMs;
             }
             if (isReady(id)) {
                 member.unreadySinceMs = nowMs;
@@ -140,41 +140,42 @@ final class World {
         });
     }
 
-    private void schedule(int id, Member member, ModelPvc claim) {
+    private void schedule(int id, Member member, ModelPvc pvc) {
         // A volume pins its Pod to one node, as local volumes do. A new volume is placed on any available node.
-        String home = claim.home != null ? claim.home : roomFor(id);
+        String home = pvc.home != null ? pvc.home : availableNode(id);
         if (member.node == null && rejected.contains(id)) {
-            member.ended = true;
+            member.terminal = true;
         } else if (member.node == null && !unschedulable.contains(id) && !downNodes.contains(home)) {
             member.node = home;
-            claim.home = home;
+            pvc.home = home;
         }
     }
 
-    private void begin(Member member, ModelPvc claim) {
-        if (member.node != null && !member.begun && !downNodes.contains(member.node) && isAdmitted(member)) {
-            check(claim.processNode == null, "Second process on PVC " + claim.uid);
-            check(claim.uid.equals(Desired.claimUid(member.pod)), "A member votes with the data of another PVC: " + claim.uid);
-            check(member.node.equals(claim.node), "A member runs on a node that is not recorded on its PVC");
-            member.begun = true;
-            claim.processNode = member.node;
+    private void begin(Member member, ModelPvc pvc) {
+        if (member.node != null && !member.started && !downNodes.contains(member.node) && isAdmitted(member)) {
+            check(pvc.processNode == null, "Second process on PVC " + pvc.uid);
+            check(pvc.uid.equals(DesiredState.pvcUid(member.pod)), "A member votes with the data of another PVC: "
+                    + pvc.uid);
+            check(member.node.equals(pvc.node), "A member runs on a node that is not recorded on its PVC");
+            member.started = true;
+            pvc.processNode = member.node;
         }
     }
 
     private boolean isAdmitted(Member member) {
-        return objects.containsKey("ConfigMap/" + Desired.admission(member.pod));
+        return objects.containsKey("ConfigMap/" + DesiredState.admission(member.pod));
     }
 
-    private String roomFor(int id) {
+    private String availableNode(int id) {
         return IntStream.range(id, id + NODES).mapToObj(n -> "node" + n % NODES)
                 .filter(node -> !downNodes.contains(node)).findFirst().orElse("node" + id % NODES);
     }
 
     /** Synchronizes joining members and members with an empty volume from the quorum. */
     private void learn() {
-        claims.forEach((id, claim) -> {
-            if (claim.diskOf == null && runs(id) && quorumRuns()) {
-                claim.diskOf = claim.identity.clusterId();
+        pvcs.forEach((id, pvc) -> {
+            if (pvc.diskOf == null && runs(id) && quorumRuns()) {
+                pvc.diskOf = pvc.identity.clusterId();
             }
         });
     }
@@ -196,29 +197,29 @@ final class World {
                 .forEach(pod -> deletePod(pod.getKey()));
     }
 
-    private void found() {
-        ModelPvc any = claims.values().stream().filter(claim -> !claim.removed).findFirst().orElse(null);
+    private void bootstrap() {
+        ModelPvc any = pvcs.values().stream().filter(pvc -> !pvc.removed).findFirst().orElse(null);
         if (any == null) {
             return;
         }
-        boolean unanimous = any.identity.founders().stream().allMatch(id -> runs(id)
-                && Objects.requireNonNull(claims.get(id)).diskOf == null
+        boolean unanimous = any.identity.initialMembers().stream().allMatch(id -> runs(id)
+                && Objects.requireNonNull(pvcs.get(id)).diskOf == null
                 && "false".equals(Objects.requireNonNull(pods.get(id)).pod.getMetadata().getAnnotations()
                         .get(Labels.FOUNDED)));
         if (unanimous) {
-            foundings.add(any.identity.clusterId());
-            any.identity.founders().forEach(id -> Objects.requireNonNull(claims.get(id)).diskOf = any.identity
+            bootstraps.add(any.identity.clusterId());
+            any.identity.initialMembers().forEach(id -> Objects.requireNonNull(pvcs.get(id)).diskOf = any.identity
                     .clusterId());
-            voters.addAll(any.identity.founders());
+            voters.addAll(any.identity.initialMembers());
             highestId = voters.last();
             configVersion = 1;
         }
-        check(foundings.size() <= 1, "Bootstrapped twice: " + foundings);
+        check(bootstraps.size() <= 1, "Bootstrapped twice: " + bootstraps);
     }
 
     boolean runs(int id) {
         Member member = pods.get(id);
-        return member != null && member.begun && !member.ended && !downNodes.contains(member.node)
+        return member != null && member.started && !member.terminal && !downNodes.contains(member.node)
                 && !isBad(member);
     }
 
@@ -238,8 +239,8 @@ final class World {
 
     /** Joining members can be in sync. Removed members cannot. */
     boolean inSync(int id) {
-        ModelPvc claim = claims.get(id);
-        return runs(id) && claim != null && claim.diskOf != null && quorumRuns() && !cutOff.contains(id)
+        ModelPvc pvc = pvcs.get(id);
+        return runs(id) && pvc != null && pvc.diskOf != null && quorumRuns() && !cutOff.contains(id)
                 && (isMember(id) || id > highestId);
     }
 
@@ -256,14 +257,14 @@ final class World {
     }
 
     long upOf(Collection<Integer> ids) {
-        return ids.stream().filter(id -> runs(id) && claims.containsKey(id) && !cutOff.contains(id)
-                && Objects.requireNonNull(claims.get(id)).diskOf != null).count();
+        return ids.stream().filter(id -> runs(id) && pvcs.containsKey(id) && !cutOff.contains(id)
+                && Objects.requireNonNull(pvcs.get(id)).diskOf != null).count();
     }
 
     /** Returns the members that are serving. */
     Set<Integer> serving() {
         var serving = new TreeSet<Integer>();
-        claims.keySet().stream().filter(id -> isMember(id) && inSync(id)).forEach(serving::add);
+        pvcs.keySet().stream().filter(id -> isMember(id) && inSync(id)).forEach(serving::add);
         return serving;
     }
 
@@ -320,7 +321,7 @@ final class World {
     /** Deletes a Pod as the API server does: on an unresponsive node it stays terminating. */
     void deletePod(int id) {
         Member member = pods.get(id);
-        if (member != null && member.node != null && !member.ended && downNodes.contains(member.node)) {
+        if (member != null && member.node != null && !member.terminal && downNodes.contains(member.node)) {
             member.terminating = true;
         } else {
             podDeleted(id);
@@ -334,7 +335,7 @@ final class World {
     }
 
     /** Fails a node and deletes its Node object. */
-    void nodeGoes(int node) {
+    void nodeDeleted(int node) {
         nodeFails(node);
         goneNodes.add("node" + node);
     }
@@ -344,9 +345,9 @@ final class World {
         goneNodes.clear();
         pods.values().removeIf(member -> member.terminating);
         // A kubelet that comes back kills the processes that belong to no Pod.
-        claims.forEach((id, claim) -> {
+        pvcs.forEach((id, pvc) -> {
             if (!runs(id)) {
-                claim.processNode = null;
+                pvc.processNode = null;
             }
         });
     }
@@ -354,54 +355,54 @@ final class World {
     /** Force-deletes a Pod. On a healthy node its process exits first. On a failed node it may keep running. */
     void podDeleted(int id) {
         Member member = pods.remove(id);
-        ModelPvc claim = claims.get(id);
-        if (member != null && claim != null && member.begun && !downNodes.contains(member.node)) {
-            claim.processNode = null;
+        ModelPvc pvc = pvcs.get(id);
+        if (member != null && pvc != null && member.started && !downNodes.contains(member.node)) {
+            pvc.processNode = null;
         }
     }
 
-    void podEnds(int id) {
+    void podTerminates(int id) {
         Member member = pods.get(id);
-        ModelPvc claim = claims.get(id);
-        if (member != null && claim != null && runs(id)) {
-            member.ended = true;
-            claim.processNode = null;
+        ModelPvc pvc = pvcs.get(id);
+        if (member != null && pvc != null && runs(id)) {
+            member.terminal = true;
+            pvc.processNode = null;
         }
     }
 
     /** Models the Pod garbage collector failing a Pod on an unresponsive node. The process may keep running. */
-    void podGivenUp(int id) {
+    void podGarbageCollected(int id) {
         Member member = pods.get(id);
         if (member != null && member.node != null && downNodes.contains(member.node)) {
-            member.ended = true;
+            member.terminal = true;
         }
     }
 
     /** Deletes a PVC. It stays terminating while a scheduled Pod uses it. */
-    void claimDeleted(int id) {
-        ModelPvc claim = claims.get(id);
-        if (claim != null) {
-            claim.terminating = true;
+    void pvcDeleted(int id) {
+        ModelPvc pvc = pvcs.get(id);
+        if (pvc != null) {
+            pvc.terminating = true;
         }
-        removeUnusedClaims();
+        removeUnusedPvcs();
     }
 
-    private void removeUnusedClaims() {
-        claims.entrySet().removeIf(claim -> {
-            Member user = pods.get(claim.getKey());
-            boolean goes = claim.getValue().terminating && (user == null || user.node == null);
-            if (goes && (isMember(claim.getKey()) || !isFounded())) {
-                lostClaims.add(claim.getValue().uid);
+    private void removeUnusedPvcs() {
+        pvcs.entrySet().removeIf(pvc -> {
+            Member user = pods.get(pvc.getKey());
+            boolean goes = pvc.getValue().terminating && (user == null || user.node == null);
+            if (goes && (isMember(pvc.getKey()) || !isBootstrapped())) {
+                lostPvcs.add(pvc.getValue().uid);
             }
             return goes;
         });
-        beginAnewWhereNothingIsLeft();
+        resetIfNoPvcIsLeft();
     }
 
     /** A new Ensemble without any member's PVC is a different cluster that only shares the name. */
-    private void beginAnewWhereNothingIsLeft() {
-        if (founded == null && isFounded() && claims.values().stream().allMatch(claim -> claim.removed)) {
-            foundings.clear();
+    private void resetIfNoPvcIsLeft() {
+        if (bootstrapped == null && isBootstrapped() && pvcs.values().stream().allMatch(pvc -> pvc.removed)) {
+            bootstraps.clear();
             voters.clear();
             observers.clear();
             leader = 0;
@@ -422,14 +423,14 @@ final class World {
     }
 
     /** Deletes the Ensemble with everything it owns and recreates it under the same name. */
-    void ensembleMadeAgain() {
+    void ensembleRecreated() {
         List.copyOf(pods.keySet()).forEach(this::deletePod);
         objects.clear();
-        claims.values().forEach(claim -> claim.owned = false);
+        pvcs.values().forEach(pvc -> pvc.owned = false);
         owner = new Owner("zk", uid());
-        founded = null;
-        if (claims.isEmpty()) { // no trace of the previous cluster remains
-            foundings.clear();
+        bootstrapped = null;
+        if (pvcs.isEmpty()) { // no trace of the previous cluster remains
+            bootstraps.clear();
             voters.clear();
             observers.clear();
             highestId = 0;
@@ -437,18 +438,18 @@ final class World {
         }
     }
 
-    boolean anyClaimLost() {
-        return !lostClaims.isEmpty();
+    boolean anyPvcLost() {
+        return !lostPvcs.isEmpty();
     }
 
-    boolean isFounded() {
-        return !foundings.isEmpty();
+    boolean isBootstrapped() {
+        return !bootstraps.isEmpty();
     }
 
     // What the operator observes.
 
-    Observed look() {
-        return picture.take();
+    ObservedState observe() {
+        return observer.take();
     }
 
     boolean isBad(Member member) {
@@ -459,21 +460,21 @@ final class World {
         return supportedLevel(image) < level;
     }
 
-    NodeSeen nodeSeen(@Nullable String node) {
+    NodeState nodeState(@Nullable String node) {
         return node == null
-                ? NodeSeen.NOT_READY
+                ? NodeState.NOT_READY
                 : goneNodes.contains(node)
-                        ? NodeSeen.GONE
-                        : downNodes.contains(node) ? NodeSeen.NOT_READY : NodeSeen.READY;
+                        ? NodeState.GONE
+                        : downNodes.contains(node) ? NodeState.NOT_READY : NodeState.READY;
     }
 
-    ModelPvc claim(String name) {
-        return Objects.requireNonNull(claimOf(name), name);
+    ModelPvc pvc(String name) {
+        return Objects.requireNonNull(findPvc(name), name);
     }
 
     @Nullable
-    ModelPvc claimOf(String name) {
-        return claims.entrySet().stream().filter(entry -> NAMES.claim(entry.getKey()).equals(name))
+    ModelPvc findPvc(String name) {
+        return pvcs.entrySet().stream().filter(entry -> NAMES.pvc(entry.getKey()).equals(name))
                 .map(Map.Entry::getValue).findFirst().orElse(null);
     }
 

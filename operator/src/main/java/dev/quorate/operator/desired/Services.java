@@ -13,10 +13,10 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /** Builds the ensemble's Services and the ServiceAccount of its members. */
-final class Access {
-    private Access() {}
+final class Services {
+    private Services() {}
 
-    static ObjectMeta metadata(Names names, Owner owner, String name) {
+    static ObjectMeta metadata(ResourceNames names, Owner owner, String name) {
         return new ObjectMetaBuilder().withName(name).withNamespace(names.namespace())
                 .withLabels(Labels.common(names)).withOwnerReferences(owner.reference()).build();
     }
@@ -24,7 +24,7 @@ final class Access {
     /**
      * The headless Service. It includes members that are not Ready, because they must find each other to become Ready.
      */
-    static Service members(Names names, Owner owner) {
+    static Service members(ResourceNames names, Owner owner) {
         return new ServiceBuilder().withMetadata(metadata(names, owner, names.members())).withNewSpec()
                 .withClusterIP("None").withPublishNotReadyAddresses(true).withSelector(Labels.selector(names))
                 .withPorts(port("client", ServerConfig.CLIENT_PORT), port("peer", ServerConfig.PEER_PORT),
@@ -32,14 +32,14 @@ final class Access {
                 .endSpec().build();
     }
 
-    static Service client(Names names, Owner owner) {
+    static Service client(ResourceNames names, Owner owner) {
         return new ServiceBuilder().withMetadata(metadata(names, owner, names.client())).withNewSpec()
                 .withSelector(Labels.selector(names)).withPorts(port("client", ServerConfig.CLIENT_PORT)).endSpec()
                 .build();
     }
 
     /** The Service that selects the Ready Pod with the leader label. The label can lag, so this is only a hint. */
-    static Service leader(Names names, Owner owner) {
+    static Service leader(ResourceNames names, Owner owner) {
         Map<String, String> selector = new TreeMap<>(Labels.selector(names));
         selector.put(Labels.ROLE, Labels.LEADER);
         return new ServiceBuilder().withMetadata(metadata(names, owner, names.leader())).withNewSpec()
@@ -47,7 +47,7 @@ final class Access {
     }
 
     /** The Service for scraping, including members that are not Ready. No other Service has a port named metrics. */
-    static Service metrics(Names names, Owner owner) {
+    static Service metrics(ResourceNames names, Owner owner) {
         ServicePort port = new ServicePortBuilder(port("admin", ServerConfig.ADMIN_PORT)).withName("metrics").build();
         return new ServiceBuilder().withMetadata(metadata(names, owner, names.metrics())).withNewSpec()
                 .withClusterIP("None").withPublishNotReadyAddresses(true).withSelector(Labels.selector(names))
@@ -55,7 +55,7 @@ final class Access {
     }
 
     /** The ServiceAccount mounts no token, because members never call the API server. */
-    static ServiceAccount serviceAccount(Names names, Owner owner) {
+    static ServiceAccount serviceAccount(ResourceNames names, Owner owner) {
         return new ServiceAccountBuilder().withMetadata(metadata(names, owner, names.serviceAccount()))
                 .withAutomountServiceAccountToken(false).build();
     }

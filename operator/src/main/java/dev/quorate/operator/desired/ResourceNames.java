@@ -1,7 +1,7 @@
 package dev.quorate.operator.desired;
 
 /** The names of the Kubernetes objects and DNS records of one ensemble. */
-public record Names(String namespace, String ensemble) {
+public record ResourceNames(String namespace, String ensemble) {
     /** The prefix of a kubectl command in a message. It includes the namespace, so it works in any context. */
     public String kubectl() {
         return "kubectl -n " + namespace + " ";
@@ -59,7 +59,7 @@ public record Names(String namespace, String ensemble) {
         return ensemble + "-" + id;
     }
 
-    public String claim(int id) {
+    public String pvc(int id) {
         return "data-" + ensemble + "-" + id;
     }
 

@@ -1,18 +1,18 @@
 package dev.quorate.operator.plan;
 
-import dev.quorate.operator.plan.state.Observed;
+import dev.quorate.operator.plan.state.ObservedState;
 import dev.quorate.operator.plan.state.ObservedPod;
 import dev.quorate.operator.plan.step.Step.Contact;
 import java.util.Optional;
 
 /** Finds the members to which a step sends admin commands. */
-final class Contacts {
-    private Contacts() {}
+final class MemberContacts {
+    private MemberContacts() {}
 
     /** Returns the member that currently reports that it is the leader and in sync. */
-    static Optional<Contact> leader(Observed seen) {
-        return seen.pods().values().stream().filter(pod -> isLeader(seen, pod.id())).findFirst()
-                .flatMap(Contacts::of);
+    static Optional<Contact> leader(ObservedState observed) {
+        return observed.pods().values().stream().filter(pod -> isLeader(observed, pod.id())).findFirst()
+                .flatMap(MemberContacts::of);
     }
 
     /** Returns the contact for a Pod, or empty if the Pod has no IP address. */
@@ -21,7 +21,7 @@ final class Contacts {
     }
 
     /** Whether the member currently reports that it is the leader and in sync. */
-    static boolean isLeader(Observed seen, int id) {
-        return seen.answer(id).filter(answer -> answer.inSync() && answer.leader() == id).isPresent();
+    static boolean isLeader(ObservedState observed, int id) {
+        return observed.report(id).filter(report -> report.inSync() && report.leader() == id).isPresent();
     }
 }

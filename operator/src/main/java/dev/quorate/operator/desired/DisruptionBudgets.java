@@ -7,8 +7,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /** Builds the PodDisruptionBudget, which allows the eviction of one voter at a time. */
-final class Budgets {
-    private Budgets() {}
+final class DisruptionBudgets {
+    private DisruptionBudgets() {}
 
     /**
      * Uses an integer {@code minAvailable} over the voter Pods. {@code maxUnavailable} would be based on {@code
@@ -17,11 +17,11 @@ final class Budgets {
      * <p>A single voter needs {@code AlwaysAllow}. Kubernetes never considers a budget of zero healthy, so an unready
      * voter could otherwise not be evicted and would block a drain.
      */
-    static PodDisruptionBudget budget(Names names, Owner owner, int voters) {
+    static PodDisruptionBudget budget(ResourceNames names, Owner owner, int voters) {
         Map<String, String> selector = new TreeMap<>(Labels.selector(names));
         selector.put(Labels.VOTER, "true");
         return new PodDisruptionBudgetBuilder()
-                .withMetadata(Access.metadata(names, owner, names.disruptionBudget())).withNewSpec()
+                .withMetadata(Services.metadata(names, owner, names.disruptionBudget())).withNewSpec()
                 .withMinAvailable(new IntOrString(voters - 1))
                 .withUnhealthyPodEvictionPolicy(voters == 1 ? "AlwaysAllow" : "IfHealthyBudget")
                 .withNewSelector().withMatchLabels(selector).endSelector().endSpec().build();

@@ -16,22 +16,22 @@ import org.jspecify.annotations.Nullable;
  * @param seeds the member ids listed in zoo.cfg: the initial members before bootstrap, and afterwards the members
  *     through which a new member finds the ensemble
  */
-public record Desired(Names names, Owner owner, EnsembleSpec spec, Identity identity, List<Integer> seeds) {
+public record DesiredState(ResourceNames names, Owner owner, EnsembleSpec spec, ClusterIdentity identity, List<Integer> seeds) {
     /** The name of the member's container. Admission webhooks may add other containers. */
     public static final String CONTAINER = Pods.CONTAINER;
 
-    public Desired {
+    public DesiredState {
         seeds = List.copyOf(seeds);
     }
 
     /** Returns a copy that builds Pods from the given inputs. */
-    public Desired with(PodInputs inputs) {
-        return new Desired(names, owner, inputs.into(spec), identity, seeds);
+    public DesiredState with(PodInputs inputs) {
+        return new DesiredState(names, owner, inputs.into(spec), identity, seeds);
     }
 
     /** Returns the objects that must exist before a Pod starts, except for the credentials Secret. */
     public List<HasMetadata> prerequisites() {
-        return List.of(Access.serviceAccount(names, owner), Access.members(names, owner), config());
+        return List.of(Services.serviceAccount(names, owner), Services.members(names, owner), config());
     }
 
     /**
@@ -39,29 +39,29 @@ public record Desired(Names names, Owner owner, EnsembleSpec spec, Identity iden
      *
      * @param voters the number of voters that the budget covers
      */
-    public List<HasMetadata> surroundings(int voters) {
-        return List.of(Access.client(names, owner), Access.leader(names, owner), Access.metrics(names, owner),
-                Budgets.budget(names, owner, voters));
+    public List<HasMetadata> supportingObjects(int voters) {
+        return List.of(Services.client(names, owner), Services.leader(names, owner), Services.metrics(names, owner),
+                DisruptionBudgets.budget(names, owner, voters));
     }
 
     /** Returns the immutable Secret that tells applications how to connect. */
     public Secret binding() {
-        return Binding.secret(names, owner);
+        return BindingSecret.secret(names, owner);
     }
 
     /** Returns the ConfigMap with the members' zoo.cfg. */
     public ConfigMap config() {
-        return Configs.config(names, owner, spec, seeds);
+        return ConfigMaps.config(names, owner, spec, seeds);
     }
 
     /** Returns the PVC of a member. */
-    public PersistentVolumeClaim claim(int id) {
-        return Pvcs.claim(names, owner, spec, identity, id);
+    public PersistentVolumeClaim pvc(int id) {
+        return Pvcs.pvc(names, owner, spec, identity, id);
     }
 
     /** Returns the PVC of a joining member. It is marked as bootstrapped from the start. */
-    public PersistentVolumeClaim learnersClaim(int id) {
-        return new PersistentVolumeClaimBuilder(claim(id)).editMetadata()
+    public PersistentVolumeClaim learnerPvc(int id) {
+        return new PersistentVolumeClaimBuilder(pvc(id)).editMetadata()
                 .addToAnnotations(Labels.FOUNDED, identity.clusterId()).endMetadata().build();
     }
 
@@ -73,13 +73,13 @@ public record Desired(Names names, Owner owner, EnsembleSpec spec, Identity iden
      *     again
      * @param leaving the ids of members about to be removed, which anti-affinity ignores
      */
-    public Pod pod(int id, String claimUid, boolean founded, List<Integer> leaving) {
-        return Pods.pod(this, id, claimUid, founded, leaving);
+    public Pod pod(int id, String pvcUid, boolean bootstrapped, List<Integer> leaving) {
+        return Pods.pod(this, id, pvcUid, bootstrapped, leaving);
     }
 
     /** Returns the uid of the PVC for which the Pod was created, or null if it is not recorded. */
-    public static @Nullable String claimUid(Pod pod) {
-        return Pods.claimUid(pod);
+    public static @Nullable String pvcUid(Pod pod) {
+        return Pods.pvcUid(pod);
     }
 
     /**
@@ -87,8 +87,8 @@ public record Desired(Names names, Owner owner, EnsembleSpec spec, Identity iden
      *
      * @param admission a ConfigMap name that has never been used
      */
-    public static Pod askingFor(Pod pod, String admission) {
-        return PodStartGate.asking(pod, admission);
+    public static Pod withStartGate(Pod pod, String admission) {
+        return PodStartGate.addTo(pod, admission);
     }
 
     /** Returns the name of the ConfigMap that the Pod needs in order to start, or null if it needs none. */
@@ -97,7 +97,7 @@ public record Desired(Names names, Owner owner, EnsembleSpec spec, Identity iden
     }
 
     /** Returns the ConfigMap that lets a Pod start. The Pod owns it. */
-    public static ConfigMap admission(Names names, String name, String pod, String podUid) {
+    public static ConfigMap admission(ResourceNames names, String name, String pod, String podUid) {
         return PodStartGate.configMap(names, name, pod, podUid);
     }
 
@@ -107,7 +107,7 @@ public record Desired(Names names, Owner owner, EnsembleSpec spec, Identity iden
     }
 
     /** Returns the address at which clients reach a member. */
-    public static String clientEndpoint(Names names, int id) {
+    public static String clientEndpoint(ResourceNames names, int id) {
         return names.host(id) + ":" + ServerConfig.CLIENT_PORT;
     }
 

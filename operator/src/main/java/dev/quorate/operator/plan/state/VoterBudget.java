@@ -1,4 +1,4 @@
-package dev.quorate.operator.plan;
+package dev.quorate.operator.plan.state;
 
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudget;

@@ -4,22 +4,22 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.crds.EnsembleSpec;
 import dev.quorate.crds.StorageSpec;
-import dev.quorate.operator.desired.Names;
+import dev.quorate.operator.desired.ResourceNames;
 import dev.quorate.operator.desired.Owner;
-import dev.quorate.operator.plan.Roles.Change;
+import dev.quorate.operator.plan.RoleLabelPlanner.Change;
 import dev.quorate.operator.plan.state.MemberReport;
 import dev.quorate.operator.plan.state.MemberReport.Committed;
 import dev.quorate.operator.plan.state.MemberReport.Role;
-import dev.quorate.operator.plan.state.Observed;
+import dev.quorate.operator.plan.state.ObservedState;
 import dev.quorate.operator.plan.state.ObservedPod;
 import java.util.List;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-class RolesTest {
+class RoleLabelPlannerTest {
     private final TreeMap<Integer, ObservedPod> pods = new TreeMap<>();
-    private final TreeMap<Integer, MemberReport> answers = new TreeMap<>();
+    private final TreeMap<Integer, MemberReport> reports = new TreeMap<>();
     private long nowMs;
 
     @Test
@@ -58,7 +58,7 @@ class RolesTest {
     @Test
     void staleReportRemovesLabel() {
         member(1, "leader", true, Role.LEADER, 2, true);
-        nowMs = Observed.ANSWER_LIFE_MS + 1;
+        nowMs = ObservedState.REPORT_MAX_AGE_MS + 1;
         assertThat(changes()).containsExactly(new Change("zk-1", "uid1", true, null));
     }
 
@@ -69,15 +69,15 @@ class RolesTest {
     }
 
     private List<Change> changes() {
-        return Roles.changes(new Observed(nowMs, new Names("ns", "zk"), new Owner("zk", "cr"),
-                EnsembleSpec.of(3, "i", StorageSpec.defaults()), "cr", null, new TreeMap<>(), pods, answers,
+        return RoleLabelPlanner.changes(new ObservedState(nowMs, new ResourceNames("ns", "zk"), new Owner("zk", "cr"),
+                EnsembleSpec.of(3, "i", StorageSpec.defaults()), "cr", null, new TreeMap<>(), pods, reports,
                 List.of()));
     }
 
     private void member(int id, @Nullable String label, boolean ours, Role role, long epoch, boolean inSync) {
         pods.put(id, new ObservedPod(id, "zk-" + id, "uid" + id, "127.0.0.1", "n", ours, false, false, false, true, "h",
                 "config", "true", label, 0, false, null, null, null));
-        answers.put(id,
+        reports.put(id,
                 new MemberReport(0, "uid" + id, "v1", "0.1.0", "cr", role, inSync ? 1 : 0, epoch, 0, Committed.NONE,
                         true, inSync, null, 1, null));
     }

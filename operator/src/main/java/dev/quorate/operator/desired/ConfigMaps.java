@@ -10,15 +10,15 @@ import java.util.Map;
  * Builds the ConfigMap with zoo.cfg. It is immutable and named after its content. A Pod keeps the ConfigMap with which
  * it was created, so a crash cannot expose a member to a bad setting.
  */
-final class Configs {
+final class ConfigMaps {
     static final String KEY = "zoo.cfg";
 
-    private Configs() {}
+    private ConfigMaps() {}
 
-    static ConfigMap config(Names names, Owner owner, EnsembleSpec spec, List<Integer> seeds) {
+    static ConfigMap config(ResourceNames names, Owner owner, EnsembleSpec spec, List<Integer> seeds) {
         String text = ServerConfig.text(names, spec, seeds);
         return new ConfigMapBuilder()
-                .withMetadata(Access.metadata(names, owner, names.config(InputHash.ofText(text))))
+                .withMetadata(Services.metadata(names, owner, names.config(InputHash.ofText(text))))
                 .withImmutable(true).withData(Map.of(KEY, text)).build();
     }
 }

@@ -4,7 +4,7 @@ import dev.quorate.crds.MaintenanceSpec;
 import dev.quorate.crds.MaintenanceWindow;
 import dev.quorate.crds.MaintenanceWindow.Day;
 import dev.quorate.operator.desired.SpecCheck;
-import dev.quorate.operator.plan.state.Observed;
+import dev.quorate.operator.plan.state.ObservedState;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
@@ -21,37 +21,37 @@ import java.util.stream.Stream;
  * Evaluates the maintenance windows in which serving members may be disrupted. Windows never delay the recovery of a
  * lost member.
  */
-final class Windows {
+final class MaintenanceWindows {
     private static final int DAYS_OF_A_WEEK = 7;
 
-    private Windows() {}
+    private MaintenanceWindows() {}
 
     /** Whether a window is open now. Always true if the spec has no windows. */
-    static boolean isOpen(Observed seen) {
-        MaintenanceSpec spec = seen.spec().maintenance();
-        return spec == null || spec.windows().isEmpty() || isOpen(spec, seen.asides().time());
+    static boolean isOpen(ObservedState observed) {
+        MaintenanceSpec spec = observed.spec().maintenance();
+        return spec == null || spec.windows().isEmpty() || isOpen(spec, observed.planningInputs().time());
     }
 
     static boolean isOpen(MaintenanceSpec spec, Instant now) {
-        return spec.windows().stream().anyMatch(window -> beginnings(spec, window, now, -DAYS_OF_A_WEEK, 0)
+        return spec.windows().stream().anyMatch(window -> startTimes(spec, window, now, -DAYS_OF_A_WEEK, 0)
                 .anyMatch(begin -> !begin.toInstant().isAfter(now)
                         && begin.toInstant().plus(Duration.ofMinutes(window.durationMinutes())).isAfter(now)));
     }
 
     /** Returns the start of the next window, in the windows' time zone. */
-    static Optional<ZonedDateTime> next(Observed seen) {
-        MaintenanceSpec spec = seen.spec().maintenance();
-        return spec == null ? Optional.empty() : next(spec, seen.asides().time());
+    static Optional<ZonedDateTime> next(ObservedState observed) {
+        MaintenanceSpec spec = observed.spec().maintenance();
+        return spec == null ? Optional.empty() : next(spec, observed.planningInputs().time());
     }
 
     static Optional<ZonedDateTime> next(MaintenanceSpec spec, Instant now) {
         return spec.windows().stream()
-                .flatMap(window -> beginnings(spec, window, now, 0, DAYS_OF_A_WEEK))
+                .flatMap(window -> startTimes(spec, window, now, 0, DAYS_OF_A_WEEK))
                 .filter(begin -> begin.toInstant().isAfter(now)).min(Comparator.naturalOrder());
     }
 
     /** Returns the start times of a window on the days from {@code fromDay} to {@code toDay}, relative to today. */
-    private static Stream<ZonedDateTime> beginnings(MaintenanceSpec spec, MaintenanceWindow window, Instant now,
+    private static Stream<ZonedDateTime> startTimes(MaintenanceSpec spec, MaintenanceWindow window, Instant now,
             int fromDay, int toDay) {
         ZoneId zone = SpecCheck.zone(spec).orElse(null);
         if (zone == null) {

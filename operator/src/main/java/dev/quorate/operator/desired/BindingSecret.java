@@ -12,19 +12,19 @@ import java.util.TreeMap;
  * Kubernetes 1.1. It names the client Service rather than the members, so it stays valid for the ensemble's lifetime
  * and is immutable.
  */
-final class Binding {
+final class BindingSecret {
     private static final String TYPE = "zookeeper";
 
-    private Binding() {}
+    private BindingSecret() {}
 
-    static Secret secret(Names names, Owner owner) {
+    static Secret secret(ResourceNames names, Owner owner) {
         String address = names.clientHost() + ":" + ServerConfig.CLIENT_PORT;
         var data = new TreeMap<String, String>();
         Map.of("type", TYPE, "provider", "quorate", "host", names.clientHost(), "port",
                 Integer.toString(ServerConfig.CLIENT_PORT), "uri", TYPE + "://" + address, "connection-string", address)
                 .forEach((key, value) -> data.put(key,
                         Base64.getEncoder().encodeToString(value.getBytes(StandardCharsets.UTF_8))));
-        return new SecretBuilder().withMetadata(Access.metadata(names, owner, names.binding()))
+        return new SecretBuilder().withMetadata(Services.metadata(names, owner, names.binding()))
                 .withType("servicebinding.io/" + TYPE).withImmutable(true).withData(data).build();
     }
 }

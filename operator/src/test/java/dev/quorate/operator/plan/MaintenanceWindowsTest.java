@@ -11,7 +11,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests maintenance windows: one on Saturday nights in Berlin, and a short daily one in UTC. */
-class WindowsTest {
+class MaintenanceWindowsTest {
     private static final MaintenanceSpec BERLIN = new MaintenanceSpec("Europe/Berlin",
             List.of(new MaintenanceWindow(List.of(Day.Sat), "23:00", 240)));
     private static final MaintenanceSpec DAILY = new MaintenanceSpec(null,
@@ -26,19 +26,19 @@ class WindowsTest {
             // The night on which daylight saving time ends: the duration is elapsed time from the start.
             "2026-10-24T21:00:00Z, true", "2026-10-25T00:59:59Z, true", "2026-10-25T01:00:00Z, false"})
     void windowBelongsToTheDayOnWhichItStarts(Instant now, boolean open) {
-        assertThat(Windows.isOpen(BERLIN, now)).isEqualTo(open);
+        assertThat(MaintenanceWindows.isOpen(BERLIN, now)).isEqualTo(open);
     }
 
     @ParameterizedTest
     @CsvSource({"2026-11-21T02:00:00Z, true", "2026-11-21T02:30:00Z, false", "2026-11-23T02:29:00Z, true"})
     void windowWithoutDaysOpensDaily(Instant now, boolean open) {
-        assertThat(Windows.isOpen(DAILY, now)).isEqualTo(open);
+        assertThat(MaintenanceWindows.isOpen(DAILY, now)).isEqualTo(open);
     }
 
     @ParameterizedTest
     @CsvSource({"2026-11-21T22:00:00Z, 2026-11-28T23:00+01:00[Europe/Berlin]",
             "2026-11-21T21:00:00Z, 2026-11-21T23:00+01:00[Europe/Berlin]"})
     void nextWindowStartIsComputed(Instant now, String next) {
-        assertThat(Windows.next(BERLIN, now).orElseThrow()).hasToString(next);
+        assertThat(MaintenanceWindows.next(BERLIN, now).orElseThrow()).hasToString(next);
     }
 }

@@ -17,9 +17,9 @@ import org.jspecify.annotations.Nullable;
  *     bootstrap
  * @param initialMembers ids, ascending
  */
-public record Identity(String clusterId, List<Integer> founders) {
-    public Identity {
-        founders = List.copyOf(founders);
+public record ClusterIdentity(String clusterId, List<Integer> initialMembers) {
+    public ClusterIdentity {
+        initialMembers = List.copyOf(initialMembers);
     }
 
     /**
@@ -27,29 +27,29 @@ public record Identity(String clusterId, List<Integer> founders) {
      *
      * @param taken ids that must not be used, such as those of retained PVCs
      */
-    public static Identity ofNew(String clusterId, int voters, Set<Integer> taken) {
-        return new Identity(clusterId, IntStream.iterate(1, id -> id + 1).filter(id -> !taken.contains(id))
+    public static ClusterIdentity ofNew(String clusterId, int voters, Set<Integer> taken) {
+        return new ClusterIdentity(clusterId, IntStream.iterate(1, id -> id + 1).filter(id -> !taken.contains(id))
                 .limit(voters).boxed().toList());
     }
 
     /** Reads the identity from a PVC's annotations. Returns null if they are missing or malformed. */
-    public static @Nullable Identity of(PersistentVolumeClaim claim) {
-        Map<String, String> annotations = Objects.requireNonNullElse(claim.getMetadata().getAnnotations(), Map.of());
+    public static @Nullable ClusterIdentity of(PersistentVolumeClaim pvc) {
+        Map<String, String> annotations = Objects.requireNonNullElse(pvc.getMetadata().getAnnotations(), Map.of());
         String clusterId = annotations.get(Labels.CLUSTER_ID);
-        String founders = annotations.get(Labels.FOUNDERS);
-        if (clusterId == null || founders == null) {
+        String initialMembers = annotations.get(Labels.FOUNDERS);
+        if (clusterId == null || initialMembers == null) {
             return null;
         }
         try {
-            return new Identity(clusterId, parseFounders(founders));
+            return new ClusterIdentity(clusterId, parseInitialMembers(initialMembers));
         } catch (NumberFormatException e) {
             return null;
         }
     }
 
     /** Formats the initial members for the {@link Labels#FOUNDERS} annotation. */
-    public String foundersText() {
-        return founders.stream().map(String::valueOf).collect(Collectors.joining(","));
+    public String initialMembersText() {
+        return initialMembers.stream().map(String::valueOf).collect(Collectors.joining(","));
     }
 
     /**
@@ -57,7 +57,7 @@ public record Identity(String clusterId, List<Integer> founders) {
      *
      * @throws NumberFormatException if the text is not a list of numbers
      */
-    public static List<Integer> parseFounders(String text) {
+    public static List<Integer> parseInitialMembers(String text) {
         return Stream.of(text.split(",")).map(id -> Integer.valueOf(id.strip())).toList();
     }
 }

@@ -2,7 +2,7 @@ package dev.quorate.operator.plan.state;
 
 import dev.quorate.crds.EnsembleSpec;
 import dev.quorate.operator.desired.InputHash;
-import dev.quorate.operator.desired.Names;
+import dev.quorate.operator.desired.ResourceNames;
 import dev.quorate.operator.desired.Owner;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import java.time.Instant;
@@ -29,15 +29,15 @@ import org.jspecify.annotations.Nullable;
  * @param objects all other objects with one of the ensemble's names, regardless of owner, and all its ConfigMaps
  * @param planningInputs additional inputs that only some rules use
  */
-public record Observed(long nowMs, Names names, Owner owner, EnsembleSpec spec, @Nullable String founded,
-        @Nullable String foundAgain, SortedMap<Integer, ObservedPvc> claims, SortedMap<Integer, ObservedPod> pods,
-        SortedMap<Integer, MemberReport> answers, List<HasMetadata> objects, Asides asides) {
+public record ObservedState(long nowMs, ResourceNames names, Owner owner, EnsembleSpec spec, @Nullable String bootstrappedClusterId,
+        @Nullable String rebootstrapToken, SortedMap<Integer, ObservedPvc> pvcs, SortedMap<Integer, ObservedPod> pods,
+        SortedMap<Integer, MemberReport> reports, List<HasMetadata> objects, PlanningInputs planningInputs) {
     /** Reports older than this are ignored. It equals three polling intervals of a settled ensemble. */
-    public static final long ANSWER_LIFE_MS = 15_000;
+    public static final long REPORT_MAX_AGE_MS = 15_000;
 
-    private static final long JUST_NOW_MS = 3_000;
+    private static final long RECENT_REPORT_MS = 3_000;
 
-    private static final long LONGEST_PAUSE_MS = 60_000;
+    private static final long MAX_BACKOFF_MS = 60_000;
 
     /**
      * Additional inputs that only some rules use. Durations cover only what this operator process has observed.
@@ -48,13 +48,13 @@ public record Observed(long nowMs, Names names, Owner owner, EnsembleSpec spec, 
      * @param cutOffMs how long each member has been searching for a leader while one exists, by member id
      * @param zones the zone of each node that runs a member, by node name; nodes without a zone are absent
      */
-    public record Asides(Instant time, SortedSet<Integer> replace, SortedMap<Integer, Long> steadyMs,
+    public record PlanningInputs(Instant time, SortedSet<Integer> replace, SortedMap<Integer, Long> steadyMs,
             SortedMap<Integer, Long> cutOffMs, SortedMap<String, String> zones) {
         /** No requested replacements and no history. */
-        public static final Asides NONE = new Asides(Instant.EPOCH, new TreeSet<>(), new TreeMap<>(),
+        public static final PlanningInputs NONE = new PlanningInputs(Instant.EPOCH, new TreeSet<>(), new TreeMap<>(),
                 new TreeMap<>(), new TreeMap<>());
 
-        public Asides {
+        public PlanningInputs {
             replace = Collections.unmodifiableSortedSet(new TreeSet<>(replace));
             steadyMs = Collections.unmodifiableSortedMap(new TreeMap<>(steadyMs));
             cutOffMs = Collections.unmodifiableSortedMap(new TreeMap<>(cutOffMs));
@@ -72,72 +72,72 @@ public record Observed(long nowMs, Names names, Owner owner, EnsembleSpec spec, 
     }
 
     /** Creates a snapshot without additional planning inputs. */
-    public Observed(long nowMs, Names names, Owner owner, EnsembleSpec spec, @Nullable String founded,
-            @Nullable String foundAgain, SortedMap<Integer, ObservedPvc> claims, SortedMap<Integer, ObservedPod> pods,
-            SortedMap<Integer, MemberReport> answers, List<HasMetadata> objects) {
-        this(nowMs, names, owner, spec, founded, foundAgain, claims, pods, answers, objects, Asides.NONE);
+    public ObservedState(long nowMs, ResourceNames names, Owner owner, EnsembleSpec spec, @Nullable String bootstrappedClusterId,
+            @Nullable String rebootstrapToken, SortedMap<Integer, ObservedPvc> pvcs, SortedMap<Integer, ObservedPod> pods,
+            SortedMap<Integer, MemberReport> reports, List<HasMetadata> objects) {
+        this(nowMs, names, owner, spec, bootstrappedClusterId, rebootstrapToken, pvcs, pods, reports, objects, PlanningInputs.NONE);
     }
 
-    public Observed {
-        claims = Collections.unmodifiableSortedMap(new TreeMap<>(claims));
+    public ObservedState {
+        pvcs = Collections.unmodifiableSortedMap(new TreeMap<>(pvcs));
         pods = Collections.unmodifiableSortedMap(new TreeMap<>(pods));
-        answers = Collections.unmodifiableSortedMap(ofMembers(answers, pods));
+        reports = Collections.unmodifiableSortedMap(ofMembers(reports, pods));
         objects = List.copyOf(objects);
     }
 
     /** Drops reports from Pods with another owner, such as an earlier Ensemble of the same name. */
-    private static SortedMap<Integer, MemberReport> ofMembers(SortedMap<Integer, MemberReport> answers,
+    private static SortedMap<Integer, MemberReport> ofMembers(SortedMap<Integer, MemberReport> reports,
             SortedMap<Integer, ObservedPod> pods) {
-        var ofMembers = new TreeMap<>(answers);
+        var ofMembers = new TreeMap<>(reports);
         pods.values().stream().filter(pod -> !pod.ours()).forEach(pod -> ofMembers.remove(pod.id()));
         return ofMembers;
     }
 
     /** Returns a copy with other planning inputs. */
-    public Observed with(Asides others) {
-        return new Observed(nowMs, names, owner, spec, founded, foundAgain, claims, pods, answers, objects, others);
+    public ObservedState with(PlanningInputs others) {
+        return new ObservedState(nowMs, names, owner, spec, bootstrappedClusterId, rebootstrapToken, pvcs, pods, reports, objects, others);
     }
 
     /** Returns a copy with another spec. */
-    public Observed with(EnsembleSpec other) {
-        return new Observed(nowMs, names, owner, other, founded, foundAgain, claims, pods, answers, objects, asides);
+    public ObservedState with(EnsembleSpec other) {
+        return new ObservedState(nowMs, names, owner, other, bootstrappedClusterId, rebootstrapToken, pvcs, pods, reports, objects, planningInputs);
     }
 
     /** Returns a copy without the Pod of the given member. */
-    public Observed without(int id) {
+    public ObservedState without(int id) {
         var others = new TreeMap<>(pods);
         others.remove(id);
-        return new Observed(nowMs, names, owner, spec, founded, foundAgain, claims, others, answers, objects, asides);
+        return new ObservedState(nowMs, names, owner, spec, bootstrappedClusterId, rebootstrapToken, pvcs, others, reports, objects, planningInputs);
     }
 
     /** Returns the member's report if it is fresh and uses the supported admin API version. */
-    public Optional<MemberReport> answer(int id) {
-        return heard(id).filter(answer -> answer.apiVersion().equals(MemberReport.API_VERSION));
+    public Optional<MemberReport> report(int id) {
+        return freshReport(id).filter(report -> report.apiVersion().equals(MemberReport.API_VERSION));
     }
 
     /**
      * Whether the member responds with an admin API version that the operator does not support. It may well be serving.
      */
-    public boolean isMisunderstood(int id) {
-        return heard(id).isPresent() && answer(id).isEmpty();
+    public boolean hasUnsupportedApi(int id) {
+        return freshReport(id).isPresent() && report(id).isEmpty();
     }
 
-    private Optional<MemberReport> heard(int id) {
-        return Optional.ofNullable(answers.get(id)).filter(answer -> nowMs - answer.atMs() <= ANSWER_LIFE_MS);
+    private Optional<MemberReport> freshReport(int id) {
+        return Optional.ofNullable(reports.get(id)).filter(report -> nowMs - report.atMs() <= REPORT_MAX_AGE_MS);
     }
 
     /** Whether the member reported within the last few seconds. Voluntary disruptions never rely on older reports. */
-    public boolean isAsked(int id) {
-        return answer(id).filter(answer -> nowMs - answer.atMs() <= JUST_NOW_MS).isPresent();
+    public boolean hasRecentReport(int id) {
+        return report(id).filter(report -> nowMs - report.atMs() <= RECENT_REPORT_MS).isPresent();
     }
 
     /**
      * Whether a Pod that its node rejected is left in place for now, because the next one may be rejected too. The
      * delay equals the time for which the member was already down, so it roughly doubles with each attempt.
      */
-    public boolean isPausing(ObservedPod pod) {
-        long missingMs = asides.steadyMs(pod.id()) - pod.unreadyMs();
-        return pod.isRejected() && pod.unreadyMs() < Math.min(missingMs, LONGEST_PAUSE_MS);
+    public boolean isBackingOff(ObservedPod pod) {
+        long missingMs = planningInputs.steadyMs(pod.id()) - pod.unreadyMs();
+        return pod.isRejected() && pod.unreadyMs() < Math.min(missingMs, MAX_BACKOFF_MS);
     }
 
     /** Returns the hash of the spec fields that require a restart. */
@@ -146,13 +146,13 @@ public record Observed(long nowMs, Names names, Owner owner, EnsembleSpec spec, 
     }
 
     /** Returns all reports that are fresh and use the supported admin API version. */
-    public List<MemberReport> freshAnswers() {
-        return answers.keySet().stream().flatMap(id -> answer(id).stream()).toList();
+    public List<MemberReport> freshReports() {
+        return reports.keySet().stream().flatMap(id -> report(id).stream()).toList();
     }
 
     /** Returns the PVCs that are not marked as removed. */
-    public Collection<ObservedPvc> memberClaims() {
-        return claims.values().stream().filter(claim -> !claim.removed()).toList();
+    public Collection<ObservedPvc> memberPvcs() {
+        return pvcs.values().stream().filter(pvc -> !pvc.removed()).toList();
     }
 
     /** Returns the live object with the same kind and name as the given one. */

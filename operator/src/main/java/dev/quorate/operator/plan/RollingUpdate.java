@@ -1,0 +1,89 @@
+package dev.quorate.operator.plan;
+
+import dev.quorate.operator.plan.state.Membership;
+import dev.quorate.operator.plan.state.ObservedState;
+import dev.quorate.operator.plan.state.ObservedPod;
+import dev.quorate.operator.plan.state.ObservedPvc;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+
+/**
+ * Reports the progress of a rolling update: which Pods have the current spec, and whether the update may continue.
+ */
+final class RollingUpdate {
+    private RollingUpdate() {}
+
+    /** Returns the member Pods that do not have the current spec. */
+    static List<ObservedPod> outdated(ObservedState observed, Membership membership) {
+        return pods(observed, membership, false);
+    }
+
+    /** Returns the member Pods that have the current spec and can show whether it works. */
+    static List<ObservedPod> updated(ObservedState observed, Membership membership) {
+        return pods(observed, membership, true).stream().filter(pod -> !waitsForCapacity(observed, membership, pod.id()))
+                .toList();
+    }
+
+    /**
+     * Whether this is a joining member whose Pod cannot be created or scheduled. The ensemble does not depend on
+     * it, and it may wait forever, for example if an autoscaler asks for more replicas than the cluster can hold.
+     */
+    private static boolean waitsForCapacity(ObservedState observed, Membership membership, int id) {
+        ObservedPod pod = observed.pods().get(id);
+        return isNewcomer(observed, membership, id)
+                && (pod == null || pod.isRejected() || (pod.trouble() != null && pod.node() == null));
+    }
+
+    /** If no member reports the configuration, a member that has never been Ready counts as joining. */
+    private static boolean isNewcomer(ObservedState observed, Membership membership, int id) {
+        ObservedPvc pvc = observed.pvcs().get(id);
+        return membership.joining().contains(id) || (membership.isGuess() && Diagnosis.isBootstrapped(observed)
+                && pvc != null && pvc.inputs() == null);
+    }
+
+    private static List<ObservedPod> pods(ObservedState observed, Membership membership, boolean updated) {
+        String hash = observed.inputHash();
+        return membership.running().stream().filter(id -> observed.pods().containsKey(id))
+                .map(id -> Objects.requireNonNull(observed.pods().get(id)))
+                .filter(pod -> pod.ours() && hash.equals(pod.inputHash()) == updated).toList();
+    }
+
+    /** Whether every member is Ready according to a recent report, and no membership change is in progress. */
+    static boolean canProceed(ObservedState observed, Membership membership) {
+        return areInSync(observed, membership) && Diagnosis.areReady(observed, membership, 0);
+    }
+
+    /**
+     * Like {@link #canProceed}, but the Pods need not be Ready. Membership rules run before a rolling update, so
+     * any scaling that is still pending here cannot make progress now.
+     */
+    static boolean areInSync(ObservedState observed, Membership membership) {
+        return membership.known() && !membership.changing() && !observed.spec().paused()
+                && membership.joining().stream()
+                        .allMatch(id -> Diagnosis.isReady(observed, id) || waitsForCapacity(observed, membership, id))
+                && membership.all().stream().allMatch(id -> observed.hasRecentReport(id) && Diagnosis.isInSync(observed, id));
+    }
+
+    /** Returns the Pod that halts the rolling update because it has the new spec and is not becoming Ready. */
+    static Optional<ObservedPod> haltingPod(ObservedState observed, Membership membership) {
+        if (outdated(observed, membership).isEmpty()) {
+            return Optional.empty();
+        }
+        long limitMs = observed.spec().readyTimeoutSeconds() * 1000L;
+        return updated(observed, membership).stream()
+                .filter(pod -> !Diagnosis.isReady(observed, pod.id())
+                        && (pod.trouble() != null || pod.crashing() || pod.unreadyMs() > limitMs))
+                .findFirst();
+    }
+
+    /** Whether the Pod has the new spec while others still have the old one. */
+    static boolean isCanary(ObservedState observed, Membership membership, ObservedPod pod) {
+        return observed.inputHash().equals(pod.inputHash()) && !outdated(observed, membership).isEmpty();
+    }
+
+    /** Whether the Pod cannot start or keeps crashing. */
+    static boolean isFailing(ObservedPod pod) {
+        return pod.trouble() != null || pod.crashing();
+    }
+}
