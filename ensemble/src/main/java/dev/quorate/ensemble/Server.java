@@ -16,7 +16,10 @@ import dev.quorate.ensemble.lifecycle.DeferredExecutor;
 import dev.quorate.ensemble.lifecycle.GracefulShutdown;
 import dev.quorate.ensemble.member.Loop;
 import dev.quorate.ensemble.member.Member;
-import dev.quorate.ensemble.member.port.DiskWatermark;
+import dev.quorate.ensemble.member.port.DataLoss;
+import dev.quorate.ensemble.member.rollback.DiskRollbackDetector;
+import dev.quorate.ensemble.member.rollback.DiskWatermark;
+import dev.quorate.ensemble.member.rollback.ReplicationState;
 import dev.quorate.ensemble.metrics.Histogram;
 import dev.quorate.ensemble.net.Network;
 import dev.quorate.ensemble.net.client.ClientServer;
@@ -33,6 +36,7 @@ import dev.quorate.ensemble.system.SystemClock;
 import dev.quorate.ensemble.system.SystemRandom;
 import dev.quorate.ensemble.tree.FeatureLevels;
 import dev.quorate.ensemble.zab.ForcedRecoveryResult;
+import dev.quorate.ensemble.zab.PeerView;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -61,7 +65,7 @@ public final class Server implements AutoCloseable {
     private final ClientServer clients;
     private final HttpServer http;
     private final LiveSettings live;
-    private final DiskRollbackDetector witness;
+    private final WatermarkThread watermarkThread;
     private final CompletableFuture<Restart> restart = new CompletableFuture<>();
     private volatile boolean shuttingDown;
 
@@ -91,11 +95,13 @@ public final class Server implements AutoCloseable {
         var posted = new DeferredExecutor();
         var files = disk.apply(fsyncNs::record);
         storage = FileStorage.open(files, new LogThread("log"), posted::execute, ComponentSettings.storage(config, random));
-        witness = new DiskRollbackDetector(new PeerWatermarkFile(files, config.get(Settings.DATA_DIR).toString()),
-                DiskWatermark.begun(config.identity().id(), storage.identity(), random.nextLong()),
-                () -> posted.execute(this::tellKept), this::outdated);
+        var rollbackDetector = new DiskRollbackDetector(
+                DiskWatermark.atStart(config.identity().id(), storage.identity(), random.nextLong()),
+                new PeerWatermarkFile(files, config.get(Settings.DATA_DIR).toString()), ReplicationState.of(this::peerView),
+                reason -> restart.complete(current -> quarantine(current, reason)));
         network = new Network(config.get(Settings.NETWORK_THREADS));
-        transport = new PeerTransport(network, config.peers(), witness.lives(), posted, storage::isFull);
+        transport = new PeerTransport(network, config.peers(), rollbackDetector, posted, storage::isFull);
+        watermarkThread = new WatermarkThread(rollbackDetector, transport, posted);
         live = new LiveSettings(config.live(), this::onSettingsChanged);
         member = new Member(ComponentSettings.member(config, live, this::clientPort),
                 ComponentSettings.protocol(config, storage.identity().incarnation()), storage, transport,
@@ -131,7 +137,7 @@ public final class Server implements AutoCloseable {
         server.listen(config);
         server.loop.start();
         server.loop.post(server.member::start);
-        server.witness.start();
+        server.watermarkThread.start();
         LOG.info("Started member {}: version={}, {}", config.identity().id(), server.build.version(),
                 config.summary());
         return server;
@@ -159,7 +165,7 @@ public final class Server implements AutoCloseable {
             http.close();
             clients.close();
             transport.close();
-            witness.close();
+            watermarkThread.close();
             storage.close();
             network.close();
         } catch (InterruptedException interrupted) {
@@ -244,21 +250,13 @@ public final class Server implements AutoCloseable {
         FileStorage.restoreQuarantined(new NioDisk(unusedNs -> {}), ComponentSettings.storage(config, new SystemRandom()));
     }
 
-    private void tellKept() {
-        transport.tellKept(member.status().peer().durableCommittedZxid());
+    private PeerView peerView() {
+        return member.status().peer();
     }
 
-    /** Whom the ensemble went on without can't take its votes away by coming back. */
-    private void outdated(int peer, String evidence) {
-        if (!member.status().peer().configuration().hasRemoved(peer)) {
-            restart.complete(config -> setAside(config,
-                    "the data is an older state than member " + peer + " has seen (" + evidence + ")"));
-        }
-    }
-
-    private void setAside(Config config, String why) throws IOException {
-        LOG.warn("{}: this member sets it aside, and starts again without a vote", why);
-        stop(); // with such data it hands nothing over, and serves nobody a last moment
+    private void quarantine(Config config, String why) throws IOException {
+        LOG.warn("{}. Quarantining the data and restarting without a vote", DataLoss.describe(why));
+        stop(); // rolled-back data must not be used for a hand-over or to drain clients
         FileStorage.quarantineOutdated(new NioDisk(unusedNs -> {}), ComponentSettings.storage(config, new SystemRandom()), why);
     }
 

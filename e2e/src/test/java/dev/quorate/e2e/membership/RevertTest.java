@@ -36,7 +36,7 @@ class RevertTest extends Reconfigurable {
         ensemble.member(1).kill();
         create(2, "/after");
         assertThat(children(2)).contains("seen", "missed", "after");
-        assertThat(ensemble.member(2).log()).content().contains("the data is an older state than member 3 has seen");
+        assertThat(ensemble.member(2).log()).content().contains("The disk was rolled back: member 3 has seen a newer state");
     }
 
     @Test

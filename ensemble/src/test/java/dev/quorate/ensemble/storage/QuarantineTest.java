@@ -5,7 +5,7 @@ import dev.quorate.ensemble.storage.io.StorageSettings;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.quorate.ensemble.member.port.DiskWatermark;
+import dev.quorate.ensemble.member.rollback.DiskWatermark;
 import dev.quorate.ensemble.member.port.QuarantinedData;
 import dev.quorate.ensemble.zab.InitialMember;
 import dev.quorate.ensemble.zab.Zxid;

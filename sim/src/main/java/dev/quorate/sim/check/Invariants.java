@@ -1,7 +1,7 @@
 package dev.quorate.sim.check;
 
 import dev.quorate.ensemble.member.Status;
-import dev.quorate.ensemble.member.port.DiskWatermark;
+import dev.quorate.ensemble.member.rollback.DiskWatermark;
 import dev.quorate.ensemble.wire.TxnCodec;
 import dev.quorate.ensemble.zab.Configuration;
 import dev.quorate.ensemble.zab.ConfigurationAt;
@@ -94,7 +94,7 @@ public final class Invariants {
             watermarks[member] = null; // a wiped disk owes nothing, whatever its incarnation
         }
         DiskWatermark before = watermarks[member];
-        String evidence = before == null ? null : before.forgottenBy(start);
+        String evidence = before == null ? null : before.evidenceAgainst(start);
         InvariantViolation.unless(evidence == null, () -> "Member %d would be detected as rolled back: %s".formatted(member, evidence));
     }
 
@@ -106,7 +106,7 @@ public final class Invariants {
     /** Models an ideal peer that receives every watermark immediately and never forgets one. */
     private void recordWatermark(DiskWatermark now) {
         DiskWatermark before = watermarks[now.id()];
-        watermarks[now.id()] = before != null && before.isOnDiskOf(now) && before.zxid() > now.zxid()
+        watermarks[now.id()] = before != null && before.isSameDisk(now) && before.zxid() > now.zxid()
                 ? now.at(before.zxid())
                 : now;
     }

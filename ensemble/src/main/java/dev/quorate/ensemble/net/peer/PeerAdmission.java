@@ -3,6 +3,7 @@ package dev.quorate.ensemble.net.peer;
 import dev.quorate.ensemble.logging.LogText;
 import dev.quorate.ensemble.logging.RateLimitedLog;
 import dev.quorate.ensemble.member.port.Transport.LocalInfo;
+import dev.quorate.ensemble.member.rollback.DiskRollbackDetector;
 import dev.quorate.ensemble.net.EvictingConnectionLimit;
 import io.netty.channel.Channel;
 import java.security.SecureRandom;
@@ -32,7 +33,7 @@ final class PeerAdmission {
     private record LogKey(Refusal cause, int dialedId) {}
 
     private final @Nullable PeerProof proof;
-    private final PeerWatermarks watermarks;
+    private final DiskRollbackDetector rollbackDetector;
     private final PeerCounters counters;
     private final RateLimitedLog warnings;
     private final EvictingConnectionLimit unauthenticated =
@@ -42,9 +43,9 @@ final class PeerAdmission {
     private volatile @Nullable LocalInfo self;
 
     /** @param key the shared key, or null if peers are not authenticated */
-    PeerAdmission(byte @Nullable [] key, PeerWatermarks watermarks, PeerCounters counters, Logger log) {
+    PeerAdmission(byte @Nullable [] key, DiskRollbackDetector rollbackDetector, PeerCounters counters, Logger log) {
         this.proof = key == null ? null : new PeerProof(key);
-        this.watermarks = watermarks;
+        this.rollbackDetector = rollbackDetector;
         this.counters = counters;
         this.warnings = new RateLimitedLog(log);
     }
@@ -67,15 +68,15 @@ final class PeerAdmission {
         return proof;
     }
 
-    PeerWatermarks watermarks() {
-        return watermarks;
+    DiskRollbackDetector rollbackDetector() {
+        return rollbackDetector;
     }
 
     /** Returns this member's hello with a fresh nonce. */
     PeerHello newHello() {
         byte[] nonce = new byte[PeerHello.NONCE_BYTES];
         random.nextBytes(nonce);
-        return new PeerHello(local(), watermarks.start(), proof != null, nonce);
+        return new PeerHello(local(), rollbackDetector.startWatermark(), proof != null, nonce);
     }
 
     /** Returns the reason to refuse the sender of the hello, or null if the handshake may continue. */

@@ -2,7 +2,7 @@ package dev.quorate.ensemble.net.peer;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.quorate.ensemble.member.port.DiskWatermark;
+import dev.quorate.ensemble.member.rollback.DiskWatermark;
 import dev.quorate.ensemble.member.port.Transport.LocalInfo;
 import dev.quorate.ensemble.net.peer.PeerAdmission.Refusal;
 import dev.quorate.ensemble.wire.MalformedPacketException;
@@ -298,7 +298,7 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
 
     /** Sends the zxid up to which this member's history is committed and durable. Runs on the loop. */
     void sendDurableZxid(long zxid) {
-        send(PeerFrames.Kind.KEPT, Unpooled.copyLong(zxid).array());
+        send(PeerFrames.Kind.DURABLE_ZXID, Unpooled.copyLong(zxid).array());
     }
 
     /** Any thread may call this. */
@@ -322,7 +322,7 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
                 var directory = PeerDirectory.decode(body);
                 loop.execute(() -> listener.onDirectory(this, directory));
             }
-            case KEPT -> {
+            case DURABLE_ZXID -> {
                 require(phase == Phase.OPEN && body.readableBytes() == Long.BYTES, "Unexpected or malformed durable zxid");
                 long zxid = body.readLong();
                 loop.execute(() -> listener.onDurableZxid(this, zxid));
@@ -350,7 +350,7 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
         }
         phase = Phase.AWAITING_PROOF;
         peerHello = hello;
-        evidence = admission.watermarks().evidenceAgainst(hello.start());
+        evidence = admission.rollbackDetector().evidenceAgainst(hello.start());
         sendProof(evidence == null ? new byte[0] : evidence.getBytes(UTF_8));
     }
 
@@ -370,7 +370,7 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
             refuse(Refusal.WRONG_KEY, "the peer keys differ. Give all members the same quorate.peerKeyFile");
         } else if (sentEvidence.length > 0) {
             var against = text(body);
-            loop.execute(() -> admission.watermarks().outdated(peer().id(), against));
+            loop.execute(() -> admission.rollbackDetector().onEvidence(peer().id(), against));
             refuse(Refusal.LOCAL_DISK_ROLLBACK, "it knows a later state of this member's data: " + against);
         } else if (evidence != null) {
             refuse(Refusal.PEER_DISK_ROLLBACK,

@@ -25,7 +25,7 @@ final class PeerFrames extends LengthFieldBasedFrameDecoder {
         KEEPALIVE(5),
         DIRECTORY(6),
         REFUSAL(7),
-        KEPT(8);
+        DURABLE_ZXID(8);
 
         private final int code;
 

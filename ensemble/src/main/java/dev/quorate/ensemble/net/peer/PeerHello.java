@@ -1,6 +1,6 @@
 package dev.quorate.ensemble.net.peer;
 
-import dev.quorate.ensemble.member.port.DiskWatermark;
+import dev.quorate.ensemble.member.rollback.DiskWatermark;
 import dev.quorate.ensemble.member.port.Transport.LocalInfo;
 import dev.quorate.ensemble.zab.PeerInfo;
 import io.netty.buffer.ByteBuf;

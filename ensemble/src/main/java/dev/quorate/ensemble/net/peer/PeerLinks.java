@@ -2,8 +2,8 @@ package dev.quorate.ensemble.net.peer;
 
 import dev.quorate.ensemble.member.port.Transport;
 import dev.quorate.ensemble.member.port.Transport.Directory;
+import dev.quorate.ensemble.member.rollback.DiskRollbackDetector;
 import dev.quorate.ensemble.zab.Message;
-import dev.quorate.ensemble.zab.Zxid;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -25,7 +25,7 @@ final class PeerLinks implements PeerConnection.Listener {
 
     private final TransportSettings settings;
     private final PeerDialers dialers;
-    private final PeerWatermarks watermarks;
+    private final DiskRollbackDetector rollbackDetector;
     private final BooleanSupplier diskIsFull;
     private final PeerCounters counters;
     private final Logger log;
@@ -38,14 +38,13 @@ final class PeerLinks implements PeerConnection.Listener {
     private Directory directory = Directory.EMPTY;
     private Transport.@Nullable Listener listener;
     private long lastLinkNumber;
-    private long durableZxid = Zxid.NONE;
     private volatile boolean stopped;
 
-    PeerLinks(TransportSettings settings, PeerDialers dialers, PeerWatermarks watermarks, BooleanSupplier diskIsFull,
+    PeerLinks(TransportSettings settings, PeerDialers dialers, DiskRollbackDetector rollbackDetector, BooleanSupplier diskIsFull,
             PeerCounters counters, Logger log) {
         this.settings = settings;
         this.dialers = dialers;
-        this.watermarks = watermarks;
+        this.rollbackDetector = rollbackDetector;
         this.diskIsFull = diskIsFull;
         this.counters = counters;
         this.log = log;
@@ -69,11 +68,8 @@ final class PeerLinks implements PeerConnection.Listener {
         broadcastDirectory();
     }
 
-    void announceDurableZxid(long zxid) {
-        if (zxid > durableZxid) {
-            durableZxid = zxid;
-            links.values().forEach(link -> link.connection().sendDurableZxid(zxid));
-        }
+    void broadcastWatermark(long zxid) {
+        links.values().forEach(link -> link.connection().sendDurableZxid(zxid));
     }
 
     void send(int peer, long number, Message message) {
@@ -171,7 +167,7 @@ final class PeerLinks implements PeerConnection.Listener {
     @Override
     public void onDurableZxid(PeerConnection connection, long zxid) {
         if (currentLink(connection) != null) {
-            watermarks.seen(connection.peerWatermark().at(zxid));
+            rollbackDetector.onPeerWatermark(connection.peerWatermark(), zxid);
         }
     }
 
@@ -219,7 +215,7 @@ final class PeerLinks implements PeerConnection.Listener {
         }
         links.put(link.peerId(), link);
         connection.markLinked();
-        connection.sendDurableZxid(durableZxid);
+        connection.sendDurableZxid(rollbackDetector.announcedZxid());
         broadcastDirectory();
         dialers.onLinkUp(link.peerId());
         counters.linksUp.increment();

@@ -1,6 +1,8 @@
 package dev.quorate.ensemble.net.peer;
 
 import dev.quorate.ensemble.member.port.Transport;
+import dev.quorate.ensemble.member.rollback.DiskRollbackDetector;
+import dev.quorate.ensemble.member.rollback.WatermarkSender;
 import dev.quorate.ensemble.net.ListeningPort;
 import dev.quorate.ensemble.net.Network;
 import dev.quorate.ensemble.tree.model.ServerLine;
@@ -26,7 +28,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A peer is identified by its member id and its proof of the shared key, never by its address.
  */
-public final class PeerTransport implements Transport, AutoCloseable {
+public final class PeerTransport implements Transport, WatermarkSender, AutoCloseable {
     private final TransportSettings settings;
     private final Executor loop;
     private final PeerCounters counters = new PeerCounters();
@@ -40,19 +42,19 @@ public final class PeerTransport implements Transport, AutoCloseable {
      * @param loop runs tasks on the member's loop, in order
      * @param diskIsFull whether the log's write queue is full, so that proposals must wait; called on the loop
      */
-    public PeerTransport(Network network, TransportSettings settings, PeerWatermarks watermarks, Executor loop,
+    public PeerTransport(Network network, TransportSettings settings, DiskRollbackDetector rollbackDetector, Executor loop,
             BooleanSupplier diskIsFull) {
-        this(network, settings, watermarks, loop, diskIsFull, LoggerFactory.getLogger(PeerTransport.class));
+        this(network, settings, rollbackDetector, loop, diskIsFull, LoggerFactory.getLogger(PeerTransport.class));
     }
 
-    PeerTransport(Network network, TransportSettings settings, PeerWatermarks watermarks, Executor loop,
+    PeerTransport(Network network, TransportSettings settings, DiskRollbackDetector rollbackDetector, Executor loop,
             BooleanSupplier diskIsFull, Logger log) {
         this.settings = settings;
         this.loop = loop;
-        this.admission = new PeerAdmission(settings.key(), watermarks, counters, log);
+        this.admission = new PeerAdmission(settings.key(), rollbackDetector, counters, log);
         this.connector = new PeerConnector(network, loop, settings.timeoutMs(), Initializer::new, this::isLinked, log);
         this.dialers = new PeerDialers(connector, admission::selfId, this::isLinked, settings.timeoutMs());
-        this.links = new PeerLinks(settings, dialers, watermarks, diskIsFull, counters, log);
+        this.links = new PeerLinks(settings, dialers, rollbackDetector, diskIsFull, counters, log);
         this.port = new ListeningPort("members",
                 new ServerBootstrap().group(network.peers()).channel(network.serverChannel())
                         .childOption(ChannelOption.TCP_NODELAY, true).childOption(ChannelOption.SO_KEEPALIVE, true)
@@ -117,9 +119,9 @@ public final class PeerTransport implements Transport, AutoCloseable {
         links.disconnect(peer, link, reason);
     }
 
-    /** Reports to all peers that this member's history is committed and durable up to the zxid. Called on the loop. */
-    public void tellKept(long zxid) {
-        links.announceDurableZxid(zxid);
+    @Override
+    public void broadcastWatermark(long zxid) {
+        links.broadcastWatermark(zxid);
     }
 
     /** Stops accepting and dialing. Open links close with the {@link Network}. Called by the shutdown thread. */

@@ -1,9 +1,10 @@
 package dev.quorate.ensemble.storage.meta;
 
-import dev.quorate.ensemble.storage.io.DiskFile;
-import dev.quorate.ensemble.storage.io.Disk;
+import dev.quorate.ensemble.member.rollback.DiskWatermark;
+import dev.quorate.ensemble.member.rollback.WatermarkStore;
 import dev.quorate.ensemble.storage.io.Checksum;
-import dev.quorate.ensemble.member.port.DiskWatermark;
+import dev.quorate.ensemble.storage.io.Disk;
+import dev.quorate.ensemble.storage.io.DiskFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -22,11 +23,11 @@ import java.util.List;
  * crc    = CRC32C of the record, computed with "QLV1" in the crc field
  * </pre>
  */
-public final class PeerWatermarkFile {
+public final class PeerWatermarkFile implements WatermarkStore {
     private static final String NAME = "lives";
     private static final int RECORD_BYTES = 64;
     private static final int MAX_BYTES = 64 << 10;
-    /** Seeds the checksums, so that records of another format are skipped like damaged ones. */
+    /** Seeds the checksums, so that records of another format are skipped like corrupt ones. */
     private static final int MAGIC = 0x514c_5631;
 
     private final Disk disk;
@@ -41,6 +42,7 @@ public final class PeerWatermarkFile {
     }
 
     /** Returns the valid records in file order, or none if the file does not exist. */
+    @Override
     public List<DiskWatermark> read() throws IOException {
         if (!exists()) {
             return List.of();
@@ -62,6 +64,7 @@ public final class PeerWatermarkFile {
     }
 
     /** Replaces the content of the file. Does no I/O if it is unchanged since the last write. */
+    @Override
     public void write(List<DiskWatermark> watermarks) throws IOException {
         ByteBuffer buffer = encode(watermarks);
         if (buffer.equals(written)) {

@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.quorate.ensemble.member.port.DiskWatermark;
+import dev.quorate.ensemble.member.rollback.DiskWatermark;
 import dev.quorate.ensemble.member.port.Transport.Directory;
 import dev.quorate.ensemble.member.port.Transport.PeerAddress;
 import dev.quorate.ensemble.zab.Entry;
@@ -177,11 +177,15 @@ class PeerTransportTest {
     @Test
     void peerWithARolledBackDiskIsRefusedAndNotified() throws IOException {
         startPair(KEY);
-        peers.get(1).onLoop(Executors.callable(() -> peers.get(1).transport.tellKept(0x50)));
-        await().untilAsserted(() -> assertThat(peers.get(0).watermarks.all()).containsExactly(TestPeer.defaultWatermark(2).at(0x50)));
+        peers.get(1).rollbackPorts.durableCommittedZxid = 0x50;
+        peers.get(1).onLoop(Executors.callable(() -> peers.get(1).rollbackDetector.announce(peers.get(1).transport)));
+        await().untilAsserted(() -> {
+            peers.get(0).rollbackDetector.persist();
+            assertThat(peers.get(0).rollbackPorts.stored).containsExactly(TestPeer.defaultWatermark(2).at(0x50));
+        });
         peers.removeLast().close();
         var older = start(new DiskWatermark(2, 1002, 8, 80, 0x4f), List.of(), KEY);
-        await().untilAsserted(() -> assertThat(older.rollbackReports).first().asString().contains("1: ", "0x50", "0x4f"));
+        await().untilAsserted(() -> assertThat(older.rollbackReports).first().asString().contains("member 1 ", "0x50", "0x4f"));
         awaitRefusal();
         assertThat(older.events).isEmpty();
         peers.removeLast().close();

@@ -3,11 +3,13 @@ package dev.quorate.ensemble.net.peer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.ensemble.logging.RecordingLogger;
-import dev.quorate.ensemble.member.port.DiskWatermark;
+import dev.quorate.ensemble.member.rollback.DiskRollbackDetector;
+import dev.quorate.ensemble.member.rollback.DiskWatermark;
 import dev.quorate.ensemble.member.port.Transport.Directory;
 import dev.quorate.ensemble.member.port.Transport.Listener;
 import dev.quorate.ensemble.member.port.Transport.LocalInfo;
 import dev.quorate.ensemble.member.port.Transport.PeerAddress;
+import dev.quorate.ensemble.member.rollback.FakeRollbackPorts;
 import dev.quorate.ensemble.net.Network;
 import dev.quorate.ensemble.zab.Message;
 import dev.quorate.ensemble.zab.PeerInfo;
@@ -39,9 +41,10 @@ public final class TestPeer implements Listener, AutoCloseable {
     final List<Message> messages = new CopyOnWriteArrayList<>();
     final RecordingLogger log = new RecordingLogger();
     volatile boolean diskIsFull;
-    final PeerWatermarks watermarks;
+    final FakeRollbackPorts rollbackPorts = new FakeRollbackPorts();
+    final DiskRollbackDetector rollbackDetector;
     /** The rollback reports against this member's disk, as "reporter: evidence". */
-    final List<String> rollbackReports = new CopyOnWriteArrayList<>();
+    final List<String> rollbackReports = rollbackPorts.rollbacks;
     private final Network network = new Network(1);
     /** The network's first thread, as in a real member. */
     private final ExecutorService loop = network.loop();
@@ -76,8 +79,7 @@ public final class TestPeer implements Listener, AutoCloseable {
             long maxQueuedBytes)
             throws IOException {
         this.id = start.id();
-        this.watermarks = new PeerWatermarks(start, remembered,
-                (reporter, evidence) -> rollbackReports.add(reporter + ": " + evidence));
+        this.rollbackDetector = rollbackPorts.newDetector(start, remembered);
         this.members = new ArrayList<>();
         for (int member = 1; member <= addresses.size(); member++) {
             var address = addresses.get(member - 1);
@@ -86,7 +88,7 @@ public final class TestPeer implements Listener, AutoCloseable {
         this.transport = new PeerTransport(network,
                 new TransportSettings(id <= addresses.size() ? addresses.get(id - 1) : null, null, key, TIMEOUT_MS,
                         maxQueuedBytes),
-                watermarks, loop, () -> diskIsFull, log);
+                rollbackDetector, loop, () -> diskIsFull, log);
         transport.listen();
     }
 
@@ -110,7 +112,7 @@ public final class TestPeer implements Listener, AutoCloseable {
 
     private LocalInfo self(int claimedId, String clusterId) {
         return new LocalInfo(claimedId, clusterId,
-                new PeerInfo(watermarks.start().incarnation(), watermarks.start().boot(), true, 1));
+                new PeerInfo(rollbackDetector.startWatermark().incarnation(), rollbackDetector.startWatermark().boot(), true, 1));
     }
 
     /** Replaces the ensemble configuration. */

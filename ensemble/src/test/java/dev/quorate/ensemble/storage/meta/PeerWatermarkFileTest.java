@@ -3,7 +3,7 @@ package dev.quorate.ensemble.storage.meta;
 import dev.quorate.ensemble.storage.io.NioDisk;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorate.ensemble.member.port.DiskWatermark;
+import dev.quorate.ensemble.member.rollback.DiskWatermark;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,7 +20,7 @@ class PeerWatermarkFileTest {
     private Path folder;
 
     @Test
-    void holdsWhatWasWrittenLast() throws IOException {
+    void readReturnsTheLastWrite() throws IOException {
         assertThat(file().read()).isEmpty();
         file().write(List.of(SECOND, THIRD));
         assertThat(file().read()).containsExactly(SECOND, THIRD);
@@ -29,7 +29,7 @@ class PeerWatermarkFileTest {
     }
 
     @Test
-    void anIdleMemberWritesNothing() throws IOException {
+    void unchangedWatermarksAreNotWrittenAgain() throws IOException {
         PeerWatermarkFile file = file();
         file.write(List.of(SECOND));
         Files.delete(folder.resolve("lives"));
@@ -37,9 +37,9 @@ class PeerWatermarkFileTest {
         assertThat(folder).isEmptyDirectory();
     }
 
-    /** A record that said more than was true would cost an honest member its vote. */
+    /** A falsely high watermark would make a healthy member quarantine its data. */
     @Test
-    void damageCostsTheRecordsThatItHitsAndInventsNone() throws IOException {
+    void corruptionDropsOnlyTheAffectedRecords() throws IOException {
         file().write(List.of(SECOND, THIRD));
         Path path = folder.resolve("lives");
         byte[] whole = Files.readAllBytes(path);

@@ -1,0 +1,28 @@
+package dev.quorate.ensemble.member.rollback;
+
+import dev.quorate.ensemble.zab.PeerView;
+import java.util.function.Supplier;
+
+/** What rollback detection needs to know about the local member. Called on the loop. */
+public interface ReplicationState {
+    /** The last zxid that is both committed and durable, which no truncation can remove. */
+    long durableCommittedZxid();
+
+    /** Whether the member was removed from the ensemble. */
+    boolean isRemoved(int member);
+
+    /** Reads the state from the protocol's current view. */
+    static ReplicationState of(Supplier<PeerView> view) {
+        return new ReplicationState() {
+            @Override
+            public long durableCommittedZxid() {
+                return view.get().durableCommittedZxid();
+            }
+
+            @Override
+            public boolean isRemoved(int member) {
+                return view.get().configuration().hasRemoved(member);
+            }
+        };
+    }
+}
