@@ -5,16 +5,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.ensemble.tree.model.Request;
 import org.junit.jupiter.api.Test;
 
-/** For how long clients may believe in their sessions. */
+/** Tests how long a member keeps answering a session that the leader has not confirmed. */
 class ClientLeaseTest extends ClientRig {
     @Test
-    void aPingThatComesLateIsAnsweredOnceTheLeaderKnowsOfIt() {
+    void latePingIsAnsweredAfterTheLeaderAcknowledgesTheTouch() {
         RecordedConnection connection = connect();
         clients.lease().acknowledged(clients.report(clock.nowMs).round());
         clock.nowMs += TIMEOUT_MS * 2 / 3;
         clients.lease().renew(clock.nowMs);
         send(connection, new Request.Ping());
-        assertThat(connection.replies()).as("in time").hasSize(1);
+        assertThat(connection.replies()).as("ping within the lease").hasSize(1);
         clock.nowMs += 1;
         send(connection, new Request.Ping());
         send(connection, new Request.Ping());
@@ -23,13 +23,13 @@ class ClientLeaseTest extends ClientRig {
         clients.lease().acknowledged(clients.report(clock.nowMs).round());
         clients.tick();
         clients.tick();
-        assertThat(connection.replies()).as("each is counted until it is answered").hasSize(3);
+        assertThat(connection.replies()).as("every deferred ping is answered once").hasSize(3);
         assertThat(connection.closed).isFalse();
     }
 
-    /** Whoever does not ping believes in its session as well. */
+    /** A client that sends no pings also assumes that its session is alive. */
     @Test
-    void aMemberThatHearsNothingOfALeaderLetsGoOfSessionsThatMayHaveExpired() {
+    void clientIsDisconnectedWhenItsSessionMayHaveExpired() {
         RecordedConnection connection = connect();
         clients.serving(false);
         clock.nowMs += TIMEOUT_MS * 2 / 3;
@@ -41,7 +41,7 @@ class ClientLeaseTest extends ClientRig {
     }
 
     @Test
-    void aSessionIsKeptForAsLongAsTheLeaderAcknowledgesReportsOfIt() {
+    void acknowledgedReportExtendsTheLease() {
         RecordedConnection connection = connect();
         clock.nowMs += TIMEOUT_MS / 2;
         send(connection, new Request.Ping());
@@ -55,9 +55,9 @@ class ClientLeaseTest extends ClientRig {
         assertThat(connection.closed).isTrue();
     }
 
-    /** Its quorum had answered for the last time before. */
+    /** The touch arrives after the quorum last answered this leader. */
     @Test
-    void whatALeaderNotedForItselfAloneIsReportedToTheNext() {
+    void touchRecordedByADeposedLeaderIsReportedToTheNext() {
         RecordedConnection connection = connect();
         clients.lease().renew(clock.nowMs);
         clock.nowMs += 100;

@@ -16,32 +16,32 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What one client asks for costs others neither service nor memory, and itself no event. */
+/** Tests that one client cannot exhaust a member's time or memory, and that queued requests keep their guarantees. */
 class ClientLimitsTest extends ClientRig {
     private static Request set(String path, int bytes) {
         return new Request.Write(new Command.SetData(path, new Bytes(new byte[bytes]), -1), Request.ReplyShape.PLAIN);
     }
 
     @Test
-    void whatClientsThatHaveLeftWantedWrittenHasALimit() {
-        RecordedConnection polite = connect();
-        for (RecordedConnection rude : List.of(connect(), connect(), connect())) {
-            send(rude, set("/a", 900_000), set("/a", 900_000));
-            clients.onDisconnected(rude);
+    void unappliedWritesOfDisconnectedClientsAreLimited() {
+        RecordedConnection idle = connect();
+        for (RecordedConnection flooding : List.of(connect(), connect(), connect())) {
+            send(flooding, set("/a", 900_000), set("/a", 900_000));
+            clients.onDisconnected(flooding);
         }
         assertThat(forwarder.bytes()).isBetween(MAX_BYTES, MAX_BYTES + 1_000_000);
         RecordedConnection next = new RecordedConnection();
         clients.onConnect(next, 0, TIMEOUT_MS, 0, new byte[16]);
-        assertThat(next.closed).as("a session").isTrue();
-        send(polite, new Request.Ping());
-        assertThat(polite.closed).as("who writes nothing").isFalse();
-        send(polite, create("/b"));
-        assertThat(polite.closed).as("who writes").isTrue();
+        assertThat(next.closed).as("new connection").isTrue();
+        send(idle, new Request.Ping());
+        assertThat(idle.closed).as("client that only pings").isFalse();
+        send(idle, create("/b"));
+        assertThat(idle.closed).as("client that writes").isTrue();
     }
 
-    /** Each of many reads behind a write is estimated when it comes in, whoever else waits. */
+    /** Every read that is queued behind a write is estimated on arrival, so the estimate must be cheap. */
     @Test
-    void longAnswersCostNothingBeforeTheyAreDue() {
+    void estimatingALargeReplyIsCheap() {
         RecordedConnection connection = connect();
         for (int i = 0; i < 2000; i++) {
             send(connection, new Request.Write(new Command.Create("/e" + i, Bytes.utf8(""), Acl.OPEN,
@@ -56,10 +56,10 @@ class ClientLimitsTest extends ClientRig {
         });
     }
 
-    /** It is answered only when the change is done, long after it was ordered: a read in between must not see what follows. */
+    /** A reconfig is answered long after it is ordered, and a read behind it must not see later writes. */
     @Test
-    void aWriteBehindAChangeOfTheMembersWaitsForIt() {
-        ClientTable reconfigurable = new ClientTable(settings(true), clock, forwarder, syncs, replica, room);
+    void writeBehindAReconfigWaitsForIt() {
+        ClientTable reconfigurable = new ClientTable(settings(true), clock, forwarder, syncs, replica, diskPressure);
         reconfigurable.serving(true);
         RecordedConnection connection = new RecordedConnection();
         reconfigurable.onConnect(connection, 0, TIMEOUT_MS, 0, new byte[16]);
@@ -70,7 +70,7 @@ class ClientLimitsTest extends ClientRig {
                 new ClientListener.ClientRequest(3, new Request.Exists("/b", false)),
                 new ClientListener.ClientRequest(4, create("/b")), new ClientListener.ClientRequest(5, create("/c"))));
         commitNext();
-        assertThat(forwarder.size()).as("only the change is under way").isOne();
+        assertThat(forwarder.size()).as("only the reconfig is in flight").isOne();
         commitNext();
         assertThat(connection.replies()).hasSize(3);
         commitNext();
@@ -78,9 +78,9 @@ class ClientLimitsTest extends ClientRig {
         assertThat(connection.replies()).extracting(RecordedConnection.Reply::xid).containsExactly(1, 2, 3, 4, 5);
     }
 
-    /** The watch was asked for before the client proved who it is, and set after that. */
+    /** The client requests the watch before it authenticates, but the watch is set afterward. */
     @Test
-    void anEventIsForWhoTheClientIsNow() {
+    void watchEventUsesTheCurrentIdentities() {
         RecordedConnection connection = connect();
         clients.serving(false);
         send(connection, new Request.Exists("/s", true), new Request.Auth(0, "digest", Bytes.utf8("joe:secret")));

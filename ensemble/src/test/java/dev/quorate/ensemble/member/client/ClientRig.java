@@ -29,7 +29,7 @@ import java.util.ArrayDeque;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 
-/** The clients of one member, whose writes are committed by the test, one at a time. */
+/** A fixture with one member's client table. The test commits the writes one at a time. */
 abstract class ClientRig {
     static final int TIMEOUT_MS = 6000;
     static final long MAX_BYTES = 4 << 20;
@@ -38,9 +38,9 @@ abstract class ClientRig {
     final ManualClock clock = new ManualClock();
     final Forwarder forwarder = new Forwarder(new Origin(1, 7, 1));
     final Syncs syncs = new Syncs();
-    final Replica replica = new Replica(this::fired, FeatureLevels.SUPPORTED);
-    final DiskPressure room = new DiskPressure(1, 7);
-    final ClientTable clients = new ClientTable(settings(false), clock, forwarder, syncs, replica, room);
+    final Replica replica = new Replica(this::onWatchEvent, FeatureLevels.SUPPORTED);
+    final DiskPressure diskPressure = new DiskPressure(1, 7);
+    final ClientTable clients = new ClientTable(settings(false), clock, forwarder, syncs, replica, diskPressure);
     final ArrayDeque<Payload> submitted = new ArrayDeque<>();
     long lastZxid = Zxid.of(1, 0);
 
@@ -56,16 +56,16 @@ abstract class ClientRig {
         return MemberSettings.builder(1, "127.0.0.1:2181", () -> values).maxUnappliedBytes(MAX_BYTES).build();
     }
 
-    void fired(WatchEvent event) {
+    void onWatchEvent(WatchEvent event) {
         clients.fired(event);
     }
 
     @BeforeEach
-    void found() {
-        Txn founding = new Txn(new Origin(0, 0, 0), 0, Caller.ENSEMBLE,
+    void bootstrap() {
+        Txn bootstrap = new Txn(new Origin(0, 0, 0), 0, Caller.ENSEMBLE,
                 new Command.Bootstrap(1, "test", new Bytes(new byte[32]),
                         List.of(new ConfigMember(1, 1, true, "127.0.0.1:2888:3888:participant"))));
-        commit(TxnCodec.encode(founding));
+        commit(TxnCodec.encode(bootstrap));
         clients.serving(true);
     }
 

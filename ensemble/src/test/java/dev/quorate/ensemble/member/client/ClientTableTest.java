@@ -20,10 +20,10 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** Each session's order. */
+/** Tests session handshakes and the order of each session's requests, replies and watch events. */
 class ClientTableTest extends ClientRig {
     @Test
-    void aNewSessionIsNamedByTheZxidOfItsCreation() {
+    void sessionIdIsTheZxidOfItsCreation() {
         RecordedConnection connection = connect();
         assertThat(connection.sessionId).isEqualTo(lastZxid);
         assertThat(connection.timeoutMs).isEqualTo(TIMEOUT_MS);
@@ -31,7 +31,7 @@ class ClientTableTest extends ClientRig {
     }
 
     @Test
-    void theTimeoutIsNegotiatedWithinBounds() {
+    void timeoutIsNegotiatedWithinBounds() {
         RecordedConnection connection = new RecordedConnection();
         clients.onConnect(connection, 0, 1, 0, new byte[16]);
         commitNext();
@@ -39,7 +39,7 @@ class ClientTableTest extends ClientRig {
     }
 
     @Test
-    void aReadWaitsForTheSessionsEarlierWriteAndIsAnsweredBeforeALaterOne() {
+    void readSeesEarlierWritesOfItsSessionButNotLaterOnes() {
         RecordedConnection connection = connect();
         send(connection, create("/a"), new Request.Exists("/b", false), create("/b"));
         assertThat(connection.sent).isEmpty();
@@ -53,7 +53,7 @@ class ClientTableTest extends ClientRig {
     }
 
     @Test
-    void aReconfigurationIsRefusedInItsTurnAndNeverOrderedUnlessItIsEnabledHere() {
+    void disabledReconfigFailsInOrderWithoutBeingProposed() {
         RecordedConnection connection = connect();
         Command reconfig = new Command.Reconfig("", "2", null, -1);
         send(connection, create("/a"), new Request.Write(reconfig, Request.ReplyShape.PLAIN), create("/b"));
@@ -66,10 +66,10 @@ class ClientTableTest extends ClientRig {
     }
 
     @Test
-    void withoutRoomOnlyWhatGrowsTheDataIsRefusedInItsTurn() {
+    void lowDiskSpaceRejectsOnlyWritesThatGrowTheData() {
         RecordedConnection connection = connect();
         send(connection, create("/a"));
-        room.setRejectingWrites(true);
+        diskPressure.setRejectingWrites(true);
         Command.Op delete = new Command.Delete("/a", -1);
         send(connection, create("/b"), multi(new Command.SetData("/a", null, -1), delete),
                 new Request.Exists("/a", false),
@@ -82,7 +82,7 @@ class ClientTableTest extends ClientRig {
         assertThat(connection.replies()).hasSize(4);
         commitNext();
         assertThat(connection.replies()).hasSize(5);
-        room.setRejectingWrites(false);
+        diskPressure.setRejectingWrites(false);
         send(connection, create("/b"));
         commitNext();
         assertThat(connection.replies().getLast().response()).isEqualTo(new Response.Created("/b"));
@@ -94,7 +94,7 @@ class ClientTableTest extends ClientRig {
     }
 
     @Test
-    void readsOfAnotherSessionDoNotWait() {
+    void readDoesNotWaitForAnotherSessionsWrite() {
         RecordedConnection writer = connect();
         RecordedConnection reader = connect();
         send(writer, create("/a"));
@@ -103,7 +103,7 @@ class ClientTableTest extends ClientRig {
     }
 
     @Test
-    void readsWaitWhileTheMemberIsInNoQuorumAndComeInOrder() {
+    void readsWaitForAQuorumAndKeepTheirOrder() {
         RecordedConnection connection = connect();
         clients.serving(false);
         send(connection, new Request.Exists("/", false), new Request.Exists("/none", false));
@@ -113,7 +113,7 @@ class ClientTableTest extends ClientRig {
     }
 
     @Test
-    void clientsAreLetGoWhenNoQuorumIsFoundWithinTheLimit() {
+    void clientsAreDisconnectedAfterTheNoQuorumLimit() {
         RecordedConnection connection = connect();
         clients.serving(false);
         clock.nowMs += 3_900;
@@ -128,7 +128,7 @@ class ClientTableTest extends ClientRig {
     }
 
     @Test
-    void whoLetItsClientsGoAdmitsNoneBeforeItServesAgain() {
+    void closeAllRefusesNewClientsUntilTheMemberServesAgain() {
         RecordedConnection connection = connect();
         clients.closeAll();
         clients.serving(false);
@@ -141,7 +141,7 @@ class ClientTableTest extends ClientRig {
     }
 
     @Test
-    void anEventComesAfterTheReplyThatSetItsWatchAndBeforeTheReplyThatShowsTheChange() {
+    void watchEventFollowsTheReplyThatSetItAndPrecedesTheChange() {
         RecordedConnection connection = connect();
         send(connection, new Request.Exists("/a", true), create("/a"), new Request.Exists("/a", false));
         commitNext();
@@ -181,7 +181,7 @@ class ClientTableTest extends ClientRig {
     }
 
     @Test
-    void writesBehindSyncsAreOrderedInTheirPlaces() {
+    void writesWaitForEachPrecedingSync() {
         RecordedConnection connection = connect();
         send(connection, create("/a"), new Request.Sync("/"), create("/b"), new Request.Sync("/"), create("/c"));
         assertThat(ordered()).hasSize(1);
@@ -202,7 +202,7 @@ class ClientTableTest extends ClientRig {
     }
 
     @Test
-    void aWriteThatHadToWaitIsOfWhoAskedForItThen() {
+    void heldWriteKeepsTheIdentitiesItArrivedWith() {
         RecordedConnection connection = connect();
         send(connection, new Request.Sync("/"), create("/a"),
                 new Request.Auth(0, "digest", Bytes.utf8("later:secret")));
@@ -211,7 +211,7 @@ class ClientTableTest extends ClientRig {
     }
 
     @Test
-    void whoEndsItsSessionAndLeavesIsTakenAtItsWord() {
+    void heldCloseSessionIsSubmittedAfterADisconnect() {
         RecordedConnection connection = connect();
         send(connection, new Request.Sync("/"), new Request.CloseSession());
         assertThat(ordered()).isEmpty();
@@ -221,7 +221,7 @@ class ClientTableTest extends ClientRig {
     }
 
     @Test
-    void aSyncHoldsUpWhatComesAfterIt() {
+    void syncDelaysLaterRequests() {
         RecordedConnection connection = connect();
         send(connection, new Request.Sync("/"), new Request.Exists("/", false));
         assertThat(connection.sent).isEmpty();
@@ -230,11 +230,11 @@ class ClientTableTest extends ClientRig {
     }
 
     @Test
-    void aWriteIsOrderedOnlyAfterTheSyncAheadOfItWasAnswered() {
+    void writeIsSubmittedOnlyAfterThePrecedingSyncIsAnswered() {
         RecordedConnection connection = connect();
         send(connection, new Request.Sync("/"), new Request.Exists("/a", false), create("/a"));
         forwarder.takeUnsent((firstSeq, payloads) -> submitted.addAll(payloads));
-        assertThat(submitted).as("the read would see the write that was asked after it").isEmpty();
+        assertThat(submitted).as("the read must not see the later write").isEmpty();
         answerSync();
         commitNext();
         assertThat(connection.replies()).extracting(RecordedConnection.Reply::xid).containsExactly(1, 2, 3);
@@ -242,7 +242,7 @@ class ClientTableTest extends ClientRig {
     }
 
     @Test
-    void aWriteIsOrderedOnlyAfterAReadThatWaitsForAQuorum() {
+    void writeIsHeldBehindAReadThatWaitsForAQuorum() {
         RecordedConnection connection = connect();
         clients.serving(false);
         send(connection, new Request.Exists("/a", false), create("/a"));
@@ -255,7 +255,7 @@ class ClientTableTest extends ClientRig {
     }
 
     @Test
-    void aReadBehindAWriteIsAnsweredWhenThatIsAppliedAlsoOutsideOfAQuorum() {
+    void readBehindAnAppliedWriteIsAnsweredWithoutAQuorum() {
         RecordedConnection connection = connect();
         send(connection, create("/a"), new Request.Exists("/b", false), create("/b"));
         clients.serving(false);
@@ -266,7 +266,7 @@ class ClientTableTest extends ClientRig {
     }
 
     @Test
-    void aSessionIsResumedOnAnotherConnectionAndTheFormerOneEnds() {
+    void resumingASessionClosesItsPreviousConnection() {
         RecordedConnection first = connect();
         RecordedConnection second = connect(first.sessionId, first.password);
         assertThat(second.sessionId).isEqualTo(first.sessionId);
@@ -275,7 +275,7 @@ class ClientTableTest extends ClientRig {
     }
 
     @Test
-    void whatTheFormerConnectionStillAsksIsNotOrderedAfterItsSessionCameBack() {
+    void writeOfThePreviousConnectionIsDroppedWhenTheSessionResumes() {
         RecordedConnection first = connect();
         clients.onConnect(new RecordedConnection(), 0, TIMEOUT_MS, first.sessionId, first.password);
         send(first, create("/late"));
@@ -286,7 +286,7 @@ class ClientTableTest extends ClientRig {
     }
 
     @Test
-    void whatAConnectionAsksIsOrderedOnceAnotherOneHasFailedToTakeItsSession() {
+    void heldWriteIsSubmittedWhenTheResumeFails() {
         RecordedConnection first = connect();
         RecordedConnection second = new RecordedConnection();
         clients.onConnect(second, 0, TIMEOUT_MS, first.sessionId, first.password);
@@ -299,17 +299,17 @@ class ClientTableTest extends ClientRig {
     }
 
     @Test
-    void whoGaveUpBeforeItsSessionWasAskedForKeepsItsConnectionElsewhere() {
+    void abandonedResumeLeavesThePreviousConnectionOpen() {
         RecordedConnection kept = connect();
-        RecordedConnection givenUp = new RecordedConnection();
-        clients.onConnect(givenUp, 0, TIMEOUT_MS, kept.sessionId, kept.password);
-        clients.onDisconnected(givenUp);
+        RecordedConnection abandoned = new RecordedConnection();
+        clients.onConnect(abandoned, 0, TIMEOUT_MS, kept.sessionId, kept.password);
+        clients.onDisconnected(abandoned);
         commitNext();
         assertThat(kept.closed).isFalse();
     }
 
     @Test
-    void aWrongPasswordIsTreatedLikeAnExpiredSession() {
+    void wrongPasswordIsTreatedLikeAnExpiredSession() {
         RecordedConnection first = connect();
         RecordedConnection second = new RecordedConnection();
         clients.onConnect(second, 0, TIMEOUT_MS, first.sessionId, new byte[16]);
@@ -317,11 +317,11 @@ class ClientTableTest extends ClientRig {
         assertThat(second.closed).isTrue();
         assertThat(first.closed).isFalse();
         send(first, create("/a"));
-        assertThat(ordered()).as("nothing is ordered for a stranger, and nothing waits for it").hasSize(1);
+        assertThat(ordered()).as("the refused resume is not proposed and delays no write").hasSize(1);
     }
 
     @Test
-    void aClientThatHasSeenMoreThanThisEnsembleHoldsIsSentAway() {
+    void clientWithANewerZxidThanTheEnsembleIsDisconnected() {
         RecordedConnection connection = new RecordedConnection();
         clients.onConnect(connection, Long.MAX_VALUE, TIMEOUT_MS, 0, new byte[16]);
         commitNext();
@@ -330,7 +330,7 @@ class ClientTableTest extends ClientRig {
     }
 
     @Test
-    void closingIsAnsweredAndThenTheConnectionEnds() {
+    void closeSessionIsAnsweredBeforeTheConnectionCloses() {
         RecordedConnection connection = connect();
         send(connection, new Request.CloseSession());
         commitNext();
@@ -340,7 +340,7 @@ class ClientTableTest extends ClientRig {
     }
 
     @Test
-    void aSessionThatAnotherMemberTookOverIsNotSaidToBeClosed() {
+    void closingAMovedSessionFails() {
         RecordedConnection connection = connect();
         send(connection, new Request.CloseSession());
         commit(TxnCodec.encode(new Txn(new Origin(2, 2, 1), 1, Caller.ENSEMBLE,
@@ -352,10 +352,10 @@ class ClientTableTest extends ClientRig {
     }
 
     @Test
-    void aWrongSchemeFailsAndEndsTheConnectionAGoodDigestIsAdded() {
+    void digestAddsAnIdentityAndUnknownSchemeDisconnects() {
         RecordedConnection connection = connect();
         send(connection, new Request.Auth(0, "digest", Bytes.utf8("me:secret")), new Request.WhoAmI());
-        assertThat(connection.replies().getFirst().xid()).as("its own, which is -4 with most clients").isOne();
+        assertThat(connection.replies().getFirst().xid()).as("the request's xid, which most clients set to -4").isOne();
         assertThat(connection.replies().get(1).response().toString()).contains("digest").contains("me");
         send(connection, new Request.Auth(0, "nonsense", Bytes.utf8("x")));
         assertThat(connection.replies().get(2).response()).isEqualTo(new Response.Failed(ErrorCode.AUTH_FAILED));
@@ -363,7 +363,7 @@ class ClientTableTest extends ClientRig {
     }
 
     @Test
-    void admissionIsGivenBackForEachAnswer() {
+    void eachReplyReturnsOneCredit() {
         RecordedConnection connection = connect();
         send(connection, new Request.Exists("/", false), new Request.Exists("/", false), create("/a"));
         clients.flush();
@@ -374,7 +374,7 @@ class ClientTableTest extends ClientRig {
     }
 
     @Test
-    void whoTakesWhatItIsSentIsHeard() {
+    void readProgressTouchesTheSession() {
         RecordedConnection connection = connect();
         assertThat(clients.heard(clock.nowMs)).containsExactly(connection.sessionId);
         clients.onReadProgress(connection);
@@ -384,7 +384,7 @@ class ClientTableTest extends ClientRig {
     }
 
     @Test
-    void heardSessionsAreReportedOnceAndAgainWhenTheReportWasLost() {
+    void touchIsReportedOnceAndAgainAfterALeaderChange() {
         RecordedConnection connection = connect();
         assertThat(clients.heard(clock.nowMs)).containsExactly(connection.sessionId);
         assertThat(clients.heard(clock.nowMs)).isEmpty();
@@ -393,7 +393,7 @@ class ClientTableTest extends ClientRig {
     }
 
     @Test
-    void readsOfAClientThatDoesNotReadWaitUntilItDoes() {
+    void readsOfASlowReaderWaitUntilItsBufferDrains() {
         RecordedConnection connection = connect();
         connection.full = true;
         send(connection, new Request.Exists("/a", false), create("/a"), new Request.Exists("/a", false));
@@ -408,7 +408,7 @@ class ClientTableTest extends ClientRig {
     }
 
     @Test
-    void aReadThatALaterWriteMustNotShowInIsAnsweredInAnyCase() {
+    void readAheadOfASubmittedWriteIsAnsweredDespiteAFullBuffer() {
         RecordedConnection connection = connect();
         send(connection, create("/a"), new Request.Exists("/b", false), create("/b"));
         connection.full = true;
@@ -417,7 +417,7 @@ class ClientTableTest extends ClientRig {
     }
 
     @Test
-    void aWriteBehindLongReadsWaitsForThem() {
+    void writeWaitsBehindLargeReads() {
         RecordedConnection connection = connect();
         send(connection, create("/a"));
         commitNext();
@@ -441,13 +441,13 @@ class ClientTableTest extends ClientRig {
     }
 
     @Test
-    void aClientWhoseWatchesCanNotAllBeSetAgainIsLetGo() {
+    void clientThatRestoresTooManyWatchesIsDisconnected() {
         RecordedConnection connection = connect();
         List<String> paths = IntStream.range(0, 20).mapToObj(i -> "/" + i).toList();
         send(connection, new Request.SetWatches(0, List.of(), paths, List.of(), List.of(), List.of()),
                 create("/a"));
         assertThat(connection.closed).isTrue();
-        assertThat(forwarder.size()).as("what it asked for behind that is not ordered").isZero();
+        assertThat(forwarder.size()).as("the write behind it is not submitted").isZero();
         assertThat(connect().closed).isFalse();
     }
 }

@@ -9,7 +9,7 @@ class LeaseTest {
     private final Lease lease = new Lease(0);
 
     @Test
-    void isDoubtfulAfterTwoThirdsOfTheTimeout() {
+    void lapsesAfterTwoThirdsOfTheTimeout() {
         assertThat(lease.doubtful(0, 3000, 2000)).isFalse();
         assertThat(lease.doubtful(0, 3000, 2001)).isTrue();
     }
@@ -24,13 +24,13 @@ class LeaseTest {
     }
 
     @Test
-    void aReportThatIsNotAcknowledgedCountsForNothing() {
+    void unacknowledgedReportDoesNotExtendTheLease() {
         lease.report(1000, List.of());
         assertThat(lease.doubtful(0, 3000, 2001)).isTrue();
     }
 
     @Test
-    void reportsOfAnotherPathAreForgotten() {
+    void reportsToThePreviousLeaderAreDiscarded() {
         long round = lease.report(1000, List.of());
         lease.forgetReports();
         lease.acknowledged(round);
@@ -38,21 +38,21 @@ class LeaseTest {
     }
 
     @Test
-    void aSessionThatHasJustComeIsNotInDoubt() {
+    void newSessionStartsWithAFullLease() {
         assertThat(lease.doubtful(9000, 3000, 10_000)).isFalse();
     }
 
     @Test
-    void aLeadersLeaseCountsFromTheHeartbeatThatAQuorumAnswered() {
+    void leadersLeaseCountsFromTheLastHeartbeatThatAQuorumAnswered() {
         lease.renew(1000);
         lease.renew(500);
         assertThat(lease.doubtful(0, 3000, 3000)).isFalse();
         assertThat(lease.doubtful(0, 3000, 3001)).isTrue();
     }
 
-    /** Cut off, it went on to take note of its clients, while the others elected the next one. */
+    /** A partitioned leader keeps recording touches while the other members elect a new leader. */
     @Test
-    void whatALeaderNotedWithoutAQuorumIsNewsToTheNext() {
+    void touchRecordedWithoutAQuorumDoesNotCountUnderTheNextLeader() {
         Lease.Hold session = new Lease.Hold(0);
         lease.renew(1000);
         session.reported(1500);
@@ -63,12 +63,12 @@ class LeaseTest {
     }
 
     @Test
-    void aSessionCountsFromTheReportThatNamedIt() {
-        Lease.Hold heard = new Lease.Hold(0);
+    void sessionCountsFromTheLastReportThatIncludedIt() {
+        Lease.Hold touched = new Lease.Hold(0);
         Lease.Hold silent = new Lease.Hold(0);
-        lease.acknowledged(lease.report(1000, List.of(heard)));
-        assertThat(lease.doubtful(heard, 3000, 3000)).isFalse();
-        assertThat(lease.doubtful(heard, 3000, 3001)).isTrue();
-        assertThat(lease.doubtful(silent, 3000, 2001)).as("the leader was not told of it").isTrue();
+        lease.acknowledged(lease.report(1000, List.of(touched)));
+        assertThat(lease.doubtful(touched, 3000, 3000)).isFalse();
+        assertThat(lease.doubtful(touched, 3000, 3001)).isTrue();
+        assertThat(lease.doubtful(silent, 3000, 2001)).as("session that was not reported").isTrue();
     }
 }

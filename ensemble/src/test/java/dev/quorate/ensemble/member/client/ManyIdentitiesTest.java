@@ -10,7 +10,7 @@ import java.util.Arrays;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** What a client proves to be goes with each of its writes: it can't make them weigh what a member can't carry. */
+/** Tests the limits on a client's identities, which are copied into each of its writes. */
 class ManyIdentitiesTest extends ClientRig {
     private static final int WRITES = 2000;
 
@@ -24,23 +24,23 @@ class ManyIdentitiesTest extends ClientRig {
     }
 
     @Test
-    void aLongNameIsRefused() {
+    void overlongUserNameIsRefused() {
         RecordedConnection connection = connect();
         send(connection, auth("u".repeat(Authentication.MAX_BYTES) + ":p"));
         assertRefused(connection);
     }
 
     @Test
-    void namesThatAreNoTextCountAsWhatTheyBecome() {
+    void invalidUtf8CountsAtItsDecodedSize() {
         RecordedConnection connection = connect();
-        byte[] noText = new byte[Authentication.MAX_BYTES / 2];
-        Arrays.fill(noText, (byte) 0xff);
-        send(connection, new Request.Auth(0, "digest", new Bytes(noText)));
+        byte[] invalidUtf8 = new byte[Authentication.MAX_BYTES / 2];
+        Arrays.fill(invalidUtf8, (byte) 0xff);
+        send(connection, new Request.Auth(0, "digest", new Bytes(invalidUtf8)));
         assertRefused(connection);
     }
 
     @Test
-    void oneIdentityTooManyIsRefusedAndTheSameAgainIsNone() {
+    void clientWithTooManyIdentitiesIsDisconnectedButDuplicatesDoNotCount() {
         RecordedConnection connection = connect();
         for (int i = 1; i < Authentication.MAX_IDENTITIES; i++) {
             send(connection, auth("user" + i + ":p"), auth("user1:p"));
@@ -51,7 +51,7 @@ class ManyIdentitiesTest extends ClientRig {
     }
 
     @Test
-    void writesOfOneWhoIsManyGoAFewAtATimeAndAllAreAnswered() {
+    void writesWithLargeIdentitiesAreThrottledAndAllAnswered() {
         RecordedConnection connection = connect();
         send(connection, auth("u".repeat(Authentication.MAX_BYTES - 200) + ":p"));
         send(connection, IntStream.range(0, WRITES).mapToObj(i -> create("/a" + i)).toArray(Request[]::new));

@@ -8,12 +8,12 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Reads that take long get a part of each batch. Here each of them takes 15 ms. */
+/** Tests the time budget for expensive reads. The test clock makes each one take 15 ms. */
 class ReadSchedulerTest extends ClientRig {
-    private static final Request.Read LONG = new Request.GetAllChildrenNumber("/");
+    private static final Request.Read EXPENSIVE = new Request.GetAllChildrenNumber("/");
 
     private final Client client = new Client(new RecordedConnection(), 0);
-    private final ReadScheduler turns = new ReadScheduler(replica, LIMITS, new Clock() {
+    private final ReadScheduler scheduler = new ReadScheduler(replica, LIMITS, new Clock() {
         @Override
         public long monotonicMs() {
             return clock.nowMs += 15;
@@ -25,49 +25,49 @@ class ReadSchedulerTest extends ClientRig {
         }
     });
 
-    private boolean isRead(Request.Read read) {
-        return turns.read(client, read, client.caller) != null;
+    private boolean tryRead(Request.Read read) {
+        return scheduler.read(client, read, client.caller) != null;
     }
 
     @Test
-    void whoWantsMuchWaitsForTheNextTurn() {
-        assertThat(isRead(LONG)).isTrue();
-        assertThat(isRead(LONG)).isTrue();
-        assertThat(isRead(LONG)).isFalse();
-        assertThat(isRead(new Request.GetData("/", false))).as("takes no time").isTrue();
+    void readOverTheBudgetWaitsForTheNextTick() {
+        assertThat(tryRead(EXPENSIVE)).isTrue();
+        assertThat(tryRead(EXPENSIVE)).isTrue();
+        assertThat(tryRead(EXPENSIVE)).isFalse();
+        assertThat(tryRead(new Request.GetData("/", false))).as("cheap read").isTrue();
         Client other = new Client(new RecordedConnection(), 0);
-        assertThat(turns.read(other, LONG, other.caller)).isNull();
-        assertThat(turnsOfATick()).containsExactly(client);
-        assertThat(turnsOfATick()).as("whoever had one is behind the others").containsExactly(other);
+        assertThat(scheduler.read(other, EXPENSIVE, other.caller)).isNull();
+        assertThat(runTick()).containsExactly(client);
+        assertThat(runTick()).as("clients are resumed in turn").containsExactly(other);
     }
 
-    /** Whoever has a turn asks for more than there is time for. */
-    private List<Client> turnsOfATick() {
-        List<Client> had = new ArrayList<>();
-        turns.endBatch();
-        turns.goOn(next -> {
-            had.add(next);
-            while (turns.read(next, LONG, next.caller) != null) {
-                // until it has to wait again
+    /** Runs one tick in which each resumed client uses up the budget, and returns the resumed clients. */
+    private List<Client> runTick() {
+        List<Client> resumed = new ArrayList<>();
+        scheduler.endBatch();
+        scheduler.goOn(next -> {
+            resumed.add(next);
+            while (scheduler.read(next, EXPENSIVE, next.caller) != null) {
+                // Read until the budget is used up.
             }
         });
-        return had;
+        return resumed;
     }
 
     @Test
-    void aReadThatMustNotSeeALaterWriteDoesNotWait() {
+    void readAheadOfASubmittedWriteDoesNotWait() {
         client.writes = 1;
         for (int i = 0; i < 5; i++) {
-            assertThat(isRead(LONG)).isTrue();
+            assertThat(tryRead(EXPENSIVE)).isTrue();
         }
     }
 
     @Test
-    void whoIsGoneHasNoTurn() {
-        while (isRead(LONG)) {
-            // until it has to wait
+    void closedClientIsNotResumed() {
+        while (tryRead(EXPENSIVE)) {
+            // Read until the budget is used up.
         }
         client.closed = true;
-        assertThat(turnsOfATick()).isEmpty();
+        assertThat(runTick()).isEmpty();
     }
 }

@@ -6,9 +6,8 @@ import dev.quorate.ensemble.tree.model.WatchEvent;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A connection that remembers what it was told. */
+/** A client connection that records everything sent to it. */
 public final class RecordedConnection implements ClientConnection {
-    /** An answer. */
     record Reply(int xid, long zxid, Response response) {}
 
     final List<Object> sent = new ArrayList<>();

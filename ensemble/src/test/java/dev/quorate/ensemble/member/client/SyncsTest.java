@@ -17,7 +17,7 @@ class SyncsTest {
     }
 
     @Test
-    void isReleasedWhenTheLeadersCommitIsAppliedHere() {
+    void syncIsReleasedWhenTheLeadersCommitIsApplied() {
         Client.Pending pending = ask();
         long token = syncs.takeUnsent().getFirst();
         syncs.answered(token, 50);
@@ -29,14 +29,14 @@ class SyncsTest {
     }
 
     @Test
-    void isAskedOncePerPath() {
+    void syncIsSentOnce() {
         ask();
         assertThat(syncs.takeUnsent()).hasSize(1);
         assertThat(syncs.takeUnsent()).isEmpty();
     }
 
     @Test
-    void isAskedAgainOnAnotherPathUnlessAnswered() {
+    void unansweredSyncIsResentToANewLeader() {
         ask();
         ask();
         List<Long> tokens = syncs.takeUnsent();
@@ -46,7 +46,7 @@ class SyncsTest {
     }
 
     @Test
-    void isForgottenWithItsClient() {
+    void syncOfAClosedClientIsNotResent() {
         ask();
         syncs.takeUnsent();
         client.closed = true;
