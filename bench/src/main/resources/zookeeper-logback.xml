@@ -1,4 +1,4 @@
-<!-- How ZooKeeper's own distribution logs: from INFO on, to the console. -->
+<!-- Matches ZooKeeper's distribution, which logs at INFO to the console. -->
 <configuration>
   <appender name="CONSOLE" class="ch.qos.logback.core.ConsoleAppender">
     <encoder>

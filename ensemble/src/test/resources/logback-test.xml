@@ -1,4 +1,4 @@
-<!-- What is worth reading after a test failed; a line for every request would only cost time. -->
+<!-- Logs enough to diagnose a failed test, without a line for every request. -->
 <configuration>
   <appender name="console" class="ch.qos.logback.core.ConsoleAppender">
     <encoder>

@@ -1,7 +1,7 @@
 package dev.quorate.bench;
 
 import dev.quorate.bench.server.Product;
-import dev.quorate.bench.server.Settings;
+import dev.quorate.bench.server.ProcessSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,30 +13,30 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** The command {@code bin/benchmark}. */
-@Command(name = "benchmark", mixinStandardHelpOptions = true, sortOptions = false, description = Benchmark.WHAT)
+/** The command line of {@code bin/benchmark}. */
+@Command(name = "benchmark", mixinStandardHelpOptions = true, sortOptions = false, description = Benchmark.DESCRIPTION)
 public final class Benchmark implements Callable<Integer> {
-    static final String WHAT = "Puts the same load on Quorate and on Apache ZooKeeper and prints a table.";
+    static final String DESCRIPTION = "Runs the same workloads against Quorate and Apache ZooKeeper and prints a table.";
 
     private static final String TABLE_BEGIN = "<!-- benchmark: begin -->";
     private static final String TABLE_END = "<!-- benchmark: end -->";
 
-    @Option(names = "--rows", split = ",", paramLabel = "NAME", description = "only these; a wrong name lists all")
+    @Option(names = "--rows", split = ",", paramLabel = "NAME", description = "rows to run; a bad name lists all")
     private @Nullable List<String> names;
 
-    @Option(names = "--runs", paramLabel = "N", description = "interleaved runs; the median counts (default: 5)")
+    @Option(names = "--runs", paramLabel = "N", description = "runs to take the median of (default: 5)")
     private @Nullable Integer runs;
 
-    @Option(names = "--seconds", paramLabel = "S", description = "measured seconds of a load (default: 5)")
+    @Option(names = "--seconds", paramLabel = "S", description = "seconds measured per workload (default: 5)")
     private @Nullable Integer seconds;
 
-    @Option(names = "--warm-up", paramLabel = "S", description = "seconds under load before a window (default: 2)")
+    @Option(names = "--warm-up", paramLabel = "S", description = "warm-up seconds per workload (default: 2)")
     private @Nullable Integer warmUpSeconds;
 
     @Option(names = "--znodes", paramLabel = "N", description = "znodes of the heap row (default: 1000000)")
     private @Nullable Integer znodes;
 
-    @Option(names = "--quick", description = "a first look: 1 run, 2 s after 1 s of warm-up, 100,000 znodes")
+    @Option(names = "--quick", description = "a short run: 1 run, 2 s after 1 s of warm-up, 100,000 znodes")
     private boolean quick;
 
     @Option(names = "--only", paramLabel = "SIDE", description = "ours or zookeeper: one side, no ratios")
@@ -48,21 +48,21 @@ public final class Benchmark implements Callable<Integer> {
     @Option(names = "--heap", paramLabel = "SIZE", description = "heap of each member, both products (default: 1g)")
     private String heap = "1g";
 
-    @Option(names = "--jvm-flag", paramLabel = "FLAG", description = "a further JVM flag for the members of both")
+    @Option(names = "--jvm-flag", paramLabel = "FLAG", description = "an extra JVM flag for both servers")
     private List<String> jvmFlags = List.of();
 
-    @Option(names = "--jfr", paramLabel = "DIR", description = "record the members there; prints where their time goes")
+    @Option(names = "--jfr", paramLabel = "DIR", description = "save flight recordings here and print a profile")
     private @Nullable Path recordings;
 
-    @Option(names = "--data", paramLabel = "DIR", description = "for data (default: ${DEFAULT-VALUE})")
+    @Option(names = "--data", paramLabel = "DIR", description = "data directory (default: ${DEFAULT-VALUE})")
     private Path data = Path.of(System.getProperty("quorate.bench.target", "bench/target"), "benchmark-data");
 
-    @Option(names = "--out", paramLabel = "FILE", description = "put the table between this Markdown file's marks")
+    @Option(names = "--out", paramLabel = "FILE", description = "write the table between the file's markers")
     private @Nullable Path out;
 
     private Benchmark() {}
 
-    /** Runs the command and ends the JVM with its exit code: 0 all rows measured, 1 a row failed, 2 wrong usage. */
+    /** Exits with 0 if all rows were measured, 1 if a row failed, and 2 for invalid arguments. */
     public static void main(String[] args) {
         System.exit(new CommandLine(new Benchmark()).execute(args));
     }
@@ -75,8 +75,8 @@ public final class Benchmark implements Callable<Integer> {
         List<Row> rows = rows();
         List<Side> sides = sides();
         var results = new Results(sides);
-        Session.Plan plan = plan();
-        var session = new Session(rows, sides, plan, new Settings(data, heap, jvmFlags, recordings), results);
+        BenchmarkSession.Plan plan = plan();
+        var session = new BenchmarkSession(rows, sides, plan, new ProcessSettings(data, heap, jvmFlags, recordings), results);
         boolean complete = session.run();
         String table = results.table(rows) + "\n" + Machine.describe(plan, heap, jvmFlags, data);
         System.out.println("\n" + table);
@@ -86,17 +86,17 @@ public final class Benchmark implements Callable<Integer> {
         return complete ? CommandLine.ExitCode.OK : CommandLine.ExitCode.SOFTWARE;
     }
 
-    private Session.Plan plan() {
-        return new Session.Plan(given(runs, 5, 1), given(warmUpSeconds, 2, 1), given(seconds, 5, 2),
-                given(znodes, 1_000_000, 100_000));
+    private BenchmarkSession.Plan plan() {
+        return new BenchmarkSession.Plan(valueOrDefault(runs, 5, 1), valueOrDefault(warmUpSeconds, 2, 1), valueOrDefault(seconds, 5, 2),
+                valueOrDefault(znodes, 1_000_000, 100_000));
     }
 
-    private int given(@Nullable Integer value, int usual, int whenQuick) {
+    private int valueOrDefault(@Nullable Integer value, int defaultValue, int whenQuick) {
         if (value == null) {
-            return quick ? whenQuick : usual;
+            return quick ? whenQuick : defaultValue;
         }
         if (value < 1) {
-            throw usage("Counts and seconds are 1 or more, not " + value + ".");
+            throw usage("Counts and seconds must be at least 1, not " + value + ".");
         }
         return value;
     }

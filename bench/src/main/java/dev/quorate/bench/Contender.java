@@ -10,28 +10,28 @@ import dev.quorate.bench.server.MemberProcess;
 import dev.quorate.bench.server.Members;
 import dev.quorate.bench.server.Product;
 import dev.quorate.bench.server.Profile;
-import dev.quorate.bench.server.Settings;
+import dev.quorate.bench.server.ProcessSettings;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** One side's ensemble of three in one run: fresh processes on fresh folders, prepared and warm. */
+/** The three-member ensemble of one side in one run: new processes with empty directories, populated and warmed up. */
 final class Contender implements AutoCloseable {
     private static final int MEMBERS = 3;
-    /** A young JVM compiles for seconds, so a load of everything comes before the first row, for this many warm-ups. */
+    /** A new JVM compiles for several seconds, so a mixed workload runs for this many warm-up periods first. */
     private static final int FIRST_WARM_UPS = 6;
-    /** One request at a time is too few a second for the JVM to have compiled its path after a usual warm-up. */
+    /** With one request in flight, the JVM needs more than one warm-up period to compile the request path. */
     private static final int WARM_UPS_OF_ONE_IN_FLIGHT = 4;
 
     private final Side side;
-    private final Settings settings;
+    private final ProcessSettings settings;
     private final Members members;
     private final Target target;
     private final Map<Integer, String> roles = new TreeMap<>();
 
-    private Contender(Side side, Settings settings, Members members, Session.Plan plan) {
+    private Contender(Side side, ProcessSettings settings, Members members, BenchmarkSession.Plan plan) {
         this.side = side;
         this.settings = settings;
         this.members = members;
@@ -39,7 +39,7 @@ final class Contender implements AutoCloseable {
                 Duration.ofSeconds(plan.seconds()));
     }
 
-    static Contender start(Side side, Settings settings, Session.Plan plan) throws IOException, InterruptedException {
+    static Contender start(Side side, ProcessSettings settings, BenchmarkSession.Plan plan) throws IOException, InterruptedException {
         Members members = Members.start(side.product(), MEMBERS, settings);
         try {
             var contender = new Contender(side, settings, members, plan);
@@ -64,15 +64,15 @@ final class Contender implements AutoCloseable {
         return side;
     }
 
-    /** Measures one row; a load ends with all its requests answered, a gap with all members serving again. */
+    /** Measures one row. On return, all requests are answered and all members are serving. */
     Sample measure(Row.OfEnsemble row) throws IOException, InterruptedException {
         return switch (row) {
             case Row.Throughput throughput -> Sample.of(throughput.library()
                     ? LibraryLoad.run(throughput.load(), target)
                     : Generator.run(throughput.load(), warmedFor(throughput.load())));
-            case Row.LeaderGap gap -> gap.end() == Row.End.COMMAND && side.product() == Product.ZOOKEEPER
+            case Row.LeaderGap gap -> gap.removal() == Row.Removal.COMMAND && side.product() == Product.ZOOKEEPER
                     ? Sample.of(Double.NaN)
-                    : LeaderGaps.measure(members, gap.end());
+                    : LeaderGaps.measure(members, gap.removal());
         };
     }
 
@@ -82,7 +82,7 @@ final class Contender implements AutoCloseable {
                 : target;
     }
 
-    /** The ends of the members' logs, for a row that failed. */
+    /** Returns the last lines of the members' logs, for a row that failed. */
     String logs() {
         return members.logTails();
     }
@@ -92,7 +92,7 @@ final class Contender implements AutoCloseable {
         members.close();
     }
 
-    /** Writes the flight recordings of the members, if they record, and prints what they tell. */
+    /** Writes the members' flight recordings, if enabled, and prints a summary of each. */
     void printProfiles() throws IOException, InterruptedException {
         Path recordings = settings.recordings();
         if (recordings != null) {

@@ -13,19 +13,19 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 
 /**
- * Measures for how long writes stop when the leader goes: clients of the other members write one after the other, and
- * the gap is the longest time that any of them waited between two acknowledged writes. A client that loses its
- * connection dials again at once, member by member, and resumes its session; that is quicker than client libraries are.
+ * Measures how long writes pause during a leader change. Clients of the followers write sequentially, and the gap is
+ * the longest time between two acknowledged writes of any client. A disconnected client immediately tries the members
+ * in turn and resumes its session, which is faster than client libraries do it.
  */
 final class LeaderGaps {
-    /** How often the leader goes in one run. */
+    /** The number of measured leader changes in a run. */
     private static final int ROUNDS = 10;
-    /** Before that, so that each member has led and its JVM has compiled what a leader does. */
+    /** Warm-up rounds, so that each member has been leader and its JVM has compiled the leader's code. */
     private static final int UNCOUNTED_ROUNDS = 3;
-    /** Where all processes stay, compilation comes to an end. It is what takes most of the CPU time at first. */
+    /** Hand-overs restart no process, so a longer warm-up lets JIT compilation finish. */
     private static final int UNCOUNTED_HAND_OVERS = 12;
     private static final int WRITERS_PER_MEMBER = 2;
-    /** Acknowledged writes of every client before and after the leader goes. */
+    /** The number of acknowledged writes of each client before and after the leader change. */
     private static final int WRITES_EACH_SIDE = 200;
     private static final long LIMIT_NANOS = TimeUnit.SECONDS.toNanos(60);
     private static final int REDIAL_MS = 2;
@@ -33,19 +33,22 @@ final class LeaderGaps {
 
     private LeaderGaps() {}
 
-    /** The median gap, ms, and how many connections to the other members broke. Afterwards all members serve. */
-    static Sample measure(Members members, Row.End end) throws IOException, InterruptedException {
+    /**
+     * Returns the median gap in ms and the number of established connections to followers that broke. All members are
+     * serving afterward.
+     */
+    static Sample measure(Members members, Row.Removal removal) throws IOException, InterruptedException {
         double[] gapsMs = new double[ROUNDS];
         int disconnects = 0;
-        int uncounted = end == Row.End.COMMAND ? UNCOUNTED_HAND_OVERS : UNCOUNTED_ROUNDS;
+        int uncounted = removal == Row.Removal.COMMAND ? UNCOUNTED_HAND_OVERS : UNCOUNTED_ROUNDS;
         for (int round = -uncounted; round < ROUNDS; round++) {
             MemberProcess leader = members.leader();
-            List<Writer> writers = goThrough(members, leader, end);
+            List<Writer> writers = changeLeader(members, leader, removal);
             if (round >= 0) {
                 gapsMs[round] = writers.stream().mapToLong(Writer::longestGapNanos).max().orElseThrow() / NANOS_PER_MS;
                 disconnects += writers.stream().mapToInt(Writer::disconnects).sum();
             }
-            if (end != Row.End.COMMAND) {
+            if (removal != Row.Removal.COMMAND) {
                 leader.restart();
             }
             members.awaitServing();
@@ -53,8 +56,8 @@ final class LeaderGaps {
         return Sample.ofGap(Results.median(gapsMs), disconnects);
     }
 
-    /** The leader goes while clients of the other members write; gives those back, ended. */
-    private static List<Writer> goThrough(Members members, MemberProcess leader, Row.End end)
+    /** Removes the leader while clients of the followers write, and returns those clients, stopped. */
+    private static List<Writer> changeLeader(Members members, MemberProcess leader, Row.Removal removal)
             throws IOException, InterruptedException {
         List<InetSocketAddress> others = members.clients().stream()
                 .filter(client -> !client.equals(leader.client())).toList();
@@ -64,19 +67,19 @@ final class LeaderGaps {
                 writers.add(new Writer(others, i));
             }
             awaitWrites(writers);
-            writers.forEach(Writer::forget);
-            switch (end) {
+            writers.forEach(Writer::resetMeasurements);
+            switch (removal) {
                 case KILL -> leader.kill();
                 case TERMINATE -> leader.terminate();
                 case COMMAND -> leader.handOver();
             }
-            if (end != Row.End.COMMAND) {
-                leader.awaitEnd();
+            if (removal != Row.Removal.COMMAND) {
+                leader.awaitExit();
             }
             awaitWrites(writers);
         } finally {
             for (Writer writer : writers) {
-                writer.end();
+                writer.removal();
             }
         }
         return writers;
@@ -87,20 +90,20 @@ final class LeaderGaps {
         int[] goals = writers.stream().mapToInt(writer -> writer.writes() + WRITES_EACH_SIDE).toArray();
         while (IntStream.range(0, goals.length).anyMatch(i -> writers.get(i).writes() < goals[i])) {
             if (System.nanoTime() > deadline) {
-                throw new IOException("Writes have not come back within 60 s.");
+                throw new IOException("Writes did not resume within 60 s.");
             }
             Thread.sleep(REDIAL_MS);
         }
     }
 
-    /** One client, on a thread of its own. */
+    /** A client that writes on its own thread. */
     private static final class Writer implements Runnable {
         private final List<InetSocketAddress> members;
         private final String path;
         private final Thread thread;
         private BlockingClient.Session session = BlockingClient.Session.NONE;
-        private int dialled;
-        private volatile boolean ended;
+        private int attempts;
+        private volatile boolean stopped;
         private volatile int writes;
         private volatile long lastWriteNanos = System.nanoTime();
         private volatile long longestGapNanos;
@@ -108,7 +111,7 @@ final class LeaderGaps {
 
         Writer(List<InetSocketAddress> members, int number) {
             this.members = members;
-            this.dialled = number;
+            this.attempts = number;
             this.path = Znodes.path(Row.SMALL, number);
             this.thread = Thread.ofPlatform().name("writer-" + number).start(this);
         }
@@ -121,8 +124,8 @@ final class LeaderGaps {
             return longestGapNanos;
         }
 
-        /** What came before, such as the compilation of a cold member's code, is not the gap that is asked for. */
-        void forget() {
+        /** Discards the measurements from before the leader change, which include JIT compilation. */
+        void resetMeasurements() {
             synchronized (this) {
                 longestGapNanos = 0;
                 disconnects = 0;
@@ -133,35 +136,39 @@ final class LeaderGaps {
             return disconnects;
         }
 
-        void end() throws InterruptedException {
-            ended = true;
+        void removal() throws InterruptedException {
+            stopped = true;
             thread.join();
         }
 
         @Override
         public void run() {
             byte[] data = Znodes.data(Row.SMALL);
-            while (!ended) {
-                try (var client = BlockingClient.open(members.get(dialled++ % members.size()), session)) {
+            while (!stopped) {
+                boolean established = false;
+                try (var client = BlockingClient.open(members.get(attempts++ % members.size()), session)) {
+                    established = true;
                     session = client.session();
-                    while (!ended) {
+                    while (!stopped) {
                         client.setData(path, data);
-                        acknowledged();
+                        onAcknowledged();
                     }
                 } catch (SessionExpiredException e) {
                     session = BlockingClient.Session.NONE;
                 } catch (IOException e) {
-                    disconnected();
+                    if (established) {
+                        onDisconnected();
+                    }
                     pause();
                 }
             }
         }
 
-        private synchronized void disconnected() {
+        private synchronized void onDisconnected() {
             disconnects++;
         }
 
-        private void acknowledged() {
+        private void onAcknowledged() {
             long now = System.nanoTime();
             synchronized (this) {
                 longestGapNanos = Math.max(longestGapNanos, now - lastWriteNanos);
@@ -174,7 +181,7 @@ final class LeaderGaps {
             try {
                 Thread.sleep(REDIAL_MS);
             } catch (InterruptedException e) {
-                ended = true;
+                stopped = true;
             }
         }
     }

@@ -10,14 +10,14 @@ import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Locale;
 
-/** Says on what and how the table was measured, in the lines below it. */
+/** Describes the machine and the parameters of a run, for the lines below the table. */
 final class Machine {
     private static final Path CPU_INFO = Path.of("/proc/cpuinfo");
     private static final Path CONGESTION_CONTROL = Path.of("/proc/sys/net/ipv4/tcp_congestion_control");
 
     private Machine() {}
 
-    static String describe(Session.Plan plan, String heap, List<String> jvmFlags, Path data) throws IOException {
+    static String describe(BenchmarkSession.Plan plan, String heap, List<String> jvmFlags, Path data) throws IOException {
         var system = ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class);
         return """
                 Measured on %s: %d × %s, %d GiB memory, %s %s, data on %s, TCP with %s, Java %s.
@@ -29,7 +29,7 @@ final class Machine {
                 jvmFlags.isEmpty() ? "" : ", " + String.join(" ", jvmFlags));
     }
 
-    /** Some pace what they send by timers, which costs CPU time on loopback, too. */
+    /** Some algorithms pace packets with timers, which costs CPU time even on loopback. */
     private static String congestionControl() throws IOException {
         return Files.isReadable(CONGESTION_CONTROL) ? Files.readString(CONGESTION_CONTROL).strip() : "its defaults";
     }

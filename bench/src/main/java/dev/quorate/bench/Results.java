@@ -8,14 +8,14 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.function.ToDoubleFunction;
 
-/** All samples, and their table. Every number of the table is the median over the runs. */
+/** Collects the samples and formats the table, which shows the median over the runs. */
 final class Results {
     private static final double PERCENT = 100;
 
     private final List<Side> sides;
     private final Map<Row, Map<Side, List<Sample>>> samples = new LinkedHashMap<>();
 
-    /** The first side is ours, the second what it is compared with; there may be one only. */
+    /** @param sides the side under test, optionally followed by the side that it is compared with */
     Results(List<Side> sides) {
         this.sides = List.copyOf(sides);
     }
@@ -25,7 +25,7 @@ final class Results {
                 .add(sample);
     }
 
-    /** The table in Markdown, with the rows in the order given; a row without samples is left out. */
+    /** Returns the table in Markdown, with the rows in the given order. Rows without samples are omitted. */
     String table(List<Row> rows) {
         var out = new StringBuilder("| row |");
         sides.forEach(side -> out.append(" ").append(side.title()).append(" |"));
@@ -50,11 +50,11 @@ final class Results {
         return out.append(pair(row, sample -> PERCENT * sample.generatorShare(), " %")).append("\n").toString();
     }
 
-    /** How many connections were lost in all runs together, in rows that count them. */
+    /** Formats the total number of disconnects over all runs, for rows that count them. */
     private String disconnects(Row row, Side side) {
         double[] counts = samples.getOrDefault(row, Map.of()).getOrDefault(side, List.of()).stream()
                 .mapToDouble(Sample::disconnects).filter(Double::isFinite).toArray();
-        return counts.length == 0 ? "" : ", %.0f lost".formatted(Arrays.stream(counts).sum());
+        return counts.length == 0 ? "" : ", %.0f disconnects".formatted(Arrays.stream(counts).sum());
     }
 
     private String pair(Row row, ToDoubleFunction<Sample> field, String suffix) {
@@ -68,7 +68,7 @@ final class Results {
                 .toArray());
     }
 
-    /** The median; of an even count the mean of the middle two, of none NaN. */
+    /** Returns the median, which is the mean of the middle two for an even count, and NaN for no values. */
     static double median(double... values) {
         if (values.length == 0) {
             return Double.NaN;
@@ -79,7 +79,7 @@ final class Results {
         return sorted.length % 2 == 1 ? sorted[middle] : (sorted[middle - 1] + sorted[middle]) / 2;
     }
 
-    /** Three digits that count: 0.123, 12.3, 123, 12,345. */
+    /** Formats a number with at least three significant digits: 0.123, 12.3, 123, 12,345. */
     static String number(double value) {
         if (!Double.isFinite(value)) {
             return "–";

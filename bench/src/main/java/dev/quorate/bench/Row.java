@@ -4,30 +4,30 @@ import dev.quorate.bench.client.Load;
 import dev.quorate.bench.client.Load.Mix;
 import java.util.List;
 
-/** One row of the table: a name for the command line, a title for the table, and what it measures. */
+/** One row of the table, with its name on the command line, its title and what it measures. */
 sealed interface Row {
-    /** Bytes of data of most rows' znodes. */
+    /** The data size of most rows, in bytes. */
     int SMALL = 100;
-    /** Bytes of data of the row with larger writes. */
+    /** The data size of the row with larger writes, in bytes. */
     int LARGE = 1024;
 
     String name();
 
     String title();
 
-    /** What the row's first number is; it also says which way is better. */
+    /** Returns the unit of the main result, which also determines whether higher or lower is better. */
     Unit unit();
 
-    /** Measured on three members that run already. */
+    /** A row that is measured on a running three-member ensemble. */
     sealed interface OfEnsemble extends Row {}
 
-    /** Measured on one member that is started for it. */
+    /** A row that is measured on a standalone member started for it. */
     sealed interface OfOneMember extends Row {}
 
     /**
-     * A load on three members.
+     * The throughput of a workload on three members.
      *
-     * @param library whether it goes through the Java client library
+     * @param library whether the workload uses ZooKeeper's Java client library
      */
     record Throughput(String name, String title, Load load, boolean library) implements OfEnsemble {
         @Override
@@ -36,25 +36,21 @@ sealed interface Row {
         }
     }
 
-    /**
-     * How long writes stop for clients of the other members when the leader goes.
-     *
-     * @param end how it goes
-     */
-    record LeaderGap(String name, String title, End end) implements OfEnsemble {
+    /** How long writes through the followers pause during a leader change. */
+    record LeaderGap(String name, String title, Removal removal) implements OfEnsemble {
         @Override
         public Unit unit() {
             return Unit.MILLISECONDS;
         }
     }
 
-    /** Why a leader leads no more. */
-    enum End {
+    /** How the leader is removed. */
+    enum Removal {
         /** {@code kill -9}. */
         KILL,
         /** SIGTERM. */
         TERMINATE,
-        /** The command to hand over; the process lives on. */
+        /** The admin command to hand over. The process keeps running. */
         COMMAND
     }
 
@@ -66,7 +62,7 @@ sealed interface Row {
         }
     }
 
-    /** From the start of the process until a first session has read. */
+    /** The time from process start to the first successful read. */
     record StartToServing(String name, String title) implements OfOneMember {
         @Override
         public Unit unit() {
@@ -74,7 +70,7 @@ sealed interface Row {
         }
     }
 
-    /** Units of the first number. */
+    /** The unit of a row's main result. */
     enum Unit {
         OPERATIONS_PER_SECOND("ops/s", true),
         MILLISECONDS("ms", false),
@@ -98,7 +94,7 @@ sealed interface Row {
         }
     }
 
-    /** All rows, in the order of the table. */
+    /** Returns all rows in the order of the table. */
     static List<Row> all() {
         return List.of(throughput("creates", "creates, 100 B", Load.pipelined(Mix.CREATES, SMALL)),
                 throughput("writes", "writes, 100 B", Load.pipelined(Mix.WRITES, SMALL)),
@@ -111,9 +107,9 @@ sealed interface Row {
                 library("java-writes-1k", "Java client: writes, 1 KiB", Load.pipelined(Mix.WRITES, LARGE)),
                 library("java-reads", "Java client: reads, 100 B", Load.pipelined(Mix.READS, SMALL)),
                 library("java-mixed", "Java client: 70 % reads, 30 % writes", Load.pipelined(Mix.MIXED, SMALL)),
-                new LeaderGap("leader-kill", "leader killed: gap of writes", End.KILL),
-                new LeaderGap("leader-end", "leader asked to end: gap of writes", End.TERMINATE),
-                new LeaderGap("hand-over", "leader hands over by command: gap of writes", End.COMMAND),
+                new LeaderGap("leader-kill", "leader killed: write gap", Removal.KILL),
+                new LeaderGap("leader-end", "leader gets SIGTERM: write gap", Removal.TERMINATE),
+                new LeaderGap("hand-over", "leader hands over by command: write gap", Removal.COMMAND),
                 new HeapPerZnode("heap", "heap per znode of 100 B"),
                 new StartToServing("start", "process start to first read"));
     }

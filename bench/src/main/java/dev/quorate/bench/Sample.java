@@ -3,14 +3,12 @@ package dev.quorate.bench;
 import dev.quorate.bench.client.Measurement;
 
 /**
- * What one run of a row gave; what a row does not have is NaN.
+ * The result of one run of a row. Values that the row does not measure are NaN.
  *
- * @param value the row's first number, in its unit
- * @param p50Ms median latency, ms
- * @param p99Ms 99th percentile of the latency, ms
- * @param memberCpuMicros CPU time of all members together for each request, µs
- * @param generatorShare the generator's part (0 to 1) of the CPU time that it and the members used
- * @param disconnects connections that clients of other members lost when a leader went
+ * @param value the main result, in the row's unit
+ * @param memberCpuMicros the CPU time of all members per request
+ * @param generatorShare the generator's share, from 0 to 1, of the CPU time that it and the members used
+ * @param disconnects the number of established connections to followers that broke during leader changes
  */
 record Sample(double value, double p50Ms, double p99Ms, double memberCpuMicros, double generatorShare,
         double disconnects) {

@@ -5,8 +5,8 @@ import dev.quorate.bench.server.Product;
 /**
  * One side of the comparison.
  *
- * @param title the head of its columns
- * @param product what runs there; with {@code --self-check} it is ZooKeeper on both sides
+ * @param title the heading of its column
+ * @param product the server that it runs; with {@code --self-check}, ZooKeeper on both sides
  */
 record Side(String title, Product product) {
     static Side of(Product product) {

@@ -6,29 +6,29 @@ import dev.quorate.bench.server.LiveHeap;
 import dev.quorate.bench.server.MemberProcess;
 import dev.quorate.bench.server.Members;
 import dev.quorate.bench.server.Product;
-import dev.quorate.bench.server.Settings;
+import dev.quorate.bench.server.ProcessSettings;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
-/** What is measured on an ensemble of one: the heap for each znode, and the time from start to serving. */
+/** Measures the heap per znode and the start-up time on a standalone member. */
 final class SingleMember {
     private static final long START_LIMIT_NANOS = TimeUnit.SECONDS.toNanos(60);
     private static final int POLL_MS = 1;
-    /** It must hold the znodes several times over. */
+    /** Several times the size of the znodes. */
     private static final String HEAP_OF_FILLED_MEMBER = "3g";
     private static final double NANOS_PER_MS = 1e6;
 
-    private final Settings settings;
+    private final ProcessSettings settings;
     private final Map<Product, Path> classArchives = new EnumMap<>(Product.class);
 
-    SingleMember(Settings settings) {
+    SingleMember(ProcessSettings settings) {
         this.settings = settings;
     }
 
-    /** Bytes of live heap that each of {@code znodes} znodes of 100 bytes takes; their parents count as znodes too. */
+    /** Returns the live heap in bytes per znode of 100 bytes. The parents count as znodes too. */
     double heapPerZnode(Product product, int znodes) throws IOException, InterruptedException {
         try (Members members = Members.start(product, 1, settings.withHeap(HEAP_OF_FILLED_MEMBER))) {
             long pid = members.processes().getFirst().pid();
@@ -39,14 +39,14 @@ final class SingleMember {
     }
 
     /**
-     * Time from the start of a process with an empty folder until a first session has read a znode, ms. Both products
-     * start from an archive of their classes, as {@code bin/quorate-server} does.
+     * Returns the time from starting a process with an empty directory to the first successful read. Both products
+     * start from a class archive, as {@code bin/quorate-server} does.
      */
     double startToServingMs(Product product) throws IOException, InterruptedException {
-        Settings archived = settings.withFlag("-XX:SharedArchiveFile=" + classArchive(product));
+        ProcessSettings archived = settings.withFlag("-XX:SharedArchiveFile=" + classArchive(product));
         long start = System.nanoTime();
         try (Members members = Members.launch(product, 1, archived)) {
-            while (!serves(members.processes().getFirst())) {
+            while (!isServing(members.processes().getFirst())) {
                 if (System.nanoTime() - start > START_LIMIT_NANOS) {
                     throw new IOException("The member does not serve after 60 s.");
                 }
@@ -56,22 +56,22 @@ final class SingleMember {
         }
     }
 
-    /** The archive of a product's classes, which a first start leaves when it ends; it lasts as long as this JVM. */
+    /** Returns the product's class archive, which a first run writes at exit. It is deleted when this JVM exits. */
     private Path classArchive(Product product) throws IOException, InterruptedException {
-        Path made = classArchives.get(product);
-        if (made == null) {
-            made = settings.dataRoot().resolve(product.title() + ".jsa");
-            try (Members members = Members.start(product, 1, settings.withFlag("-XX:ArchiveClassesAtExit=" + made))) {
-                serves(members.processes().getFirst());
+        Path archive = classArchives.get(product);
+        if (archive == null) {
+            archive = settings.dataRoot().resolve(product.title() + ".jsa");
+            try (Members members = Members.start(product, 1, settings.withFlag("-XX:ArchiveClassesAtExit=" + archive))) {
+                isServing(members.processes().getFirst());
             }
-            made.toFile().deleteOnExit();
-            classArchives.put(product, made);
+            archive.toFile().deleteOnExit();
+            classArchives.put(product, archive);
         }
-        return made;
+        return archive;
     }
 
-    /** A member's word comes before a session is tried: ZooKeeper leaves one that comes too early without an answer. */
-    private static boolean serves(MemberProcess member) {
+    /** Checks {@code srvr} first, because ZooKeeper never answers a connect request that arrives too early. */
+    private static boolean isServing(MemberProcess member) {
         if (member.mode().isEmpty()) {
             return false;
         }

@@ -6,6 +6,7 @@ import dev.quorate.bench.server.Product;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
+/** Tests the medians and the format of the result table. */
 class ResultsTest {
     private static final Side OURS = Side.of(Product.QUORATE);
     private static final Side THEIRS = Side.of(Product.ZOOKEEPER);
@@ -15,7 +16,7 @@ class ResultsTest {
     }
 
     @Test
-    void theMedianIsTheMiddle() {
+    void medianIsTheMiddleValue() {
         assertThat(Results.median(3, 1, 2)).isEqualTo(2);
         assertThat(Results.median(4, 1, 3, 2)).isEqualTo(2.5);
         assertThat(Results.median()).isNaN();
@@ -29,7 +30,7 @@ class ResultsTest {
     }
 
     @Test
-    void aRatioAboveOneIsBetterForRatesAndTimesAlike() {
+    void ratioAboveOneIsBetterForRatesAndTimes() {
         var results = new Results(List.of(OURS, THEIRS));
         for (double noise : new double[]{-1, 0, 1}) {
             results.add(row("reads"), OURS, new Sample(3_000 + noise, 1, 2, 10, 0.125, Double.NaN));
@@ -43,7 +44,7 @@ class ResultsTest {
                         |---|---:|---:|---:|---:|---:|---:|---:|
                         | reads, 100 B | 3,000 ops/s | 1,000 ops/s | **3.00** | 1.00 / 3.00 | 2.00 / 4.00 | 10.0 / 20.0 \
                         | 12.5 % / 6.25 % |
-                        | leader killed: gap of writes | 50.0 ms, 0 lost | 400 ms, 12 lost | **8.00** |  |  |  |  |
+                        | leader killed: write gap | 50.0 ms, 0 disconnects | 400 ms, 12 disconnects | **8.00** |  |  |  |  |
                         """);
     }
 

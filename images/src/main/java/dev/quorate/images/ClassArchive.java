@@ -30,6 +30,7 @@ final class ClassArchive {
         return classes;
     }
 
+    /** Writes the archive into the staged image. The same JDK and jars produce the same bytes. */
     static void write(Staged staged, Product product, Path work) throws IOException, InterruptedException {
         var list = Files.write(work.resolve("classes"), classList(staged, product));
         var log = work.resolve("dump.log");

@@ -8,18 +8,18 @@ import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
 import java.util.List;
 
-/** One session on one connection, a request at a time: prepares znodes, probes, and writes through a failover. */
+/**
+ * A minimal blocking client with one session. It creates the test znodes, probes members and writes during failovers.
+ */
 public final class BlockingClient implements AutoCloseable {
-    /** The session timeout asked for, in ms. */
     private static final int SESSION_TIMEOUT_MS = 30_000;
-    /** How long a connection attempt or a reply may take, in ms. */
-    private static final int PATIENCE_MS = 15_000;
-    /** The same for a probe. */
-    private static final int PROBE_PATIENCE_MS = 250;
-    /** Requests sent before their replies are read, so that neither side's socket buffer fills up. */
+    /** The timeout for connecting and for each reply. */
+    private static final int TIMEOUT_MS = 15_000;
+    private static final int PROBE_TIMEOUT_MS = 250;
+    /** The number of requests sent before their replies are read, small enough that no socket buffer fills up. */
     private static final int CHUNK = 2_000;
 
-    /** What resumes a session on another connection. */
+    /** The credentials that resume a session on another connection. */
     public static final class Session {
         /** Asks for a new session. */
         public static final Session NONE = new Session(0, new byte[16]);
@@ -49,35 +49,35 @@ public final class BlockingClient implements AutoCloseable {
         return open(member, Session.NONE);
     }
 
-    /** As {@link #open(InetSocketAddress)}, but gives up soon: for a member that may not serve yet. */
+    /** Like {@link #open(InetSocketAddress)} with a short timeout, for a member that may not be serving yet. */
     public static BlockingClient probe(InetSocketAddress member) throws IOException {
-        return open(member, Session.NONE, PROBE_PATIENCE_MS);
+        return open(member, Session.NONE, PROBE_TIMEOUT_MS);
     }
 
     /**
      * Connects to one member and resumes {@code session}.
      *
-     * @throws SessionExpiredException when the member answers that the session is no more
-     * @throws IOException when the member can't be reached, closes the connection, or does not answer in time
+     * @throws SessionExpiredException if the member reports that the session has expired
+     * @throws IOException if the member is unreachable, closes the connection or does not reply in time
      */
     public static BlockingClient open(InetSocketAddress member, Session session) throws IOException {
-        return open(member, session, PATIENCE_MS);
+        return open(member, session, TIMEOUT_MS);
     }
 
-    private static BlockingClient open(InetSocketAddress member, Session session, int patienceMs) throws IOException {
+    private static BlockingClient open(InetSocketAddress member, Session session, int socketTimeoutMs) throws IOException {
         SocketChannel channel = SocketChannel.open();
         try {
-            channel.socket().connect(member, patienceMs);
+            channel.socket().connect(member, socketTimeoutMs);
             channel.socket().setTcpNoDelay(true);
-            channel.socket().setSoTimeout(patienceMs);
-            return new BlockingClient(channel, greet(channel, session));
+            channel.socket().setSoTimeout(socketTimeoutMs);
+            return new BlockingClient(channel, handshake(channel, session));
         } catch (IOException e) {
             channel.close();
             throw e;
         }
     }
 
-    private static Session greet(SocketChannel channel, Session session) throws IOException {
+    private static Session handshake(SocketChannel channel, Session session) throws IOException {
         channel.socket().getOutputStream().write(
                 RequestBytes.connect(SESSION_TIMEOUT_MS, session.id, session.password));
         var reply = new DataInputStream(channel.socket().getInputStream());
@@ -94,7 +94,7 @@ public final class BlockingClient implements AutoCloseable {
         return new Session(id, password);
     }
 
-    /** The member answered that the session is no more. */
+    /** Thrown when a member reports that the session has expired. */
     public static final class SessionExpiredException extends IOException {
         private static final long serialVersionUID = 1L;
 
@@ -103,17 +103,16 @@ public final class BlockingClient implements AutoCloseable {
         }
     }
 
-    /** This connection's session. */
     public Session session() {
         return session;
     }
 
-    /** Gives the connection away, past its handshake; this object must not be used any more. */
+    /** Returns the connection after its handshake. This client must not be used afterward. */
     SocketChannel detach() {
         return channel;
     }
 
-    /** Creates the znodes in their order; returns when all are there. */
+    /** Creates the znodes in order and waits for all replies. */
     public void createAll(List<String> paths, byte[] data) throws IOException {
         for (int from = 0; from < paths.size(); from += CHUNK) {
             callAll(paths.subList(from, Math.min(paths.size(), from + CHUNK)).stream()
@@ -162,13 +161,13 @@ public final class BlockingClient implements AutoCloseable {
         in.position(in.position() + count).flip();
     }
 
-    /** Ends the session where that is still possible, and the connection. */
+    /** Closes the session, if still possible, and the connection. */
     @Override
     public void close() throws IOException {
         try (channel) {
             callAll(List.of(RequestBytes.closeSession()));
         } catch (IOException e) {
-            // The connection is gone already, so there is no session left to end on it.
+            // The connection is already broken, so the session cannot be closed.
             return;
         }
     }

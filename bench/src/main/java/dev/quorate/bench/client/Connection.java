@@ -8,7 +8,7 @@ import java.nio.channels.Selector;
 import java.nio.channels.SocketChannel;
 import org.HdrHistogram.Histogram;
 
-/** One pipelined connection of the {@link Generator}: non-blocking, its output gathered and written once a turn. */
+/** One non-blocking, pipelined connection of the {@link Generator}. It writes its requests once per selector round. */
 final class Connection {
     /** More than any load keeps in flight on one connection; a power of two. */
     private static final int WINDOW = 256;
@@ -17,7 +17,7 @@ final class Connection {
     private final SelectionKey key;
     private final RequestSource source;
     private final ByteBuffer in = ByteBuffer.allocateDirect(1 << 18);
-    /** Requests on their way; others wait until all of them are written. */
+    /** The requests being written. Newer requests wait until this buffer is drained. */
     private final ByteBuffer out = ByteBuffer.allocateDirect(1 << 18).limit(0);
     private final ReplyReader replies = new ReplyReader();
     private final long[] sentNanos = new long[WINDOW];
@@ -39,7 +39,7 @@ final class Connection {
         return sentXid - replies.lastXid();
     }
 
-    /** Adds so many requests to the output; {@link #flush} sends them. */
+    /** Queues {@code count} requests, which {@link #flush} sends. */
     void send(int count, long nowNanos) {
         for (int i = 0; i < count; i++) {
             sentXid++;
@@ -47,7 +47,7 @@ final class Connection {
         }
     }
 
-    /** Writes what is gathered; what the socket does not take waits until it can. */
+    /** Writes the queued requests. If the socket is full, the rest is written when it becomes writable. */
     void flush() throws IOException {
         boolean taken = true;
         while (taken && (out.hasRemaining() || encodedXid != sentXid)) {
@@ -64,7 +64,7 @@ final class Connection {
         }
     }
 
-    /** Takes all replies that have arrived, with their latencies in ns, and tells how many there were. */
+    /** Reads all available replies, records their latencies in ns, and returns their number. */
     int receive(Histogram latencies, long nowNanos) throws IOException {
         if (channel.read(in) < 0) {
             throw new IOException("The member closed a connection under load.");
@@ -82,7 +82,7 @@ final class Connection {
         return replies.lastXid() - before;
     }
 
-    /** Requests that were sent together and answered together are recorded together, which is much cheaper. */
+    /** Records requests with the same send and reply time in one call, which is much cheaper. */
     private void record(Histogram latencies, long nowNanos, int before) {
         int first = before + 1;
         while (first <= replies.lastXid()) {
@@ -96,7 +96,7 @@ final class Connection {
         }
     }
 
-    /** Ends the session and the connection; all replies have been taken. */
+    /** Closes the session and the connection. All replies must have been read. */
     void close() throws IOException {
         key.cancel();
         channel.configureBlocking(true);

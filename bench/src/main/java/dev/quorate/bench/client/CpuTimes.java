@@ -4,7 +4,7 @@ import com.sun.management.OperatingSystemMXBean;
 import java.lang.management.ManagementFactory;
 import java.util.function.LongSupplier;
 
-/** CPU time used so far, ns, by this process and by the members. */
+/** The CPU time that this process and the members have used so far. */
 record CpuTimes(long generatorNanos, long membersNanos) {
     private static final OperatingSystemMXBean OWN = ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class);
 

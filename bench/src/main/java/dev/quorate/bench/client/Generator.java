@@ -11,13 +11,13 @@ import java.util.concurrent.TimeUnit;
 import org.HdrHistogram.Histogram;
 
 /**
- * Puts a load on the members from one thread. Every connection keeps its requests in flight: what arrives in one turn
- * is replaced in one write. It must stay much cheaper than the members, which share the machine with it.
+ * Generates a workload from one thread. Each connection keeps a fixed number of requests in flight, and replaces the
+ * answered ones in a single write. It must use much less CPU than the members, which share the machine with it.
  */
 public final class Generator {
     private static final long SILENCE_LIMIT_NANOS = TimeUnit.SECONDS.toNanos(20);
     private static final long LONGEST_LATENCY_NANOS = TimeUnit.SECONDS.toNanos(120);
-    /** Digits that latencies are kept with. */
+    /** The number of significant digits of recorded latencies. */
     static final int LATENCY_DIGITS = 3;
 
     /** The phases of a run, in their order. */
@@ -32,7 +32,7 @@ public final class Generator {
     private final Selector selector;
     private final List<Connection> connections = new ArrayList<>();
     private final long warmUpEndNanos;
-    /** Of the phase that is on; {@link #measured} keeps those of the window. */
+    /** The latencies of the current phase. {@link #measured} keeps those of the window. */
     private Histogram latencies = newHistogram();
     private Histogram measured = latencies;
     private Phase phase = Phase.WARM_UP;
@@ -42,7 +42,7 @@ public final class Generator {
     private long endNanos;
     private long lastReplyNanos;
     private int turn;
-    /** When the turn began, where it has {@link #begun}. */
+    /** The start time of the current selector round; valid if {@link #begun} is set. */
     private long now;
     private boolean begun;
 
@@ -67,9 +67,9 @@ public final class Generator {
     }
 
     /**
-     * Runs the load through its warm-up and its window, and returns when every request is answered.
+     * Runs the warm-up and the measurement window, and returns when every request is answered.
      *
-     * @throws IOException when a connection breaks, a request fails, or no reply comes for 20 s
+     * @throws IOException if a connection breaks, a request fails, or no reply arrives for 20 s
      */
     public static Measurement run(Load load, Target target) throws IOException {
         try (Selector selector = Selector.open()) {
@@ -88,11 +88,11 @@ public final class Generator {
         }
     }
 
-    /** One round over the connections that have something to say; false when the run is over. */
+    /** Serves the ready connections once. Returns false when the run is over. */
     private boolean turn() throws IOException {
         begun = false;
         try {
-            selector.select(this::serve, 100); // without a set of keys, which costs more than looking at them
+            selector.select(this::serve, 100); // the callback form avoids the cost of the selected-key set
         } catch (UncheckedIOException failed) {
             throw failed.getCause();
         }
@@ -112,7 +112,7 @@ public final class Generator {
         }
     }
 
-    /** All replies of one turn came at the same time. */
+    /** Reads the clock once per round, so all replies of a round get the same timestamp. */
     private void beginTurn() {
         if (!begun) {
             begun = true;

@@ -19,12 +19,12 @@ import org.apache.zookeeper.ZooKeeper;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The same load through ZooKeeper's Java client and its asynchronous calls. The library takes more CPU time than the
- * members do, so this tells what applications see, not what members can do.
+ * Runs a workload through the asynchronous API of ZooKeeper's Java client. The library uses more CPU than the members,
+ * so the result shows what applications see, not the capacity of the members.
  */
 public final class LibraryLoad {
     private static final int SESSION_TIMEOUT_MS = 30_000;
-    private static final int PATIENCE_SECONDS = 30;
+    private static final int TIMEOUT_SECONDS = 30;
 
     private final Load load;
     private final byte[] data;
@@ -40,10 +40,9 @@ public final class LibraryLoad {
     }
 
     /**
-     * Runs the load through its warm-up and its window, and returns when every request is answered.
+     * Runs the warm-up and the measurement window, and returns when every request is answered.
      *
-     * @throws IOException when a connection can't be made, a request fails, or an answer does not come in time
-     * @throws InterruptedException when interrupted
+     * @throws IOException if a connection fails, a request fails, or a reply does not arrive in time
      */
     public static Measurement run(Load load, Target target) throws IOException, InterruptedException {
         return new LibraryLoad(load).measure(target);
@@ -78,7 +77,7 @@ public final class LibraryLoad {
         }
     }
 
-    /** All at once, since the library takes 0.1 s to close one. */
+    /** Closes the clients in parallel, because the library is slow to close one. */
     private static void closeAll(List<User> users) throws InterruptedException {
         var threads = new ArrayList<Thread>();
         for (User user : users) {
@@ -89,12 +88,12 @@ public final class LibraryLoad {
         }
     }
 
-    /** One client with its requests in flight, which its event thread replaces. */
+    /** One client. Its event thread sends a new request for each reply. */
     private final class User {
         private final ZooKeeper client;
         private final int[] order;
         private final String parent;
-        private final Semaphore places = new Semaphore(load.inFlight());
+        private final Semaphore permits = new Semaphore(load.inFlight());
         private int sent;
 
         User(int number, InetSocketAddress member) throws IOException, InterruptedException {
@@ -107,7 +106,7 @@ public final class LibraryLoad {
                             connected.countDown();
                         }
                     });
-            if (!connected.await(PATIENCE_SECONDS, TimeUnit.SECONDS)) {
+            if (!connected.await(TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
                 client.close();
                 throw new IOException("The client library could not connect to " + member + " in 30 s.");
             }
@@ -120,7 +119,7 @@ public final class LibraryLoad {
         }
 
         void awaitAnswers() throws IOException, InterruptedException {
-            if (!places.tryAcquire(load.inFlight(), PATIENCE_SECONDS, TimeUnit.SECONDS)) {
+            if (!permits.tryAcquire(load.inFlight(), TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
                 throw new IOException("The members have not answered all requests of the client library for 30 s.");
             }
             String reason = failure.get();
@@ -138,7 +137,7 @@ public final class LibraryLoad {
         }
 
         private synchronized void next() {
-            if (stopped || !places.tryAcquire()) {
+            if (stopped || !permits.tryAcquire()) {
                 return;
             }
             int number = ++sent;
@@ -146,16 +145,16 @@ public final class LibraryLoad {
             long sentNanos = System.nanoTime();
             if (load.mix() == Load.Mix.CREATES) {
                 client.create(parent + "/" + number, data, Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT,
-                        (code, requested, context, name) -> answered(code, sentNanos), null);
+                        (code, requested, context, name) -> onReply(code, sentNanos), null);
             } else if (load.mix().isRead(number)) {
-                client.getData(path, false, (code, requested, context, read, stat) -> answered(code, sentNanos), null);
+                client.getData(path, false, (code, requested, context, read, stat) -> onReply(code, sentNanos), null);
             } else {
-                client.setData(path, data, -1, (code, requested, context, stat) -> answered(code, sentNanos), null);
+                client.setData(path, data, -1, (code, requested, context, stat) -> onReply(code, sentNanos), null);
             }
         }
 
-        private void answered(int code, long sentNanos) {
-            places.release();
+        private void onReply(int code, long sentNanos) {
+            permits.release();
             if (code != Code.OK.intValue()) {
                 failure.compareAndSet(null, "A request of the client library failed: " + Code.get(code) + ".");
                 stopped = true;

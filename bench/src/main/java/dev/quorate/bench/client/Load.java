@@ -1,14 +1,12 @@
 package dev.quorate.bench.client;
 
 /**
- * What a row of the benchmark does to the ensemble.
+ * Describes a workload.
  *
- * @param mix which requests
- * @param dataBytes size of each znode's data
- * @param connectionsPerMember connections to every member
- * @param inFlight requests that a connection keeps unanswered; with {@code alternating} the whole load keeps just one
- * @param alternating whether there is a single request in flight at all, sent on the connections in turn, so that the
- *            leader and its followers are asked equally often
+ * @param dataBytes the size of each znode's data
+ * @param inFlight the number of unanswered requests that each connection keeps
+ * @param alternating if true, only one request is in flight in total, and the connections send it in turn, so that the
+ *     leader and each follower get equally many
  */
 public record Load(Mix mix, int dataBytes, int connectionsPerMember, int inFlight, boolean alternating) {
     /** The kinds of request, and their shares. */
@@ -34,12 +32,12 @@ public record Load(Mix mix, int dataBytes, int connectionsPerMember, int inFligh
         }
     }
 
-    /** The usual pressure: ten connections a member, twenty requests in flight on each. */
+    /** Returns the standard workload: ten connections per member, with twenty requests in flight on each. */
     public static Load pipelined(Mix mix, int dataBytes) {
         return new Load(mix, dataBytes, 10, 20, false);
     }
 
-    /** No pressure: one request in flight, taking turns between one connection a member. */
+    /** Returns the latency workload: one request in flight, sent to each member in turn. */
     public static Load oneInFlight(Mix mix, int dataBytes) {
         return new Load(mix, dataBytes, 1, 1, true);
     }

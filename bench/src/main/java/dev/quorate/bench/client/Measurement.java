@@ -3,13 +3,12 @@ package dev.quorate.bench.client;
 import org.HdrHistogram.Histogram;
 
 /**
- * What a load measured within its window.
+ * The result of a workload's measurement window.
  *
- * @param operations requests answered
- * @param windowNanos length of the window, ns
- * @param latencies of the answered requests, ns
- * @param generatorCpuNanos CPU time of this process in the window, ns: the generator and all that its JVM does
- * @param memberCpuNanos CPU time of all members in the window, ns
+ * @param operations the number of answered requests
+ * @param latencies the latencies of those requests, in ns
+ * @param generatorCpuNanos the CPU time of this whole process in the window
+ * @param memberCpuNanos the CPU time of all members in the window
  */
 public record Measurement(long operations, long windowNanos, Histogram latencies, long generatorCpuNanos,
         long memberCpuNanos) {
@@ -17,22 +16,21 @@ public record Measurement(long operations, long windowNanos, Histogram latencies
     private static final double NANOS_PER_MS = 1e6;
     private static final double NANOS_PER_MICRO = 1e3;
 
-    /** Answered requests a second. */
     public double operationsPerSecond() {
         return operations * NANOS_PER_SECOND / windowNanos;
     }
 
-    /** A percentile (0 to 100) of the latencies, ms. */
+    /** @param percentile from 0 to 100 */
     public double latencyMs(double percentile) {
         return latencies.getValueAtPercentile(percentile) / NANOS_PER_MS;
     }
 
-    /** CPU time of all members together for each request, µs. */
+    /** Returns the CPU time of all members per request. */
     public double memberCpuMicros() {
         return memberCpuNanos / NANOS_PER_MICRO / operations;
     }
 
-    /** The generator's part (0 to 1) of the CPU time that it and the members used. */
+    /** Returns the generator's share, from 0 to 1, of the CPU time that it and the members used. */
     public double generatorShare() {
         return (double) generatorCpuNanos / (generatorCpuNanos + memberCpuNanos);
     }

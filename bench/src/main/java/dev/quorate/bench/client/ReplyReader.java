@@ -4,8 +4,8 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 
 /**
- * Cuts the replies out of one connection's bytes and checks what every one of them must satisfy: the xids come back in
- * the order in which they were sent, zxids never fall, and no request failed.
+ * Splits a connection's bytes into replies. It checks that xids arrive in order, that zxids never decrease, and that no
+ * request failed.
  */
 final class ReplyReader {
     private static final int HEADER_BYTES = 16;
@@ -15,16 +15,16 @@ final class ReplyReader {
     private int lastXid;
     private long lastZxid;
 
-    /** The xid of the last reply taken. */
+    /** Returns the xid of the last reply that was read. */
     int lastXid() {
         return lastXid;
     }
 
     /**
-     * Takes the next whole reply from {@code in}, which stands at a reply's first byte.
+     * Reads the next reply from {@code in}, which must be positioned at the start of a reply.
      *
-     * @return whether there was a whole one; if not, {@code in} stays where it is
-     * @throws IOException when the reply is not the one that must come next, or tells of an error
+     * @return false if the reply is incomplete, in which case the position of {@code in} is unchanged
+     * @throws IOException if the reply is out of order or reports an error
      */
     boolean take(ByteBuffer in) throws IOException {
         int at = in.position();
@@ -45,7 +45,7 @@ final class ReplyReader {
 
     private void checkHeader(int xid, long zxid, int error) throws IOException {
         if (xid != lastXid + 1) {
-            throw new IOException("Reply " + xid + " came where " + (lastXid + 1) + " must come.");
+            throw new IOException("Received reply " + xid + " but expected " + (lastXid + 1) + ".");
         }
         if (error != 0) {
             throw new IOException("Request " + xid + " failed with error " + error + ".");

@@ -5,13 +5,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.nio.ByteBuffer;
 
 /**
- * Whole frames (length first) of the few requests that the benchmark sends, encoded once and then sent many times with
- * another xid written over the first. The layout is that of {@code zookeeper.jute} in Apache ZooKeeper 3.9.
+ * Encodes the benchmark's requests as length-prefixed frames. A frame is encoded once and reused with a new xid. The
+ * layout follows {@code zookeeper.jute} in Apache ZooKeeper 3.9.
  */
 final class RequestBytes {
-    /** Where in a frame the xid stands, in bytes. */
+    /** The byte offset of the xid in a frame. */
     static final int XID_AT = 4;
-    /** Where in a request about a znode its path begins, in bytes: after the operation and the path's length. */
+    /** The byte offset of the path, which follows the opcode and the path length. */
     static final int PATH_AT = 16;
 
     private static final int CREATE = 1;
@@ -34,7 +34,7 @@ final class RequestBytes {
         return frame.bytes(password).flag(false).finish();
     }
 
-    /** Creates a persistent znode that anyone may do anything with. */
+    /** Creates a persistent znode with an open ACL. */
     static byte[] create(String path, byte[] data) {
         RequestBytes frame = header(CREATE).string(path).bytes(data);
         frame.out.putInt(1).putInt(ALL_PERMISSIONS);
@@ -55,12 +55,11 @@ final class RequestBytes {
         return frame.finish();
     }
 
-    /** Brings the member up to the leader. */
+    /** Makes the member catch up with the leader. */
     static byte[] sync(String path) {
         return header(SYNC).string(path).finish();
     }
 
-    /** Ends the session. */
     static byte[] closeSession() {
         return header(CLOSE_SESSION).finish();
     }

@@ -8,11 +8,11 @@ import java.nio.ByteBuffer;
 import java.util.stream.IntStream;
 
 /**
- * The endless requests of one connection: copies of frames encoded before, in which only the xid and the number at the
- * end of the znode's name change. One frame for all znodes stays in the processor's cache; one for each did not.
+ * Produces the requests of one connection by copying a template frame and changing the xid and the number at the end of
+ * the path. A single template for all znodes stays in the CPU cache.
  */
 final class RequestSource {
-    /** Digits of a created znode's name. */
+    /** The number of digits in the name of a created znode. */
     private static final int NAME_DIGITS = 8;
 
     /** The last four characters of each znode's name. */
@@ -22,11 +22,11 @@ final class RequestSource {
     private final Load.Mix mix;
     private final byte[] read;
     private final byte[] write;
-    /** Where the znode's path ends in both. */
+    /** The offset of the end of the path in both templates. */
     private final int pathEnd;
     private final int seed;
-    /** So many bytes of the buffer hold requests already. */
-    private int alike;
+    /** The number of bytes in the output buffer that already hold copies of the template. */
+    private int preparedBytes;
 
     private RequestSource(Load.Mix mix, byte[] read, byte[] write, int pathEnd, int seed) {
         this.mix = mix;
@@ -36,7 +36,7 @@ final class RequestSource {
         this.seed = seed;
     }
 
-    /** The requests of the connection with this number to {@code member}. */
+    /** Creates the source for the connection with this number. */
     static RequestSource of(Load load, int connection, InetSocketAddress member) throws IOException {
         byte[] data = Znodes.data(load.dataBytes());
         boolean creates = load.mix() == Load.Mix.CREATES;
@@ -49,17 +49,17 @@ final class RequestSource {
     }
 
     /**
-     * Makes {@code out} hold the requests with these xids. Where all requests are alike, those that it held before need
-     * only other numbers.
+     * Fills {@code out} with {@code count} requests. If all requests are of one kind, it reuses the copies already in
+     * the buffer and changes only their numbers.
      */
     void encode(ByteBuffer out, int firstXid, int count) {
         out.clear();
         int at = 0;
         for (int xid = firstXid; xid < firstXid + count; xid++) {
             byte[] request = mix.isRead(xid) ? read : write;
-            if (at >= alike) {
+            if (at >= preparedBytes) {
                 out.put(at, request);
-                alike = mix == Load.Mix.MIXED ? 0 : at + request.length;
+                preparedBytes = mix == Load.Mix.MIXED ? 0 : at + request.length;
             }
             RequestBytes.putXid(out, at, xid);
             if (mix == Load.Mix.CREATES) {
@@ -72,7 +72,7 @@ final class RequestSource {
         out.limit(at);
     }
 
-    /** The znodes in an order without order, the same in every run (the mixing is that of MurmurHash3). */
+    /** Picks a znode pseudo-randomly with MurmurHash3's finalizer, so the order is the same in every run. */
     private static int anyZnode(int request) {
         int mixed = (request ^ (request >>> 16)) * 0x85ebca6b;
         mixed = (mixed ^ (mixed >>> 13)) * 0xc2b2ae35;

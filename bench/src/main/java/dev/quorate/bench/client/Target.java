@@ -6,15 +6,15 @@ import java.util.List;
 import java.util.function.LongSupplier;
 
 /**
- * Whom a load is run against, and for how long.
+ * The members that a workload runs against, and its duration.
  *
- * @param members client addresses
- * @param cpuNanos CPU time that the members have used so far, ns
- * @param warmUp time under load before the window
- * @param window time that is measured
+ * @param members their client addresses
+ * @param cpuNanos returns the CPU time that the members have used so far
+ * @param warmUp the time under load before the window
+ * @param window the measured time
  */
 public record Target(List<InetSocketAddress> members, LongSupplier cpuNanos, Duration warmUp, Duration window) {
-    /** The same members for another time. */
+    /** Returns a copy with other durations. */
     public Target lasting(Duration otherWarmUp, Duration otherWindow) {
         return new Target(members, cpuNanos, otherWarmUp, otherWindow);
     }

@@ -7,7 +7,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Where the load goes: a thousand znodes for each size of data, and a parent for each creating connection. */
+/** Creates and names the znodes of the workloads: a thousand per data size, and a parent per creating connection. */
 public final class Znodes {
     static final int COUNT = 1_000;
 
@@ -16,7 +16,7 @@ public final class Znodes {
 
     private Znodes() {}
 
-    /** Makes the znodes that reads and writes use, and waits until every member has them. */
+    /** Creates the znodes for reads and writes, and waits until every member has them. */
     public static void prepare(List<InetSocketAddress> members, int... sizes) throws IOException {
         try (var client = BlockingClient.open(members.getFirst())) {
             client.createAll(List.of(ROOT), new byte[0]);
@@ -37,15 +37,15 @@ public final class Znodes {
         return IntStream.range(0, COUNT).mapToObj(i -> path(dataBytes, i)).toList();
     }
 
-    /** One of them. */
+    /** Returns the path of one znode with data of this size. */
     public static String path(int dataBytes, int number) {
         return "%s/%d/k%04d".formatted(ROOT, dataBytes, number % COUNT);
     }
 
     /**
-     * Fills a member with {@code count} znodes, a thousand under each parent.
+     * Creates {@code count} znodes, a thousand under each parent.
      *
-     * @return how many znodes there are more than before, parents included
+     * @return the number of znodes created, including the parents
      */
     public static int fill(InetSocketAddress member, int count, byte[] data) throws IOException {
         try (var client = BlockingClient.open(member)) {
@@ -70,7 +70,7 @@ public final class Znodes {
         return parent;
     }
 
-    /** Data of a size, which looks like text. */
+    /** Returns {@code size} lowercase letters. */
     public static byte[] data(int size) {
         var data = new byte[size];
         for (int i = 0; i < size; i++) {

@@ -1,6 +1,6 @@
 /**
- * The load: a cheap generator that speaks ZooKeeper's client protocol itself (one thread, pre-encoded requests,
- * pipelined), the same load through the Java client library, and a small blocking client for preparation and probes.
+ * Generates the workloads. It has a cheap generator that speaks ZooKeeper's protocol directly, the same workloads
+ * through the Java client library, and a blocking client for setup and probes.
  */
 @NullMarked
 package dev.quorate.bench.client;

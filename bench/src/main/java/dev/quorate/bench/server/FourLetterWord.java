@@ -7,14 +7,16 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.util.Optional;
 
-/** Asks a member with ZooKeeper's four-letter words. */
+/** Sends ZooKeeper's four-letter words to a member. */
 final class FourLetterWord {
-    private static final int PATIENCE_MS = 2_000;
+    private static final int TIMEOUT_MS = 2_000;
     private static final String MODE = "Mode: ";
 
     private FourLetterWord() {}
 
-    /** The member's role as {@code srvr} tells it (leader, follower, standalone), or empty while it serves nobody. */
+    /**
+     * Returns the mode that {@code srvr} reports (leader, follower, standalone), or empty if the member is not serving.
+     */
     static Optional<String> mode(InetSocketAddress member) {
         try {
             return ask(member, "srvr").lines().filter(line -> line.startsWith(MODE))
@@ -26,8 +28,8 @@ final class FourLetterWord {
 
     private static String ask(InetSocketAddress member, String word) throws IOException {
         try (var socket = new Socket()) {
-            socket.connect(member, PATIENCE_MS);
-            socket.setSoTimeout(PATIENCE_MS);
+            socket.connect(member, TIMEOUT_MS);
+            socket.setSoTimeout(TIMEOUT_MS);
             socket.getOutputStream().write(word.getBytes(US_ASCII));
             return new String(socket.getInputStream().readAllBytes(), US_ASCII);
         }

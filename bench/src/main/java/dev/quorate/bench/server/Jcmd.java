@@ -7,11 +7,11 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Asks a running JVM with the JDK's own tool. */
+/** Runs {@code jcmd} against a running JVM. */
 final class Jcmd {
     private Jcmd() {}
 
-    /** What {@code jcmd} prints for a command with its arguments. */
+    /** Returns the output of the command. */
     static String run(long pid, String... command) throws IOException, InterruptedException {
         var line = new ArrayList<String>();
         line.add(Path.of(System.getProperty("java.home"), "bin", "jcmd").toString());

@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** How much heap a JVM's live objects take: the sum of its class histogram, which is made after a full collection. */
+/** Measures a JVM's live heap as the total of its class histogram, which is taken after a full collection. */
 public final class LiveHeap {
     private static final Pattern TOTAL = Pattern.compile("^Total\\s+\\d+\\s+(\\d+)", Pattern.MULTILINE);
 

@@ -5,7 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/** The last lines of a member's log, for messages. */
+/** Reads the last lines of a member's log, for error messages. */
 final class LogTail {
     private static final int LINES = 15;
 

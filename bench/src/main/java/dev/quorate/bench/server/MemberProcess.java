@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
-/** One member as a process of its own, with its folder and its log. */
+/** One member process, with its directory and its log. */
 public final class MemberProcess {
     private static final long STOP_LIMIT_SECONDS = 20;
 
@@ -37,8 +37,8 @@ public final class MemberProcess {
         this.process = launch();
     }
 
-    /** Starts the member whose {@code zoo.cfg} stands in {@code folder}. */
-    static MemberProcess start(Product product, Settings settings, Path folder, int id, int clientPort, int adminPort)
+    /** Starts the member whose {@code zoo.cfg} is in {@code folder}. */
+    static MemberProcess start(Product product, ProcessSettings settings, Path folder, int id, int clientPort, int adminPort)
             throws IOException {
         var command = new ArrayList<String>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
@@ -58,22 +58,20 @@ public final class MemberProcess {
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(folder.resolve("server.log").toFile())).start();
     }
 
-    /** The member's id. */
     public int id() {
         return id;
     }
 
-    /** Where clients reach it. */
+    /** Returns the client address. */
     public InetSocketAddress client() {
         return client;
     }
 
-    /** The process id. */
     public long pid() {
         return process.pid();
     }
 
-    /** Its role: leader, follower or standalone; empty while it does not serve. */
+    /** Returns leader, follower or standalone, or empty if the member is not serving. */
     public Optional<String> mode() {
         return FourLetterWord.mode(client);
     }
@@ -88,45 +86,45 @@ public final class MemberProcess {
         return process.info().totalCpuDuration().map(Duration::toNanos).orElse(0L);
     }
 
-    /** Ends the process as {@code kill -9} does. */
+    /** Sends SIGKILL. */
     public void kill() {
         process.destroyForcibly();
     }
 
-    /** Asks the process to end, as {@code kill} does. */
+    /** Sends SIGTERM. */
     public void terminate() {
         process.destroy();
     }
 
-    /** Asks a leader of ours to hand over. */
+    /** Asks a Quorate leader to hand over. */
     public void handOver() throws IOException, InterruptedException {
         var request = HttpRequest.newBuilder(URI.create("http://" + Members.HOST + ":" + adminPort + "/v1/handover"))
                 .header("Authorization", "Bearer " + Product.ADMIN_TOKEN).POST(HttpRequest.BodyPublishers.noBody());
         try (var http = HttpClient.newHttpClient()) {
             var answer = http.send(request.build(), HttpResponse.BodyHandlers.ofString());
             if (answer.statusCode() != 202) {
-                throw new IOException("member " + id + " does not hand over: " + answer.body());
+                throw new IOException("Member " + id + " refused to hand over: " + answer.body());
             }
         }
     }
 
-    /** Starts it again on its data, once the process before has ended. */
+    /** Waits for the process to exit, and starts it again on the same data. */
     public void restart() throws IOException, InterruptedException {
-        awaitEnd();
+        awaitExit();
         process = launch();
     }
 
-    /** Waits until the process has ended; one that does not end by itself in 20 s is killed. */
-    public void awaitEnd() throws InterruptedException {
+    /** Waits for the process to exit, and kills it after 20 s. */
+    public void awaitExit() throws InterruptedException {
         if (!process.waitFor(STOP_LIMIT_SECONDS, TimeUnit.SECONDS)) {
             process.destroyForcibly().waitFor();
         }
     }
 
-    /** Throws with the end of the log when the process is no more. */
+    /** Throws an exception with the last log lines if the process has exited. */
     void checkAlive() throws IOException {
         if (!process.isAlive()) {
-            throw new IOException("%s member %d ended with code %d; its log ends with:%n%s".formatted(product.title(),
+            throw new IOException("%s member %d exited with code %d; its log ends with:%n%s".formatted(product.title(),
                     id, process.exitValue(), LogTail.of(folder.resolve("server.log"))));
         }
     }

@@ -18,8 +18,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
- * An ensemble of processes on the loopback address, with a fresh folder each. Closing it ends the processes and removes
- * their folders; so does the end of this JVM, by Ctrl-C too.
+ * An ensemble of processes on the loopback address, each with a new directory. Closing it stops the processes and
+ * deletes the directories. A shutdown hook does the same when this JVM exits, including on Ctrl-C.
  */
 public final class Members implements AutoCloseable {
     static final String HOST = "127.0.0.1";
@@ -27,11 +27,11 @@ public final class Members implements AutoCloseable {
     private static final long SERVING_LIMIT_NANOS = TimeUnit.SECONDS.toNanos(60);
     private static final int POLL_MS = 20;
 
-    /** Those that are not closed yet: what the end of this JVM must end. */
+    /** The open ensembles, which the shutdown hook must stop. */
     private static final Set<Members> LIVE = ConcurrentHashMap.newKeySet();
 
     static {
-        Runtime.getRuntime().addShutdownHook(new Thread(() -> LIVE.forEach(Members::endAll), "members-end"));
+        Runtime.getRuntime().addShutdownHook(new Thread(() -> LIVE.forEach(Members::killAndDelete), "members-cleanup"));
     }
 
     private final Path root;
@@ -43,7 +43,7 @@ public final class Members implements AutoCloseable {
     }
 
     /** Starts an ensemble of {@code count} members and returns when all of them serve. */
-    public static Members start(Product product, int count, Settings settings)
+    public static Members start(Product product, int count, ProcessSettings settings)
             throws IOException, InterruptedException {
         Members members = launch(product, count, settings);
         try {
@@ -56,7 +56,7 @@ public final class Members implements AutoCloseable {
     }
 
     /** Starts the processes and does not wait for them. */
-    public static Members launch(Product product, int count, Settings settings) throws IOException {
+    public static Members launch(Product product, int count, ProcessSettings settings) throws IOException {
         Files.createDirectories(settings.dataRoot());
         var members = new Members(
                 Files.createTempDirectory(settings.dataRoot(), product.name().toLowerCase(Locale.ROOT)));
@@ -69,7 +69,7 @@ public final class Members implements AutoCloseable {
         }
     }
 
-    private void startAll(Product product, int count, Settings settings) throws IOException {
+    private void startAll(Product product, int count, ProcessSettings settings) throws IOException {
         List<Integer> ports = freePorts(4 * count);
         for (int id = 1; id <= count; id++) {
             Path folder = Files.createDirectories(root.resolve("member-" + id));
@@ -95,7 +95,7 @@ public final class Members implements AutoCloseable {
         }
     }
 
-    /** Ports that are free now; all are held until all are known, so that they differ. */
+    /** Returns free ports. It holds each until all are chosen, so that they are distinct. */
     private static List<Integer> freePorts(int count) throws IOException {
         var sockets = new ArrayList<ServerSocket>();
         try {
@@ -111,9 +111,9 @@ public final class Members implements AutoCloseable {
     }
 
     /**
-     * Returns when every member serves, as leader or follower of a quorum or alone.
+     * Waits until every member is serving.
      *
-     * @throws IOException when a member has ended, or not all serve within 60 s
+     * @throws IOException if a member exits, or if they are not all serving within 60 s
      */
     public void awaitServing() throws IOException, InterruptedException {
         long deadline = System.nanoTime() + SERVING_LIMIT_NANOS;
@@ -139,7 +139,6 @@ public final class Members implements AutoCloseable {
         return tails.toString();
     }
 
-    /** All members. */
     public List<MemberProcess> processes() {
         return List.copyOf(processes);
     }
@@ -149,10 +148,10 @@ public final class Members implements AutoCloseable {
         return processes.stream().map(MemberProcess::client).toList();
     }
 
-    /** The member that leads now. */
+    /** Returns the current leader. */
     public MemberProcess leader() throws IOException {
         return processes.stream().filter(member -> member.mode().filter("leader"::equals).isPresent()).findFirst()
-                .orElseThrow(() -> new IOException("No member says that it leads."));
+                .orElseThrow(() -> new IOException("No member reports that it is the leader."));
     }
 
     /** CPU time that the running processes have used so far, ns. */
@@ -160,26 +159,26 @@ public final class Members implements AutoCloseable {
         return processes.stream().mapToLong(MemberProcess::cpuNanos).sum();
     }
 
-    /** Ends the members without force, so that flight recordings are complete, and removes their folders. */
+    /** Stops the members with SIGTERM, so that flight recordings are complete, and deletes their directories. */
     @Override
     public void close() {
         processes.forEach(MemberProcess::terminate);
         try {
             for (MemberProcess member : processes) {
-                member.awaitEnd();
+                member.awaitExit();
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
-        endAll();
+        killAndDelete();
         LIVE.remove(this);
     }
 
-    private void endAll() {
+    private void killAndDelete() {
         try {
             for (MemberProcess member : processes) {
                 member.kill();
-                member.awaitEnd();
+                member.awaitExit();
             }
             removeFolders();
         } catch (InterruptedException e) {
@@ -193,7 +192,7 @@ public final class Members implements AutoCloseable {
                 Files.deleteIfExists(path);
             }
         } catch (IOException e) {
-            throw new UncheckedIOException("Can't remove " + root + ".", e);
+            throw new UncheckedIOException("Cannot remove " + root + ".", e);
         }
     }
 }

@@ -7,7 +7,6 @@ import java.util.List;
 
 /** The two servers that are compared. */
 public enum Product {
-    /** Ours. */
     QUORATE("Quorate", "quorate.classpath", "dev.quorate.ensemble.Main") {
         @Override
         List<String> ownConfig(int adminPort) {
@@ -20,7 +19,7 @@ public enum Product {
         }
     },
 
-    /** Apache ZooKeeper with durable writes, as its default is, and without the admin server. */
+    /** Apache ZooKeeper with durable writes, which is its default, and without the admin server. */
     ZOOKEEPER("ZooKeeper", "zookeeper.classpath", "org.apache.zookeeper.server.quorum.QuorumPeerMain") {
         @Override
         List<String> ownConfig(int adminPort) {
@@ -36,7 +35,7 @@ public enum Product {
 
     static final String ADMIN_TOKEN = "benchmark";
 
-    /** What the build has made. */
+    /** The build directory of this module. */
     private static final Path BUILT = Path.of(System.getProperty("quorate.bench.target", "bench/target"));
 
     private final String title;
@@ -49,22 +48,22 @@ public enum Product {
         this.mainClass = mainClass;
     }
 
-    /** The name that people know it by. */
+    /** Returns the display name. */
     public String title() {
         return title;
     }
 
-    /** Lines of the configuration file that the other product does not share. */
+    /** Returns the zoo.cfg lines that are specific to this product. */
     abstract List<String> ownConfig(int adminPort);
 
-    /** Flags of the JVM that the other product does not share: ours as in {@code bin/quorate-server}. */
+    /** Returns the JVM flags that are specific to this product. */
     abstract List<String> ownFlags();
 
     String mainClass() {
         return mainClass;
     }
 
-    /** The class path, as the build has written it down. */
+    /** Returns the class path that the build wrote to a file. */
     String classPath() throws IOException {
         return Files.readString(BUILT.resolve(classPathFile)).strip();
     }

@@ -15,8 +15,8 @@ import jdk.jfr.consumer.RecordedThread;
 import jdk.jfr.consumer.RecordingFile;
 
 /**
- * Where a member's CPU time went, by thread and by method, and what it allocated, out of its flight recording. CPU time
- * is sampled by the kernel's per-thread timers (JEP 509), so time in system calls counts where it is spent.
+ * Summarizes a member's flight recording: CPU time by thread and method, and allocations by class. CPU time is sampled
+ * with the kernel's per-thread timers (JEP 509), so time in system calls is attributed to the caller.
  */
 public final class Profile {
     private static final int THREADS = 8;
@@ -30,12 +30,12 @@ public final class Profile {
 
     private Profile() {}
 
-    /** Where the recording of a member stands. */
+    /** Returns the path of a member's recording. */
     public static Path file(Path recordings, Product product, int member) {
         return recordings.resolve(product.title() + "-" + member + ".jfr");
     }
 
-    /** The flags that make a JVM record. */
+    /** Returns the JVM flags that start a recording. */
     static List<String> flags() {
         return List.of("-XX:+UnlockDiagnosticVMOptions", "-XX:+DebugNonSafepoints",
                 "-XX:StartFlightRecording=settings=profile,"
@@ -44,7 +44,7 @@ public final class Profile {
                 "-Xlog:jfr*=error");
     }
 
-    /** Writes what a JVM has recorded; an end that is a halt would lose it. */
+    /** Dumps the recording of a running JVM. A member exits by halting, which would lose it. */
     static void dump(long pid, Path file) throws IOException, InterruptedException {
         String answer = Jcmd.run(pid, "JFR.dump", "filename=" + file.toAbsolutePath());
         if (!Files.isRegularFile(file)) {
@@ -73,18 +73,18 @@ public final class Profile {
             case "jdk.ObjectAllocationSample" ->
                 allocatedBytes.merge(event.getClass("objectClass").getName(), event.getLong("weight"), Long::sum);
             default -> {
-                // The many other events of the recording are for people who open it with a tool.
+                // Other events stay in the file, for use with other tools.
             }
         }
     }
 
-    /** Threads of one pool, which differ in their numbers and addresses only, count as one. */
+    /** Masks digits, so that the threads of one pool count as one. */
     private static String threadName(RecordedThread thread) {
         String name = thread.getJavaName() == null ? thread.getOSName() : thread.getJavaName();
         return name.replaceAll("[0-9]+", "#");
     }
 
-    /** The method that ran, and where it is a library's, the product's method that it ran for. */
+    /** Returns the top method. For a library method, it also names the calling method of the product. */
     private static String hotMethod(RecordedStackTrace stack) {
         if (stack == null || stack.getFrames().isEmpty()) {
             return "(no stack)";

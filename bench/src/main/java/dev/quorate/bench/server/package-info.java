@@ -1,4 +1,4 @@
-/** Runs members of either product as processes of their own, with equal settings, and looks into them from outside. */
+/** Runs members of either product as processes with equal settings, and inspects them. */
 @NullMarked
 package dev.quorate.bench.server;
 

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Every load runs against a ZooKeeper server in this process. */
+/** Runs every workload against a ZooKeeper server in this process. */
 class LoadTest {
     @TempDir
     private static Path folder;
@@ -43,7 +43,7 @@ class LoadTest {
     }
 
     @Test
-    void createsMakeZnodes() throws IOException {
+    void createWorkloadCreatesZnodes() throws IOException {
         int before = server.getZKDatabase().getNodeCount();
         Measurement measured = Generator.run(Load.pipelined(Mix.CREATES, 100), target);
         assertPlausible(measured);
@@ -51,7 +51,7 @@ class LoadTest {
     }
 
     @Test
-    void writesWrite() throws IOException {
+    void writeWorkloadCommitsTransactions() throws IOException {
         long before = server.getZKDatabase().getDataTreeLastProcessedZxid();
         Measurement measured = Generator.run(Load.pipelined(Mix.WRITES, 100), target);
         assertPlausible(measured);
@@ -60,7 +60,7 @@ class LoadTest {
     }
 
     @Test
-    void readsReadOnly() throws IOException {
+    void readWorkloadDoesNotWrite() throws IOException {
         long before = server.getZKDatabase().getDataTreeLastProcessedZxid();
         assertPlausible(Generator.run(Load.pipelined(Mix.READS, 100), target));
         long opensAndClosesOfSessions = 20;
@@ -69,7 +69,7 @@ class LoadTest {
     }
 
     @Test
-    void oneInFlightIsOneInFlight() throws IOException {
+    void latencyWorkloadKeepsOneRequestInFlight() throws IOException {
         Measurement measured = Generator.run(Load.oneInFlight(Mix.WRITES, 100), target);
         assertPlausible(measured);
         double nanosInFlight = measured.latencies().getMean() * measured.operations();
@@ -78,7 +78,7 @@ class LoadTest {
     }
 
     @Test
-    void theClientLibraryDoesTheSame() throws IOException, InterruptedException {
+    void workloadRunsThroughClientLibrary() throws IOException, InterruptedException {
         assertPlausible(LibraryLoad.run(Load.pipelined(Mix.MIXED, 100), target));
     }
 

@@ -11,13 +11,14 @@ import org.apache.jute.BinaryOutputArchive;
 import org.apache.zookeeper.proto.ReplyHeader;
 import org.junit.jupiter.api.Test;
 
+/** Tests how the generator splits and validates replies. */
 class ReplyReaderTest {
     private static final byte[] BODY = new byte[9];
 
     private final ReplyReader reader = new ReplyReader();
 
     @Test
-    void takesWholeRepliesOnlyAndLeavesTheRest() throws IOException {
+    void readsOnlyCompleteReplies() throws IOException {
         byte[] one = reply(1, 5, 0);
         byte[] two = reply(2, 5, 0);
         ByteBuffer in = ByteBuffer.allocate(200).put(one).put(two).flip();
@@ -33,23 +34,23 @@ class ReplyReaderTest {
     }
 
     @Test
-    void repliesThatChangePlacesAreRefused() throws IOException {
-        assertRefused("Reply 2 came where 1 must come", reply(2, 5, 0));
+    void outOfOrderReplyIsRejected() throws IOException {
+        assertRefused("Received reply 2 but expected 1", reply(2, 5, 0));
     }
 
     @Test
-    void failedRequestsAreRefused() throws IOException {
+    void errorReplyIsRejected() throws IOException {
         assertRefused("failed with error -101", reply(1, 5, -101));
     }
 
     @Test
-    void zxidsThatFallAreRefused() throws IOException {
+    void decreasingZxidIsRejected() throws IOException {
         reader.take(ByteBuffer.wrap(reply(1, 5, 0)));
         assertRefused("zxid fell from 5 to 4", reply(2, 4, 0));
     }
 
     @Test
-    void bytesOfAnotherProtocolAreRefused() {
+    void bytesOfAnotherProtocolAreRejected() {
         assertRefused("not the client protocol", "HTTP/1.1 400 Bad Request".getBytes(
                 java.nio.charset.StandardCharsets.US_ASCII));
     }

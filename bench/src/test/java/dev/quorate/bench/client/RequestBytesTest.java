@@ -19,7 +19,7 @@ import org.apache.zookeeper.proto.SetDataRequest;
 import org.apache.zookeeper.proto.SyncRequest;
 import org.junit.jupiter.api.Test;
 
-/** The generator's frames are, byte by byte, those of ZooKeeper's own classes. */
+/** Checks that the generator's frames equal those that ZooKeeper's classes encode. */
 class RequestBytesTest {
     private static final byte[] DATA = Znodes.data(100);
 
@@ -59,7 +59,7 @@ class RequestBytesTest {
     }
 
     @Test
-    void theXidIsWrittenOverTheFirst() throws IOException {
+    void putXidOverwritesTheXid() throws IOException {
         ByteBuffer out = ByteBuffer.wrap(RequestBytes.getData("/a"));
         RequestBytes.putXid(out, 0, 77);
         assertThat(out.array())

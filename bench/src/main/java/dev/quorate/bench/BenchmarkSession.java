@@ -1,47 +1,49 @@
 package dev.quorate.bench;
 
 import dev.quorate.bench.server.Product;
-import dev.quorate.bench.server.Settings;
+import dev.quorate.bench.server.ProcessSettings;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
 /**
- * One execution of the benchmark. In every run both sides have an ensemble at the same time, and take turns row by row:
- * what the machine does meanwhile hits both alike. The one that waits has no clients and costs only its heartbeats.
+ * One execution of the benchmark. In each run, both sides have an ensemble at the same time and alternate row by row,
+ * so background noise affects both equally. The idle ensemble has no clients and only sends heartbeats.
  */
-final class Session {
+final class BenchmarkSession {
 
-    /** The part of the CPU time that the generator may take. */
+    /** The generator's share of the CPU time above which a warning is printed. */
     private static final double GENERATOR_SHARE_LIMIT = 0.25;
     private static final double PERCENT = 100;
-    /** Else the row in which a heap is first filled pays for its pages, which a server that has run for long has. */
+    /**
+     * Without this flag, the first row to fill the heap pays for page faults that a long-running server does not have.
+     */
     private static final String TOUCHED_HEAP = "-XX:+AlwaysPreTouch";
 
     /**
-     * How much is measured.
+     * How much to measure.
      *
-     * @param runs interleaved runs of every row
-     * @param warmUpSeconds time under load before each window
-     * @param seconds length of each window
-     * @param znodes for the heap row
+     * @param runs the number of interleaved runs of every row
+     * @param warmUpSeconds the time under load before each measurement window
+     * @param seconds the length of each window
+     * @param znodes the number of znodes for the heap row
      */
     record Plan(int runs, int warmUpSeconds, int seconds, int znodes) {}
 
-    /** Something measurable that may fail without an end to the other rows. */
-    private interface Measuring {
+    /** A measurement whose failure does not stop the other rows. */
+    private interface Sampler {
         Sample take() throws IOException, InterruptedException;
     }
 
     private final List<Row> rows;
     private final List<Side> sides;
     private final Plan plan;
-    private final Settings settings;
+    private final ProcessSettings settings;
     private final Results results;
     private final SingleMember singleMember;
     private boolean complete = true;
 
-    Session(List<Row> rows, List<Side> sides, Plan plan, Settings settings, Results results) {
+    BenchmarkSession(List<Row> rows, List<Side> sides, Plan plan, ProcessSettings settings, Results results) {
         this.rows = rows;
         this.sides = sides;
         this.plan = plan;
@@ -50,13 +52,13 @@ final class Session {
         this.singleMember = new SingleMember(settings.withoutRecordings());
     }
 
-    /** Measures everything; false when a row failed, which has been said on standard error then. */
+    /** Measures all rows. Returns false if a row failed, which is reported on standard error. */
     boolean run() throws InterruptedException {
         for (int run = 1; run <= plan.runs(); run++) {
             System.err.printf("run %d of %d%n", run, plan.runs());
             List<Side> order = run % 2 == 1 ? sides : sides.reversed();
-            contest(only(Row.Throughput.class), order, settings.withFlag(TOUCHED_HEAP));
-            contest(only(Row.LeaderGap.class), order, settings.withoutRecordings());
+            compare(only(Row.Throughput.class), order, settings.withFlag(TOUCHED_HEAP));
+            compare(only(Row.LeaderGap.class), order, settings.withoutRecordings());
             measureAlone(only(Row.StartToServing.class), order);
         }
         measureAlone(only(Row.HeapPerZnode.class), sides);
@@ -67,9 +69,9 @@ final class Session {
         return rows.stream().filter(kind::isInstance).map(kind::cast).toList();
     }
 
-    private void contest(List<? extends Row.OfEnsemble> contested, List<Side> order, Settings chosen)
+    private void compare(List<? extends Row.OfEnsemble> comparedRows, List<Side> order, ProcessSettings chosen)
             throws InterruptedException {
-        if (contested.isEmpty()) {
+        if (comparedRows.isEmpty()) {
             return;
         }
         var contenders = new ArrayList<Contender>();
@@ -77,7 +79,7 @@ final class Session {
             for (Side side : order) {
                 start(side, chosen, contenders);
             }
-            for (Row.OfEnsemble row : contested) {
+            for (Row.OfEnsemble row : comparedRows) {
                 for (Contender contender : contenders) {
                     if (!take(row, contender.side(), () -> contender.measure(row))) {
                         System.err.println(contender.logs());
@@ -100,7 +102,7 @@ final class Session {
         }
     }
 
-    private void start(Side side, Settings chosen, List<Contender> contenders) throws InterruptedException {
+    private void start(Side side, ProcessSettings chosen, List<Contender> contenders) throws InterruptedException {
         try {
             contenders.add(Contender.start(side, chosen, plan));
         } catch (IOException e) {
@@ -124,16 +126,16 @@ final class Session {
         };
     }
 
-    private boolean take(Row row, Side side, Measuring measuring) throws InterruptedException {
+    private boolean take(Row row, Side side, Sampler sampler) throws InterruptedException {
         try {
-            Sample sample = measuring.take();
+            Sample sample = sampler.take();
             results.add(row, side, sample);
             String cpu = Double.isNaN(sample.memberCpuMicros())
                     ? ""
                     : ", CPU " + Results.number(sample.memberCpuMicros()) + " µs each";
             System.err.printf("  %-14s %-14s %10s %s%s%n", row.name(), side.title(), Results.number(sample.value()),
                     row.unit().symbol(), cpu);
-            warnOfDearGenerator(row, sample);
+            warnIfGeneratorIsExpensive(row, sample);
             return true;
         } catch (IOException e) {
             failed(side, row.name(), e);
@@ -141,8 +143,8 @@ final class Session {
         }
     }
 
-    /** A generator that takes much of the machine measures itself; the Java client is known to. */
-    private static void warnOfDearGenerator(Row row, Sample sample) {
+    /** An expensive generator limits the result. The Java client is known to be expensive, so it gets no warning. */
+    private static void warnIfGeneratorIsExpensive(Row row, Sample sample) {
         boolean own = row instanceof Row.Throughput throughput && !throughput.library();
         if (own && sample.generatorShare() > GENERATOR_SHARE_LIMIT) {
             System.err.printf("  %s: the generator took %.0f %% of the CPU time, so members could do more.%n",
