@@ -62,12 +62,11 @@ final class FieldFormats {
         public List<Integer> deserialize(JsonParser parser, DeserializationContext context) throws IOException {
             var ids = new ArrayList<Integer>();
             for (var text : readJoined(parser).split(",")) {
-                try {
-                    if (!text.isBlank()) {
-                        ids.add(Integer.parseInt(text.strip()));
-                    }
-                } catch (NumberFormatException e) {
-                    throw new InvalidValueException(parser, "is \"" + text + "\": expected a member id");
+                var id = text.strip();
+                if (id.matches("[0-9]{1,10}") && Long.parseLong(id) <= Integer.MAX_VALUE) {
+                    ids.add(Integer.parseInt(id));
+                } else if (!id.isEmpty()) {
+                    throw new InvalidValueException(parser, "is \"" + id + "\": expected a member id");
                 }
             }
             return ids;

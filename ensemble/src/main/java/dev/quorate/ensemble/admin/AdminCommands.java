@@ -1,101 +1,128 @@
 package dev.quorate.ensemble.admin;
 
+import dev.quorate.admin.AdminJson;
+import dev.quorate.admin.HandOverResponse;
 import dev.quorate.ensemble.admin.AdminPages.Reply;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.util.Map;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The commands of the admin port, {@code POST PATH}. They change something, so each must bring the ensemble's token.
+ * Serves the POST routes of the admin port: checks the bearer token, parses the body, and runs the command on the loop.
+ * JSON is read and written on a worker thread, because the HTTP port may share its thread with the loop.
  */
 public final class AdminCommands {
     private static final Logger LOG = LoggerFactory.getLogger(AdminCommands.class);
 
     private final LoopGateway loop;
     private final byte[] token;
-    private final int limitMs;
+    private final int timeoutMs;
     private final Map<String, Command> commands;
+    private final Executor worker;
 
-    /** One command. */
+    /** The handler of one route. */
     public interface Command {
-        /**
-         * Begins it; called on the loop.
-         *
-         * @param seen the member as it is now
-         * @return what becomes of it, told on the loop
-         */
-        CompletionStage<CommandResult> run(MemberView seen, String body);
+        /** Parses a request body. Runs on the worker thread, so it must not touch the member. */
+        Action parse(String body);
+    }
+
+    /** A parsed request. */
+    public interface Action {
+        /** Starts the command. Runs on the loop. */
+        CompletionStage<CommandResult> start(MemberView view);
     }
 
     /**
-     * @param token what commands must bring; when it is empty there are none
-     * @param limitMs how long what becomes of a command is waited for
-     * @param commands by path
+     * @param token the required bearer token; if it is empty, all commands are refused
+     * @param timeoutMs how long to wait for the result of a command
+     * @param commands the handlers by path
      */
-    public AdminCommands(LoopGateway loop, String token, int limitMs, Map<String, Command> commands) {
+    public AdminCommands(LoopGateway loop, String token, int timeoutMs, Map<String, Command> commands) {
+        this(loop, token, timeoutMs, commands, ForkJoinPool.commonPool());
+    }
+
+    AdminCommands(LoopGateway loop, String token, int timeoutMs, Map<String, Command> commands, Executor worker) {
         this.loop = loop;
         this.token = token.getBytes(StandardCharsets.UTF_8);
-        this.limitMs = limitMs;
+        this.timeoutMs = timeoutMs;
         this.commands = commands;
+        this.worker = worker;
     }
 
     /**
-     * Answers one request, now or later, from any thread.
+     * Handles one request. The reply is sent later and from another thread.
      *
-     * @param bearer the token of the request; empty when it has none
+     * @param bearer the token of the request, or empty if it has none
      */
     public void post(String path, String bearer, String body, Reply reply) {
+        var unused = CompletableFuture.runAsync(() -> dispatch(path, bearer, body, reply), worker)
+                .exceptionallyAsync(failure -> {
+                    send(internalError(failure), reply);
+                    return null;
+                }, worker);
+    }
+
+    private void dispatch(String path, String bearer, String body, Reply reply) {
         var command = commands.get(path);
         if (command == null) {
-            send(CommandResult.refused(404, "there is no such command: " + String.join(", ", commands.keySet())),
-                    reply);
+            var paths = String.join(", ", new TreeSet<>(commands.keySet()));
+            send(CommandResult.error(404, "No such command. Available: " + paths), reply);
         } else if (token.length == 0) {
-            send(CommandResult.refused(403, "this member takes no commands: set quorate.adminTokenFile"), reply);
+            send(CommandResult.error(403, "Admin commands are disabled: set quorate.adminTokenFile"), reply);
         } else if (!MessageDigest.isEqual(token, bearer.getBytes(StandardCharsets.UTF_8))) {
-            send(CommandResult.refused(401, "the token is not this ensemble's: send Authorization: Bearer TOKEN"),
-                    reply);
+            send(CommandResult.error(401, "Missing or wrong admin token: send Authorization: Bearer TOKEN"), reply);
         } else {
-            loop.ask(seen -> command.run(seen, body), begun -> await(begun, reply),
-                    () -> send(CommandResult.refused(503, "the member's loop does not answer"), reply));
+            loop.call(command.parse(body)::start, result -> sendWhenDone(result, reply),
+                    () -> send(CommandResult.error(503, LoopGateway.NO_RESPONSE), reply));
         }
     }
 
-    private void await(CompletionStage<CommandResult> begun, Reply reply) {
-        var pending = CommandResult.refused(504,
-                "nothing is decided after " + limitMs + " ms; it may still happen: look at /v1/status");
-        var unused = begun.toCompletableFuture().completeOnTimeout(pending, limitMs, TimeUnit.MILLISECONDS)
-                .exceptionally(failure -> {
-                    LOG.error("an admin command failed", failure);
-                    return CommandResult.refused(500, "this member failed to carry it out; its log says why");
-                }).thenAcceptAsync(result -> send(result, reply));
+    private void sendWhenDone(CompletionStage<CommandResult> result, Reply reply) {
+        var timedOut = CommandResult.error(504,
+                "No result after " + timeoutMs + " ms. The command may still take effect: check /v1/status");
+        var unused = result.toCompletableFuture().completeOnTimeout(timedOut, timeoutMs, TimeUnit.MILLISECONDS)
+                .exceptionally(AdminCommands::internalError).thenAcceptAsync(done -> send(done, reply), worker);
+    }
+
+    private static CommandResult internalError(Throwable failure) {
+        LOG.error("An admin command failed", failure);
+        return CommandResult.error(500, "The command failed: see this member's log");
     }
 
     private static void send(CommandResult result, Reply reply) {
-        reply.send(result.status(), "application/json", result.json());
+        reply.send(result.status(), AdminPages.JSON, AdminJson.write(result.body()) + "\n");
     }
 
-    /** {@code POST /v1/handover}: the leader hands over to the best voter in sync. No client is disconnected. */
+    /**
+     * Returns the handler of {@code POST /v1/handover}. The leader hands over to the best voter that is in sync, and no
+     * client is disconnected.
+     *
+     * @param handOver starts the hand-over; its argument is the cause, for the log
+     */
     public static Command handOver(Consumer<String> handOver) {
-        return (seen, body) -> CompletableFuture.completedStage(handOver(seen, handOver));
+        return body -> view -> handOver(view, handOver).completed();
     }
 
-    private static CommandResult handOver(MemberView seen, Consumer<String> handOver) {
-        var peer = seen.status().peer();
-        if (!seen.role().equals("leader")) {
-            return CommandResult.refused(409, peer.leader() == 0
-                    ? "this member does not lead, and knows nobody who does"
-                    : "this member does not lead: member " + peer.leader() + " does");
+    private static CommandResult handOver(MemberView view, Consumer<String> handOver) {
+        var peer = view.status().peer();
+        if (!view.isLeader()) {
+            return CommandResult.error(409, peer.leader() == 0
+                    ? "This member is not the leader, and no leader is known"
+                    : "This member is not the leader: member " + peer.leader() + " is");
         }
         if (peer.learners().stream().noneMatch(learner -> learner.voter() && learner.inSync())) {
-            return CommandResult.refused(409, "no other voter is in sync");
+            return CommandResult.error(409, "No other voter is in sync");
         }
-        handOver.accept("a command came in");
-        return CommandResult.done(202, Map.of("result", "handing over"));
+        handOver.accept("requested through the admin API");
+        return new CommandResult(202, new HandOverResponse("handing over"));
     }
 }

@@ -1,54 +1,59 @@
 package dev.quorate.ensemble.admin;
 
+import dev.quorate.admin.Routes;
 import java.util.SortedMap;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** The pages of the admin port, {@code GET PATH}. None of them changes anything, so none asks who is there. */
+/** Serves the GET routes of the admin port. They are read-only and need no authentication. */
 public final class AdminPages {
+    static final String JSON = "application/json";
+
     private static final String TEXT = "text/plain; charset=utf-8";
 
     private final LoopGateway loop;
     private final StatusPage statusPage;
-    private final MetricsPage metrics;
+    private final MetricsPage metricsPage;
 
-    /** Takes an answer as the HTTP port sends it. */
+    /** Sends the HTTP response to one request. */
     public interface Reply {
         void send(int status, String contentType, String body);
     }
 
     /**
-     * @param settings those that may be changed and are given now, by their names in zoo.cfg; asked from any thread
-     * @param version of this build, as the status page tells it
-     * @param supportedLevel the highest level of rules and formats that this build knows
+     * @param settings the runtime settings that are set, by zoo.cfg key; called from any thread
+     * @param version the release that this member runs
+     * @param supportedLevel the highest feature level that this release supports
      */
-    public AdminPages(LoopGateway loop, MetricsPage metrics, Supplier<SortedMap<String, String>> settings, String version,
-            int supportedLevel) {
+    public AdminPages(LoopGateway loop, MetricsPage metricsPage, Supplier<SortedMap<String, String>> settings,
+            String version, int supportedLevel) {
         this.loop = loop;
-        this.metrics = metrics;
+        this.metricsPage = metricsPage;
         this.statusPage = new StatusPage(version, supportedLevel, settings);
     }
 
-    /** Answers one request, now or later, from any thread. */
+    /** Handles one request. The reply may be sent later and from another thread. */
     public void get(String path, Reply reply) {
         switch (path) {
-            case "/livez" -> ask(reply, seen -> page(200, TEXT, "ok\n"));
-            case "/readyz" -> ask(reply, seen -> seen.isServing() && !seen.shuttingDown()
-                    ? page(200, TEXT, seen.status().disk().isLow() ? "ok, but the disk is short of room\n" : "ok\n")
-                    : page(503, TEXT, seen.notServingReason() + "\n"));
-            case "/v1/status" -> ask(reply, seen -> page(200, "application/json", statusPage.render(seen)));
-            case "/metrics" -> ask(reply, seen -> page(200, MetricsPage.CONTENT_TYPE, metrics.render(seen)));
-            default -> reply.send(404, TEXT, "there is no such page: /livez, /readyz, /v1/status, /metrics\n");
+            case Routes.LIVENESS -> observe(reply, view -> reply.send(200, TEXT, "ok\n"));
+            case Routes.READINESS -> observe(reply, view -> sendReadiness(view, reply));
+            case Routes.STATUS -> observe(reply, view -> reply.send(200, JSON, statusPage.render(view)));
+            case Routes.METRICS ->
+                observe(reply, view -> reply.send(200, MetricsPage.CONTENT_TYPE, metricsPage.render(view)));
+            default -> reply.send(404, TEXT, "No such page. Available: "
+                    + String.join(", ", Routes.LIVENESS, Routes.READINESS, Routes.STATUS, Routes.METRICS) + "\n");
         }
     }
 
-    private void ask(Reply reply, Function<MemberView, Consumer<Reply>> page) {
-        loop.ask(seen -> page.apply(seen).accept(reply),
-                () -> reply.send(503, TEXT, "the member's loop does not answer\n"));
+    private void observe(Reply reply, Consumer<MemberView> onView) {
+        loop.observe(onView, () -> reply.send(503, TEXT, LoopGateway.NO_RESPONSE + "\n"));
     }
 
-    private static Consumer<Reply> page(int status, String contentType, String body) {
-        return reply -> reply.send(status, contentType, body);
+    private static void sendReadiness(MemberView view, Reply reply) {
+        if (view.isServing() && !view.shuttingDown()) {
+            reply.send(200, TEXT, view.status().disk().isLow() ? "ok, but low on disk space\n" : "ok\n");
+        } else {
+            reply.send(503, TEXT, view.notServingReason() + "\n");
+        }
     }
 }

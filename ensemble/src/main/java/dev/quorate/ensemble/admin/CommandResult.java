@@ -1,57 +1,43 @@
 package dev.quorate.ensemble.admin;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import java.io.IOException;
-import java.io.StringWriter;
-import java.io.UncheckedIOException;
+import dev.quorate.admin.ErrorResponse;
+import dev.quorate.ensemble.tree.model.ErrorCode;
 import java.util.Locale;
-import java.util.Map;
-import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 
 /**
- * What became of an admin command: one JSON object of texts.
+ * The HTTP response to an admin command.
  *
- * @param status the HTTP status: 200 when it is done, 202 when it was accepted and goes on, 409 when it can't be done
- *     now
- * @param fields what is told; {@code error} is a sentence that says what to do
+ * @param status 200 if the command is complete, 202 if it is accepted and still running, otherwise an error status
+ * @param body a record of {@code dev.quorate.admin}
  */
-public record CommandResult(int status, Map<String, String> fields) {
-    private static final JsonFactory JSON = new JsonFactory();
-
-    /** It is done, or accepted. */
-    static CommandResult done(int status, Map<String, String> fields) {
-        return new CommandResult(status, new TreeMap<>(fields));
-    }
-
-    /** It is not done. */
-    static CommandResult refused(int status, String error) {
-        return new CommandResult(status, Map.of("error", error));
+public record CommandResult(int status, Record body) {
+    /** Returns an error without a code. */
+    static CommandResult error(int status, String message) {
+        return new CommandResult(status, new ErrorResponse(null, message));
     }
 
     /**
-     * It is not done, for a reason that has a name.
+     * Returns an error with a code.
      *
-     * @param reason is told as ZooKeeper names errors: {@code BadVersion} for BAD_VERSION
+     * @param reason becomes the released code in ZooKeeper's style: BAD_VERSION is sent as {@code BadVersion}
      */
-    static CommandResult refused(int status, Enum<?> reason, String error) {
+    static CommandResult error(int status, Enum<?> reason, String message) {
         var code = new StringBuilder();
         for (var word : reason.name().split("_")) {
             code.append(word.charAt(0)).append(word.substring(1).toLowerCase(Locale.ROOT));
         }
-        return new CommandResult(status, new TreeMap<>(Map.of("code", code.toString(), "error", error)));
+        return new CommandResult(status, new ErrorResponse(code.toString(), message));
     }
 
-    String json() {
-        var text = new StringWriter();
-        try (var json = JSON.createGenerator(text)) {
-            json.writeStartObject();
-            for (var field : fields.entrySet()) {
-                json.writeStringField(field.getKey(), field.getValue());
-            }
-            json.writeEndObject();
-        } catch (IOException impossible) {
-            throw new UncheckedIOException("a string writer does not fail", impossible);
-        }
-        return text.append('\n').toString();
+    /** Returns 400 with the code {@code BadArguments}. */
+    static CommandResult badArguments(String message) {
+        return error(400, ErrorCode.BAD_ARGUMENTS, message);
+    }
+
+    /** Returns a stage that is already completed with this result. */
+    CompletionStage<CommandResult> completed() {
+        return CompletableFuture.completedStage(this);
     }
 }

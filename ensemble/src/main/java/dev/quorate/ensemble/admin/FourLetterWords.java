@@ -12,8 +12,8 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * ZooKeeper's four-letter words, in its own formats: its test client wants {@code stat} to begin with "Zookeeper
- * version:", others read {@code srvr} and {@code mntr} line by line.
+ * Answers ZooKeeper's four-letter words in ZooKeeper's formats. Tools depend on the details: ZooKeeper's test client
+ * expects {@code stat} to begin with "Zookeeper version:", and monitors parse {@code srvr} and {@code mntr} by line.
  */
 public final class FourLetterWords {
     private static final String NOT_SERVING = "This ZooKeeper instance is not currently serving requests\n";
@@ -25,9 +25,9 @@ public final class FourLetterWords {
     private final String version;
 
     /**
-     * @param allowed the words that are answered now; {@code *} stands for all
-     * @param settings what {@code conf} tells now, in its order
-     * @param version of this build, as ZooKeeper's readers expect it: {@code 3.9.5-..., built on MM/dd/yyyy HH:mm UTC}
+     * @param allowed the words that are currently enabled; {@code *} enables all
+     * @param settings the current settings, in the order in which {@code conf} lists them
+     * @param version the release in ZooKeeper's format: {@code 3.9.5-..., built on MM/dd/yyyy HH:mm UTC}
      */
     public FourLetterWords(LoopGateway loop, Supplier<Set<String>> allowed, Supplier<Map<String, String>> settings,
             String version) {
@@ -37,7 +37,7 @@ public final class FourLetterWords {
         this.version = version;
     }
 
-    /** Answers a word, from any thread; the answer is the whole text. */
+    /** Answers a word. The reply is the complete text, and may be sent later and from another thread. */
     public void answer(String word, Consumer<String> reply) {
         Set<String> listed = allowed.get();
         if (!listed.contains(word) && !listed.contains("*")) {
@@ -45,29 +45,29 @@ public final class FourLetterWords {
         } else if (!WORDS.contains(word)) {
             reply.accept(word + " is not executed because this server does not offer it.\n");
         } else {
-            loop.ask(seen -> reply.accept(render(word, seen)), () -> reply.accept(NOT_SERVING));
+            loop.observe(view -> reply.accept(render(word, view)), () -> reply.accept(NOT_SERVING));
         }
     }
 
-    private String render(String word, MemberView seen) {
+    private String render(String word, MemberView view) {
         if (word.equals("ruok")) {
             return "imok";
         }
-        if (!seen.isServing()) {
+        if (!view.isServing()) {
             return NOT_SERVING;
         }
         return switch (word) {
             case "isro" -> "rw";
-            case "srvr" -> server(seen, "");
-            case "stat" -> server(seen, "Clients:\n\n");
-            case "conf" -> conf(seen);
-            default -> monitor(seen);
+            case "srvr" -> renderServer(view, "");
+            case "stat" -> renderServer(view, "Clients:\n\n");
+            case "conf" -> renderConf(view);
+            default -> renderMonitor(view);
         };
     }
 
-    private String server(MemberView seen, String clients) {
-        var traffic = seen.traffic();
-        var tree = seen.status().tree();
+    private String renderServer(MemberView view, String clients) {
+        var traffic = view.traffic();
+        var tree = view.status().tree();
         return "Zookeeper version: " + version + "\n" + clients
                 + "Latency min/avg/max: " + String.join("/", latency(traffic.latencyNs())) + "\n"
                 + "Received: " + traffic.received() + "\n"
@@ -75,58 +75,58 @@ public final class FourLetterWords {
                 + "Connections: " + traffic.connections() + "\n"
                 + "Outstanding: " + traffic.outstanding() + "\n"
                 + "Zxid: " + Zxid.text(tree.appliedZxid()) + "\n"
-                + "Mode: " + seen.mode() + "\n"
+                + "Mode: " + view.mode() + "\n"
                 + "Node count: " + tree.znodes() + "\n";
     }
 
-    private String conf(MemberView seen) {
+    private String renderConf(MemberView view) {
         var text = new StringBuilder();
         settings.get().forEach((key, value) -> text.append(key).append('=').append(value).append('\n'));
-        return text.append("membership: \n").append(ConfigText.of(seen.status().membership().configuration()))
+        return text.append("membership: \n").append(ConfigText.of(view.status().membership().configuration()))
                 .append('\n').toString();
     }
 
-    private String monitor(MemberView seen) {
+    private String renderMonitor(MemberView view) {
         var text = new StringBuilder();
-        var latency = latency(seen.traffic().latencyNs());
-        var tree = seen.status().tree();
-        line(text, "version", version);
-        line(text, "server_state", seen.mode());
-        line(text, "peer_state", peerState(seen));
-        line(text, "min_latency", latency[0]);
-        line(text, "avg_latency", latency[1]);
-        line(text, "max_latency", latency[2]);
-        line(text, "packets_received", seen.traffic().received());
-        line(text, "packets_sent", seen.traffic().sent());
-        line(text, "num_alive_connections", seen.traffic().connections());
-        line(text, "outstanding_requests", seen.traffic().outstanding());
-        line(text, "znode_count", tree.znodes());
-        line(text, "watch_count", tree.watches());
-        line(text, "ephemerals_count", tree.ephemerals());
-        line(text, "approximate_data_size", tree.dataBytes());
-        line(text, "global_sessions", tree.sessions());
-        line(text, "uptime", seen.status().identity().uptimeMs());
-        line(text, "quorum_size", seen.status().membership().voters().size());
+        var latency = latency(view.traffic().latencyNs());
+        var tree = view.status().tree();
+        appendLine(text, "version", version);
+        appendLine(text, "server_state", view.mode());
+        appendLine(text, "peer_state", peerState(view));
+        appendLine(text, "min_latency", latency[0]);
+        appendLine(text, "avg_latency", latency[1]);
+        appendLine(text, "max_latency", latency[2]);
+        appendLine(text, "packets_received", view.traffic().received());
+        appendLine(text, "packets_sent", view.traffic().sent());
+        appendLine(text, "num_alive_connections", view.traffic().connections());
+        appendLine(text, "outstanding_requests", view.traffic().outstanding());
+        appendLine(text, "znode_count", tree.znodes());
+        appendLine(text, "watch_count", tree.watches());
+        appendLine(text, "ephemerals_count", tree.ephemerals());
+        appendLine(text, "approximate_data_size", tree.dataBytes());
+        appendLine(text, "global_sessions", tree.sessions());
+        appendLine(text, "uptime", view.status().identity().uptimeMs());
+        appendLine(text, "quorum_size", view.status().membership().voters().size());
         if (ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix) {
-            line(text, "open_file_descriptor_count", unix.getOpenFileDescriptorCount());
-            line(text, "max_file_descriptor_count", unix.getMaxFileDescriptorCount());
+            appendLine(text, "open_file_descriptor_count", unix.getOpenFileDescriptorCount());
+            appendLine(text, "max_file_descriptor_count", unix.getMaxFileDescriptorCount());
         }
-        if (seen.role().equals("leader")) {
-            leader(seen, text);
+        if (view.isLeader()) {
+            appendLeaderLines(view, text);
         }
         return text.toString();
     }
 
-    private static void leader(MemberView seen, StringBuilder text) {
-        var learners = seen.status().peer().learners();
-        line(text, "learners", learners.size());
-        line(text, "synced_followers", learners.stream().filter(one -> one.inSync() && one.voter()).count());
-        line(text, "synced_observers", learners.stream().filter(one -> one.inSync() && !one.voter()).count());
-        line(text, "pending_syncs", learners.stream().filter(one -> !one.inSync()).count());
+    private static void appendLeaderLines(MemberView view, StringBuilder text) {
+        var learners = view.status().peer().learners();
+        appendLine(text, "learners", learners.size());
+        appendLine(text, "synced_followers", learners.stream().filter(learner -> learner.inSync() && learner.voter()).count());
+        appendLine(text, "synced_observers", learners.stream().filter(learner -> learner.inSync() && !learner.voter()).count());
+        appendLine(text, "pending_syncs", learners.stream().filter(learner -> !learner.inSync()).count());
     }
 
-    private static String peerState(MemberView seen) {
-        return switch (seen.status().peer().role()) {
+    private static String peerState(MemberView view) {
+        return switch (view.status().peer().role()) {
             case LEADING -> "leading - broadcast";
             case FOLLOWING -> "following - broadcast";
             case OBSERVING -> "observing - broadcast";
@@ -134,11 +134,11 @@ public final class FourLetterWords {
         };
     }
 
-    private static void line(StringBuilder text, String name, Object value) {
+    private static void appendLine(StringBuilder text, String name, Object value) {
         text.append("zk_").append(name).append('\t').append(value).append('\n');
     }
 
-    /** Minimum, mean and maximum in milliseconds; ZooKeeper's readers want whole ones at both ends. */
+    /** Returns the minimum, mean and maximum in milliseconds. Parsers expect integers for minimum and maximum. */
     private static String[] latency(Histogram latencyNs) {
         long count = latencyNs.count();
         double meanMs = count == 0 ? 0 : latencyNs.sum() / 1e6 / count;

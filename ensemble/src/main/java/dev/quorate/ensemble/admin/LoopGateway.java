@@ -11,43 +11,49 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Asks the loop how the member is. That the loop answers is itself what liveness means, so nothing is remembered
- * between two questions.
+ * Runs admin queries and commands on the member's loop, and delivers their results on another thread. Nothing is
+ * cached, so each result also proves that the loop is responsive.
  */
 public final class LoopGateway {
+    /** The error text for a call that the loop did not complete. */
+    static final String NO_RESPONSE = "The member's event loop is not responding";
+
     private static final Logger LOG = LoggerFactory.getLogger(LoopGateway.class);
 
     private final Executor loop;
-    private final Supplier<MemberView> onLoop;
+    private final Supplier<MemberView> view;
     private final long timeoutMs;
 
     /**
-     * @param loop runs on the loop what is handed to it
-     * @param onLoop called on the loop
+     * @param view called on the loop
      * @param timeoutMs how long to wait for the loop
      */
-    public LoopGateway(Executor loop, Supplier<MemberView> onLoop, long timeoutMs) {
+    public LoopGateway(Executor loop, Supplier<MemberView> view, long timeoutMs) {
         this.loop = loop;
-        this.onLoop = onLoop;
+        this.view = view;
         this.timeoutMs = timeoutMs;
     }
 
-    /** Calls exactly one of the two, from any thread. */
-    void ask(Consumer<MemberView> answer, Runnable silence) {
-        ask(seen -> seen, answer, silence);
+    /** Fetches the member's current state. See {@link #call}. */
+    void observe(Consumer<MemberView> onView, Runnable onFailure) {
+        call(Function.identity(), onView, onFailure);
     }
 
-    /** The same for something that is done on the loop, where the member is as {@code work} sees it. */
-    <T> void ask(Function<MemberView, T> work, Consumer<T> answer, Runnable silence) {
-        var asked = new CompletableFuture<T>();
-        loop.execute(() -> asked.complete(work.apply(onLoop.get())));
-        // The answer is made of the observation on another thread: the loop has better things to do.
-        var answered = asked.orTimeout(timeoutMs, TimeUnit.MILLISECONDS);
-        answered.thenAcceptAsync(answer).exceptionally(failure -> {
+    /**
+     * Runs {@code work} on the loop. Any thread may call this method.
+     *
+     * @param onResult runs off the loop, so it may be slow
+     * @param onFailure runs if the loop does not respond in time, or if {@code onResult} throws
+     */
+    <T> void call(Function<MemberView, T> work, Consumer<T> onResult, Runnable onFailure) {
+        var result = new CompletableFuture<T>();
+        loop.execute(() -> result.complete(work.apply(view.get())));
+        var delivered = result.orTimeout(timeoutMs, TimeUnit.MILLISECONDS).thenAcceptAsync(onResult);
+        var unused = delivered.exceptionallyAsync(failure -> {
             if (!(failure.getCause() instanceof TimeoutException)) {
-                LOG.error("an answer about this member could not be made", failure);
+                LOG.error("Failed to build an admin response", failure);
             }
-            silence.run();
+            onFailure.run();
             return null;
         });
     }

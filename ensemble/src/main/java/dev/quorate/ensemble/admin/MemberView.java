@@ -4,58 +4,76 @@ import dev.quorate.ensemble.member.ExclusionReason;
 import dev.quorate.ensemble.member.Status;
 import dev.quorate.ensemble.metrics.Histogram;
 import dev.quorate.ensemble.zab.PeerView;
+import dev.quorate.ensemble.zab.Zxid;
 
 /**
- * All that is told about a member at one moment.
+ * The state of a member at one moment, from which all admin responses are rendered.
  *
- * @param status the loop's part
- * @param traffic the client port's part
- * @param shuttingDown whether this member was told to end, and serves its clients for a last moment
+ * @param status the state that the loop owns
+ * @param traffic the counters of the client port
+ * @param shuttingDown whether the member has started a graceful shutdown
  */
 public record MemberView(Status status, Traffic traffic, boolean shuttingDown) {
 
     /**
-     * What the client port counts.
+     * The counters of the client port. Totals count from the start of the process.
      *
      * @param connections open client connections
-     * @param outstanding requests that are not answered yet
-     * @param received requests since the start
-     * @param sent replies and watch events since the start
-     * @param rejected connections refused by a limit
-     * @param malformed connections closed because of bytes that are no request
-     * @param tooLarge connections closed because of a request above the limit
-     * @param slowClosed connections closed because their client did not read
-     * @param latencyNs from a request's arrival to its reply
+     * @param outstanding requests that have no reply yet
+     * @param received requests received
+     * @param sent replies and watch events sent
+     * @param rejected connections refused because of a limit
+     * @param malformed connections closed because of a malformed request
+     * @param tooLarge connections closed because a request exceeded the size limit
+     * @param slowClosed connections closed because the client did not read its replies
+     * @param latencyNs the time from the arrival of a request until its reply
      */
     public record Traffic(int connections, int outstanding, long received, long sent, long rejected, long malformed,
             long tooLarge, long slowClosed, Histogram latencyNs) {}
 
-    /** Whether this member serves clients as part of a quorum. */
+    /** Returns whether the member serves clients as part of a quorum. */
     public boolean isServing() {
         return status.peer().inSync() && status.peer().exclusion() == null;
     }
 
-    /** Whether a leader has refilled this member's disk, while its vote is still that of the former one. */
-    boolean awaitsReadmission() {
-        var who = status.identity();
-        return status.peer().epoch() > 0 && status.quarantinedData() == null
-                && status.peer().configuration().hasOtherIncarnation(who.id(), who.incarnation());
+    boolean isLeader() {
+        return status.peer().role() == PeerView.RoleName.LEADING;
     }
 
-    /** Why it does not serve, or soon will not, in one line. */
+    /** Returns whether a leader has resynchronized the member while its vote still belongs to its previous disk. */
+    boolean awaitsReadmission() {
+        var identity = status.identity();
+        return status.peer().epoch() > 0 && status.quarantinedData() == null
+                && status.peer().configuration().hasOtherIncarnation(identity.id(), identity.incarnation());
+    }
+
+    /** Returns, in one line, why the member does not serve or is about to stop serving. */
     public String notServingReason() {
         if (shuttingDown) {
-            return "this member ends";
+            return "This member is shutting down";
         }
-        var reason = status.peer().exclusion();
-        if (reason == null && status.peer().role() == PeerView.RoleName.BOOTSTRAPPING) {
-            return "an ensemble is founded, or found by one that lost its data, when its voters run: "
-                    + status.peer().configuration().voters();
+        var exclusion = status.peer().exclusion();
+        if (exclusion != null) {
+            return ExclusionReason.of(exclusion).message().replaceAll("\\s+", " ");
         }
-        return reason != null ? ExclusionReason.of(reason).message().replaceAll("\\s+", " ") : "not in sync with a quorum: " + role();
+        if (status.peer().role() == PeerView.RoleName.BOOTSTRAPPING) {
+            return "Waiting for voters " + status.peer().configuration().voters()
+                    + " to bootstrap the ensemble, or to rejoin it after a loss of data";
+        }
+        return "Not in sync with a quorum: " + role();
     }
 
-    /** The role as the status page names it. */
+    /**
+     * Returns the number of transactions that a learner has not acknowledged. If its last acknowledgment is from an
+     * earlier epoch, only the transactions of the latest epoch count.
+     */
+    long lag(PeerView.LearnerView learner) {
+        long last = status.peer().lastLoggedZxid();
+        long acked = learner.ackedZxid();
+        return Zxid.epoch(last) == Zxid.epoch(acked) ? Math.max(0, last - acked) : Zxid.counter(last);
+    }
+
+    /** Returns the role as the metrics and the four-letter words report it. */
     public String role() {
         return switch (status.peer().role()) {
             case BOOTSTRAPPING -> "founding";
@@ -67,9 +85,9 @@ public record MemberView(Status status, Traffic traffic, boolean shuttingDown) {
         };
     }
 
-    /** The role as ZooKeeper's words name it: a lone voter is {@code standalone}. */
+    /** Returns ZooKeeper's server mode: the role, or {@code standalone} for the leader of an ensemble of one. */
     public String mode() {
         boolean alone = status.membership().voters().size() <= 1 && status.membership().observers().isEmpty();
-        return alone && role().equals("leader") ? "standalone" : role();
+        return alone && isLeader() ? "standalone" : role();
     }
 }

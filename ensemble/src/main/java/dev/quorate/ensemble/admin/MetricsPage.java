@@ -1,6 +1,7 @@
 package dev.quorate.ensemble.admin;
 
 import dev.quorate.ensemble.metrics.Histogram;
+import dev.quorate.ensemble.metrics.Latencies;
 import io.prometheus.client.Collector;
 import io.prometheus.client.Collector.MetricFamilySamples;
 import io.prometheus.client.Collector.MetricFamilySamples.Sample;
@@ -10,6 +11,7 @@ import io.prometheus.client.hotspot.DefaultExports;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;
+import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -19,53 +21,48 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@code GET /metrics}: Prometheus text, under ZooKeeper's names where its dashboards use them. Labels are bounded by
- * the number of members. Values are read when they are asked for; nothing is counted for metrics alone.
+ * Renders {@code GET /metrics} in the Prometheus text format. Metrics that ZooKeeper also has keep ZooKeeper's names and
+ * units, so that its dashboards work. The number of label values is bounded by the number of members.
  */
 public final class MetricsPage {
     static final String CONTENT_TYPE = TextFormat.CONTENT_TYPE_004;
 
     private static final double[] QUANTILES = {0.5, 0.9, 0.99, 0.999};
     private static final double NS_PER_MS = 1e6;
+    private static final double NS_PER_SECOND = 1e9;
 
-    private final Map<String, Histogram> timings = new LinkedHashMap<>();
-    private final Map<String, Count> counts = new LinkedHashMap<>();
+    private final Latencies latencies;
+    private final Map<String, Counter> counters = new LinkedHashMap<>();
     private @Nullable CollectorRegistry jvm;
 
-    /**
-     * Adds a summary of how long something takes.
-     *
-     * @param name of the metric, which is in milliseconds as ZooKeeper's are
-     * @param ns in nanoseconds
-     */
-    public void addTiming(String name, Histogram ns) {
-        timings.put(name, ns);
+    public MetricsPage(Latencies latencies) {
+        this.latencies = latencies;
     }
 
-    private record Count(String help, LongSupplier value) {}
+    private record Counter(String help, LongSupplier value) {}
 
     /**
-     * Adds a counter that is no part of what is observed of a member.
+     * Adds a counter that is not part of the {@link MemberView}.
      *
-     * @param value since the start of the process; asked from any thread
+     * @param value the total since the start of the process; called from any thread
      */
     public void addCounter(String name, String help, LongSupplier value) {
-        counts.put(name, new Count(help, value));
+        counters.put(name, new Counter(help, value));
     }
 
-    String render(MemberView seen) {
+    String render(MemberView view) {
         var text = new StringWriter();
         try {
-            TextFormat.write004(text, Collections.enumeration(member(seen)));
-            TextFormat.write004(text, jvm().metricFamilySamples());
-        } catch (IOException impossible) {
-            throw new UncheckedIOException("a string writer does not fail", impossible);
+            TextFormat.write004(text, Collections.enumeration(memberMetrics(view)));
+            TextFormat.write004(text, jvmRegistry().metricFamilySamples());
+        } catch (IOException e) {
+            throw new UncheckedIOException("Writing to a StringWriter failed", e);
         }
         return text.toString();
     }
 
-    /** The JVM's collectors load a good part of it, so they wait for the first who asks. */
-    private synchronized CollectorRegistry jvm() {
+    /** Creates the JVM collectors at the first scrape, because they load many classes. */
+    private synchronized CollectorRegistry jvmRegistry() {
         var registry = jvm;
         if (registry == null) {
             registry = new CollectorRegistry();
@@ -75,101 +72,132 @@ public final class MetricsPage {
         return registry;
     }
 
-    private List<MetricFamilySamples> member(MemberView seen) {
+    private List<MetricFamilySamples> memberMetrics(MemberView view) {
         var families = new ArrayList<MetricFamilySamples>();
-        protocol(seen, families);
-        learners(seen, families);
-        data(seen, families);
-        traffic(seen.traffic(), families);
-        timings.forEach((name, histogram) -> families.add(summary(name, histogram)));
-        counts.forEach((name, count) -> families.add(counter(name, count.help(), count.value().getAsLong())));
-        families.add(summary("request_latency_ms", seen.traffic().latencyNs()));
+        addProtocolMetrics(view, families);
+        addLearnerMetrics(view, families);
+        addDataMetrics(view, families);
+        addTrafficMetrics(view.traffic(), families);
+        addLatencyMetrics(view.traffic().latencyNs(), families);
+        counters.forEach((name, added) -> families.add(counter(name, added.help(), added.value().getAsLong())));
         return families;
     }
 
-    private static void protocol(MemberView seen, List<MetricFamilySamples> families) {
-        var peer = seen.status().peer();
+    private static void addProtocolMetrics(MemberView view, List<MetricFamilySamples> families) {
+        var peer = view.status().peer();
         var roles = new ArrayList<Sample>();
         for (var role : List.of("leader", "follower", "observer", "looking", "founding", "stopped")) {
-            roles.add(new Sample("role", List.of("role"), List.of(role), role.equals(seen.role()) ? 1 : 0));
+            roles.add(new Sample("role", List.of("role"), List.of(role), role.equals(view.role()) ? 1 : 0));
         }
         families.add(
-                new MetricFamilySamples("role", Collector.Type.GAUGE, "1 for the role that this member has.", roles));
-        families.add(gauge("leader_id", "The leader that this member knows; 0 for none.", peer.leader()));
-        families.add(gauge("epoch", "The epoch of this member's history.", peer.epoch()));
-        families.add(gauge("in_sync", "1 while this member serves as part of a quorum.", peer.inSync() ? 1 : 0));
-        families.add(gauge("quorum_size", "Voters.", seen.status().membership().voters().size()));
-        families.add(gauge("last_logged_zxid", "The end of the history.", peer.lastLoggedZxid()));
-        families.add(gauge("committed_zxid", "The last committed entry.", peer.committedZxid()));
-        families.add(gauge("last_applied_zxid", "The last entry in the tree.", seen.status().tree().appliedZxid()));
-        families.add(counter("elections", "Elections that this process went through.", peer.elections()));
-        families.add(counter("looking_count", "The same under ZooKeeper's name.", peer.elections()));
+                new MetricFamilySamples("role", Collector.Type.GAUGE, "1 for this member's current role, 0 for the others.", roles));
+        families.add(gauge("leader_id", "Id of the leader that this member knows, or 0 if it knows none.", peer.leader()));
+        families.add(gauge("epoch", "Epoch of this member's history.", peer.epoch()));
+        families.add(gauge("in_sync", "1 if this member is in sync with a quorum, otherwise 0.", peer.inSync() ? 1 : 0));
+        families.add(gauge("quorum_size", "Number of voters in the committed configuration.", view.status().membership().voters().size()));
+        families.add(gauge("last_logged_zxid", "Zxid of the last transaction in this member's log.", peer.lastLoggedZxid()));
+        families.add(gauge("committed_zxid", "Zxid of the last transaction that this member knows to be committed.", peer.committedZxid()));
+        families.add(gauge("last_applied_zxid", "Zxid of the last transaction applied to the tree.", view.status().tree().appliedZxid()));
+        families.add(counter("elections", "Number of elections that this process has taken part in.", peer.elections()));
+        families.add(counter("looking_count", "Number of elections that this process has taken part in (ZooKeeper's name).", peer.elections()));
     }
 
-    private static void learners(MemberView seen, List<MetricFamilySamples> families) {
-        var learners = seen.status().peer().learners();
+    private static void addLearnerMetrics(MemberView view, List<MetricFamilySamples> families) {
+        var learners = view.status().peer().learners();
         var lag = new ArrayList<Sample>();
         var inSync = new ArrayList<Sample>();
         for (var learner : learners) {
             var labels = List.of(Integer.toString(learner.id()));
-            lag.add(new Sample("learner_lag", List.of("id"), labels, (double) StatusPage.lag(seen, learner)));
+            lag.add(new Sample("learner_lag", List.of("id"), labels, (double) view.lag(learner)));
             inSync.add(new Sample("learner_in_sync", List.of("id"), labels, learner.inSync() ? 1 : 0));
         }
         families.add(new MetricFamilySamples("learner_lag", Collector.Type.GAUGE,
-                "Entries that a learner has not acknowledged; leader only.", lag));
+                "Number of transactions that a learner has not acknowledged. Only the leader reports it.", lag));
         families.add(new MetricFamilySamples("learner_in_sync", Collector.Type.GAUGE,
-                "1 for a learner that takes part in the broadcast; leader only.", inSync));
-        families.add(gauge("learners", "Learners of this leader.", learners.size()));
-        families.add(gauge("synced_followers", "Voting learners in sync with this leader.",
-                learners.stream().filter(one -> one.inSync() && one.voter()).count()));
-        families.add(gauge("synced_observers", "Observers in sync with this leader.",
-                learners.stream().filter(one -> one.inSync() && !one.voter()).count()));
+                "1 if a learner is in sync, otherwise 0. Only the leader reports it.", inSync));
+        families.add(gauge("learners", "Number of learners connected to this member as leader.", learners.size()));
+        families.add(gauge("synced_followers", "Number of followers in sync with this member as leader.",
+                learners.stream().filter(learner -> learner.inSync() && learner.voter()).count()));
+        families.add(gauge("synced_observers", "Number of observers in sync with this member as leader.",
+                learners.stream().filter(learner -> learner.inSync() && !learner.voter()).count()));
     }
 
-    private static void data(MemberView seen, List<MetricFamilySamples> families) {
-        var tree = seen.status().tree();
-        var work = seen.status().work();
-        families.add(gauge("znode_count", "Znodes.", tree.znodes()));
-        families.add(gauge("watch_count", "Watches of this member's clients.", tree.watches()));
-        families.add(gauge("ephemerals_count", "Ephemeral znodes.", tree.ephemerals()));
-        families.add(gauge("approximate_data_size", "Bytes of paths and data, about.", tree.dataBytes()));
-        families.add(gauge("global_sessions", "Sessions of the ensemble.", tree.sessions()));
-        families.add(gauge("uptime", "Milliseconds since the start.", seen.status().identity().uptimeMs()));
-        families.add(counter("proposal_count", "Entries ordered by this member as leader.", work.proposals()));
-        families.add(counter("commit_count", "Entries applied.", work.commits()));
-        families.add(counter("apply_time_ms", "Milliseconds spent applying.", work.applyNs() / NS_PER_MS));
-        families.add(counter("snapshots_taken", "Snapshots taken.", work.snapshots()));
-        families.add(gauge("snapshottime", "Milliseconds that the last snapshot took.", work.snapshotMs()));
-        var disk = seen.status().disk();
-        families.add(gauge("disk_usable_bytes", "Room that is left on the disk.", disk.usableBytes()));
-        families.add(gauge("disk_short", "1 while less than the reserve is left.", disk.isLow() ? 1 : 0));
-        families.add(gauge("writes_refused", "1 while writes that grow the data are refused: no quorum has room.",
+    private static void addDataMetrics(MemberView view, List<MetricFamilySamples> families) {
+        var tree = view.status().tree();
+        var work = view.status().work();
+        families.add(gauge("znode_count", "Number of znodes.", tree.znodes()));
+        families.add(gauge("watch_count", "Number of watches set by this member's clients.", tree.watches()));
+        families.add(gauge("ephemerals_count", "Number of ephemeral znodes.", tree.ephemerals()));
+        families.add(gauge("approximate_data_size", "Approximate size of all paths and data, in bytes.", tree.dataBytes()));
+        families.add(gauge("global_sessions", "Number of open sessions in the whole ensemble.", tree.sessions()));
+        families.add(gauge("uptime", "Time since the process started, in milliseconds.", view.status().identity().uptimeMs()));
+        families.add(counter("proposal_count", "Number of transactions that this member has proposed as leader.", work.proposals()));
+        families.add(counter("commit_count", "Number of transactions applied to the tree.", work.commits()));
+        families.add(counter("apply_time_ms", "Total time spent applying transactions, in milliseconds.", work.applyNs() / NS_PER_MS));
+        families.add(counter("snapshots_taken", "Number of snapshots taken.", work.snapshots()));
+        families.add(gauge("snapshottime", "Duration of the last snapshot, in milliseconds.", work.snapshotMs()));
+        var disk = view.status().disk();
+        families.add(gauge("disk_usable_bytes", "Free disk space, in bytes.", disk.usableBytes()));
+        families.add(gauge("disk_short", "1 if the free disk space is below the reserve, otherwise 0.", disk.isLow() ? 1 : 0));
+        families.add(gauge("writes_refused", "1 if writes that grow the data are refused because no quorum has free space, otherwise 0.",
                 disk.rejectingWrites() ? 1 : 0));
-        families.add(gauge("log_queue_bytes", "What waits to be written to the disk.", disk.queuedBytes()));
-        families.add(counter("stale_sessions_expired", "Sessions ended because their client fell silent.",
+        families.add(gauge("log_queue_bytes", "Size of the transactions waiting to be written to the log, in bytes.", disk.queuedBytes()));
+        families.add(counter("stale_sessions_expired", "Number of sessions that expired because their client timed out.",
                 work.sessionsExpired()));
     }
 
-    private static void traffic(MemberView.Traffic traffic, List<MetricFamilySamples> families) {
+    private static void addTrafficMetrics(MemberView.Traffic traffic, List<MetricFamilySamples> families) {
         var latency = traffic.latencyNs();
         long count = latency.count();
-        families.add(gauge("num_alive_connections", "Client connections.", traffic.connections()));
-        families.add(gauge("outstanding_requests", "Requests not answered yet.", traffic.outstanding()));
-        families.add(counter("packets_received", "Requests.", traffic.received()));
-        families.add(counter("packets_sent", "Replies and watch events.", traffic.sent()));
-        families.add(counter("connection_rejected", "Connections refused by a limit.", traffic.rejected()));
-        families.add(counter("malformed_requests", "Connections closed because of bytes that are no request.",
+        families.add(gauge("num_alive_connections", "Number of open client connections.", traffic.connections()));
+        families.add(gauge("outstanding_requests", "Number of client requests that have no reply yet.", traffic.outstanding()));
+        families.add(counter("packets_received", "Number of client requests received.", traffic.received()));
+        families.add(counter("packets_sent", "Number of replies and watch events sent.", traffic.sent()));
+        families.add(counter("connection_rejected", "Number of client connections refused because of a limit.", traffic.rejected()));
+        families.add(counter("malformed_requests", "Number of client connections closed because of a malformed request.",
                 traffic.malformed()));
-        families.add(counter("large_requests_rejected", "Connections closed because of a request above the limit.",
+        families.add(counter("large_requests_rejected", "Number of client connections closed because a request exceeded the size limit.",
                 traffic.tooLarge()));
-        families.add(counter("slow_clients_closed", "Connections closed because their client did not read.",
+        families.add(counter("slow_clients_closed", "Number of client connections closed because the client did not read its replies.",
                 traffic.slowClosed()));
-        families.add(gauge("min_latency", "Milliseconds.", latency.min() / NS_PER_MS));
-        families.add(gauge("avg_latency", "Milliseconds.", count == 0 ? 0 : latency.sum() / NS_PER_MS / count));
-        families.add(gauge("max_latency", "Milliseconds.", latency.max() / NS_PER_MS));
+        families.add(gauge("min_latency", "Lowest request latency since the start, in milliseconds.", latency.min() / NS_PER_MS));
+        families.add(gauge("avg_latency", "Mean request latency since the start, in milliseconds.", count == 0 ? 0 : latency.sum() / NS_PER_MS / count));
+        families.add(gauge("max_latency", "Highest request latency since the start, in milliseconds.", latency.max() / NS_PER_MS));
     }
 
-    private static MetricFamilySamples summary(String name, Histogram ns) {
+    private void addLatencyMetrics(Histogram requestNs, List<MetricFamilySamples> families) {
+        families.add(summary("request_latency_ms", "Request latency since the start, in milliseconds.", requestNs));
+        families.add(summary("fsynctime", "Duration of fsync calls since the start, in milliseconds.", latencies.fsync));
+        families.add(histogram("quorate_request_duration_seconds",
+                "Time from the arrival of a client request until its reply, in seconds.", requestNs));
+        families.add(histogram("quorate_fsync_duration_seconds", "Duration of fsync calls, in seconds.",
+                latencies.fsync));
+        families.add(histogram("quorate_commit_duration_seconds",
+                "Time from the leader's proposal of a transaction until its commit, in seconds.", latencies.commit));
+        families.add(histogram("quorate_snapshot_duration_seconds", "Duration of snapshots, in seconds.",
+                latencies.snapshot));
+        families.add(histogram("quorate_election_duration_seconds",
+                "Time from the start of an election until this member is in sync, in seconds.", latencies.election));
+    }
+
+    private static MetricFamilySamples histogram(String name, String help, Histogram ns) {
+        long[] counts = ns.cumulativeCounts();
+        int last = counts.length - 1;
+        var samples = new ArrayList<Sample>();
+        for (int i = 0; i <= last; i++) {
+            var bound = i == last ? "+Inf" : formatSeconds(Histogram.BOUNDS_NS.get(i));
+            samples.add(new Sample(name + "_bucket", List.of("le"), List.of(bound), (double) counts[i]));
+        }
+        samples.add(new Sample(name + "_count", List.of(), List.of(), (double) counts[last]));
+        samples.add(new Sample(name + "_sum", List.of(), List.of(), ns.sum() / NS_PER_SECOND));
+        return new MetricFamilySamples(name, Collector.Type.HISTOGRAM, help, samples);
+    }
+
+    private static String formatSeconds(long ns) {
+        return BigDecimal.valueOf(ns, 9).stripTrailingZeros().toPlainString();
+    }
+
+    private static MetricFamilySamples summary(String name, String help, Histogram ns) {
         var samples = new ArrayList<Sample>();
         for (double quantile : QUANTILES) {
             samples.add(new Sample(name, List.of("quantile"), List.of(Collector.doubleToGoString(quantile)),
@@ -177,7 +205,7 @@ public final class MetricsPage {
         }
         samples.add(new Sample(name + "_count", List.of(), List.of(), (double) ns.count()));
         samples.add(new Sample(name + "_sum", List.of(), List.of(), ns.sum() / NS_PER_MS));
-        return new MetricFamilySamples(name, Collector.Type.SUMMARY, "Milliseconds, since the start.", samples);
+        return new MetricFamilySamples(name, Collector.Type.SUMMARY, help, samples);
     }
 
     private static MetricFamilySamples gauge(String name, String help, long value) {
@@ -193,7 +221,7 @@ public final class MetricsPage {
                 List.of(new Sample(name, List.of(), List.of(), value)));
     }
 
-    /** Under its plain name, as ZooKeeper has it, without the suffix that a counter type would add. */
+    /** Exports a counter as untyped. The counter type would append {@code _total} to ZooKeeper's name. */
     private static MetricFamilySamples counter(String name, String help, double value) {
         return new MetricFamilySamples(name, Collector.Type.UNKNOWN, help,
                 List.of(new Sample(name, List.of(), List.of(), value)));

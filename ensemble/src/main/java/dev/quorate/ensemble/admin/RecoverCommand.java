@@ -1,83 +1,82 @@
 package dev.quorate.ensemble.admin;
 
+import dev.quorate.admin.AdminJson;
+import dev.quorate.admin.MalformedBodyException;
+import dev.quorate.admin.RecoverRequest;
+import dev.quorate.admin.RecoverResponse;
 import dev.quorate.ensemble.tree.model.ConfigText;
-import dev.quorate.ensemble.tree.model.ErrorCode;
 import dev.quorate.ensemble.zab.ForcedRecoveryResult;
-import dev.quorate.ensemble.zab.Zxid;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * {@code POST /v1/recover}: {@code {"lost": [1, 3]}} lets the member that gets it go on alone, with the data that it
- * has, when the lost ones were needed for a quorum. Whoever sends it consents that their data is given up. A member
- * that has none but what it had set aside takes that up first, and is asked again then.
+ * Handles {@code POST /v1/recover}, which makes this member the only voter after a permanent loss of quorum. The request
+ * authorizes giving up the data of the lost members. A member that has only quarantined data first restarts with that
+ * data, and the sender then repeats the request.
  */
 public final class RecoverCommand {
-    private static final String LOST = "lost";
-
     private final RecoveryTarget member;
 
-    /** The member that is asked; called on the loop. */
+    /** The member that performs the recovery. Called on the loop. */
     public interface RecoveryTarget {
-        /** @param answer what becomes of it; nothing is begun any more once this is done */
-        void recover(List<Integer> lost, CompletableFuture<ForcedRecoveryResult> answer);
+        /** @param result receives the outcome; once it is completed or canceled, no recovery may start */
+        void recover(List<Integer> lost, CompletableFuture<ForcedRecoveryResult> result);
     }
 
     public RecoverCommand(RecoveryTarget member) {
         this.member = member;
     }
 
-    /** Answered when it is done, or when it is clear that it can't be. */
-    public CompletionStage<CommandResult> recover(MemberView seen, String body) {
+    /** Parses a {@link RecoverRequest}. The response is sent when the recovery is complete or known to be impossible. */
+    public AdminCommands.Action recover(String body) {
         try {
-            var lost = lost(seen, CommandBody.parse(body, Set.of(LOST)));
-            var decided = new CompletableFuture<ForcedRecoveryResult>();
-            var answer = decided.thenApply(RecoverCommand::result);
-            // When nobody waits any more, nothing is to be begun.
-            var unused = answer.whenComplete((result, failure) -> decided.cancel(false));
-            member.recover(lost, decided);
-            return answer;
-        } catch (CommandBody.Malformed bad) {
-            return CompletableFuture.completedStage(
-                    CommandResult.refused(400, ErrorCode.BAD_ARGUMENTS, String.valueOf(bad.getMessage())));
+            var request = AdminJson.readRequest(body, RecoverRequest.class);
+            return view -> start(view, request);
+        } catch (MalformedBodyException e) {
+            return view -> CommandResult.badArguments(e.getMessage()).completed();
         }
     }
 
-    private static List<Integer> lost(MemberView seen, CommandBody asked) throws CommandBody.Malformed {
-        if (!asked.has(LOST)) {
-            throw new CommandBody.Malformed("name the members whose data is given up: {\"lost\": [1, 3]}");
+    private CompletionStage<CommandResult> start(MemberView view, RecoverRequest request) {
+        var error = validate(view, request);
+        if (!error.isEmpty()) {
+            return CommandResult.badArguments(error).completed();
         }
-        // Who has no data, or but the beginning of a refill, does not know who the members are.
-        int highest = seen.status().peer().epoch() == 0
+        var outcome = new CompletableFuture<ForcedRecoveryResult>();
+        var response = outcome.thenApply(RecoverCommand::toResult);
+        // After the request has timed out, the recovery must not start.
+        var unused = response.whenComplete((result, failure) -> outcome.cancel(false));
+        member.recover(request.lost().stream().map(Long::intValue).toList(), outcome);
+        return response;
+    }
+
+    /** Returns what is wrong with the request, or an empty string. */
+    private static String validate(MemberView view, RecoverRequest request) {
+        // A member with no data, or with an interrupted first synchronization, does not know the configuration.
+        int highestId = view.status().peer().epoch() == 0
                 ? Integer.MAX_VALUE
-                : seen.status().peer().configuration().highestId();
-        var lost = new ArrayList<Integer>();
-        for (long id : asked.numbers(LOST)) {
-            if (id < 1 || id > highest) {
-                throw new CommandBody.Malformed("there never was a member " + id + ": /v1/status lists them");
+                : view.status().peer().configuration().highestId();
+        for (long id : request.lost()) {
+            if (id < 1 || id > highestId) {
+                return "Member " + id + " has never existed: /v1/status lists the members";
             }
-            if (id == seen.status().identity().id()) {
-                throw new CommandBody.Malformed("member " + id + " is this one, which is to go on: send it to another"
-                        + " member, or leave it out");
+            if (id == view.status().identity().id()) {
+                return "Member " + id + " received this request and cannot be lost: remove it from the list, or send"
+                        + " the request to another member";
             }
-            lost.add((int) id);
         }
-        return lost;
+        return "";
     }
 
-    private static CommandResult result(ForcedRecoveryResult decided) {
-        return switch (decided) {
-            case ForcedRecoveryResult.Done done -> CommandResult.done(200, Map.of("configVersion",
-                    Zxid.text(done.configuration().version()), "config", ConfigText.of(done.configuration())));
-            case ForcedRecoveryResult.Restorable unused ->
-                CommandResult.done(202, Map.of("result", "this member had set its data"
-                        + " aside, and starts again with it: send the same again in a few seconds"));
-            case ForcedRecoveryResult.Refused refused -> CommandResult.refused(409, refused.reason(), refused.error());
-            default -> throw new IllegalStateException("this is not decided: " + decided);
+    private static CommandResult toResult(ForcedRecoveryResult outcome) {
+        return switch (outcome) {
+            case ForcedRecoveryResult.Done done -> new CommandResult(200,
+                    new RecoverResponse.Recovered(ConfigText.of(done.configuration()), done.configuration().version()));
+            case ForcedRecoveryResult.Restorable unused -> new CommandResult(202, new RecoverResponse.Restarting(
+                    "This member is restarting with its quarantined data: repeat the request in a few seconds"));
+            case ForcedRecoveryResult.Refused refused -> CommandResult.error(409, refused.reason(), refused.error());
+            default -> throw new IllegalStateException("Not a final result of a recovery: " + outcome);
         };
     }
 }

@@ -1,58 +1,51 @@
 package dev.quorate.ensemble.admin;
 
+import dev.quorate.admin.AdminJson;
+import dev.quorate.admin.MalformedBodyException;
+import dev.quorate.admin.RuntimeSettings;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
-import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 
-/** The command that changes settings of the member that is asked, and of no other, while it runs. */
+/** Handles {@code POST /v1/settings}, which changes the runtime settings of this member only. */
 public final class SettingsCommand {
-    private final SettingsStore live;
+    private final SettingsStore store;
 
-    /** The settings that may be changed, by their names in zoo.cfg. */
+    /** The settings that can change without a restart, by zoo.cfg key. */
     public interface SettingsStore {
-        /** All of them. */
+        /** Returns the keys of all runtime settings. Called from any thread. */
         Set<String> keys();
 
-        /** Those that are given now; the others have their defaults. Called from any thread. */
+        /** Returns the settings that are set. The others have their defaults. Called from any thread. */
         SortedMap<String, String> overrides();
 
         /**
-         * From now on these are given and no others.
+         * Sets these settings, and resets all others to their defaults. Called on the loop.
          *
-         * @return what is wrong with them, and then nothing is changed; empty when they are in force
+         * @return an empty string on success; otherwise the validation error, and nothing has changed
          */
         String replace(Map<String, String> settings);
     }
 
-    public SettingsCommand(SettingsStore live) {
-        this.live = live;
+    public SettingsCommand(SettingsStore store) {
+        this.store = store;
     }
 
-    /**
-     * {@code POST /v1/settings}: {@code {"snapCount": 50000}}. What is left out has its default from then on. Answered
-     * with what is given.
-     */
-    public CompletionStage<CommandResult> set(MemberView seen, String body) {
-        return CompletableFuture.completedStage(set(body));
-    }
-
-    private CommandResult set(String body) {
+    /** Parses {@link RuntimeSettings}. The response lists the settings that are set afterward. */
+    public AdminCommands.Action set(String body) {
         try {
-            var asked = CommandBody.parse(body, live.keys());
-            var settings = new TreeMap<String, String>();
-            for (var key : live.keys()) {
-                var text = asked.list(key);
-                if (text != null) {
-                    settings.put(key, text);
-                }
-            }
-            var problem = live.replace(settings);
-            return problem.isEmpty() ? CommandResult.done(200, live.overrides()) : CommandResult.refused(400, problem);
-        } catch (CommandBody.Malformed bad) {
-            return CommandResult.refused(400, String.valueOf(bad.getMessage()));
+            var request = AdminJson.readRequest(body, RuntimeSettings.class, List.copyOf(store.keys()));
+            return view -> apply(request).completed();
+        } catch (MalformedBodyException e) {
+            return view -> CommandResult.error(400, e.getMessage()).completed();
         }
+    }
+
+    private CommandResult apply(RuntimeSettings request) {
+        var error = store.replace(request.values());
+        return error.isEmpty()
+                ? new CommandResult(200, new RuntimeSettings(store.overrides()))
+                : CommandResult.error(400, error);
     }
 }

@@ -1,6 +1,6 @@
 /**
- * What a member tells people and their tools about itself: the pages of the admin HTTP port, the metrics and the
- * four-letter words. All of it is text made of a {@code Status}; nothing here knows a socket.
+ * The member's side of the admin HTTP API, its Prometheus metrics and the four-letter words. This package turns a
+ * {@code MemberView} into responses and requests into commands. It opens no socket.
  */
 @org.jspecify.annotations.NullMarked
 package dev.quorate.ensemble.admin;

@@ -1,6 +1,7 @@
 package dev.quorate.ensemble.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import dev.quorate.ensemble.member.Status;
 import dev.quorate.ensemble.metrics.Histogram;
@@ -17,22 +18,24 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
+/** Tests authentication and dispatch of admin commands, the hand-over command and the settings command. */
 class AdminCommandsTest {
     private final List<String> handedOver = new ArrayList<>();
 
     private String post(PeerView peer, String token, String path, String bearer) throws Exception {
-        var seen = observation(peer);
-        var answer = new CompletableFuture<String>();
-        new AdminCommands(new LoopGateway(Runnable::run, () -> seen, 1000), token, 1000,
+        var member = memberView(peer);
+        var response = new CompletableFuture<String>();
+        new AdminCommands(new LoopGateway(Runnable::run, () -> member, 1000), token, 1000,
                 Map.of("/v1/handover", AdminCommands.handOver(handedOver::add)))
-                .post(path, bearer, "", (code, type, text) -> answer.complete(code + " " + text));
-        return answer.get(10, TimeUnit.SECONDS);
+                .post(path, bearer, "", (code, type, text) -> response.complete(code + " " + text));
+        return response.get(10, TimeUnit.SECONDS);
     }
 
-    private static MemberView observation(PeerView peer) {
+    private static MemberView memberView(PeerView peer) {
         var status = new Status(new Status.MemberInfo(1, "c", 1, 1, true, "h:2181", 5), peer,
                 new Status.MembershipInfo(peer.configuration(), null), new Status.Tree(1, 1, 1, 1, 1, 1, 1),
                 new Status.Work(1, 1, 1, 1, 1, 1), new Status.Disk(1, false, false, 1));
@@ -46,36 +49,36 @@ class AdminCommandsTest {
     }
 
     @Test
-    void theLeaderHandsOverWhenTheTokenIsRight() throws Exception {
+    void leaderHandsOverWithTheRightToken() throws Exception {
         assertThat(post(view(RoleName.LEADING, 1, true), "secret", "/v1/handover", "secret"))
                 .isEqualTo("202 {\"result\":\"handing over\"}\n");
         assertThat(handedOver).hasSize(1);
     }
 
     @Test
-    void settingsAreGivenAsAWholeAndAnsweredWithWhatIsInForce() {
-        var live = new FakeSettings();
-        assertThat(set(live, "{\"snapCount\": 500, \"words\": [\"ruok\", \"stat\"]}"))
+    void settingsAreReplacedAsAWholeAndEchoed() {
+        var store = new FakeSettings();
+        assertThat(set(store, "{\"snapCount\": 500, \"words\": [\"ruok\", \"stat\"]}"))
                 .isEqualTo("200 {\"snapCount\":\"500\",\"words\":\"ruok,stat\"}\n");
-        assertThat(set(live, "{\"snapCount\": 600}")).isEqualTo("200 {\"snapCount\":\"600\"}\n");
-        assertThat(set(live, "{\"snapCount\": 0}")).isEqualTo("400 {\"error\":\"no\"}\n");
-        assertThat(set(live, "{\"tickTime\": 500}")).startsWith("400 {\"error\":\"the field tickTime is not known");
-        assertThat(set(live, "snapCount=5")).startsWith("400 ");
-        assertThat(live.overrides()).containsExactly(Map.entry("snapCount", "600"));
-        assertThat(set(live, "{}")).isEqualTo("200 {}\n");
+        assertThat(set(store, "{\"snapCount\": 600}")).isEqualTo("200 {\"snapCount\":\"600\"}\n");
+        assertThat(set(store, "{\"snapCount\": 0}")).isEqualTo("400 {\"error\":\"no\"}\n");
+        assertThat(set(store, "{\"tickTime\": 500}")).startsWith("400 {\"error\":\"Unknown field tickTime");
+        assertThat(set(store, "snapCount=5")).startsWith("400 ");
+        assertThat(store.overrides()).containsExactly(Map.entry("snapCount", "600"));
+        assertThat(set(store, "{}")).isEqualTo("200 {}\n");
     }
 
-    private static String set(SettingsCommand.SettingsStore live, String body) {
-        var answer = new CompletableFuture<String>();
-        new AdminCommands(new LoopGateway(Runnable::run, () -> observation(view(RoleName.FOLLOWING, 3, true)), 1000),
-                "secret", 1000, Map.of("/v1/settings", new SettingsCommand(live)::set))
-                .post("/v1/settings", "secret", body, (code, type, text) -> answer.complete(code + " " + text));
-        return answer.orTimeout(10, TimeUnit.SECONDS).join();
+    private static String set(SettingsCommand.SettingsStore store, String body) {
+        var response = new CompletableFuture<String>();
+        new AdminCommands(new LoopGateway(Runnable::run, () -> memberView(view(RoleName.FOLLOWING, 3, true)), 1000),
+                "secret", 1000, Map.of("/v1/settings", new SettingsCommand(store)::set))
+                .post("/v1/settings", "secret", body, (code, type, text) -> response.complete(code + " " + text));
+        return response.orTimeout(10, TimeUnit.SECONDS).join();
     }
 
-    /** Takes everything but a zero. */
+    /** Accepts every value except 0. */
     private static final class FakeSettings implements SettingsCommand.SettingsStore {
-        private SortedMap<String, String> given = new TreeMap<>();
+        private SortedMap<String, String> values = new TreeMap<>();
 
         @Override
         public Set<String> keys() {
@@ -84,7 +87,7 @@ class AdminCommandsTest {
 
         @Override
         public SortedMap<String, String> overrides() {
-            return given;
+            return values;
         }
 
         @Override
@@ -92,35 +95,57 @@ class AdminCommandsTest {
             if (settings.containsValue("0")) {
                 return "no";
             }
-            given = new TreeMap<>(settings);
+            values = new TreeMap<>(settings);
             return "";
         }
     }
 
     @Test
-    void nothingIsDoneWithoutTheToken() throws Exception {
+    void commandWithoutTheRightTokenIsRefused() throws Exception {
         for (var wrong : List.of("", "secre", "secrets", "Secret")) {
             assertThat(post(view(RoleName.LEADING, 1, true), "secret", "/v1/handover", wrong)).startsWith("401 ");
         }
         assertThat(post(view(RoleName.LEADING, 1, true), "", "/v1/handover", ""))
-                .isEqualTo("403 {\"error\":\"this member takes no commands: set quorate.adminTokenFile\"}\n");
+                .isEqualTo("403 {\"error\":\"Admin commands are disabled: set quorate.adminTokenFile\"}\n");
         assertThat(handedOver).isEmpty();
     }
 
     @Test
-    void whoCanNotHandOverSaysWhy() throws Exception {
+    void impossibleHandOverIsExplained() throws Exception {
         assertThat(post(view(RoleName.FOLLOWING, 3, true), "secret", "/v1/handover", "secret"))
-                .isEqualTo("409 {\"error\":\"this member does not lead: member 3 does\"}\n");
+                .isEqualTo("409 {\"error\":\"This member is not the leader: member 3 is\"}\n");
         assertThat(post(view(RoleName.LOOKING, 0, true), "secret", "/v1/handover", "secret"))
-                .isEqualTo("409 {\"error\":\"this member does not lead, and knows nobody who does\"}\n");
+                .isEqualTo("409 {\"error\":\"This member is not the leader, and no leader is known\"}\n");
         assertThat(post(view(RoleName.LEADING, 1, false), "secret", "/v1/handover", "secret"))
-                .isEqualTo("409 {\"error\":\"no other voter is in sync\"}\n");
+                .isEqualTo("409 {\"error\":\"No other voter is in sync\"}\n");
         assertThat(handedOver).isEmpty();
     }
 
+    /** The calling thread may be the loop's, and the first use of Jackson is slow. */
     @Test
-    void otherCommandsAreNotThere() throws Exception {
+    void bodyIsParsedAndResponseIsWrittenOffTheCallingThread() {
+        var threads = new CopyOnWriteArrayList<Thread>();
+        AdminCommands.Command failing = body -> {
+            threads.add(Thread.currentThread());
+            throw new IllegalStateException("Planted failure");
+        };
+        var gateway = new LoopGateway(Runnable::run, () -> memberView(view(RoleName.LEADING, 1, true)), 1000);
+        var commands = new AdminCommands(gateway, "secret", 1000, Map.of("/v1/level", failing));
+        Map.of("secret", 500, "wrong", 401).forEach((bearer, expected) -> {
+            var status = new CompletableFuture<Integer>();
+            commands.post("/v1/level", bearer, "{}", (code, type, text) -> {
+                threads.add(Thread.currentThread());
+                status.complete(code);
+            });
+            await().until(status::isDone);
+            assertThat(status).isCompletedWithValue(expected);
+        });
+        assertThat(threads).hasSize(3).doesNotContain(Thread.currentThread());
+    }
+
+    @Test
+    void unknownCommandIsNotFound() throws Exception {
         assertThat(post(view(RoleName.LEADING, 1, true), "secret", "/v1/other", "secret"))
-                .isEqualTo("404 {\"error\":\"there is no such command: /v1/handover\"}\n");
+                .isEqualTo("404 {\"error\":\"No such command. Available: /v1/handover\"}\n");
     }
 }

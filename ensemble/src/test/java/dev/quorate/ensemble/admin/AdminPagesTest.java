@@ -6,7 +6,7 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonToken;
 import dev.quorate.ensemble.member.Status;
 import dev.quorate.ensemble.member.port.QuarantinedData;
-import dev.quorate.ensemble.metrics.Histogram;
+import dev.quorate.ensemble.metrics.Latencies;
 import dev.quorate.ensemble.zab.ConfigMember;
 import dev.quorate.ensemble.zab.Configuration;
 import dev.quorate.ensemble.zab.Exclusion;
@@ -28,17 +28,18 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
+/** Tests the GET routes of the admin port and the four-letter words. */
 class AdminPagesTest {
     private long votingIncarnation = 0xff;
     private static final String VERSION = "3.9.5-quorate-1.2.3, built on 11/21/2026 00:00 UTC";
     private static final Executor HUNG = input -> {};
 
-    private final Histogram latencyNs = new Histogram();
-    private boolean leaving;
+    private final Latencies latencies = new Latencies();
+    private boolean shuttingDown;
     private Status.Disk disk = new Status.Disk(4096, false, false, 0);
 
     @Test
-    void theStatusPageHasTheFieldsThatTheOperatorReads() throws Exception {
+    void statusHasTheReleasedFormat() throws Exception {
         var page = get(Runnable::run, leader(), "/v1/status");
         assertThat(page).startsWith("200 application/json ");
         assertThat(page.substring(page.indexOf('{'))).isEqualTo("{\"apiVersion\":\"v1\",\"version\":\"1.2.3\",\"id\":1,"
@@ -50,7 +51,7 @@ class AdminPagesTest {
                 + member(1, "voter", "b") + "],\"learners\":["
                 + "{\"id\":2,\"incarnation\":\"c\",\"inSync\":true,\"lag\":1},"
                 + "{\"id\":4,\"incarnation\":\"e\",\"inSync\":false,\"lag\":9}],\"founded\":true,\"inSync\":true,\"stayOutReason\":null,"
-                + "\"awaitsReadmission\":false,"
+                + "\"stayOutCode\":null,\"awaitsReadmission\":false,"
                 + "\"setAside\":null,\"clientAddress\":\"h:2181\",\"sessions\":6,\"connections\":5,\"znodes\":40,\"watches\":7,"
                 + "\"digest\":\"abc\",\"diskUsableBytes\":4096,\"diskShort\":false,\"writesRefused\":false,"
                 + "\"settings\":{\"snapCount\":\"500\"}}\n");
@@ -58,17 +59,17 @@ class AdminPagesTest {
     }
 
     @Test
-    void aMemberWithDataWhoseVoteIsAnotherDisksAwaitsItsReadmission() throws Exception {
+    void resynchronizedMemberWithANewDiskAwaitsReadmission() throws Exception {
         votingIncarnation = 0xee;
         assertThat(get(Runnable::run, looking(new Exclusion.AwaitingReadmission(1, null)), "/v1/status")).contains("\"awaitsReadmission\":true");
     }
 
     @Test
-    void dataThatWasSetAsideIsOnTheStatusPage() throws Exception {
-        var seen = looking(null);
-        var setAside = new Status(seen.identity(), seen.peer(), seen.membership(), seen.tree(), seen.work(),
-                seen.disk(), new QuarantinedData("it is a copy", 2, 0x200000003L, null));
-        assertThat(get(Runnable::run, setAside, "/v1/status")).contains("\"setAside\":{\"reason\":\"it is a copy\","
+    void statusReportsQuarantinedData() throws Exception {
+        var status = looking(null);
+        var quarantined = new Status(status.identity(), status.peer(), status.membership(), status.tree(), status.work(),
+                status.disk(), new QuarantinedData("it is a copy", 2, 0x200000003L, null));
+        assertThat(get(Runnable::run, quarantined, "/v1/status")).contains("\"setAside\":{\"reason\":\"it is a copy\","
                 + "\"epoch\":2,\"lastZxid\":\"0x200000003\",\"damage\":null},");
     }
 
@@ -81,34 +82,35 @@ class AdminPagesTest {
     void readyMeansInSyncWithAQuorum() throws Exception {
         assertThat(get(Runnable::run, leader(), "/readyz")).isEqualTo("200 text/plain; charset=utf-8 ok\n");
         assertThat(get(Runnable::run, looking(null), "/readyz"))
-                .isEqualTo("503 text/plain; charset=utf-8 not in sync with a quorum: looking\n");
+                .isEqualTo("503 text/plain; charset=utf-8 Not in sync with a quorum: looking\n");
         assertThat(get(Runnable::run, looking(new Exclusion.DiskFailed("log\nfsync")), "/readyz"))
                 .isEqualTo("503 text/plain; charset=utf-8 The disk failed: log fsync\n");
         disk = new Status.Disk(5, true, true, 7);
         assertThat(get(Runnable::run, leader(), "/readyz"))
-                .isEqualTo("200 text/plain; charset=utf-8 ok, but the disk is short of room\n");
+                .isEqualTo("200 text/plain; charset=utf-8 ok, but low on disk space\n");
         assertThat(get(Runnable::run, leader(), "/metrics").lines())
                 .contains("disk_usable_bytes 5.0", "disk_short 1.0", "writes_refused 1.0", "log_queue_bytes 7.0");
-        leaving = true;
+        shuttingDown = true;
         assertThat(get(Runnable::run, leader(), "/readyz"))
-                .isEqualTo("503 text/plain; charset=utf-8 this member ends\n");
+                .isEqualTo("503 text/plain; charset=utf-8 This member is shutting down\n");
     }
 
     @Test
-    void liveMeansThatTheLoopAnswers() throws Exception {
+    void liveMeansThatTheLoopResponds() throws Exception {
         assertThat(get(Runnable::run, looking(null), "/livez")).startsWith("200 ");
-        assertThat(get(HUNG, leader(), "/livez")).startsWith("503 ").endsWith("the member's loop does not answer\n");
+        assertThat(get(HUNG, leader(), "/livez")).startsWith("503 ").endsWith("The member's event loop is not responding\n");
         assertThat(get(HUNG, leader(), "/v1/status")).startsWith("503 ");
     }
 
     @Test
-    void otherPagesAreNotThere() throws Exception {
+    void unknownPageIsNotFound() throws Exception {
         assertThat(get(Runnable::run, leader(), "/commands/ruok")).startsWith("404 ");
     }
 
     @Test
     void metricsHaveTheNamesThatDashboardsUse() throws Exception {
-        latencyNs.record(2_000_000);
+        latencies.request.record(2_000_000);
+        latencies.fsync.record(1000);
         var page = get(Runnable::run, leader(), "/metrics");
         assertThat(page.lines()).contains("znode_count 40.0", "watch_count 7.0", "ephemerals_count 2.0",
                 "global_sessions 6.0", "num_alive_connections 5.0", "outstanding_requests 1.0",
@@ -122,15 +124,32 @@ class AdminPagesTest {
                 .isEqualTo(page.lines().filter(line -> line.startsWith("# TYPE")).count());
     }
 
-    /** docs/metrics.md lists what a member exposes. {@code -Dquorate.update=true} writes the list anew. */
     @Test
-    void thePageListsEveryMetric() throws Exception {
+    void latenciesAreExportedAsHistogramsInSeconds() throws Exception {
+        var histograms = Map.of("request", latencies.request, "fsync", latencies.fsync, "commit", latencies.commit,
+                "snapshot", latencies.snapshot, "election", latencies.election);
+        for (var entry : histograms.entrySet()) {
+            entry.getValue().record(1_000_000);
+            entry.getValue().record(2_000_000);
+            entry.getValue().record(100_000_000_000L);
+            var name = "quorate_" + entry.getKey() + "_duration_seconds";
+            assertThat(get(Runnable::run, leader(), "/metrics").lines()).containsSubsequence(
+                    "# TYPE " + name + " histogram", name + "_bucket{le=\"0.0001\",} 0.0",
+                    name + "_bucket{le=\"0.001\",} 1.0", name + "_bucket{le=\"0.0025\",} 2.0",
+                    name + "_bucket{le=\"60\",} 2.0", name + "_bucket{le=\"+Inf\",} 3.0", name + "_count 3.0",
+                    name + "_sum 100.003");
+        }
+    }
+
+    /** With {@code -Dquorate.update=true}, this test regenerates the table of member metrics in docs/metrics.md. */
+    @Test
+    void manualListsEveryMetric() throws Exception {
         var path = Path.of("..", "docs", "metrics.md");
         var begin = "<!-- members -->\n";
         var types = new TreeMap<String, String>();
         var meanings = new TreeMap<String, String>();
-        var answer = get(Runnable::run, leader(), "/metrics");
-        answer.substring(answer.indexOf('#')).lines().map(line -> line.split(" ", 4))
+        var response = get(Runnable::run, leader(), "/metrics");
+        response.substring(response.indexOf('#')).lines().map(line -> line.split(" ", 4))
                 .filter(words -> words[0].equals("#") && !words[2].matches("(jvm|process)_.*"))
                 .forEach(words -> (words[1].equals("TYPE") ? types : meanings).put(words[2], words[3]));
         var table = new StringBuilder("| metric | type | meaning |\n|---|---|---|\n");
@@ -150,7 +169,7 @@ class AdminPagesTest {
 
     @Test
     void wordsHaveZooKeepersFormats() throws Exception {
-        latencyNs.record(2_000_000);
+        latencies.request.record(2_000_000);
         assertThat(word("ruok", leader())).isEqualTo("imok");
         assertThat(word("isro", leader())).isEqualTo("rw");
         assertThat(word("srvr", leader())).matches("(?s)Zookeeper version: ([A-Za-z0-9.\\-]+), built on "
@@ -175,7 +194,7 @@ class AdminPagesTest {
     }
 
     @Test
-    void wordsOfAMemberThatDoesNotServeSaySo() throws Exception {
+    void wordsReportThatAMemberIsNotServing() throws Exception {
         assertThat(word("ruok", looking(null))).isEqualTo("imok");
         for (var word : List.of("srvr", "stat", "mntr", "conf", "isro")) {
             assertThat(word(word, looking(null)))
@@ -192,23 +211,20 @@ class AdminPagesTest {
     }
 
     @Test
-    void aLoneMemberIsStandalone() throws Exception {
+    void singleMemberIsStandalone() throws Exception {
         var lone = status(RoleName.LEADING, true, null, List.of(), List.of(1), List.of());
         assertThat(word("srvr", lone)).contains("Mode: standalone");
     }
 
     private String get(Executor loop, Status status, String path) throws Exception {
-        var metrics = new MetricsPage();
-        var fsyncNs = new Histogram();
-        fsyncNs.record(1000);
-        metrics.addTiming("fsynctime", fsyncNs);
+        var metrics = new MetricsPage(latencies);
         metrics.addCounter("peer_messages_unwritable",
                 "Messages to other members that could not be written; each ended its link.", () -> 3);
-        var answer = new CompletableFuture<String>();
-        new AdminPages(new LoopGateway(loop, () -> observation(status), 50), metrics,
+        var response = new CompletableFuture<String>();
+        new AdminPages(new LoopGateway(loop, () -> memberView(status), 50), metrics,
                 () -> new TreeMap<>(Map.of("snapCount", "500")), "1.2.3", 2).get(path,
-                        (code, type, body) -> answer.complete(code + " " + type + " " + body));
-        return answer.get(10, TimeUnit.SECONDS);
+                        (code, type, body) -> response.complete(code + " " + type + " " + body));
+        return response.get(10, TimeUnit.SECONDS);
     }
 
     private String word(String word, Status status) throws Exception {
@@ -218,15 +234,15 @@ class AdminPagesTest {
     private String word(String word, Status status, Set<String> allowed) throws Exception {
         var settings = new LinkedHashMap<>(Map.of("clientPort", "2181"));
         settings.put("serverId", "1");
-        var answer = new CompletableFuture<String>();
-        new FourLetterWords(new LoopGateway(Runnable::run, () -> observation(status), 50), () -> allowed, () -> settings,
+        var response = new CompletableFuture<String>();
+        new FourLetterWords(new LoopGateway(Runnable::run, () -> memberView(status), 50), () -> allowed, () -> settings,
                 VERSION)
-                .answer(word, answer::complete);
-        return answer.get(10, TimeUnit.SECONDS);
+                .answer(word, response::complete);
+        return response.get(10, TimeUnit.SECONDS);
     }
 
-    private MemberView observation(Status status) {
-        return new MemberView(status, new MemberView.Traffic(5, 1, 11, 12, 0, 0, 0, 0, latencyNs), leaving);
+    private MemberView memberView(Status status) {
+        return new MemberView(status, new MemberView.Traffic(5, 1, 11, 12, 0, 0, 0, 0, latencies.request), shuttingDown);
     }
 
     private Status leader() {
