@@ -32,11 +32,21 @@ public final class MetricsPage {
     private static final double NS_PER_SECOND = 1e9;
 
     private final Latencies latencies;
+    private Histogram fsyncNs;
     private final Map<String, Counter> counters = new LinkedHashMap<>();
     private @Nullable CollectorRegistry jvm;
 
     public MetricsPage(Latencies latencies) {
         this.latencies = latencies;
+        this.fsyncNs = latencies.fsync;
+    }
+
+    public MetricsPage() {
+        this(new Latencies());
+    }
+
+    public void addTiming(String name, Histogram ns) {
+        fsyncNs = ns;
     }
 
     private record Counter(String help, LongSupplier value) {}
@@ -167,11 +177,11 @@ public final class MetricsPage {
 
     private void addLatencyMetrics(Histogram requestNs, List<MetricFamilySamples> families) {
         families.add(summary("request_latency_ms", "Request latency since the start, in milliseconds.", requestNs));
-        families.add(summary("fsynctime", "Duration of fsync calls since the start, in milliseconds.", latencies.fsync));
+        families.add(summary("fsynctime", "Duration of fsync calls since the start, in milliseconds.", fsyncNs));
         families.add(histogram("quorate_request_duration_seconds",
                 "Time from the arrival of a client request until its reply, in seconds.", requestNs));
         families.add(histogram("quorate_fsync_duration_seconds", "Duration of fsync calls, in seconds.",
-                latencies.fsync));
+                fsyncNs));
         families.add(histogram("quorate_commit_duration_seconds",
                 "Time from the leader's proposal of a transaction until its commit, in seconds.", latencies.commit));
         families.add(histogram("quorate_snapshot_duration_seconds", "Duration of snapshots, in seconds.",

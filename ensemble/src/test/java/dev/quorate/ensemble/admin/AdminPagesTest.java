@@ -61,7 +61,8 @@ class AdminPagesTest {
     @Test
     void resynchronizedMemberWithANewDiskAwaitsReadmission() throws Exception {
         votingIncarnation = 0xee;
-        assertThat(get(Runnable::run, looking(new Exclusion.AwaitingReadmission(1, null)), "/v1/status")).contains("\"awaitsReadmission\":true");
+        assertThat(get(Runnable::run, looking(new Exclusion.AwaitingReadmission(1, null)), "/v1/status"))
+                .contains("\"stayOutCode\":\"DiskReplaced\",\"awaitsReadmission\":true");
     }
 
     @Test
@@ -219,7 +220,7 @@ class AdminPagesTest {
     private String get(Executor loop, Status status, String path) throws Exception {
         var metrics = new MetricsPage(latencies);
         metrics.addCounter("peer_messages_unwritable",
-                "Messages to other members that could not be written; each ended its link.", () -> 3);
+                "Messages to other members that could not be encoded. Each one closed its connection.", () -> 3);
         var response = new CompletableFuture<String>();
         new AdminPages(new LoopGateway(loop, () -> memberView(status), 50), metrics,
                 () -> new TreeMap<>(Map.of("snapCount", "500")), "1.2.3", 2).get(path,
@@ -252,16 +253,16 @@ class AdminPagesTest {
                 List.of(1, 2, 3), List.of(4));
     }
 
-    private Status looking(@Nullable Exclusion stayOutReason) {
-        return status(RoleName.LOOKING, false, stayOutReason, List.of(), List.of(1, 2, 3), List.of(4));
+    private Status looking(@Nullable Exclusion exclusion) {
+        return status(RoleName.LOOKING, false, exclusion, List.of(), List.of(1, 2, 3), List.of(4));
     }
 
-    private Status status(RoleName role, boolean inSync, @Nullable Exclusion stayOutReason,
+    private Status status(RoleName role, boolean inSync, @Nullable Exclusion exclusion,
             List<LearnerView> learners, List<Integer> voters, List<Integer> observers) {
         return new Status(new Status.MemberInfo(1, "c", 0xff, 3, true, "h:2181", 5000),
                 new PeerView(role, 2, 1, 0, inSync, 0x200000009L, 0x200000008L, 0x200000008L, learners, 13,
                         Configuration.initial(List.of(new ConfigMember(1, votingIncarnation, true, ""))),
-                        stayOutReason),
+                        exclusion),
                 new Status.MembershipInfo(configuration(voters, observers),
                         role == RoleName.LEADING ? configuration(List.of(1), List.of()).members() : null),
                 new Status.Tree(0x200000007L, 0xabc, 40, 2, 7, 1000, 6), new Status.Work(101, 102, 1, 0, 5000, 20),
