@@ -1,26 +1,51 @@
 package dev.quorate.ensemble.member;
 
+import dev.quorate.ensemble.member.port.Clock;
+import dev.quorate.ensemble.metrics.Histogram;
 import dev.quorate.ensemble.zab.PeerView;
 import dev.quorate.ensemble.zab.Zxid;
+import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
-/** Says in the log what becomes of a member. */
+/**
+ * Logs role changes and election results, and records how long elections take. An election lasts from the moment the
+ * member starts looking for a leader until it is in sync with a quorum, however many rounds that takes.
+ */
 final class RoleLog {
-    private static final Logger LOG = LoggerFactory.getLogger(RoleLog.class);
+    private final Clock clock;
+    private final Histogram electionLatency;
+    private final Logger log;
 
-    private RoleLog() {}
+    private boolean electing;
+    private long electionStartedNs;
 
-    static void changed(PeerView before, PeerView now) {
-        if (now.role() != before.role() || now.leader() != before.leader()) {
-            LOG.info("{} in epoch {}, leader {}, last logged {}", now.role(), now.epoch(), now.leader(),
-                    Zxid.text(now.lastLoggedZxid()));
+    RoleLog(Clock clock, Histogram electionLatency, Logger log) {
+        this.clock = clock;
+        this.electionLatency = electionLatency;
+        this.log = log;
+    }
+
+    void onRoleChanged(PeerView previous, PeerView next) {
+        if (!electing && next.elections() != previous.elections()) {
+            electing = true;
+            electionStartedNs = clock.monotonicNs();
         }
-        if (now.inSync() && !before.inSync()) {
-            LOG.info("in sync in epoch {}", now.epoch());
+        if (next.role() != previous.role() || next.leader() != previous.leader()) {
+            log.info("{} in epoch {}, leader {}, last logged zxid {}", next.role(), next.epoch(),
+                    next.leader() == 0 ? "unknown" : Integer.toString(next.leader()), Zxid.text(next.lastLoggedZxid()));
         }
-        if (now.exclusion() != null && before.exclusion() == null) {
-            LOG.warn("this member stays out of the quorum: {}", ExclusionReason.of(now.exclusion()).message());
+        if (next.inSync() && electing) {
+            electing = false;
+            long durationNs = clock.monotonicNs() - electionStartedNs;
+            electionLatency.record(durationNs);
+            log.info("Election finished in {} ms: member {} is the leader, this member is in sync in epoch {} at zxid {}",
+                    TimeUnit.NANOSECONDS.toMillis(durationNs), next.leader(), next.epoch(),
+                    Zxid.text(next.lastLoggedZxid()));
+        } else if (next.inSync() && !previous.inSync()) {
+            log.info("Back in sync in epoch {}", next.epoch());
+        }
+        if (next.exclusion() != null && previous.exclusion() == null) {
+            log.warn("This member is excluded from the quorum: {}", ExclusionReason.of(next.exclusion()).message());
         }
     }
 }

@@ -1,6 +1,8 @@
 package dev.quorate.ensemble.member;
 
 import dev.quorate.ensemble.member.port.QuarantinedData;
+import dev.quorate.ensemble.tree.DataTree;
+import dev.quorate.ensemble.tree.model.Membership;
 import dev.quorate.ensemble.zab.ConfigMember;
 import dev.quorate.ensemble.zab.Configuration;
 import dev.quorate.ensemble.zab.PeerView;
@@ -69,10 +71,15 @@ public record Status(MemberInfo identity, PeerView peer, MembershipInfo membersh
     }
 
     /** The committed configuration where one is replicated, else the one in force. */
-    static MembershipInfo membership(PeerView peer, dev.quorate.ensemble.tree.model.Membership replicated) {
+    static MembershipInfo membership(PeerView peer, @Nullable Membership replicated) {
         return replicated == null
                 ? new MembershipInfo(peer.configuration(), null)
                 : new MembershipInfo(replicated.configuration(), replicated.wanted());
+    }
+
+    static Tree tree(DataTree tree) {
+        return new Tree(tree.lastZxid(), tree.digest(), tree.znodeCount(), tree.ephemeralCount(), tree.watchCount(),
+                tree.approximateDataSize(), tree.sessionCount());
     }
 
     /**

@@ -1,11 +1,12 @@
 package dev.quorate.ensemble.member;
 
 import static org.assertj.core.api.Assertions.assertThat;
-
+import dev.quorate.ensemble.logging.RecordingLogger;
 import dev.quorate.ensemble.member.client.RecordedConnection;
 import dev.quorate.ensemble.member.port.MemberSettings;
 import dev.quorate.ensemble.member.port.RandomSource;
 import dev.quorate.ensemble.member.port.Transport;
+import dev.quorate.ensemble.metrics.Latencies;
 import dev.quorate.ensemble.settings.SettingValues;
 import dev.quorate.ensemble.settings.Settings;
 import dev.quorate.ensemble.storage.FileStorage;
@@ -36,8 +37,10 @@ import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -57,6 +60,9 @@ class MemberTest {
     private final Recorded transport = new Recorded();
     private final TestLog log = new TestLog();
     private final ManualClock clock = new ManualClock();
+    private final Latencies latencies = new Latencies();
+    private final RecordingLogger logger = new RecordingLogger();
+    private int snapCount = 100_000;
     private FileStorage storage;
     private Member member;
 
@@ -71,12 +77,12 @@ class MemberTest {
                 .with(Settings.UNAPPLIED_LIMIT, 10_000)
                 .with(Settings.REPLY_BYTES, 1 << 20)
                 .with(Settings.WATCH_BYTES, 1L << 20);
-        MemberSettings settings = MemberSettings.builder(ID, "127.0.0.1:2181", () -> values).servers(seeds())
-                .maxUnappliedBytes(1 << 30).build();
+        MemberSettings settings = MemberSettings.builder(ID, "127.0.0.1:2181",
+                () -> values.with(Settings.SNAP_COUNT, snapCount)).servers(seeds()).maxUnappliedBytes(1 << 30).build();
         PeerSettings peers = PeerSettings.defaults(ID, INCARNATION).withConfigurations(TxnCodec::configuration);
         member = new Member(settings, peers, storage, transport, clock, new Zeros(), (what, cause) -> {
             throw new IllegalStateException(what, cause);
-        });
+        }, latencies, logger);
         storage.setListener(member.disk());
         member.start();
         settle();
@@ -97,13 +103,13 @@ class MemberTest {
     }
 
     private void link(int peer, long link) {
-        member.onLinkUp(peer, link, new PeerInfo(100 + peer, 1, true, 1), "");
+        transport.listener().onLinkUp(peer, link, new PeerInfo(100 + peer, 1, true, 1), "");
         settle();
     }
 
     private void hears(int peer, long link, Message... messages) {
         for (Message message : messages) {
-            member.onMessage(peer, link, message);
+            transport.listener().onMessage(peer, link, message);
             settle();
         }
     }
@@ -146,7 +152,7 @@ class MemberTest {
     }
 
     private void unlink(int peer, long link) {
-        member.onLinkDown(peer, link);
+        transport.listener().onLinkDown(peer, link);
         settle();
     }
 
@@ -238,7 +244,7 @@ class MemberTest {
         assertThat(member.status().peer().role()).isEqualTo(PeerView.RoleName.LOOKING);
         int before = transport.sent.size();
         transport.queuedBytes = 0;
-        member.onDrained(2, 1);
+        transport.listener().onDrained(2, 1);
         settle();
         assertThat(transport.sent.subList(before, transport.sent.size())).extracting(Sent::message)
                 .noneMatch(Message.Propose.class::isInstance);
@@ -246,7 +252,7 @@ class MemberTest {
 
     @Test
     void anEnsembleHasTheIdThatWasGivenToAnyOfItsMembers() throws IOException {
-        member.onLinkUp(2, 1, new PeerInfo(102, 1, false, 1), "given");
+        transport.listener().onLinkUp(2, 1, new PeerInfo(102, 1, false, 1), "given");
         settle();
         assertThat(transport.self.clusterId()).isEqualTo("given");
         hears(2, 1, foundingSet(2, 3));
@@ -323,7 +329,7 @@ class MemberTest {
     void aLeaderOrdersNothingWhileItsQuorumAnswersLate() {
         lead();
         clock.nowMs += 1500;
-        List.of(2, 3).forEach(peer -> member.onPartialMessage(peer, 1));
+        List.of(2, 3).forEach(peer -> transport.listener().onPartialMessage(peer, 1));
         member.tick();
         int before = transport.sent.size();
         connect();
@@ -343,6 +349,128 @@ class MemberTest {
         transport.queuedBytes = 0;
         settle();
         assertThat(forwarded(1)).hasSize(1);
+    }
+
+    @Test
+    void recoveryFromDiskIsLogged() throws IOException {
+        assertThat(logger.lines()).anyMatch(line -> line.startsWith("INFO Recovered from disk in 0 ms: no snapshot, 0 "));
+        follow(foundingSet(2, 3), founding(2, 3));
+        end();
+        start();
+        assertThat(logger.lines()).anyMatch(line -> line.startsWith(
+                "INFO Recovered from disk in 0 ms: no snapshot, 1 transactions replayed, last zxid 0x100000001, "));
+    }
+
+    @Test
+    void snapshotIsLoggedAndMeasuredAndNamedAtTheNextRecovery() throws IOException {
+        follow(foundingSet(2, 3), founding(2, 3));
+        snapCount = 1;
+        for (int i = 1; i <= 3; i++) {
+            hears(2, 1, propose(1, FIRST + i, TxnCodec.encode(
+                    new Txn(new Origin(2, 102, 1), i, Caller.ENSEMBLE, new Command.Delete("/a", -1)))));
+        }
+        hears(2, 1, new Message.Commit(1, FIRST + 3));
+        clock.nowMs += 40;
+        settle();
+        settle();
+        assertThat(logger.lines()).filteredOn(line -> line.contains("Snapshot taken")).singleElement().asString()
+                .matches("INFO Snapshot taken at zxid 0x100000004 in 40 ms: [1-9]\\d* znodes, [1-9]\\d* bytes");
+        assertThat(latencies.snapshot.sum()).isEqualTo(40_000_000);
+        end();
+        start();
+        assertThat(logger.lines()).anyMatch(line -> line.contains("snapshot at zxid 0x100000004, 0 transactions"));
+    }
+
+    @Test
+    void learnerLogsDiffSnapAndTrunc() throws MalformedPacketException {
+        Payload bootstrap = founding(2, 3);
+        follow(foundingSet(2, 3), bootstrap);
+        unlink(2, 1);
+        link(2, 2);
+        hears(2, 2, new Message.Lead(1, true, 1, SECOND), new Message.NewEpoch(1), new Message.Snap(1));
+        clock.nowMs += 70;
+        Payload write = TxnCodec.encode(new Txn(new Origin(2, 102, 1), 1, Caller.ENSEMBLE, new Command.Delete("/a", -1)));
+        hears(2, 2, new Message.SnapshotChunk(FIRST, 0, snapshotOf(bootstrap), true), new Message.Diff(1, FIRST),
+                propose(1, SECOND, write), new Message.NewLeader(1, SECOND), new Message.UpToDate(1, FIRST));
+        unlink(2, 2);
+        link(3, 3);
+        hears(3, 3, new Message.Lead(2, true, 2, FIRST), new Message.NewEpoch(2), new Message.Trunc(2, FIRST),
+                new Message.Diff(2, FIRST), new Message.NewLeader(2, FIRST));
+        assertThat(logger.lines()).containsSubsequence(
+                "INFO Synchronized with leader 2 up to zxid 0x100000001 in epoch 1 in 0 ms: DIFF after zxid 0x0",
+                "INFO Receiving a snapshot from leader 2 in epoch 1 (SNAP)",
+                "INFO Synchronized with leader 2 up to zxid 0x100000002 in epoch 1 in 70 ms: SNAP, then DIFF after zxid"
+                        + " 0x100000001",
+                "INFO Synchronized with leader 3 up to zxid 0x100000001 in epoch 2 in 0 ms: TRUNC to zxid 0x100000001,"
+                        + " then DIFF after zxid 0x100000001");
+    }
+
+    @Test
+    void leaderLogsItsElectionAndEachSynchronizedLearner() {
+        lead();
+        assertThat(logger.lines()).containsOnlyOnce(
+                "INFO Synchronized learner 2 up to zxid 0x100000001 in epoch 2 in 0 ms: DIFF after zxid 0x100000001",
+                "INFO Synchronized learner 3 up to zxid 0x100000001 in epoch 2 in 0 ms: DIFF after zxid 0x100000001");
+        assertThat(logger.lines()).filteredOn(line -> line.contains("Election finished")).hasSize(2).last().asString()
+                .endsWith("member 9 is the leader, this member is in sync in epoch 2 at zxid 0x100000001");
+        assertThat(latencies.election.count()).isEqualTo(2);
+    }
+
+    @Test
+    void electionLastsFromLosingTheLeaderUntilInSync() {
+        follow(foundingSet(2, 3), founding(2, 3));
+        clock.nowMs += 50;
+        unlink(2, 1);
+        clock.nowMs += 200;
+        link(3, 3);
+        hears(3, 3, new Message.Lead(2, true, 2, FIRST), new Message.NewEpoch(2), new Message.Diff(2, FIRST));
+        clock.nowMs += 30;
+        hears(3, 3, new Message.NewLeader(2, FIRST), new Message.UpToDate(2, FIRST));
+        assertThat(latencies.election.max()).isEqualTo(230_000_000);
+        assertThat(logger.lines()).contains("INFO Election finished in 230 ms: member 3 is the leader, this member is"
+                + " in sync in epoch 2 at zxid 0x100000001");
+    }
+
+    @Test
+    void onlyTheLeaderRecordsCommitLatencyOncePerTransaction() {
+        lead();
+        assertThat(latencies.commit.count()).as("it committed a transaction as a follower").isZero();
+        member.submit(new Command.Delete("/a", -1), (zxid, outcome) -> {});
+        member.submit(new Command.Delete("/b", -1), (zxid, outcome) -> {});
+        settle();
+        clock.nowMs += 7;
+        hears(2, 1, new Message.Ack(2, Zxid.of(2, 2)));
+        assertThat(latencies.commit.count()).isEqualTo(2);
+        assertThat(latencies.commit.sum()).isEqualTo(14_000_000);
+    }
+
+    @Test
+    void followerLogsNothingWhenAskedToHandOver() {
+        follow(foundingSet(2, 3, ID), founding(2, 3, ID));
+        List<String> before = logger.lines();
+        member.handOver("shutting down");
+        assertThat(logger.lines()).isEqualTo(before);
+    }
+
+    @Test
+    void repeatedHandOverRequestIsLoggedOnce() {
+        lead();
+        connect();
+        member.handOver("shutting down");
+        assertThat(member.status().peer().role()).as("a proposal is in flight").isEqualTo(PeerView.RoleName.LEADING);
+        member.handOver("shutting down");
+        assertThat(logger.lines())
+                .containsOnlyOnce("INFO Handing over leadership of epoch 2 at zxid 0x200000001: shutting down");
+    }
+
+    @Test
+    void memberThatCannotJoinNamesTheUnreachableVoters() {
+        member.tick();
+        transport.listener().onLinkUp(2, 1, new PeerInfo(102, 1, false, 1), "");
+        clock.nowMs += BootstrapLog.GRACE_MS;
+        member.tick();
+        assertThat(logger.lines()).contains(
+                "WARN Waiting for 5 s to join the ensemble: no bootstrapped member is connected, unreachable voters [3]");
     }
 
     private record Sent(int peer, long link, Message message) {}
@@ -386,8 +514,15 @@ class MemberTest {
         long queuedBytes;
         LocalInfo self = new LocalInfo(ID, "", new PeerInfo(INCARNATION, 1, false, 1));
 
+        private @Nullable Listener listener;
+
+        Listener listener() {
+            return Objects.requireNonNull(listener);
+        }
+
         @Override
         public void start(Listener listener, LocalInfo now) {
+            this.listener = listener;
             self = now;
         }
 

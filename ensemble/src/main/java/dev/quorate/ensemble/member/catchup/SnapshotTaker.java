@@ -5,12 +5,16 @@ import dev.quorate.ensemble.member.port.MemberSettings;
 import dev.quorate.ensemble.member.port.RandomSource;
 import dev.quorate.ensemble.member.port.Storage;
 import dev.quorate.ensemble.member.replica.Replica;
+import dev.quorate.ensemble.metrics.Histogram;
 import dev.quorate.ensemble.tree.DataTree;
 import dev.quorate.ensemble.wire.SnapshotCodec;
 import dev.quorate.ensemble.zab.Entry;
 import dev.quorate.ensemble.zab.Payload;
+import dev.quorate.ensemble.zab.Zxid;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
 
 /**
  * Takes snapshots while entries go on being applied: the tree is walked a slice at a time, at the end of each batch,
@@ -27,8 +31,12 @@ public final class SnapshotTaker {
     private final Storage storage;
     private final Replica replica;
     private final Clock clock;
+    private final Histogram latency;
+    private final Logger log;
     private final SnapshotSchedule schedule;
-    private long startedMs;
+    private long startedNs;
+    private int znodes;
+    private long writtenBytes;
     private long lastDurationMs;
     private long taken;
     private int unwrittenChunks;
@@ -36,10 +44,13 @@ public final class SnapshotTaker {
     private SnapshotCodec.@Nullable Writer writer;
     private @Nullable DataTree walked;
 
-    public SnapshotTaker(Storage storage, Replica replica, Clock clock, MemberSettings settings, RandomSource random) {
+    public SnapshotTaker(Storage storage, Replica replica, Clock clock, MemberSettings settings, RandomSource random,
+            Histogram latency, Logger log) {
         this.storage = storage;
         this.replica = replica;
         this.clock = clock;
+        this.latency = latency;
+        this.log = log;
         this.schedule = new SnapshotSchedule(random.nextLong(), settings.snapCount());
     }
 
@@ -83,9 +94,11 @@ public final class SnapshotTaker {
 
     private void begin() {
         schedule.onSnapshotStarted();
-        startedMs = clock.monotonicMs();
+        startedNs = clock.monotonicNs();
+        writtenBytes = 0;
         unwrittenChunks = 0;
         DataTree tree = replica.tree();
+        znodes = tree.znodeCount();
         SnapshotCodec.Writer bytes = new SnapshotCodec.Writer();
         storage.beginSnapshot(tree.lastZxid(), tree.lastTimeMs());
         tree.startSnapshot(bytes);
@@ -108,7 +121,9 @@ public final class SnapshotTaker {
         }
         if (bytes.size() >= CHUNK_BYTES || complete) {
             unwrittenChunks++;
-            storage.writeSnapshot(new Payload(bytes.take()));
+            Payload chunk = new Payload(bytes.take());
+            writtenBytes += chunk.size();
+            storage.writeSnapshot(chunk);
         }
         if (complete) {
             walked = null;
@@ -129,14 +144,18 @@ public final class SnapshotTaker {
         }
     }
 
-    /** @param written whether there was room for it */
-    public void onFinished(boolean written) {
+    /** @param zxid of the snapshot, or {@link Zxid#NONE} if the disk had no space for it */
+    public void onFinished(long zxid) {
         finishing = false;
-        if (!written) {
+        if (zxid == Zxid.NONE) {
             return;
         }
         taken++;
-        lastDurationMs = clock.monotonicMs() - startedMs;
+        long durationNs = clock.monotonicNs() - startedNs;
+        lastDurationMs = TimeUnit.NANOSECONDS.toMillis(durationNs);
+        latency.record(durationNs);
+        log.info("Snapshot taken at zxid {} in {} ms: {} znodes, {} bytes", Zxid.text(zxid), lastDurationMs, znodes,
+                writtenBytes);
     }
 
     /** The tree is about to be replaced: what is under way is dropped. */

@@ -1,6 +1,5 @@
 package dev.quorate.ensemble.member.health;
 
-import dev.quorate.ensemble.member.Status;
 import dev.quorate.ensemble.tree.model.Command;
 import dev.quorate.ensemble.zab.PeerView;
 import dev.quorate.ensemble.zab.PeerView.LearnerView;
@@ -133,7 +132,8 @@ public final class DiskPressure {
         return rejectingWrites && command.mayGrowData();
     }
 
-    public Status.Disk status(long queuedBytes) {
-        return new Status.Disk(usableBytes, isLow, rejectingWrites, queuedBytes);
+    /** Returns the free space on the local disk, or {@link Long#MAX_VALUE} before the first check. */
+    public long usableBytes() {
+        return usableBytes;
     }
 }

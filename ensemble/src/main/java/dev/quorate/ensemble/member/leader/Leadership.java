@@ -40,6 +40,7 @@ public final class Leadership {
 
     private final MemberSettings settings;
     private final Replica replica;
+    private final SessionExpiryLog expiryLog;
     private final OriginSequencer orderer;
     private final SessionExpiryTracker sessions = new SessionExpiryTracker();
     private final PendingAttachments pendingAttachments = new PendingAttachments();
@@ -70,10 +71,12 @@ public final class Leadership {
     /** Where a sync came from; link 0 is this member itself. */
     public record SyncRoute(int peer, long link, long token) {}
 
-    public Leadership(MemberSettings settings, long incarnation, Replica replica, long nowMs) {
+    public Leadership(MemberSettings settings, long incarnation, Replica replica, SessionExpiryLog expiryLog,
+            long nowMs) {
         this.reconfig = new ReconfigDriver(settings.id(), incarnation, settings.levels().highest(), settings.peerTimeoutMs());
         this.settings = settings;
         this.replica = replica;
+        this.expiryLog = expiryLog;
         this.orderer = new OriginSequencer(this::lastApplied);
         this.pauseMs = Math.min(settings.peerTimeoutMs(), settings.minSessionTimeoutMs() / 3);
         this.lastTickMs = nowMs;
@@ -233,6 +236,7 @@ public final class Leadership {
     private void closeExpiredSessions() {
         for (long sessionId : expiredSessions) {
             if (sessions.isOverdue(sessionId) && !pendingAttachments.contains(sessionId)) {
+                expiryLog.onExpiring(sessionId, sessions.timeoutMs(sessionId), lastTickMs);
                 order(new Command.CloseSession(sessionId, true));
             }
         }

@@ -84,4 +84,10 @@ final class SessionExpiryTracker {
         Deadline deadline = deadlines.get(sessionId);
         return deadline != null && deadline.overdue;
     }
+
+    /** Returns the session's timeout, or 0 if the session is unknown. */
+    int timeoutMs(long sessionId) {
+        Deadline deadline = deadlines.get(sessionId);
+        return deadline == null ? 0 : deadline.timeoutMs;
+    }
 }

@@ -33,6 +33,7 @@ public final class Replica {
     private SnapshotCodec.@Nullable Reader loading;
     private SnapshotCodec.@Nullable Reader staging;
     private @Nullable DataTree staged;
+    private long loadedSnapshotZxid = Zxid.NONE;
     private final List<ConfigurationAt> loadedConfigurations = new ArrayList<>();
 
     public Replica(WatchSink events, FeatureLevels levels) {
@@ -56,6 +57,7 @@ public final class Replica {
     public void beginLoading() {
         tree = new DataTree(events, levels);
         loading = null;
+        loadedSnapshotZxid = Zxid.NONE;
         loadedConfigurations.clear();
     }
 
@@ -84,6 +86,11 @@ public final class Replica {
         return List.copyOf(loadedConfigurations);
     }
 
+    /** Returns the zxid of the snapshot that was loaded from disk, or {@link Zxid#NONE} if there was none. */
+    public long loadedSnapshotZxid() {
+        return loadedSnapshotZxid;
+    }
+
     /** @throws IllegalStateException when the disk did not give everything up to {@code lastZxid} */
     public void endLoading(long lastZxid) {
         endSnapshot();
@@ -97,6 +104,7 @@ public final class Replica {
             return;
         }
         tree = finish(loading);
+        loadedSnapshotZxid = tree.lastZxid();
         loading = null;
         Configuration configuration = tree.configuration();
         if (configuration != null) {

@@ -2,8 +2,6 @@ package dev.quorate.ensemble.member.catchup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorate.ensemble.member.ManualClock;
-import dev.quorate.ensemble.member.health.SlowDiskDetector;
 import dev.quorate.ensemble.member.port.Storage;
 import dev.quorate.ensemble.member.replica.Replica;
 import dev.quorate.ensemble.tree.DataTree;
@@ -17,7 +15,6 @@ import dev.quorate.ensemble.tree.model.Origin;
 import dev.quorate.ensemble.tree.model.Txn;
 import dev.quorate.ensemble.wire.SnapshotCodec;
 import dev.quorate.ensemble.zab.ConfigMember;
-import dev.quorate.ensemble.zab.Effect;
 import dev.quorate.ensemble.zab.Message;
 import dev.quorate.ensemble.zab.Payload;
 import java.lang.reflect.Proxy;
@@ -35,15 +32,14 @@ class SnapshotReceiverTest {
                 return null;
             });
     private final Replica replica = new Replica(event -> {}, FeatureLevels.SUPPORTED);
-    private final SnapshotReceiver receiver = new SnapshotReceiver(storage, replica, new SlowDiskDetector(),
-            new ManualClock());
+    private final SnapshotReceiver receiver = new SnapshotReceiver(storage, replica);
 
     /** Of millions of znodes it takes longer than a leader waits for a word. */
     @Test
     void aLargeTreeIsMadeInPieces() {
         int pieces = 3;
         receiver.begin(GENERATION);
-        receiver.received(snapshot(pieces * Replica.ZNODES_PER_SLICE));
+        receiver.onChunk(snapshot(pieces * Replica.ZNODES_PER_SLICE));
         for (int piece = 1; piece < pieces; piece++) {
             receiver.tick();
             assertThat(asked).doesNotContain("endStaging");
@@ -54,18 +50,6 @@ class SnapshotReceiverTest {
         assertThat(asked).containsOnlyOnce("endStaging");
         replica.install();
         assertThat(replica.tree().znodeCount()).isGreaterThan(pieces * Replica.ZNODES_PER_SLICE);
-    }
-
-    /** The log that the leader was to send is gone there: its tree would be loaded for nothing. */
-    @Test
-    void aSnapshotEndsARefill() {
-        receiver.refill(new Effect.BeginResync(GENERATION, 5));
-        receiver.saveEpochs(new Effect.SaveEpochs(GENERATION, 2, 2));
-        assertThat(receiver.takeRefilled()).isTrue();
-        receiver.refill(new Effect.BeginResync(GENERATION, 5));
-        receiver.begin(GENERATION);
-        receiver.saveEpochs(new Effect.SaveEpochs(GENERATION, 3, 3));
-        assertThat(receiver.takeRefilled()).isFalse();
     }
 
     private static Message.SnapshotChunk snapshot(int znodes) {

@@ -2,6 +2,7 @@ package dev.quorate.ensemble.member.leader;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.ensemble.logging.RecordingLogger;
 import dev.quorate.ensemble.member.port.MemberSettings;
 import dev.quorate.ensemble.member.replica.Replica;
 import dev.quorate.ensemble.settings.SettingValues;
@@ -31,6 +32,7 @@ class LeadershipTest {
     private static final Origin MEMBER = new Origin(1, 7, 1);
 
     private final Replica replica = new Replica(event -> {}, FeatureLevels.SUPPORTED);
+    private final RecordingLogger log = new RecordingLogger();
     private long lastZxid = Zxid.of(1, 0);
     private Outcome last = new Outcome.Skipped();
 
@@ -46,6 +48,10 @@ class LeadershipTest {
                 .with(Settings.CONTAINER_CHECK_MS, 600_000);
         return MemberSettings.builder(1, "127.0.0.1:2181", () -> values).heartbeatMs(100).maxUnappliedBytes(1 << 30)
                 .build();
+    }
+
+    private Leadership newLeadership(long nowMs) {
+        return new Leadership(settings(), 1, replica, new SessionExpiryLog(log), nowMs);
     }
 
     private void commit(Payload payload) {
@@ -81,7 +87,7 @@ class LeadershipTest {
     @Test
     void aSessionThatIsHeardBeforeItsEndIsOrderedLivesOn() throws MalformedPacketException {
         Outcome.SessionCreated session = session();
-        Leadership leadership = new Leadership(settings(), 1, replica, 0);
+        Leadership leadership = newLeadership(0);
         pass(leadership, 0, TIMEOUT_MS);
         leadership.touch(new long[]{session.sessionId()}, TIMEOUT_MS);
         assertThat(commands(leadership)).isEmpty();
@@ -90,9 +96,18 @@ class LeadershipTest {
     }
 
     @Test
+    void expiryIsLoggedWithSessionIdAndTimeout() throws MalformedPacketException {
+        session();
+        Leadership leadership = newLeadership(0);
+        pass(leadership, 0, TIMEOUT_MS);
+        assertThat(commands(leadership)).hasSize(1);
+        assertThat(log.lines()).containsExactly("INFO Expiring session 0x100000002: timeout of 6000 ms exceeded");
+    }
+
+    @Test
     void aNewLeaderGivesEverySessionItsFullTimeout() throws MalformedPacketException {
         Outcome.SessionCreated session = session();
-        Leadership leadership = new Leadership(settings(), 1, replica, 50_000);
+        Leadership leadership = newLeadership(50_000);
         pass(leadership, 50_000, 50_000 + TIMEOUT_MS - 1);
         assertThat(commands(leadership)).isEmpty();
         pass(leadership, 50_000 + TIMEOUT_MS, 50_000 + TIMEOUT_MS);
@@ -102,7 +117,7 @@ class LeadershipTest {
     @Test
     void whatIsMuchIsOrderedPieceByPiece() {
         session();
-        Leadership leadership = new Leadership(settings(), 1, replica, 50_000);
+        Leadership leadership = newLeadership(50_000);
         Bytes data = new Bytes(new byte[3 << 20]);
         leadership.order(1, Stream.of(2, 3, 4).map(seq -> payload(MEMBER, seq, new Command.SetData("/", data, -1)))
                 .toList());
@@ -118,7 +133,7 @@ class LeadershipTest {
     @Test
     void withoutAFreshQuorumNothingExpires() throws MalformedPacketException {
         Outcome.SessionCreated session = session();
-        Leadership leadership = new Leadership(settings(), 1, replica, 0);
+        Leadership leadership = newLeadership(0);
         for (long nowMs = 500; nowMs <= 5L * TIMEOUT_MS; nowMs += 500) {
             leadership.tick(false, nowMs);
         }
@@ -133,7 +148,7 @@ class LeadershipTest {
     @Test
     void afterAPauseEverySessionHasItsFullTimeoutAgain() throws MalformedPacketException {
         Outcome.SessionCreated session = session();
-        Leadership leadership = new Leadership(settings(), 1, replica, 0);
+        Leadership leadership = newLeadership(0);
         long wokeMs = TIMEOUT_MS + 1000;
         leadership.tick(true, wokeMs);
         assertThat(commands(leadership)).as("its touches may wait to be read").isEmpty();
@@ -146,7 +161,7 @@ class LeadershipTest {
     @Test
     void aSessionDoesNotExpireWhileItsAttachmentIsUnderWay() throws MalformedPacketException {
         Outcome.SessionCreated session = session();
-        Leadership leadership = new Leadership(settings(), 1, replica, 0);
+        Leadership leadership = newLeadership(0);
 
         Payload attach = payload(MEMBER, 2, new Command.AttachSession(session.sessionId(), session.password()));
         leadership.order(1, List.of(attach));
@@ -164,7 +179,7 @@ class LeadershipTest {
 
     @Test
     void aReportIsAcknowledgedOnlyByAQuorumThatAnsweredAfterIt() {
-        Leadership leadership = new Leadership(settings(), 1, replica, 0);
+        Leadership leadership = newLeadership(0);
         leadership.onTouch(2, 20, new Message.Touch(1, false, new long[0]), 100);
         leadership.onTouch(3, 30, new Message.Touch(5, false, new long[0]), 200);
         List<Long> acknowledged = new ArrayList<>();

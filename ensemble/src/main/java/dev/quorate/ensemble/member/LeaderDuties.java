@@ -1,0 +1,139 @@
+package dev.quorate.ensemble.member;
+
+import dev.quorate.ensemble.member.catchup.CatchUpSender;
+import dev.quorate.ensemble.member.client.ClientTable;
+import dev.quorate.ensemble.member.health.DiskPressure;
+import dev.quorate.ensemble.member.leader.Leadership;
+import dev.quorate.ensemble.member.port.Clock;
+import dev.quorate.ensemble.member.port.Transport;
+import dev.quorate.ensemble.tree.model.Outcome;
+import dev.quorate.ensemble.zab.Effect;
+import dev.quorate.ensemble.zab.Entry;
+import dev.quorate.ensemble.zab.Event;
+import dev.quorate.ensemble.zab.Message;
+import dev.quorate.ensemble.zab.Payload;
+import dev.quorate.ensemble.zab.Peer;
+import dev.quorate.ensemble.zab.PeerView;
+import java.util.List;
+
+/**
+ * The duties of an activated leader: proposes writes, answers syncs, acknowledges session reports and drives
+ * reconfigs. {@link Leadership} makes the decisions; this class connects it to the protocol and the network.
+ */
+final class LeaderDuties implements RoleDuties {
+    /** The link in the route of a sync that arrived at the leader itself. */
+    private static final long LOCAL_LINK = 0;
+
+    private final int id;
+    private final Leadership leadership;
+    private final PeerDriver driver;
+    private final Transport transport;
+    private final Clock clock;
+    private final PendingRequests requests;
+    private final ClientTable clients;
+    private final CatchUpSender catchUp;
+    private final DiskPressure diskPressure;
+    private final HandOverTrigger handOver;
+    private final ProposalMetrics proposals;
+
+    LeaderDuties(int id, Leadership leadership, PeerDriver driver, Transport transport, Clock clock,
+            PendingRequests requests, ClientTable clients, CatchUpSender catchUp, DiskPressure diskPressure,
+            HandOverTrigger handOver, ProposalMetrics proposals) {
+        this.id = id;
+        this.leadership = leadership;
+        this.driver = driver;
+        this.transport = transport;
+        this.clock = clock;
+        this.requests = requests;
+        this.clients = clients;
+        this.catchUp = catchUp;
+        this.diskPressure = diskPressure;
+        this.handOver = handOver;
+        this.proposals = proposals;
+        proposals.clearInFlight();
+    }
+
+    @Override
+    public void submitPending() {
+        requests.forwarder().takeUnsent((firstSeq, payloads) -> leadership.order(id, payloads));
+        for (long token : requests.takeUnsentSyncs()) {
+            onSyncRequest(id, LOCAL_LINK, token);
+        }
+        List<Payload> submissions = canPropose() ? leadership.takeSubmissions() : List.of();
+        if (!submissions.isEmpty()) {
+            proposals.onSubmitted(submissions.size());
+            driver.step(new Event.Submitted(submissions, clock.wallMs()));
+        }
+    }
+
+    /** Backpressure: proposals wait while the log or the links to a quorum are backed up, or the quorum is late. */
+    private boolean canPropose() {
+        Peer peer = driver.peer();
+        return peer.hasFreshQuorum() && catchUp.hasLogCapacity()
+                && peer.configuration().isQuorum((voter, disk) -> voter == id || catchUp.hasLinkCapacity(voter));
+    }
+
+    @Override
+    public void reportSessions(long nowMs) {
+        leadership.touch(clients.heard(nowMs), nowMs);
+        if (driver.peer().hasFreshQuorum()) {
+            clients.lease().renew(driver.peer().quorumHeardMs());
+        }
+    }
+
+    @Override
+    public void tick(long nowMs) {
+        Peer peer = driver.peer();
+        leadership.tick(peer.hasFreshQuorum(), nowMs);
+        PeerView view = peer.view();
+        catchUp.releaseSyncedLearners(view.learners());
+        diskPressure.updateAsLeader(view);
+        leadership.acknowledge(peer.quorumHeardMs(), (learner, link, round) -> transport.send(learner, link,
+                new Message.TouchAck(round, diskPressure.isRejectingWrites())));
+        handOver.checkDisk(view, nowMs);
+        // The hand-over may have ended this leadership. The peer then has no fresh quorum.
+        if (peer.hasFreshQuorum() && leadership.mayReconfigure(nowMs) && leadership.reconfigure(peer.view(), nowMs)) {
+            driver.step(new Event.NewEpochWanted());
+        }
+    }
+
+    @Override
+    public void onForward(int peer, Message.Forward forward) {
+        leadership.order(peer, forward.payloads());
+    }
+
+    @Override
+    public void onTouch(int peer, long link, Message.Touch touch) {
+        leadership.onTouch(peer, link, touch, clock.monotonicMs());
+    }
+
+    @Override
+    public void onSyncRequest(int peer, long link, long token) {
+        driver.step(new Event.SyncRequested(leadership.registerSync(new Leadership.SyncRoute(peer, link, token))));
+    }
+
+    @Override
+    public void onSyncReady(Effect.SyncReady ready) {
+        Leadership.SyncRoute route = leadership.takeSyncRoute(ready.token());
+        if (route.link() == LOCAL_LINK) {
+            requests.onSyncAnswered(route.token(), ready.committedZxid());
+        } else {
+            transport.send(route.peer(), route.link(), new Message.SyncReply(route.token(), ready.committedZxid()));
+        }
+    }
+
+    @Override
+    public void onAppend(List<Entry> entries) {
+        proposals.onProposed(entries);
+    }
+
+    @Override
+    public void onCommit(long zxid) {
+        proposals.onCommitted(zxid);
+    }
+
+    @Override
+    public void onApplied(Outcome outcome) {
+        leadership.onApplied(outcome, clock.monotonicMs());
+    }
+}

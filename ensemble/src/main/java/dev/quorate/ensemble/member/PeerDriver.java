@@ -1,0 +1,113 @@
+package dev.quorate.ensemble.member;
+
+import dev.quorate.ensemble.member.port.Clock;
+import dev.quorate.ensemble.zab.Configuration;
+import dev.quorate.ensemble.zab.Effect;
+import dev.quorate.ensemble.zab.Event;
+import dev.quorate.ensemble.zab.Peer;
+import dev.quorate.ensemble.zab.PeerView;
+import dev.quorate.ensemble.zab.PeerView.RoleName;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Feeds events to the protocol state machine, {@link Peer}, one at a time. All effects of an event are executed before
+ * the next event is processed, so an event that an effect causes waits in a queue.
+ */
+final class PeerDriver {
+    private final PeerView viewBeforeStart;
+    private final Clock clock;
+    private final Consumer<Effect> executor;
+    private final ArrayDeque<Event> events = new ArrayDeque<>();
+
+    /** Null until the data has been loaded from disk. */
+    private @Nullable Peer peer;
+    private boolean stepping;
+    private boolean paused;
+    private boolean halted;
+
+    /** @param initial the configuration to report until the protocol has started */
+    PeerDriver(Configuration initial, Clock clock, Consumer<Effect> executor) {
+        this.viewBeforeStart = new PeerView(RoleName.LOOKING, 0, 0, 0, false, 0, 0, 0, List.of(), 0, initial, null);
+        this.clock = clock;
+        this.executor = executor;
+    }
+
+    void attach(Peer recovered) {
+        peer = recovered;
+    }
+
+    /** Starts the attached peer. */
+    void start() {
+        peer().start(clock.monotonicMs()).forEach(executor);
+    }
+
+    /** Whether a peer is attached and the member has not halted. */
+    boolean isRunning() {
+        return peer != null && !halted;
+    }
+
+    /** Marks the member as permanently out of service. Callers then stop delivering ticks and messages. */
+    void halt() {
+        halted = true;
+    }
+
+    boolean isHalted() {
+        return halted;
+    }
+
+    /** @throws IllegalStateException if no peer is attached yet */
+    Peer peer() {
+        if (peer == null) {
+            throw new IllegalStateException("The protocol has not started");
+        }
+        return peer;
+    }
+
+    PeerView view() {
+        return peer == null ? viewBeforeStart : peer.view();
+    }
+
+    /** Records that a link is alive, for input that is not an event of the protocol. */
+    void recordActivity(int peerId, long link) {
+        if (peer != null) {
+            peer.recordActivity(peerId, link, clock.monotonicMs());
+        }
+    }
+
+    void step(Event event) {
+        events.add(event);
+        processEvents();
+    }
+
+    /** Queues all events until {@link #resume}. */
+    void pause() {
+        paused = true;
+    }
+
+    /** Processes {@code first}, then the events that were queued during the pause. */
+    void resume(Event first) {
+        paused = false;
+        events.addFirst(first);
+        processEvents();
+    }
+
+    private void processEvents() {
+        if (stepping || peer == null || paused) {
+            return;
+        }
+        stepping = true;
+        try {
+            for (Event next = events.poll(); next != null; next = events.poll()) {
+                List<Effect> effects = peer.step(next, clock.monotonicMs());
+                for (int i = 0; i < effects.size(); i++) {
+                    executor.accept(effects.get(i));
+                }
+            }
+        } finally {
+            stepping = false;
+        }
+    }
+}

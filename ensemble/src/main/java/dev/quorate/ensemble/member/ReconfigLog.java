@@ -1,0 +1,55 @@
+package dev.quorate.ensemble.member;
+
+import dev.quorate.ensemble.tree.model.Membership;
+import dev.quorate.ensemble.tree.model.Outcome;
+import dev.quorate.ensemble.zab.Configuration;
+import dev.quorate.ensemble.zab.Entry;
+import dev.quorate.ensemble.zab.Zxid;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/**
+ * Logs reconfigs as their transactions are applied. Durations come from the transactions' timestamps, so all members
+ * report the same value.
+ */
+final class ReconfigLog {
+    private final Logger log;
+    /** The first transaction of the reconfig in progress, or null if this process has not applied it. */
+    private @Nullable Entry first;
+
+    ReconfigLog(Logger log) {
+        this.log = log;
+    }
+
+    /** @param membership the membership after the transaction */
+    void onApplied(Entry entry, Outcome outcome, @Nullable Membership membership) {
+        if (membership == null) {
+            return;
+        }
+        if (outcome instanceof Outcome.ChangeAccepted || outcome instanceof Outcome.ChangeBegun) {
+            first = first == null ? entry : first;
+        } else if (outcome instanceof Outcome.Configured || outcome instanceof Outcome.ChangeDone) {
+            logResult(entry, outcome, membership.configuration());
+            // A readmission can finish while a requested reconfig is still pending.
+            first = membership.pending() == null ? null : first;
+        }
+    }
+
+    /** Forgets the reconfig in progress, because a snapshot has replaced the tree. */
+    void reset() {
+        first = null;
+    }
+
+    private void logResult(Entry entry, Outcome outcome, Configuration configuration) {
+        String duration = first == null ? "" : " after " + (entry.timeMs() - first.timeMs()) + " ms";
+        // A forced recovery fails the pending reconfig, but commits a configuration of its own.
+        if (configuration.version() != entry.zxid() && outcome instanceof Outcome.ChangeDone done
+                && done.result() instanceof Outcome.Failed failed) {
+            log.info("Reconfig abandoned at zxid {}{}: {}", Zxid.text(entry.zxid()), duration, failed.error());
+        } else {
+            log.info("Reconfig committed at zxid {}{}: voters {}, observers {}, feature level {}",
+                    Zxid.text(entry.zxid()), duration, configuration.voters(), configuration.observers(),
+                    configuration.level());
+        }
+    }
+}

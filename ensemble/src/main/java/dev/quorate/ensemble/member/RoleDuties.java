@@ -1,0 +1,37 @@
+package dev.quorate.ensemble.member;
+
+import dev.quorate.ensemble.tree.model.Outcome;
+import dev.quorate.ensemble.zab.Effect;
+import dev.quorate.ensemble.zab.Entry;
+import dev.quorate.ensemble.zab.Message;
+import java.util.List;
+
+/**
+ * The work of a member that depends on its role. {@link LeaderDuties} is used from a leader's activation until it stops
+ * leading, and {@link LearnerDuties} at all other times. The methods that only concern a leader do nothing by default.
+ */
+sealed interface RoleDuties permits LeaderDuties, LearnerDuties {
+    /** Submits the writes and syncs that arrived in this batch of the loop. */
+    void submitPending();
+
+    /** Reports to the leader which sessions have been active since the last report. */
+    void reportSessions(long nowMs);
+
+    default void tick(long nowMs) {}
+
+    default void onForward(int peer, Message.Forward forward) {}
+
+    default void onTouch(int peer, long link, Message.Touch touch) {}
+
+    default void onSyncRequest(int peer, long link, long token) {}
+
+    default void onSyncReady(Effect.SyncReady ready) {}
+
+    /** These transactions are about to be appended to the local log. */
+    default void onAppend(List<Entry> entries) {}
+
+    /** All transactions up to {@code zxid} are committed and about to be applied. */
+    default void onCommit(long zxid) {}
+
+    default void onApplied(Outcome outcome) {}
+}

@@ -1,0 +1,84 @@
+package dev.quorate.ensemble.member;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorate.ensemble.logging.RecordingLogger;
+import dev.quorate.ensemble.member.catchup.SnapshotReceiver;
+import dev.quorate.ensemble.member.health.SlowDiskDetector;
+import dev.quorate.ensemble.member.port.Storage;
+import dev.quorate.ensemble.member.replica.Replica;
+import dev.quorate.ensemble.tree.FeatureLevels;
+import dev.quorate.ensemble.zab.Effect;
+import dev.quorate.ensemble.zab.Entry;
+import dev.quorate.ensemble.zab.Payload;
+import java.lang.reflect.Proxy;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** Tests the resynchronization state and the slow-fsync warning of the write path. */
+class LogWriterTest {
+    private static final int GENERATION = 7;
+
+    private final Storage storage = (Storage) Proxy.newProxyInstance(Storage.class.getClassLoader(),
+            new Class<?>[]{Storage.class}, (proxy, method, arguments) -> null);
+    private final Replica replica = new Replica(event -> {}, FeatureLevels.SUPPORTED);
+    private final ManualClock clock = new ManualClock();
+    private final RecordingLogger log = new RecordingLogger();
+    private final LogWriter writer = new LogWriter(storage, replica, new SnapshotReceiver(storage, replica),
+            new SlowDiskDetector(), clock, log);
+
+    private void append(long generation, long zxid) {
+        writer.append(new Effect.Append(generation, List.of(new Entry(zxid, 0, new Payload(new byte[1])))));
+    }
+
+    private void completeAfter(long delayMs, long generation, long zxid) {
+        clock.nowMs += delayMs;
+        writer.onAppended(generation, zxid);
+    }
+
+    /** The snapshot brings its own tree, so the tree must not be reloaded from disk. */
+    @Test
+    void snapshotCancelsAResync() {
+        writer.beginResync(new Effect.BeginResync(GENERATION, 5));
+        writer.saveEpochs(new Effect.SaveEpochs(GENERATION, 2, 2));
+        assertThat(writer.finishResync()).isTrue();
+        writer.beginResync(new Effect.BeginResync(GENERATION, 5));
+        writer.beginStaging(GENERATION);
+        writer.saveEpochs(new Effect.SaveEpochs(GENERATION, 3, 3));
+        assertThat(writer.finishResync()).isFalse();
+    }
+
+    @Test
+    void slowFsyncWarningIsRateLimited() {
+        for (long zxid = 1; zxid <= 6; zxid++) {
+            append(GENERATION, zxid);
+            completeAfter(2000, GENERATION, zxid);
+        }
+        assertThat(log.lines()).containsExactly(
+                "WARN Slow fsync: writing the transaction log up to zxid 0x1 took 2000 ms",
+                "WARN Slow fsync: writing the transaction log up to zxid 0x6 took 2000 ms"
+                        + " (similar messages suppressed: 4)");
+    }
+
+    @Test
+    void idleTimeAndQueueingDoNotCountAsSlowFsync() {
+        append(GENERATION, 1);
+        append(GENERATION, 2);
+        completeAfter(900, GENERATION, 1);
+        completeAfter(900, GENERATION, 2);
+        clock.nowMs += 5000;
+        append(GENERATION, 3);
+        completeAfter(900, GENERATION, 3);
+        assertThat(log.lines()).isEmpty();
+    }
+
+    @Test
+    void unacknowledgedAppendOfAnEarlierRoleDoesNotCountAsSlowFsync() {
+        append(GENERATION, 1);
+        writer.fence(GENERATION + 1);
+        clock.nowMs += 5000;
+        append(GENERATION + 1, 2);
+        completeAfter(10, GENERATION + 1, 2);
+        assertThat(log.lines()).isEmpty();
+    }
+}
