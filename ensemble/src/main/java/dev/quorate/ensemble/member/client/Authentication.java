@@ -12,41 +12,44 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who a client says to be, in ZooKeeper's schemes: {@code digest} proves a name, {@code ip} is known anyway. Whatever a
- * client proves goes with each of its writes, to every member and its disk; so it may not prove much.
+ * Authenticates clients with ZooKeeper's {@code digest} and {@code ip} schemes. A client's identities are copied into
+ * each of its writes, on every member's disk, so their number and size are limited.
  */
 final class Authentication {
-    /** How many identities a client may have, its address included. */
+    static final String DIGEST = "digest";
+
+    /** The maximum number of identities of a client, including its address. */
     static final int MAX_IDENTITIES = 100;
 
-    /** What the identities of a client may take. */
+    /** The maximum total size of a client's identities. */
     static final int MAX_BYTES = 8 << 10;
 
     private static final int BYTES_PER_IDENTITY = 8;
 
     private final byte[] superDigest;
 
-    /** @param superDigest {@code user:hash} of the superuser; empty for none */
+    /** @param superDigest {@code user:hash} of the superuser, or empty if there is none */
     Authentication(String superDigest) {
         this.superDigest = superDigest.getBytes(StandardCharsets.UTF_8);
     }
 
     /**
-     * The caller with what the proof shows added; null when the scheme is unknown, the proof is no proof, or the caller
-     * would have more identities than one may.
+     * Returns the caller with the authenticated identity added. Returns null if the scheme is unknown, the credentials
+     * are missing, or the identities would exceed a limit.
      */
     @Nullable
-    Caller authenticate(Caller caller, String scheme, @Nullable Bytes proof) {
+    Caller authenticate(Caller caller, String scheme, @Nullable Bytes credentials) {
         return switch (scheme) {
             case "ip" -> caller;
-            // Too long a proof is not even hashed: that would take the loop's time.
-            case "digest" -> proof == null || proof.length() > MAX_BYTES ? null : digest(caller, proof.toArray());
+            // Oversized credentials are not hashed, because that would stall the loop.
+            case DIGEST ->
+                credentials == null || credentials.length() > MAX_BYTES ? null : digest(caller, credentials.toArray());
             default -> null;
         };
     }
 
-    /** About what the identities add to each entry of the log that the caller asks for. */
-    static int bytes(Caller caller) {
+    /** Returns the approximate size that the identities add to each of the caller's transactions. */
+    static int identityBytes(Caller caller) {
         int bytes = 0;
         for (AuthIdentity identity : caller.identities()) {
             bytes += BYTES_PER_IDENTITY + identity.scheme().length()
@@ -59,7 +62,7 @@ final class Authentication {
         String user = userOf(userAndPassword);
         String id = user + ":" + Base64.getEncoder().encodeToString(sha1(userAndPassword));
         List<AuthIdentity> identities = new ArrayList<>(caller.identities());
-        add(identities, new AuthIdentity("digest", id));
+        add(identities, new AuthIdentity(DIGEST, id));
         boolean isSuper = superDigest.length > 0
                 && MessageDigest.isEqual(superDigest, id.getBytes(StandardCharsets.UTF_8));
         if (isSuper) {
@@ -68,8 +71,8 @@ final class Authentication {
         if (identities.size() == caller.identities().size()) {
             return caller;
         }
-        Caller more = new Caller(caller.sessionId(), List.copyOf(identities));
-        return identities.size() > MAX_IDENTITIES || bytes(more) > MAX_BYTES ? null : more;
+        Caller extended = new Caller(caller.sessionId(), List.copyOf(identities));
+        return identities.size() > MAX_IDENTITIES || identityBytes(extended) > MAX_BYTES ? null : extended;
     }
 
     private static void add(List<AuthIdentity> identities, AuthIdentity identity) {
@@ -84,12 +87,12 @@ final class Authentication {
         return colon < 0 ? text : text.substring(0, colon);
     }
 
-    /** ZooKeeper's digest scheme is SHA-1; the hash stands in ACLs that clients have written. */
+    /** ZooKeeper's digest scheme uses SHA-1, and existing ACLs contain these hashes. */
     private static byte[] sha1(byte[] bytes) {
         try {
             return MessageDigest.getInstance("SHA-1").digest(bytes);
         } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java has SHA-1", e);
+            throw new IllegalStateException("The JDK does not provide SHA-1", e);
         }
     }
 }

@@ -7,180 +7,77 @@ import dev.quorate.ensemble.member.port.Clock;
 import dev.quorate.ensemble.member.port.MemberSettings;
 import dev.quorate.ensemble.member.replica.Forwarder;
 import dev.quorate.ensemble.member.replica.Replica;
-import dev.quorate.ensemble.tree.model.Bytes;
 import dev.quorate.ensemble.tree.model.Caller;
-import dev.quorate.ensemble.tree.model.Command;
 import dev.quorate.ensemble.tree.model.ErrorCode;
-import dev.quorate.ensemble.tree.model.Outcome;
 import dev.quorate.ensemble.tree.model.Request;
 import dev.quorate.ensemble.tree.model.Response;
 import dev.quorate.ensemble.tree.model.WatchEvent;
 import dev.quorate.ensemble.zab.Message;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * The clients of this member. Keeps each session's order: requests are answered in the order in which they came, a read
- * as soon as the session's earlier writes are applied here and before any later entry is.
+ * The clients connected to this member. It admits and closes connections, and routes each event to the part that
+ * handles it: {@link SessionHandshake} for a connect request, the client's {@link RequestPipeline} for reads and
+ * writes, and {@link SessionLiveness} for pings and reports to the leader.
  */
 public final class ClientTable implements ClientListener {
-    private static final int PING_XID = -2;
-    private static final long LONG_AGO_MS = Long.MIN_VALUE / 2;
-
-    /**
-     * Answered in its turn, and never ordered: whether a member lets its clients ask is its own setting, no outcome.
-     */
-    private static final Request RECONFIG_DISABLED = new Request.Malformed(ErrorCode.RECONFIG_DISABLED,
-            "this member does not let clients change the members: set reconfigEnabled");
-
-    /** Answered in its turn, and never ordered. */
-    private static final Request NO_ROOM = new Request.Malformed(ErrorCode.SYSTEM_ERROR,
-            "no quorum of the ensemble has room on its disks: delete something, or give the disks more room");
-
-    private static final Response DONE = new Response.Done();
-
     private final MemberSettings settings;
     private final Clock clock;
     private final Forwarder forwarder;
-    private final Syncs syncs;
     private final Replica replica;
-    private final DiskPressure room;
-    private final Authentication authentication;
+    private final DiskPressure diskPressure;
+    /** All open clients, including those in the handshake. */
     private final Map<ClientConnection, Client> byConnection = new LinkedHashMap<>();
+    /** The open clients that have a session. */
     private final Map<Long, Client> bySession = new HashMap<>();
-    private final Replies replies = new Replies();
-    private final ReadScheduler turns;
-    private final WriteGate writes;
-    private final TouchedSessions heard = new TouchedSessions();
-    private final Lease lease;
-    private List<Client> latePings = new ArrayList<>();
-    private boolean serving;
-    private long servedUntilMs;
+    private final ClientOutput.Batch output = new ClientOutput.Batch();
+    private final Authentication authentication;
+    private final RefusalLog refusals;
+    private final ServingState serving;
+    private final ReadScheduler reads;
+    private final SessionLiveness liveness;
+    private final SessionHandshake handshake;
+    private final RequestPipeline.Services pipelineServices;
 
     public ClientTable(MemberSettings settings, Clock clock, Forwarder forwarder, Syncs syncs, Replica replica,
-            DiskPressure room) {
+            DiskPressure diskPressure) {
+        this(settings, clock, forwarder, syncs, replica, diskPressure, LoggerFactory.getLogger(ClientTable.class));
+    }
+
+    ClientTable(MemberSettings settings, Clock clock, Forwarder forwarder, Syncs syncs, Replica replica,
+            DiskPressure diskPressure, Logger log) {
         this.settings = settings;
         this.clock = clock;
         this.forwarder = forwarder;
-        this.syncs = syncs;
         this.replica = replica;
-        this.room = room;
+        this.diskPressure = diskPressure;
         this.authentication = new Authentication(settings.superDigest());
-        this.lease = new Lease(clock.monotonicMs());
-        this.turns = new ReadScheduler(replica, settings.reads(), clock);
-        this.writes = new WriteGate(forwarder, client -> drain(client, true));
-        this.servedUntilMs = clock.monotonicMs();
+        this.refusals = new RefusalLog(settings, clock, log);
+        this.serving = new ServingState(settings.noQuorumLimitMs(), clock.monotonicMs());
+        this.reads = new ReadScheduler(replica, settings.reads(), clock);
+        this.liveness = new SessionLiveness(clock, replica);
+        this.handshake = new SessionHandshake(settings, forwarder, replica, new EstablishedSessions(), refusals);
+        this.pipelineServices = new RequestPipeline.Services(settings, forwarder, syncs, replica, reads, diskPressure,
+                serving, refusals, this::close);
     }
-
-    int connections() {
-        return byConnection.size();
-    }
-
-    public Lease lease() {
-        return lease;
-    }
-
-    /** Requests that wait for their turn or their outcome. */
-    int outstanding() {
-        return byConnection.values().stream().mapToInt(client -> client.pending.size()).sum();
-    }
-
-    // What clients do.
 
     @Override
     public void onConnect(ClientConnection connection, long lastZxidSeen, int timeoutMs, long sessionId,
             byte[] password) {
-        if (!admits()) {
+        if (!admit(connection, sessionId)) {
             connection.close();
             connection.flush();
             return;
         }
-        Client client = new Client(connection, clock.monotonicMs());
+        Client client = newClient(connection);
         byConnection.put(connection, client);
-        // Whoever reads the id of a session in a Stat must not hold up its writes.
-        if (sessionId != 0 && replica.tree().isWrongPassword(sessionId, new Bytes(password))) {
-            refuse(client);
-            return;
-        }
-        int negotiatedMs = settings.negotiate(timeoutMs);
-        Command command = sessionId == 0
-                ? new Command.CreateSession(negotiatedMs)
-                : new Command.AttachSession(sessionId, new Bytes(password));
-        Client former = sessionId == 0 ? null : bySession.get(sessionId);
-        if (former != null) {
-            former.successors++;
-        }
-        client.entry = forwarder.submit(client.caller, command, (zxid, outcome) -> {
-            if (former != null) {
-                succeeded(former, outcome instanceof Outcome.SessionAttached);
-            }
-            connected(client, lastZxidSeen, outcome);
-        });
-    }
-
-    /** New clients are welcome while this member is in a quorum, or was a moment ago, and its writes get through. */
-    private boolean admits() {
-        return clock.monotonicMs() - servedUntilMs <= settings.noQuorumLimitMs()
-                && forwarder.size() < settings.maxUnapplied() && hasMemory();
-    }
-
-    /** A client that leaves does not take its writes along: whoever comes, writes and goes would fill the heap. */
-    private boolean hasMemory() {
-        return forwarder.bytes() < settings.maxUnappliedBytes();
-    }
-
-    /**
-     * A session came back while its former connection was there. What that one had asked for and was not ordered yet
-     * was given up by the session, and maybe it has since written elsewhere: it must not take place now that the
-     * session is this member's again.
-     */
-    private void succeeded(Client former, boolean attached) {
-        former.successors--;
-        if (attached) {
-            close(former);
-        } else {
-            drain(former);
-        }
-    }
-
-    private void connected(Client client, long lastZxidSeen, Outcome outcome) {
-        client.entry = null;
-        if (client.closed) {
-            return;
-        }
-        switch (outcome) {
-            case Outcome.SessionCreated created ->
-                established(client, created.sessionId(), created.timeoutMs(), created.password(), lastZxidSeen);
-            case Outcome.SessionAttached attached ->
-                established(client, attached.sessionId(), attached.timeoutMs(), attached.password(), lastZxidSeen);
-            default -> refuse(client);
-        }
-    }
-
-    private void established(Client client, long sessionId, int timeoutMs, Bytes password, long lastZxidSeen) {
-        // The session's entry was ordered after all that the client can have seen of this ensemble.
-        if (lastZxidSeen > replica.tree().lastZxid()) {
-            close(client);
-            return;
-        }
-        Client former = bySession.get(sessionId);
-        if (former != null) {
-            close(former);
-        }
-        client.attach(sessionId, timeoutMs);
-        bySession.put(sessionId, client);
-        client.connection.sendConnectResponse(timeoutMs, sessionId, password.toArray());
-        replies.changed(client);
-        touch(client);
-    }
-
-    private void refuse(Client client) {
-        client.connection.sendConnectResponse(0, 0, new byte[16]);
-        close(client);
+        handshake.start(client, lastZxidSeen, timeoutMs, sessionId, password);
     }
 
     @Override
@@ -190,116 +87,28 @@ public final class ClientTable implements ClientListener {
             return;
         }
         if (client.sessionId() == 0) {
-            // No client speaks before its session is established.
-            close(client);
+            close(client); // requests before the handshake has completed violate the protocol
             return;
         }
-        touch(client);
-        for (int i = 0; i < requests.size() && !client.closed; i++) {
-            request(client, requests.get(i).xid(), requests.get(i).request());
-        }
-        drain(client);
-    }
-
-    private void request(Client client, int xid, Request request) {
-        switch (request) {
-            case Request.Ping ping -> ping(client);
-            case Request.Auth auth -> authenticate(client, xid, auth);
-            case Request.Write write -> write(client, xid, request, write.command());
-            case Request.WriteMulti write -> write(client, xid, request, write.multi());
-            case Request.CloseSession close -> submit(client, wait(client, xid, request),
-                    new Command.CloseSession(client.sessionId(), false));
-            case Request.Sync sync -> {
-                client.barriers++;
-                syncs.ask(client, wait(client, xid, request));
-            }
-            case Request.Read read -> {
-                Client.Pending pending = wait(client, xid, request);
-                if (client.writes > 0) {
-                    pending.replyBytes = replica.tree().estimateReplyBytes(read, client.caller);
-                    client.readBytes += pending.replyBytes;
-                }
-            }
-            case Request.Unknown unknown -> wait(client, xid, request);
-            case Request.Malformed malformed -> wait(client, xid, request);
-        }
-    }
-
-    private void write(Client client, int xid, Request request, Command command) {
-        if (room.rejects(command)) {
-            wait(client, xid, NO_ROOM);
-        } else if (command instanceof Command.Reconfig && !settings.reconfigEnabled()) {
-            wait(client, xid, RECONFIG_DISABLED);
-        } else {
-            submit(client, wait(client, xid, request), command);
-        }
-    }
-
-    private static Client.Pending wait(Client client, int xid, Request request) {
-        Client.Pending pending = new Client.Pending(xid, request, client.caller);
-        client.pending.add(pending);
-        return pending;
-    }
-
-    /** While other writes of the session are held back, it waits behind them; {@link #onRequests} looks at the end. */
-    private void submit(Client client, Client.Pending pending, Command command) {
-        if (!hasMemory()) {
-            close(client);
-        } else if (!client.holding) {
-            drain(client);
-        }
-        if (!client.closed) {
-            writes.submit(client, pending, command);
-        }
-    }
-
-    private void ping(Client client) {
-        if (isDoubtful(client)) {
-            latePings.add(client);
-        } else {
-            pong(client);
-        }
-    }
-
-    private boolean isDoubtful(Client client) {
-        return lease.doubtful(client.hold, client.timeoutMs, clock.monotonicMs());
-    }
-
-    private void pong(Client client) {
-        replies.reply(client, PING_XID, replica.tree().lastZxid(), DONE);
-    }
-
-    /** Who was silent for long is answered once the leader is known to know that it was heard. */
-    private void answerLatePings() {
-        List<Client> late = latePings;
-        latePings = new ArrayList<>();
-        for (Client client : late) {
-            if (!client.closed) {
-                ping(client);
+        liveness.touch(client);
+        for (int i = 0; i < requests.size() && !client.isClosed(); i++) {
+            ClientRequest next = requests.get(i);
+            if (next.request() instanceof Request.Ping) {
+                liveness.onPing(client);
+            } else if (next.request() instanceof Request.Auth auth) {
+                authenticate(client, next.xid(), auth);
+            } else {
+                client.pipeline().add(next.xid(), next.request());
             }
         }
-    }
-
-    /** Answered before its turn. Most clients send −4 as its xid, but the one for Go counts on. */
-    private void authenticate(Client client, int xid, Request.Auth auth) {
-        Caller caller = authentication.authenticate(client.caller, auth.scheme(), auth.credentials());
-        if (caller == null) {
-            replies.reply(client, xid, 0, new Response.Failed(ErrorCode.AUTH_FAILED));
-            close(client);
-            return;
-        }
-        if (!caller.equals(client.caller)) {
-            client.identify(caller);
-            replica.tree().updateIdentities(caller);
-        }
-        replies.reply(client, xid, 0, DONE);
+        client.pipeline().drain();
     }
 
     @Override
     public void onDrained(ClientConnection connection) {
         Client client = byConnection.get(connection);
         if (client != null) {
-            drain(client);
+            client.pipeline().drain();
         }
     }
 
@@ -307,233 +116,167 @@ public final class ClientTable implements ClientListener {
     public void onReadProgress(ClientConnection connection) {
         Client client = byConnection.get(connection);
         if (client != null && client.sessionId() != 0) {
-            touch(client);
+            liveness.touch(client);
         }
     }
 
     @Override
     public void onDisconnected(ClientConnection connection) {
         Client client = byConnection.get(connection);
-        if (client == null) {
+        if (client != null) {
+            client.pipeline().onDisconnected();
+            remove(client);
+        }
+    }
+
+    /** Sends the event if its session is connected to this member. */
+    public void fired(WatchEvent event) {
+        Client client = bySession.get(event.sessionId());
+        if (client != null) {
+            client.output().sendWatchEvent(event);
+        }
+    }
+
+    /** Continues with the requests of a client whose sync was released. */
+    public void released(Client client) {
+        client.pipeline().drain();
+    }
+
+    /** Disconnects a session that was closed or has moved, unless it still awaits the reply to its own CloseSession. */
+    public void sessionLeft(long sessionId) {
+        Client client = bySession.get(sessionId);
+        if (client != null && !client.pipeline().isClosingSession()) {
+            close(client);
+        }
+    }
+
+    /** Ends a batch: writes the queued output and renews the budget for reads. */
+    public void flush() {
+        output.flush();
+        reads.endBatch();
+    }
+
+    public Lease lease() {
+        return liveness.lease();
+    }
+
+    /** Includes all unconfirmed session activity in the next report, after the link to the leader has changed. */
+    public void reportAgain() {
+        liveness.onLeaderLinkChanged(bySession.values());
+    }
+
+    /** Returns the message that reports to a remote leader the sessions active since the last report. */
+    public Message.Touch report(long nowMs) {
+        return liveness.takeReport(diskPressure.isLow(), nowMs);
+    }
+
+    /** Returns the sessions active since the last report. Used when this member is the leader. */
+    public long[] heard(long nowMs) {
+        return liveness.takeLocalReport(nowMs);
+    }
+
+    /** Sets whether this member is in sync with a quorum. Reads wait while it is not. */
+    public void serving(boolean inSync) {
+        if (serving.update(inSync, clock.monotonicMs())) {
+            List.copyOf(byConnection.values()).forEach(client -> client.pipeline().drain());
+        }
+    }
+
+    /** Resumes waiting reads and pings, and disconnects clients that this member may no longer serve. */
+    public void tick() {
+        long nowMs = clock.monotonicMs();
+        reads.resumeWaiting(client -> client.pipeline().drain());
+        liveness.retryDeferredPings();
+        serving.tick(nowMs);
+        if (!serving.mayHaveClients(nowMs)) {
+            byConnection.values().forEach(refusals::onNoQuorumLimit);
+            closeAll();
             return;
         }
-        writes.left(client);
-        forget(client);
-    }
-
-    // Answers.
-
-    /** Answers, in order, what can be answered now. */
-    private void drain(Client client) {
-        drain(client, false);
-    }
-
-    /**
-     * @param applied whether a write of the session has just been applied: the reads behind it do not wait any longer
-     */
-    private void drain(Client client, boolean applied) {
-        boolean reads = serving || applied;
-        for (Client.Pending next = client.pending.peek(); next != null && !client.closed
-                && answer(client, next, reads);) {
-            client.answered(next);
-            client.pending.poll(); // none is left of a client that was let go with this answer
-            next = client.pending.peek();
-        }
-        if (client.holding) {
-            writes.submitHeld(client);
+        for (Client client : liveness.findLapsed(bySession.values(), settings.minSessionTimeoutMs(), nowMs)) {
+            refusals.onLeaseLapsed(client);
+            close(client);
         }
     }
 
-    /** Whether the request was answered. */
-    private boolean answer(Client client, Client.Pending pending, boolean reads) {
-        Outcome outcome = pending.outcome;
-        switch (pending.request) {
-            case Request.Write write -> {
-                if (outcome == null) {
-                    return false;
-                }
-                answerWrite(client, pending, outcome, () -> Response.of(write, outcome));
-            }
-            case Request.WriteMulti write -> {
-                if (outcome == null) {
-                    return false;
-                }
-                answerWrite(client, pending, outcome, () -> Response.of(write, outcome));
-            }
-            case Request.CloseSession closing -> {
-                if (outcome == null) {
-                    return false;
-                }
-                // A session that another member has taken over by now goes on there.
-                Response answer = outcome instanceof Outcome.Failed failed ? new Response.Failed(failed.error()) : DONE;
-                replies.reply(client, pending.xid, pending.zxid, answer);
-                close(client);
-            }
-            case Request.Sync sync -> {
-                if (!pending.released) {
-                    return false;
-                }
-                replies.reply(client, pending.xid, replica.tree().lastZxid(), new Response.Synced(sync.path()));
-            }
-            case Request.Read read -> {
-                // What a write behind it has been submitted for can't wait: it must not see that one.
-                if (!reads || (client.writes == 0 && client.connection.isFull())) {
-                    return false;
-                }
-                Response response = turns.read(client, read, pending.caller);
-                if (response == null) {
-                    return false;
-                }
-                if (!pending.caller.equals(client.caller)) {
-                    replica.tree().updateIdentities(client.caller); // it may have set a watch, whose events are for who asks now
-                }
-                replies.reply(client, pending.xid, replica.tree().lastZxid(), response);
-                if (read instanceof Request.SetWatches && response instanceof Response.Failed) {
-                    close(client);
-                }
-            }
-            case Request.Unknown unknown -> fail(client, pending, ErrorCode.UNIMPLEMENTED);
-            case Request.Malformed malformed -> fail(client, pending, malformed.error());
-            case Request.Ping ping -> throw new IllegalStateException("pings don't wait");
-            case Request.Auth auth -> throw new IllegalStateException("auth packets don't wait");
+    /** Disconnects all clients and refuses new ones until this member serves again. The sessions stay open. */
+    public void closeAll() {
+        serving.stop();
+        List.copyOf(byConnection.values()).forEach(this::close);
+    }
+
+    int connections() {
+        return byConnection.size();
+    }
+
+    Client newClient(ClientConnection connection) {
+        return new Client(connection, output, pipelineServices, clock.monotonicMs());
+    }
+
+    /** Returns whether a new connection is accepted, and logs the reason if it is not. */
+    private boolean admit(ClientConnection connection, long sessionId) {
+        if (!serving.mayHaveClients(clock.monotonicMs())) {
+            refusals.onNotServing(connection, sessionId);
+            return false;
+        }
+        if (forwarder.size() >= settings.maxUnapplied()) {
+            refusals.onUnappliedWritesLimit(connection, sessionId);
+            return false;
+        }
+        if (forwarder.bytes() >= settings.maxUnappliedBytes()) {
+            refusals.onUnappliedBytesLimit(connection, sessionId);
+            return false;
         }
         return true;
     }
 
-    private void answerWrite(Client client, Client.Pending pending, Outcome outcome, Supplier<Response> response) {
-        boolean moved = outcome instanceof Outcome.Failed failed && failed.error() == ErrorCode.SESSION_MOVED;
-        // ZooKeeper lets the connection go without an answer when the session has moved on.
-        if (moved) {
+    /** Answers ahead of queued requests. The reply echoes the xid: most clients send -4, but the Go client does not. */
+    private void authenticate(Client client, int xid, Request.Auth auth) {
+        Caller caller = authentication.authenticate(client.caller(), auth.scheme(), auth.credentials());
+        if (caller == null) {
+            refusals.onAuthFailed(client, auth);
+            client.output().reply(xid, 0, new Response.Failed(ErrorCode.AUTH_FAILED));
             close(client);
-        } else {
-            replies.reply(client, pending.xid, pending.zxid, response.get());
-        }
-    }
-
-    private void fail(Client client, Client.Pending pending, ErrorCode error) {
-        replies.reply(client, pending.xid, replica.tree().lastZxid(), new Response.Failed(error));
-    }
-
-    /** An event of a session's watch. */
-    public void fired(WatchEvent event) {
-        Client client = bySession.get(event.sessionId());
-        if (client == null) {
             return;
         }
-        client.connection.sendWatchEvent(event);
-        replies.changed(client);
-    }
-
-    /** A sync is due, or something else changed for this client. */
-    public void released(Client client) {
-        drain(client);
-    }
-
-    /** Ends a batch: writes what was queued and gives admission back. */
-    public void flush() {
-        replies.flush();
-        turns.endBatch();
-    }
-
-    // What happens to sessions.
-
-    /** The session was closed or moved to another member: its connection here ends, but for the one that asked. */
-    public void sessionLeft(long sessionId) {
-        Client client = bySession.get(sessionId);
-        if (client == null) {
-            return;
+        if (!caller.equals(client.caller())) {
+            client.setAuthenticated(caller);
+            replica.tree().updateIdentities(caller);
         }
-        Client.Pending last = client.pending.peekLast();
-        boolean ownRequest = last != null && last.request instanceof Request.CloseSession;
-        if (!ownRequest) {
-            close(client);
-        }
-    }
-
-    private void touch(Client client) {
-        client.heardMs = clock.monotonicMs();
-        heard.add(client);
-    }
-
-    /** The path to the leader changed: what was heard since the last report that counts is reported again. */
-    public void reportAgain() {
-        lease.forgetReports();
-        for (Client client : bySession.values()) {
-            lease.limit(client.hold);
-            if (client.heardMs >= client.hold.reportedMs()) {
-                heard.add(client);
-            }
-        }
-    }
-
-    /** For the leader: the sessions that were heard since the last report. */
-    public Message.Touch report(long nowMs) {
-        return heard.report(lease, room.isLow(), nowMs);
-    }
-
-    /** On the leader itself, which takes note at once: the sessions that were heard since it was last asked. */
-    public long[] heard(long nowMs) {
-        return heard.reported(nowMs);
-    }
-
-    /** Whether this member is in sync with a quorum now; reads wait while it is not. */
-    public void serving(boolean now) {
-        if (serving) {
-            servedUntilMs = clock.monotonicMs();
-        }
-        if (now && !serving) {
-            serving = true;
-            servedUntilMs = clock.monotonicMs();
-            new ArrayList<>(byConnection.values()).forEach(this::drain);
-        }
-        serving = now;
-    }
-
-    /** Time passed: lets go of clients that may not be kept any longer. */
-    public void tick() {
-        long nowMs = clock.monotonicMs();
-        turns.goOn(this::drain);
-        answerLatePings();
-        if (serving) {
-            servedUntilMs = nowMs;
-        }
-        if (nowMs - servedUntilMs > settings.noQuorumLimitMs()) {
-            closeAll();
-        } else if (lease.doubtful(0, settings.minSessionTimeoutMs(), nowMs)) {
-            for (Client client : new ArrayList<>(bySession.values())) {
-                if (lease.doubtful(client.sinceMs, client.timeoutMs, nowMs)) {
-                    close(client);
-                }
-            }
-        }
-    }
-
-    /** Lets all clients go, and admits none before this member serves again; their sessions live on. */
-    public void closeAll() {
-        serving = false;
-        servedUntilMs = LONG_AGO_MS;
-        new ArrayList<>(byConnection.values()).forEach(this::close);
+        client.output().reply(xid, 0, Response.Done.DONE);
     }
 
     private void close(Client client) {
-        if (client.closed) {
-            return;
+        if (!client.isClosed()) {
+            client.output().close();
+            remove(client);
         }
-        client.connection.close();
-        replies.changed(client);
-        forget(client);
     }
 
-    private void forget(Client client) {
-        client.closed = true;
-        // Who gave up is at another member by now, and would lose its connection there.
-        if (client.entry != null) {
-            forwarder.withdraw(client.entry);
-        }
-        client.pending.clear();
-        byConnection.remove(client.connection);
+    private void remove(Client client) {
+        client.markClosed();
+        handshake.cancel(client);
+        byConnection.remove(client.connection());
         if (bySession.remove(client.sessionId(), client)) {
             replica.tree().removeWatches(client.sessionId());
+        }
+    }
+
+    private final class EstablishedSessions implements SessionHandshake.Sessions {
+        @Override
+        public @Nullable Client find(long sessionId) {
+            return bySession.get(sessionId);
+        }
+
+        @Override
+        public void add(Client client) {
+            bySession.put(client.sessionId(), client);
+            liveness.touch(client);
+        }
+
+        @Override
+        public void close(Client client) {
+            ClientTable.this.close(client);
         }
     }
 }

@@ -4,89 +4,68 @@ import java.util.ArrayDeque;
 import java.util.List;
 
 /**
- * How long this member may answer its clients' pings. A session that a client believes in must not have expired; the
- * leader cannot have expired it before the session's timeout has passed since this member <em>sent</em> the last report
- * of it that the leader took into account. Within two thirds of that, pings are answered; after it they wait for
- * the next report to count, and where nothing at all was heard of a leader the connection is closed.
+ * Bounds how long this member may tell clients that their sessions are alive.
+ *
+ * <p>A client must never be told so after the leader has expired its session. The leader cannot expire a session until
+ * its timeout has passed since this member <em>sent</em> the last acknowledged report of it. Pings are answered for two
+ * thirds of that time. Later pings wait for the next acknowledgment. If no leader has acknowledged any report for that
+ * long, the connection is closed.
  */
 public final class Lease {
-    private record Report(long round, long sentAtMs, List<Hold> sessions) {}
+    private record Report(long round, long sentAtMs, List<SessionLease> sessions) {}
 
-    /** What the leader is known to know of one session. */
-    static final class Hold {
-        private final long sinceMs;
-        private long reportedMs;
-
-        /** @param sinceMs when the session came to this member, which was a touch as well */
-        Hold(long sinceMs) {
-            this.sinceMs = sinceMs;
-            this.reportedMs = sinceMs;
-        }
-
-        /** The leader knows that the session was heard up to this time. */
-        void reported(long sentAtMs) {
-            reportedMs = Math.max(reportedMs, sentAtMs);
-        }
-
-        long reportedMs() {
-            return reportedMs;
-        }
-    }
-
+    /** Reports that the leader has not acknowledged yet, oldest first. */
     private final ArrayDeque<Report> reports = new ArrayDeque<>();
-    private long round;
-    private long heldSinceMs;
+    private long lastRound;
+    /** The send time of the last report, or on a leader the last heartbeat, that was acknowledged. */
+    private long renewedMs;
 
     Lease(long nowMs) {
-        this.heldSinceMs = nowMs;
+        this.renewedMs = nowMs;
     }
 
-    /** A report of these sessions goes out now; its number. */
-    long report(long nowMs, List<Hold> sessions) {
-        reports.add(new Report(++round, nowMs, sessions));
-        return round;
+    /** Records that a report of these sessions is sent now, and returns its round number. */
+    long addReport(long nowMs, List<SessionLease> sessions) {
+        reports.add(new Report(++lastRound, nowMs, sessions));
+        return lastRound;
     }
 
+    /** The leader acknowledged all reports up to this round. */
     public void acknowledged(long ackedRound) {
         for (Report report = reports.peek(); report != null && report.round() <= ackedRound; report = reports.peek()) {
             reports.poll();
             long sentAtMs = report.sentAtMs();
-            heldSinceMs = Math.max(heldSinceMs, sentAtMs);
-            report.sessions().forEach(session -> session.reported(sentAtMs));
+            renewedMs = Math.max(renewedMs, sentAtMs);
+            report.sessions().forEach(session -> session.confirm(sentAtMs));
         }
     }
 
-    /** The path to the leader changed: reports that are under way won't be acknowledged. */
-    void forgetReports() {
+    /** Discards the reports in flight. They will not be acknowledged after the link to the leader has changed. */
+    void discardReports() {
         reports.clear();
     }
 
-    /** Another one may lead by now, which knows only what this member noted as a leader while a quorum followed it. */
-    void limit(Hold session) {
-        session.reportedMs = Math.max(session.sinceMs, Math.min(session.reportedMs, heldSinceMs));
+    /** Revokes what this member confirmed as leader after it lost its quorum, because a new leader does not know it. */
+    void revokeUnconfirmed(SessionLease session) {
+        session.revokeAfter(renewedMs);
     }
 
-    /** This member leads, and a quorum has answered what it sent at {@code sentAtMs}. */
+    /** Renews the lease on a leader whose heartbeat, sent at {@code sentAtMs}, was answered by a quorum. */
     public void renew(long sentAtMs) {
-        heldSinceMs = Math.max(heldSinceMs, sentAtMs);
+        renewedMs = Math.max(renewedMs, sentAtMs);
     }
 
-    /**
-     * Whether any session of this timeout may have expired without this member's knowledge: nothing was heard of a
-     * leader for long.
-     *
-     * @param sinceMs when the session came to this member
-     */
-    boolean doubtful(long sinceMs, int timeoutMs, long nowMs) {
-        return isOver(Math.max(heldSinceMs, sinceMs), timeoutMs, nowMs);
+    /** Whether leader contact is so old that any session with this connect time and timeout may have expired. */
+    boolean hasLapsed(long connectedMs, int timeoutMs, long nowMs) {
+        return isTooOld(Math.max(renewedMs, connectedMs), timeoutMs, nowMs);
     }
 
     /** Whether this session may have expired without this member's knowledge. */
-    boolean doubtful(Hold session, int timeoutMs, long nowMs) {
-        return isOver(Math.max(Math.min(heldSinceMs, session.reportedMs), session.sinceMs), timeoutMs, nowMs);
+    boolean hasLapsed(SessionLease session, int timeoutMs, long nowMs) {
+        return isTooOld(Math.max(Math.min(renewedMs, session.confirmedMs()), session.connectedMs()), timeoutMs, nowMs);
     }
 
-    private static boolean isOver(long knownMs, int timeoutMs, long nowMs) {
-        return nowMs - knownMs > timeoutMs * 2L / 3;
+    private static boolean isTooOld(long confirmedMs, int timeoutMs, long nowMs) {
+        return nowMs - confirmedMs > timeoutMs * 2L / 3;
     }
 }

@@ -10,18 +10,15 @@ import java.util.LinkedHashSet;
 import java.util.SequencedSet;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
- * Answers reads. Some of them walk through many znodes, and a few bytes ask for a thousand of these: all together they
- * get a part of a batch, and who wants more waits for the next tick, so that heartbeats go out in time.
+ * Runs reads against the tree and limits the time that expensive reads take in one batch. A few bytes of requests can
+ * ask for thousands of tree walks. Clients over the budget wait for the next tick, so heartbeats still go out on time.
  */
 final class ReadScheduler {
-    private static final Logger LOG = LoggerFactory.getLogger(ReadScheduler.class);
-    private static final long MOST_NS = 20_000_000;
-    /** In a batch, of clients that left: it takes about a millisecond. */
-    private static final int WATCHES_CLEARED = 500;
+    private static final long BUDGET_NS = 20_000_000;
+    /** Watches of disconnected clients that are purged in each batch. */
+    private static final int WATCHES_PURGED_PER_BATCH = 500;
 
     private final Replica replica;
     private final ReadLimits limits;
@@ -36,39 +33,36 @@ final class ReadScheduler {
     }
 
     /**
-     * The answer to a read; null when the client has to wait for its turn. That is only so while no write of the
-     * session is under way: a read may not see one that was asked for after it.
+     * Returns the response, or null if the client must wait for {@link #resumeWaiting}.
+     *
+     * @param mayWait false if a later write of the session is in flight, because the read must not see that write
      */
     @Nullable
-    Response read(Client client, Request.Read read, Caller caller) {
+    Response read(Client client, Request.Read read, Caller caller, boolean mayWait) {
         if (read instanceof Request.GetData || read instanceof Request.Exists) {
             return replica.tree().read(read, caller, limits);
         }
-        if (spentNs > MOST_NS && client.writes == 0) {
+        if (spentNs > BUDGET_NS && mayWait) {
             waiting.add(client);
             return null;
         }
         long startNs = clock.monotonicNs();
         Response response = replica.tree().read(read, caller, limits);
         spentNs += clock.monotonicNs() - startNs;
-        if (read instanceof Request.SetWatches && response instanceof Response.Failed) {
-            LOG.warn("session {} sets more watches again than one client may have: it is let go",
-                    Long.toHexString(caller.sessionId()));
-        }
         return response;
     }
 
     void endBatch() {
         spentNs = 0;
-        replica.tree().purgeRemovedWatches(WATCHES_CLEARED);
+        replica.tree().purgeRemovedWatches(WATCHES_PURGED_PER_BATCH);
     }
 
-    /** Lets those go on that wait, in their order; whoever gets no turn keeps its place. */
-    void goOn(Consumer<Client> turn) {
-        for (int left = waiting.size(); left > 0 && spentNs <= MOST_NS; left--) {
+    /** Resumes waiting clients in order until the budget is used up. The rest keep their places. */
+    void resumeWaiting(Consumer<Client> resume) {
+        for (int remaining = waiting.size(); remaining > 0 && spentNs <= BUDGET_NS; remaining--) {
             Client client = waiting.removeFirst();
-            if (!client.closed) {
-                turn.accept(client);
+            if (!client.isClosed()) {
+                resume.accept(client);
             }
         }
     }

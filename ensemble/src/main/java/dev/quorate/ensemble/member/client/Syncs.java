@@ -8,24 +8,35 @@ import java.util.Map;
 import java.util.PriorityQueue;
 import org.jspecify.annotations.Nullable;
 
-/** The syncs that clients of this member wait for: first for the leader's word, then for being applied up to it. */
+/**
+ * The sync requests of this member's clients. A sync first waits for the leader to report its commit zxid, and then
+ * for this member to apply that zxid.
+ */
 public final class Syncs {
-    private record Waiting(long zxid, Client client, Client.Pending pending) {}
+    /** A sync request in a client's pipeline. */
+    interface Sync {
+        Client client();
 
-    private record Asked(Client client, Client.Pending pending) {}
+        /** The sync may now be answered. */
+        void release();
+    }
 
-    private final Map<Long, Asked> asked = new LinkedHashMap<>();
+    private record Answered(long zxid, Sync sync) {}
+
+    /** By token, in the order of arrival. */
+    private final Map<Long, Sync> awaitingLeader = new LinkedHashMap<>();
     private final List<Long> unsent = new ArrayList<>();
-    private final PriorityQueue<Waiting> waiting = new PriorityQueue<>(Comparator.comparingLong(Waiting::zxid));
+    private final PriorityQueue<Answered> awaitingApply =
+            new PriorityQueue<>(Comparator.comparingLong(Answered::zxid));
     private long lastToken;
 
-    void ask(Client client, Client.Pending pending) {
+    void add(Sync sync) {
         long token = ++lastToken;
-        asked.put(token, new Asked(client, pending));
+        awaitingLeader.put(token, sync);
         unsent.add(token);
     }
 
-    /** The tokens to be sent to the leader on the present path. */
+    /** Returns the tokens that have not been sent on the current link to the leader. */
     public List<Long> takeUnsent() {
         if (unsent.isEmpty()) {
             return List.of();
@@ -35,29 +46,29 @@ public final class Syncs {
         return tokens;
     }
 
-    /** The path to the leader is another one: what it has not answered is asked again. */
+    /** Marks every unanswered sync as unsent, after the link to the leader has changed. */
     public void rewind() {
-        asked.values().removeIf(each -> each.client().closed);
+        awaitingLeader.values().removeIf(sync -> sync.client().isClosed());
         unsent.clear();
-        unsent.addAll(asked.keySet());
+        unsent.addAll(awaitingLeader.keySet());
     }
 
-    /** The leader's word: this sync may be answered when {@code zxid} is applied here. */
+    /** Records the leader's reply: the sync may be answered once this member has applied {@code zxid}. */
     public void answered(long token, long zxid) {
-        Asked sync = asked.remove(token);
+        Sync sync = awaitingLeader.remove(token);
         if (sync != null) {
-            waiting.add(new Waiting(zxid, sync.client(), sync.pending()));
+            awaitingApply.add(new Answered(zxid, sync));
         }
     }
 
-    /** A client whose sync is due now that {@code appliedZxid} is applied; null when none is. */
+    /** Releases one sync that is due at {@code appliedZxid} and returns its client, or null if none is due. */
     public @Nullable Client releaseNext(long appliedZxid) {
-        Waiting next = waiting.peek();
+        Answered next = awaitingApply.peek();
         if (next == null || next.zxid() > appliedZxid) {
             return null;
         }
-        waiting.poll();
-        next.pending().released = true;
-        return next.client();
+        awaitingApply.poll();
+        next.sync().release();
+        return next.sync().client();
     }
 }

@@ -1,5 +1,6 @@
 package dev.quorate.ensemble.member.client;
 
+import dev.quorate.ensemble.logging.RecordingLogger;
 import dev.quorate.ensemble.member.ManualClock;
 import dev.quorate.ensemble.member.health.DiskPressure;
 import dev.quorate.ensemble.member.port.ClientListener.ClientRequest;
@@ -40,7 +41,8 @@ abstract class ClientRig {
     final Syncs syncs = new Syncs();
     final Replica replica = new Replica(this::onWatchEvent, FeatureLevels.SUPPORTED);
     final DiskPressure diskPressure = new DiskPressure(1, 7);
-    final ClientTable clients = new ClientTable(settings(false), clock, forwarder, syncs, replica, diskPressure);
+    final RecordingLogger log = new RecordingLogger();
+    final ClientTable clients = new ClientTable(settings(false), clock, forwarder, syncs, replica, diskPressure, log);
     final ArrayDeque<Payload> submitted = new ArrayDeque<>();
     long lastZxid = Zxid.of(1, 0);
 

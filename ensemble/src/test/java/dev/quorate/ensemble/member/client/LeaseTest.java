@@ -10,65 +10,65 @@ class LeaseTest {
 
     @Test
     void lapsesAfterTwoThirdsOfTheTimeout() {
-        assertThat(lease.doubtful(0, 3000, 2000)).isFalse();
-        assertThat(lease.doubtful(0, 3000, 2001)).isTrue();
+        assertThat(lease.hasLapsed(0, 3000, 2000)).isFalse();
+        assertThat(lease.hasLapsed(0, 3000, 2001)).isTrue();
     }
 
     @Test
     void countsFromWhenTheAcknowledgedReportWasSent() {
-        long round = lease.report(1000, List.of());
-        lease.report(1900, List.of());
+        long round = lease.addReport(1000, List.of());
+        lease.addReport(1900, List.of());
         lease.acknowledged(round);
-        assertThat(lease.doubtful(0, 3000, 3000)).isFalse();
-        assertThat(lease.doubtful(0, 3000, 3001)).isTrue();
+        assertThat(lease.hasLapsed(0, 3000, 3000)).isFalse();
+        assertThat(lease.hasLapsed(0, 3000, 3001)).isTrue();
     }
 
     @Test
     void unacknowledgedReportDoesNotExtendTheLease() {
-        lease.report(1000, List.of());
-        assertThat(lease.doubtful(0, 3000, 2001)).isTrue();
+        lease.addReport(1000, List.of());
+        assertThat(lease.hasLapsed(0, 3000, 2001)).isTrue();
     }
 
     @Test
     void reportsToThePreviousLeaderAreDiscarded() {
-        long round = lease.report(1000, List.of());
-        lease.forgetReports();
+        long round = lease.addReport(1000, List.of());
+        lease.discardReports();
         lease.acknowledged(round);
-        assertThat(lease.doubtful(0, 3000, 2001)).isTrue();
+        assertThat(lease.hasLapsed(0, 3000, 2001)).isTrue();
     }
 
     @Test
     void newSessionStartsWithAFullLease() {
-        assertThat(lease.doubtful(9000, 3000, 10_000)).isFalse();
+        assertThat(lease.hasLapsed(9000, 3000, 10_000)).isFalse();
     }
 
     @Test
     void leadersLeaseCountsFromTheLastHeartbeatThatAQuorumAnswered() {
         lease.renew(1000);
         lease.renew(500);
-        assertThat(lease.doubtful(0, 3000, 3000)).isFalse();
-        assertThat(lease.doubtful(0, 3000, 3001)).isTrue();
+        assertThat(lease.hasLapsed(0, 3000, 3000)).isFalse();
+        assertThat(lease.hasLapsed(0, 3000, 3001)).isTrue();
     }
 
     /** A partitioned leader keeps recording touches while the other members elect a new leader. */
     @Test
     void touchRecordedWithoutAQuorumDoesNotCountUnderTheNextLeader() {
-        Lease.Hold session = new Lease.Hold(0);
+        SessionLease session = new SessionLease(0);
         lease.renew(1000);
-        session.reported(1500);
-        lease.limit(session);
-        lease.acknowledged(lease.report(1700, List.of()));
-        assertThat(lease.doubtful(session, 3000, 3000)).isFalse();
-        assertThat(lease.doubtful(session, 3000, 3001)).isTrue();
+        session.confirm(1500);
+        lease.revokeUnconfirmed(session);
+        lease.acknowledged(lease.addReport(1700, List.of()));
+        assertThat(lease.hasLapsed(session, 3000, 3000)).isFalse();
+        assertThat(lease.hasLapsed(session, 3000, 3001)).isTrue();
     }
 
     @Test
     void sessionCountsFromTheLastReportThatIncludedIt() {
-        Lease.Hold touched = new Lease.Hold(0);
-        Lease.Hold silent = new Lease.Hold(0);
-        lease.acknowledged(lease.report(1000, List.of(touched)));
-        assertThat(lease.doubtful(touched, 3000, 3000)).isFalse();
-        assertThat(lease.doubtful(touched, 3000, 3001)).isTrue();
-        assertThat(lease.doubtful(silent, 3000, 2001)).as("session that was not reported").isTrue();
+        SessionLease touched = new SessionLease(0);
+        SessionLease silent = new SessionLease(0);
+        lease.acknowledged(lease.addReport(1000, List.of(touched)));
+        assertThat(lease.hasLapsed(touched, 3000, 3000)).isFalse();
+        assertThat(lease.hasLapsed(touched, 3000, 3001)).isTrue();
+        assertThat(lease.hasLapsed(silent, 3000, 2001)).as("session that was not reported").isTrue();
     }
 }

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 class ReadSchedulerTest extends ClientRig {
     private static final Request.Read EXPENSIVE = new Request.GetAllChildrenNumber("/");
 
-    private final Client client = new Client(new RecordedConnection(), 0);
+    private final Client client = clients.newClient(new RecordedConnection());
     private final ReadScheduler scheduler = new ReadScheduler(replica, LIMITS, new Clock() {
         @Override
         public long monotonicMs() {
@@ -26,7 +26,7 @@ class ReadSchedulerTest extends ClientRig {
     });
 
     private boolean tryRead(Request.Read read) {
-        return scheduler.read(client, read, client.caller) != null;
+        return scheduler.read(client, read, client.caller(), true) != null;
     }
 
     @Test
@@ -35,8 +35,8 @@ class ReadSchedulerTest extends ClientRig {
         assertThat(tryRead(EXPENSIVE)).isTrue();
         assertThat(tryRead(EXPENSIVE)).isFalse();
         assertThat(tryRead(new Request.GetData("/", false))).as("cheap read").isTrue();
-        Client other = new Client(new RecordedConnection(), 0);
-        assertThat(scheduler.read(other, EXPENSIVE, other.caller)).isNull();
+        Client other = clients.newClient(new RecordedConnection());
+        assertThat(scheduler.read(other, EXPENSIVE, other.caller(), true)).isNull();
         assertThat(runTick()).containsExactly(client);
         assertThat(runTick()).as("clients are resumed in turn").containsExactly(other);
     }
@@ -45,9 +45,9 @@ class ReadSchedulerTest extends ClientRig {
     private List<Client> runTick() {
         List<Client> resumed = new ArrayList<>();
         scheduler.endBatch();
-        scheduler.goOn(next -> {
+        scheduler.resumeWaiting(next -> {
             resumed.add(next);
-            while (scheduler.read(next, EXPENSIVE, next.caller) != null) {
+            while (scheduler.read(next, EXPENSIVE, next.caller(), true) != null) {
                 // Read until the budget is used up.
             }
         });
@@ -56,9 +56,8 @@ class ReadSchedulerTest extends ClientRig {
 
     @Test
     void readAheadOfASubmittedWriteDoesNotWait() {
-        client.writes = 1;
         for (int i = 0; i < 5; i++) {
-            assertThat(tryRead(EXPENSIVE)).isTrue();
+            assertThat(scheduler.read(client, EXPENSIVE, client.caller(), false)).isNotNull();
         }
     }
 
@@ -67,7 +66,7 @@ class ReadSchedulerTest extends ClientRig {
         while (tryRead(EXPENSIVE)) {
             // Read until the budget is used up.
         }
-        client.closed = true;
+        client.markClosed();
         assertThat(runTick()).isEmpty();
     }
 }

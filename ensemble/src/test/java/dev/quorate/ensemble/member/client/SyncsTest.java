@@ -2,43 +2,55 @@ package dev.quorate.ensemble.member.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorate.ensemble.tree.model.Request;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-class SyncsTest {
-    private final Syncs syncs = new Syncs();
-    private final Client client = new Client(new RecordedConnection(), 0);
+class SyncsTest extends ClientRig {
+    private final Client client = clients.newClient(new RecordedConnection());
 
-    private Client.Pending ask() {
-        Client.Pending pending = new Client.Pending(1, new Request.Sync("/"), client.caller);
-        syncs.ask(client, pending);
-        return pending;
+    private final class RecordedSync implements Syncs.Sync {
+        boolean released;
+
+        @Override
+        public Client client() {
+            return client;
+        }
+
+        @Override
+        public void release() {
+            released = true;
+        }
+    }
+
+    private RecordedSync addSync() {
+        RecordedSync sync = new RecordedSync();
+        syncs.add(sync);
+        return sync;
     }
 
     @Test
     void syncIsReleasedWhenTheLeadersCommitIsApplied() {
-        Client.Pending pending = ask();
+        RecordedSync sync = addSync();
         long token = syncs.takeUnsent().getFirst();
         syncs.answered(token, 50);
         assertThat(syncs.releaseNext(49)).isNull();
-        assertThat(pending.released).isFalse();
+        assertThat(sync.released).isFalse();
         assertThat(syncs.releaseNext(50)).isSameAs(client);
-        assertThat(pending.released).isTrue();
+        assertThat(sync.released).isTrue();
         assertThat(syncs.releaseNext(50)).isNull();
     }
 
     @Test
     void syncIsSentOnce() {
-        ask();
+        addSync();
         assertThat(syncs.takeUnsent()).hasSize(1);
         assertThat(syncs.takeUnsent()).isEmpty();
     }
 
     @Test
     void unansweredSyncIsResentToANewLeader() {
-        ask();
-        ask();
+        addSync();
+        addSync();
         List<Long> tokens = syncs.takeUnsent();
         syncs.answered(tokens.getFirst(), 1);
         syncs.rewind();
@@ -47,9 +59,9 @@ class SyncsTest {
 
     @Test
     void syncOfAClosedClientIsNotResent() {
-        ask();
+        addSync();
         syncs.takeUnsent();
-        client.closed = true;
+        client.markClosed();
         syncs.rewind();
         assertThat(syncs.takeUnsent()).isEmpty();
     }

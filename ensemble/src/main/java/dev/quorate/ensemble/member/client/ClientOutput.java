@@ -1,0 +1,74 @@
+package dev.quorate.ensemble.member.client;
+
+import dev.quorate.ensemble.member.port.ClientConnection;
+import dev.quorate.ensemble.tree.model.Response;
+import dev.quorate.ensemble.tree.model.WatchEvent;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The replies and events for one client. They are written when the loop's batch ends, with one write per client, and
+ * the connection then gets one request credit back for each reply.
+ */
+final class ClientOutput {
+    /** The outputs that the current batch has added to. */
+    static final class Batch {
+        private final List<ClientOutput> outputs = new ArrayList<>();
+
+        void flush() {
+            for (ClientOutput output : outputs) {
+                output.flush();
+            }
+            outputs.clear();
+        }
+    }
+
+    private final ClientConnection connection;
+    private final Batch batch;
+    /** True exactly while this output is listed in the batch. */
+    private boolean inBatch;
+    private int repliesInBatch;
+
+    ClientOutput(ClientConnection connection, Batch batch) {
+        this.connection = connection;
+        this.batch = batch;
+    }
+
+    void sendConnectResponse(int timeoutMs, long sessionId, byte[] password) {
+        connection.sendConnectResponse(timeoutMs, sessionId, password);
+        joinBatch();
+    }
+
+    void reply(int xid, long zxid, Response response) {
+        connection.reply(xid, zxid, response);
+        repliesInBatch++;
+        joinBatch();
+    }
+
+    void sendWatchEvent(WatchEvent event) {
+        connection.sendWatchEvent(event);
+        joinBatch();
+    }
+
+    /** Closes the connection after the queued output is written. */
+    void close() {
+        connection.close();
+        joinBatch();
+    }
+
+    private void joinBatch() {
+        if (!inBatch) {
+            inBatch = true;
+            batch.outputs.add(this);
+        }
+    }
+
+    private void flush() {
+        inBatch = false;
+        if (repliesInBatch > 0) {
+            connection.credit(repliesInBatch);
+        }
+        repliesInBatch = 0;
+        connection.flush();
+    }
+}

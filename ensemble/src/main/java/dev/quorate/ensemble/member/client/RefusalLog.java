@@ -1,0 +1,211 @@
+package dev.quorate.ensemble.member.client;
+
+import dev.quorate.ensemble.logging.LogText;
+import dev.quorate.ensemble.logging.RateLimitedLog;
+import dev.quorate.ensemble.member.port.ClientConnection;
+import dev.quorate.ensemble.member.port.Clock;
+import dev.quorate.ensemble.member.port.MemberSettings;
+import dev.quorate.ensemble.tree.ZnodePaths;
+import dev.quorate.ensemble.tree.model.Acl;
+import dev.quorate.ensemble.tree.model.Command;
+import dev.quorate.ensemble.tree.model.ErrorCode;
+import dev.quorate.ensemble.tree.model.Outcome;
+import dev.quorate.ensemble.tree.model.Request;
+import dev.quorate.ensemble.tree.model.Response;
+import java.util.List;
+import org.slf4j.Logger;
+
+/**
+ * Logs a warning when a limit makes this member refuse a request or disconnect a client. Each line names the client and
+ * the setting, or says that the limit is fixed. Lines are rate-limited for each cause.
+ */
+final class RefusalLog {
+    /** The tree's limit on the entries of an ACL. Its outcomes do not distinguish a long ACL from an invalid one. */
+    static final int MAX_ACL_ENTRIES = 250;
+
+    private enum Cause {
+        NOT_SERVING,
+        UNAPPLIED_WRITES,
+        UNAPPLIED_BYTES_AT_CONNECT,
+        UNAPPLIED_BYTES_AT_WRITE,
+        ZXID_AHEAD,
+        NO_QUORUM,
+        LEASE_LAPSED,
+        IDENTITIES,
+        BAD_AUTH,
+        LOW_DISK_SPACE,
+        RECONFIG_DISABLED,
+        WATCHES,
+        RESTORED_WATCHES,
+        REPLY_BYTES,
+        TRANSACTION_BYTES,
+        EPHEMERALS,
+        ACL_ENTRIES,
+        PATH
+    }
+
+    private static final String REFUSED_CONNECTION = "Refused a connection from";
+    private static final String REFUSED_REQUEST = "Refused a request from";
+    private static final String DISCONNECTED = "Disconnected";
+
+    private final MemberSettings settings;
+    private final Clock clock;
+    private final RateLimitedLog log;
+
+    RefusalLog(MemberSettings settings, Clock clock, Logger log) {
+        this.settings = settings;
+        this.clock = clock;
+        this.log = new RateLimitedLog(log);
+    }
+
+    void onNotServing(ClientConnection connection, long sessionId) {
+        warn(Cause.NOT_SERVING, REFUSED_CONNECTION, connection, sessionId,
+                "this member is not serving. It is stopping, is resynchronizing, or has had no quorum for more than "
+                        + settings.noQuorumLimitMs() + " ms (quorate.noQuorumLimitMs)");
+    }
+
+    void onUnappliedWritesLimit(ClientConnection connection, long sessionId) {
+        warn(Cause.UNAPPLIED_WRITES, REFUSED_CONNECTION, connection, sessionId,
+                "the limit of " + settings.maxUnapplied() + " unapplied writes is reached (quorate.unappliedLimit)");
+    }
+
+    void onUnappliedBytesLimit(ClientConnection connection, long sessionId) {
+        warn(Cause.UNAPPLIED_BYTES_AT_CONNECT, REFUSED_CONNECTION, connection, sessionId, unappliedBytesReason());
+    }
+
+    void onUnappliedBytesLimit(Client client) {
+        warn(Cause.UNAPPLIED_BYTES_AT_WRITE, DISCONNECTED, client, unappliedBytesReason());
+    }
+
+    void onZxidAhead(Client client, long sessionId, long lastZxidSeen, long lastZxid) {
+        warn(Cause.ZXID_AHEAD, REFUSED_CONNECTION, client.connection(), sessionId,
+                "it has seen zxid 0x" + Long.toHexString(lastZxidSeen) + ", but this ensemble's last zxid is 0x"
+                        + Long.toHexString(lastZxid));
+    }
+
+    void onNoQuorumLimit(Client client) {
+        warn(Cause.NO_QUORUM, DISCONNECTED, client, "this member has had no quorum for more than "
+                + settings.noQuorumLimitMs() + " ms (quorate.noQuorumLimitMs)");
+    }
+
+    void onLeaseLapsed(Client client) {
+        warn(Cause.LEASE_LAPSED, DISCONNECTED, client, "this member has had no contact with a leader for two thirds"
+                + " of the session timeout of " + client.lease().timeoutMs() + " ms (fixed limit)");
+    }
+
+    void onAuthFailed(Client client, Request.Auth auth) {
+        if (auth.scheme().equals(Authentication.DIGEST) && auth.credentials() != null) {
+            warn(Cause.IDENTITIES, DISCONNECTED, client, "a connection may have at most "
+                    + Authentication.MAX_IDENTITIES + " identities of " + Authentication.MAX_BYTES
+                    + " bytes in total (fixed limit)");
+        } else {
+            warn(Cause.BAD_AUTH, DISCONNECTED, client,
+                    "auth scheme " + LogText.quote(auth.scheme()) + " is unsupported or has no credentials");
+        }
+    }
+
+    void onLowDiskSpace(Client client) {
+        warn(Cause.LOW_DISK_SPACE, REFUSED_REQUEST, client, "no quorum has enough free disk space for writes that"
+                + " grow the data. Delete znodes or enlarge the disks (quorate.diskReserveBytes)");
+    }
+
+    void onReconfigDisabled(Client client) {
+        warn(Cause.RECONFIG_DISABLED, REFUSED_REQUEST, client, "reconfig is disabled on this member (reconfigEnabled)");
+    }
+
+    /** Logs the response if it reports an exceeded limit. A success allocates nothing. */
+    void checkRead(Client client, Request.Read read, Response response) {
+        if (response instanceof Response.Failed failed) {
+            onReadFailed(client, read, failed.error());
+        } else if (read instanceof Request.MultiRead multi && response instanceof Response.Multi results) {
+            for (int i = 0; i < results.parts().size(); i++) {
+                checkRead(client, multi.ops().get(i), results.parts().get(i).response());
+            }
+        }
+    }
+
+    /** Logs the outcome if it reports an exceeded limit. A success allocates nothing. */
+    void checkWrite(Client client, Command command, Outcome outcome) {
+        if (outcome instanceof Outcome.Failed failed) {
+            onWriteFailed(client, command, failed.error());
+        } else if (outcome instanceof Outcome.MultiFailed failed && command instanceof Command.Multi multi) {
+            for (int i = 0; i < failed.results().size(); i++) {
+                onWriteFailed(client, multi.ops().get(i), failed.results().get(i));
+            }
+        }
+    }
+
+    private void onReadFailed(Client client, Request.Read read, ErrorCode error) {
+        if (error == ErrorCode.SYSTEM_ERROR) {
+            boolean restored = read instanceof Request.SetWatches;
+            warn(restored ? Cause.RESTORED_WATCHES : Cause.WATCHES, restored ? DISCONNECTED : REFUSED_REQUEST, client,
+                    "its watches would exceed " + settings.reads().maxWatchBytes()
+                            + " bytes (quorate.sessionWatchBytesLimit)");
+        } else if (error == ErrorCode.MARSHALLING_ERROR) {
+            warn(Cause.REPLY_BYTES, REFUSED_REQUEST, client,
+                    "the reply" + (read instanceof Request.ReadOp op ? " for " + LogText.quote(op.path()) : "")
+                            + " would exceed " + settings.reads().maxReplyBytes() + " bytes (quorate.replyBytesLimit)");
+        } else if (error == ErrorCode.BAD_ARGUMENTS && read instanceof Request.Exists exists) {
+            checkPath(client, exists.path());
+        } else if (error == ErrorCode.BAD_ARGUMENTS && read instanceof Request.AddWatch watch) {
+            checkPath(client, watch.path());
+        }
+    }
+
+    private void onWriteFailed(Client client, Command command, ErrorCode error) {
+        if (error == ErrorCode.MARSHALLING_ERROR) {
+            warn(Cause.TRANSACTION_BYTES, REFUSED_REQUEST, client,
+                    "the write exceeds the maximum size of a transaction (fixed limit)");
+        } else if (error == ErrorCode.QUOTA_EXCEEDED) {
+            warn(Cause.EPHEMERALS, REFUSED_REQUEST, client,
+                    "the session has the maximum number of ephemeral znodes (fixed limit)");
+        } else if (error == ErrorCode.INVALID_ACL && command instanceof Command.Create create) {
+            checkAcl(client, create.path(), create.acl());
+        } else if (error == ErrorCode.INVALID_ACL && command instanceof Command.SetAcl set) {
+            checkAcl(client, set.path(), set.acl());
+        } else if (error == ErrorCode.BAD_ARGUMENTS) {
+            switch (command) {
+                case Command.Create create -> checkPath(client, create.path());
+                case Command.Delete delete -> checkPath(client, delete.path());
+                case Command.SetData set -> checkPath(client, set.path());
+                case Command.SetAcl set -> checkPath(client, set.path());
+                case Command.Check check -> checkPath(client, check.path());
+                default -> {}
+            }
+        }
+    }
+
+    private void checkAcl(Client client, String path, List<Acl> acl) {
+        // An "auth" entry expands to one entry for each identity except the client's address.
+        int perAuthEntry = Math.max(1, client.caller().identities().size() - 1);
+        long entries = 0;
+        for (Acl entry : acl) {
+            entries += entry.identity().scheme().equals("auth") ? perAuthEntry : 1;
+        }
+        if (entries > MAX_ACL_ENTRIES) {
+            warn(Cause.ACL_ENTRIES, REFUSED_REQUEST, client, "the ACL for " + LogText.quote(path) + " has more than "
+                    + MAX_ACL_ENTRIES + " entries (fixed limit)");
+        }
+    }
+
+    private void checkPath(Client client, String path) {
+        if (path.length() > ZnodePaths.MAX_LENGTH || path.chars().filter(c -> c == '/').count() > ZnodePaths.MAX_DEPTH) {
+            warn(Cause.PATH, REFUSED_REQUEST, client, "path " + LogText.quote(path) + " exceeds "
+                    + ZnodePaths.MAX_LENGTH + " characters or " + ZnodePaths.MAX_DEPTH + " segments (fixed limit)");
+        }
+    }
+
+    private String unappliedBytesReason() {
+        return "the limit of " + settings.maxUnappliedBytes()
+                + " bytes of unapplied writes is reached (derived from quorate.outstandingBytesLimit)";
+    }
+
+    private void warn(Cause cause, String action, Client client, String reason) {
+        warn(cause, action, client.connection(), client.sessionId(), reason);
+    }
+
+    private void warn(Cause cause, String action, ClientConnection connection, long sessionId, String reason) {
+        log.warn(clock.monotonicMs(), cause, "{} client {}{}: {}", action, connection.remoteAddress(),
+                sessionId == 0 ? "" : " (session 0x" + Long.toHexString(sessionId) + ")", reason);
+    }
+}

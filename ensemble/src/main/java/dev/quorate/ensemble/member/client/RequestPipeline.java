@@ -1,0 +1,369 @@
+package dev.quorate.ensemble.member.client;
+
+import dev.quorate.ensemble.member.health.DiskPressure;
+import dev.quorate.ensemble.member.port.MemberSettings;
+import dev.quorate.ensemble.member.replica.Forwarder;
+import dev.quorate.ensemble.member.replica.OutcomeCallback;
+import dev.quorate.ensemble.member.replica.Replica;
+import dev.quorate.ensemble.tree.model.Caller;
+import dev.quorate.ensemble.tree.model.Command;
+import dev.quorate.ensemble.tree.model.ErrorCode;
+import dev.quorate.ensemble.tree.model.Outcome;
+import dev.quorate.ensemble.tree.model.Request;
+import dev.quorate.ensemble.tree.model.Response;
+import java.util.ArrayDeque;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The unanswered requests of one client. It answers them in the order of arrival, and decides when each write is
+ * submitted to the leader.
+ *
+ * <p>A read must see all earlier writes of its session and none of the later ones. A read that follows a write is
+ * therefore answered right after that write is applied, before the next transaction. A write is <em>held</em>, instead
+ * of submitted, while one of these is true:
+ *
+ * <ul>
+ *   <li>An earlier write is held.
+ *   <li>A <em>barrier</em> precedes it. Syncs and reconfigs are barriers, because they are answered at a later zxid,
+ *       and the reads behind them would see the write.
+ *   <li>The oldest request is a read that cannot be answered yet.
+ *   <li>The reads ahead of it have large replies, which the client may have to consume first.
+ *   <li>The client's identities make its writes in flight too large.
+ *   <li>Another connection is taking over the session.
+ * </ul>
+ *
+ * <p>Pings and auth requests bypass the pipeline.
+ */
+final class RequestPipeline {
+    private static final long MAX_REPLY_BYTES_BEFORE_WRITE = 1 << 20;
+    /** Identities are copied into each write, so small requests could otherwise use a hundred times their size. */
+    private static final long MAX_IDENTITY_BYTES_IN_FLIGHT = 1 << 20;
+
+    /** Replaces a rejected reconfig. It is not proposed, because each member has its own setting. */
+    private static final Request RECONFIG_DISABLED =
+            new Request.Malformed(ErrorCode.RECONFIG_DISABLED, "reconfigEnabled is false on this member");
+    /** Replaces a write that is rejected for lack of disk space. It is not proposed. */
+    private static final Request LOW_DISK_SPACE =
+            new Request.Malformed(ErrorCode.SYSTEM_ERROR, "no quorum has enough free disk space");
+
+    /**
+     * The collaborators that all pipelines of a member share.
+     *
+     * @param closer closes a client and removes it from the member
+     */
+    record Services(MemberSettings settings, Forwarder forwarder, Syncs syncs, Replica replica, ReadScheduler reads,
+            DiskPressure diskPressure, ServingState serving, RefusalLog refusals, Consumer<Client> closer) {}
+
+    /** A queued request. It receives the outcome of a write, or the release of a sync. */
+    private final class Pending implements OutcomeCallback, Syncs.Sync {
+        private final int xid;
+        private final Request request;
+        /** The client's identities when the request arrived. */
+        private final Caller caller = client.caller();
+        /** Set while the write is held. */
+        private @Nullable Command heldCommand;
+        private boolean submitted;
+        /** Set, together with {@link #zxid}, once the write is applied on this member. */
+        private @Nullable Outcome outcome;
+        private long zxid;
+        private boolean syncReleased;
+        /** The estimated reply size of a read that arrived behind a write in flight; otherwise 0. */
+        private long replyBytes;
+
+        Pending(int xid, Request request) {
+            this.xid = xid;
+            this.request = request;
+        }
+
+        boolean isBarrier() {
+            return request instanceof Request.Sync
+                    || (request instanceof Request.Write write && write.command() instanceof Command.Reconfig);
+        }
+
+        @Override
+        public void onApplied(long zxid, Outcome outcome) {
+            this.zxid = zxid;
+            this.outcome = outcome;
+            drain(true); // the reads behind this write cannot wait, even without a quorum
+        }
+
+        @Override
+        public Client client() {
+            return client;
+        }
+
+        @Override
+        public void release() {
+            syncReleased = true;
+        }
+    }
+
+    private final Client client;
+    private final Services services;
+    private final ArrayDeque<Pending> queue = new ArrayDeque<>();
+    /** The number of queued writes that are submitted. */
+    private int writesInFlight;
+    /** The sum of {@link Pending#replyBytes} over the queue. */
+    private long queuedReplyBytes;
+    /** The number of queued barriers. */
+    private int barriers;
+    /** The number of connections that are trying to resume this session. */
+    private int takeovers;
+    /** True if any queued write is held. */
+    private boolean holdingWrites;
+    /** True if a barrier is known to precede all held writes. It saves scanning the queue after every reply. */
+    private boolean blockedByBarrier;
+
+    RequestPipeline(Client client, Services services) {
+        this.client = client;
+        this.services = services;
+    }
+
+    /** Queues a request. The caller must call {@link #drain()} after the last request of a batch. */
+    void add(int xid, Request request) {
+        switch (request) {
+            case Request.Write write -> addWrite(xid, request, write.command());
+            case Request.WriteMulti write -> addWrite(xid, request, write.multi());
+            case Request.CloseSession close ->
+                submitOrHold(enqueue(xid, request), new Command.CloseSession(client.sessionId(), false));
+            case Request.Sync sync -> {
+                barriers++;
+                services.syncs().add(enqueue(xid, request));
+            }
+            case Request.Read read -> addRead(xid, read);
+            case Request.Unknown unknown -> enqueue(xid, request);
+            case Request.Malformed malformed -> enqueue(xid, request);
+            case Request.Ping ping -> throw new IllegalArgumentException("Pings are not queued");
+            case Request.Auth auth -> throw new IllegalArgumentException("Auth requests are not queued");
+        }
+    }
+
+    /** Answers all requests that can be answered now, then submits the writes that no longer need to be held. */
+    void drain() {
+        drain(services.serving().isServing());
+    }
+
+    /** Holds further writes while another connection tries to resume the session. */
+    void onTakeoverStarted() {
+        takeovers++;
+    }
+
+    void onTakeoverFailed() {
+        takeovers--;
+        drain();
+    }
+
+    /** Submits a held CloseSession. A client may send it and disconnect without waiting for the reply. */
+    void onDisconnected() {
+        Pending last = queue.peekLast();
+        if (last != null && last.request instanceof Request.CloseSession && last.heldCommand != null
+                && takeovers == 0) {
+            services.forwarder().submit(last.caller, last.heldCommand, (zxid, outcome) -> {});
+        }
+    }
+
+    /** Whether the newest unanswered request is a CloseSession. */
+    boolean isClosingSession() {
+        Pending last = queue.peekLast();
+        return last != null && last.request instanceof Request.CloseSession;
+    }
+
+    void clear() {
+        queue.clear();
+    }
+
+    private Pending enqueue(int xid, Request request) {
+        Pending pending = new Pending(xid, request);
+        queue.add(pending);
+        return pending;
+    }
+
+    private void addRead(int xid, Request.Read read) {
+        Pending pending = enqueue(xid, read);
+        if (writesInFlight > 0) {
+            pending.replyBytes = services.replica().tree().estimateReplyBytes(read, client.caller());
+            queuedReplyBytes += pending.replyBytes;
+        }
+    }
+
+    private void addWrite(int xid, Request request, Command command) {
+        if (services.diskPressure().rejects(command)) {
+            services.refusals().onLowDiskSpace(client);
+            enqueue(xid, LOW_DISK_SPACE);
+        } else if (command instanceof Command.Reconfig && !services.settings().reconfigEnabled()) {
+            services.refusals().onReconfigDisabled(client);
+            enqueue(xid, RECONFIG_DISABLED);
+        } else {
+            submitOrHold(enqueue(xid, request), command);
+        }
+    }
+
+    private void submitOrHold(Pending write, Command command) {
+        // Submitted writes outlive their connection, so clients that write and reconnect could fill the heap.
+        if (services.forwarder().bytes() >= services.settings().maxUnappliedBytes()) {
+            services.refusals().onUnappliedBytesLimit(client);
+            close();
+        } else if (!holdingWrites) {
+            drain();
+        }
+        if (client.isClosed()) {
+            return;
+        }
+        if (holdingWrites || takeovers > 0 || barriers > 0 || queue.element().request instanceof Request.Read
+                || queuedReplyBytes > MAX_REPLY_BYTES_BEFORE_WRITE || exceedsIdentityBudget()) {
+            write.heldCommand = command;
+            holdingWrites = true;
+        } else {
+            submit(write, command);
+        }
+        if (write.isBarrier()) {
+            barriers++;
+        }
+    }
+
+    private void submit(Pending write, Command command) {
+        write.submitted = true;
+        writesInFlight++;
+        services.forwarder().submit(write.caller, command, write);
+    }
+
+    private void submitHeldWrites() {
+        if (takeovers > 0 || blockedByBarrier) {
+            return;
+        }
+        boolean first = true;
+        long replyBytesAhead = 0;
+        for (Pending pending : queue) {
+            if (first && pending.request instanceof Request.Read) {
+                return;
+            }
+            replyBytesAhead += pending.replyBytes;
+            Command command = pending.heldCommand;
+            if (command != null) {
+                if (replyBytesAhead > MAX_REPLY_BYTES_BEFORE_WRITE || exceedsIdentityBudget()) {
+                    return;
+                }
+                pending.heldCommand = null;
+                submit(pending, command);
+            }
+            if (pending.isBarrier()) {
+                blockedByBarrier = true;
+                return;
+            }
+            first = false;
+        }
+        holdingWrites = false;
+    }
+
+    private boolean exceedsIdentityBudget() {
+        return (long) writesInFlight * client.identityBytes() > MAX_IDENTITY_BYTES_IN_FLIGHT;
+    }
+
+    private void drain(boolean mayRead) {
+        Pending next = queue.peek();
+        while (next != null && !client.isClosed() && tryAnswer(next, mayRead)) {
+            onAnswered(next);
+            queue.poll(); // the queue is already empty if the answer closed the client
+            next = queue.peek();
+        }
+        if (holdingWrites) {
+            submitHeldWrites();
+        }
+    }
+
+    private void onAnswered(Pending pending) {
+        queuedReplyBytes -= pending.replyBytes;
+        if (pending.submitted) {
+            writesInFlight--;
+        }
+        if (pending.isBarrier()) {
+            barriers--;
+            blockedByBarrier = false;
+        }
+    }
+
+    /** Returns false if the request must keep waiting. */
+    private boolean tryAnswer(Pending pending, boolean mayRead) {
+        Outcome outcome = pending.outcome;
+        switch (pending.request) {
+            case Request.Write write -> {
+                if (outcome == null) {
+                    return false;
+                }
+                answerWrite(pending, write.command(), outcome, Response.of(write, outcome));
+            }
+            case Request.WriteMulti write -> {
+                if (outcome == null) {
+                    return false;
+                }
+                answerWrite(pending, write.multi(), outcome, Response.of(write, outcome));
+            }
+            case Request.CloseSession closing -> {
+                if (outcome == null) {
+                    return false;
+                }
+                // The close fails if the session has moved to another member, where it stays open.
+                client.output().reply(pending.xid, pending.zxid,
+                        outcome instanceof Outcome.Failed failed
+                                ? new Response.Failed(failed.error())
+                                : Response.Done.DONE);
+                close();
+            }
+            case Request.Sync sync -> {
+                if (!pending.syncReleased) {
+                    return false;
+                }
+                reply(pending, new Response.Synced(sync.path()));
+            }
+            case Request.Read read -> {
+                return mayRead && tryAnswerRead(pending, read);
+            }
+            case Request.Unknown unknown -> reply(pending, new Response.Failed(ErrorCode.UNIMPLEMENTED));
+            case Request.Malformed malformed -> reply(pending, new Response.Failed(malformed.error()));
+            case Request.Ping ping -> throw new IllegalStateException("Pings are not queued");
+            case Request.Auth auth -> throw new IllegalStateException("Auth requests are not queued");
+        }
+        return true;
+    }
+
+    private boolean tryAnswerRead(Pending pending, Request.Read read) {
+        // With a later write in flight, the read must run now so that it does not see that write.
+        boolean mayWait = writesInFlight == 0;
+        if (mayWait && client.connection().isFull()) {
+            return false;
+        }
+        Response response = services.reads().read(client, read, pending.caller, mayWait);
+        if (response == null) {
+            return false;
+        }
+        if (!pending.caller.equals(client.caller())) {
+            // The read may have set a watch, whose events must be checked against the current identities.
+            services.replica().tree().updateIdentities(client.caller());
+        }
+        reply(pending, response);
+        services.refusals().checkRead(client, read, response);
+        if (read instanceof Request.SetWatches && response instanceof Response.Failed) {
+            close();
+        }
+        return true;
+    }
+
+    private void answerWrite(Pending pending, Command command, Outcome outcome, Response response) {
+        // ZooKeeper closes the connection without a reply when the session has moved.
+        if (outcome instanceof Outcome.Failed failed && failed.error() == ErrorCode.SESSION_MOVED) {
+            close();
+            return;
+        }
+        client.output().reply(pending.xid, pending.zxid, response);
+        services.refusals().checkWrite(client, command, outcome);
+    }
+
+    private void reply(Pending pending, Response response) {
+        client.output().reply(pending.xid, services.replica().tree().lastZxid(), response);
+    }
+
+    private void close() {
+        services.closer().accept(client);
+    }
+}

@@ -1,0 +1,124 @@
+package dev.quorate.ensemble.member.client;
+
+import dev.quorate.ensemble.member.port.MemberSettings;
+import dev.quorate.ensemble.member.replica.Forwarder;
+import dev.quorate.ensemble.member.replica.Replica;
+import dev.quorate.ensemble.tree.model.Bytes;
+import dev.quorate.ensemble.tree.model.Command;
+import dev.quorate.ensemble.tree.model.Outcome;
+import java.util.HashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** Creates or resumes the session of a new connection. Both are writes, so the answer waits for their commit. */
+final class SessionHandshake {
+    private static final int PASSWORD_BYTES = 16;
+
+    /** The established sessions of this member. */
+    interface Sessions {
+        @Nullable
+        Client find(long sessionId);
+
+        /** Makes the client the owner of its session. */
+        void add(Client client);
+
+        void close(Client client);
+    }
+
+    private final MemberSettings settings;
+    private final Forwarder forwarder;
+    private final Replica replica;
+    private final Sessions sessions;
+    private final RefusalLog refusals;
+    /** The CreateSession or AttachSession of each client whose handshake is not applied yet. */
+    private final Map<Client, Forwarder.Unapplied> inFlight = new HashMap<>();
+
+    SessionHandshake(MemberSettings settings, Forwarder forwarder, Replica replica, Sessions sessions,
+            RefusalLog refusals) {
+        this.settings = settings;
+        this.forwarder = forwarder;
+        this.replica = replica;
+        this.sessions = sessions;
+        this.refusals = refusals;
+    }
+
+    /** @param sessionId the session to resume, or 0 for a new one */
+    void start(Client client, long lastZxidSeen, int timeoutMs, long sessionId, byte[] password) {
+        // Session ids are visible in Stats. A client that knows only the id must not delay the owner's writes.
+        if (sessionId != 0 && replica.tree().isWrongPassword(sessionId, new Bytes(password))) {
+            refuseAsExpired(client);
+            return;
+        }
+        Command command = sessionId == 0
+                ? new Command.CreateSession(settings.negotiate(timeoutMs))
+                : new Command.AttachSession(sessionId, new Bytes(password));
+        Client previous = sessionId == 0 ? null : sessions.find(sessionId);
+        if (previous != null) {
+            previous.pipeline().onTakeoverStarted();
+        }
+        inFlight.put(client, forwarder.submit(client.caller(), command, (zxid, outcome) -> {
+            if (previous != null) {
+                finishTakeover(previous, outcome instanceof Outcome.SessionAttached);
+            }
+            onApplied(client, lastZxidSeen, outcome);
+        }));
+    }
+
+    /**
+     * Withdraws the handshake of a closed connection. The client may have moved to another member, and a late
+     * AttachSession would disconnect it there.
+     */
+    void cancel(Client client) {
+        Forwarder.Unapplied handshake = inFlight.remove(client);
+        if (handshake != null) {
+            forwarder.withdraw(handshake);
+        }
+    }
+
+    /**
+     * A successful takeover drops the writes that the previous connection still holds. The client has abandoned them
+     * and may have written through another member since.
+     */
+    private void finishTakeover(Client previous, boolean succeeded) {
+        if (succeeded) {
+            sessions.close(previous);
+        } else {
+            previous.pipeline().onTakeoverFailed();
+        }
+    }
+
+    private void onApplied(Client client, long lastZxidSeen, Outcome outcome) {
+        inFlight.remove(client);
+        if (client.isClosed()) {
+            return;
+        }
+        switch (outcome) {
+            case Outcome.SessionCreated created ->
+                establish(client, created.sessionId(), created.timeoutMs(), created.password(), lastZxidSeen);
+            case Outcome.SessionAttached attached ->
+                establish(client, attached.sessionId(), attached.timeoutMs(), attached.password(), lastZxidSeen);
+            default -> refuseAsExpired(client);
+        }
+    }
+
+    private void establish(Client client, long sessionId, int timeoutMs, Bytes password, long lastZxidSeen) {
+        // The handshake was ordered after everything the client can have seen, so a newer zxid is of another history.
+        if (lastZxidSeen > replica.tree().lastZxid()) {
+            refusals.onZxidAhead(client, sessionId, lastZxidSeen, replica.tree().lastZxid());
+            sessions.close(client);
+            return;
+        }
+        Client previous = sessions.find(sessionId);
+        if (previous != null) {
+            sessions.close(previous);
+        }
+        client.attachSession(sessionId, timeoutMs);
+        client.output().sendConnectResponse(timeoutMs, sessionId, password.toArray());
+        sessions.add(client);
+    }
+
+    private void refuseAsExpired(Client client) {
+        client.output().sendConnectResponse(0, 0, new byte[PASSWORD_BYTES]);
+        sessions.close(client);
+    }
+}

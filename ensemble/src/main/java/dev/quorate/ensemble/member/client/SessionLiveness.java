@@ -1,0 +1,105 @@
+package dev.quorate.ensemble.member.client;
+
+import dev.quorate.ensemble.member.port.Clock;
+import dev.quorate.ensemble.member.replica.Replica;
+import dev.quorate.ensemble.tree.model.Response;
+import dev.quorate.ensemble.zab.Message;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+
+/** Reports active sessions to the leader, and answers pings while the {@link Lease} allows it. */
+final class SessionLiveness {
+    private static final int PING_XID = -2;
+
+    private final Clock clock;
+    private final Replica replica;
+    private final Lease lease;
+    /** The clients for the next report, each listed once. */
+    private final List<Client> touched = new ArrayList<>();
+    /** One element for each ping that waits until the leader confirms its session. */
+    private List<Client> deferredPings = new ArrayList<>();
+
+    SessionLiveness(Clock clock, Replica replica) {
+        this.clock = clock;
+        this.replica = replica;
+        this.lease = new Lease(clock.monotonicMs());
+    }
+
+    Lease lease() {
+        return lease;
+    }
+
+    /** Records that the client is active now. */
+    void touch(Client client) {
+        client.lease().recordActivity(clock.monotonicMs());
+        addToReport(client);
+    }
+
+    void onPing(Client client) {
+        if (lease.hasLapsed(client.lease(), client.lease().timeoutMs(), clock.monotonicMs())) {
+            deferredPings.add(client);
+        } else {
+            client.output().reply(PING_XID, replica.tree().lastZxid(), Response.Done.DONE);
+        }
+    }
+
+    void retryDeferredPings() {
+        List<Client> pings = deferredPings;
+        deferredPings = new ArrayList<>();
+        for (Client client : pings) {
+            if (!client.isClosed()) {
+                onPing(client);
+            }
+        }
+    }
+
+    /** Returns the clients whose sessions may have expired because this member has had no contact with a leader. */
+    List<Client> findLapsed(Collection<Client> clients, int minTimeoutMs, long nowMs) {
+        if (!lease.hasLapsed(0, minTimeoutMs, nowMs)) {
+            return List.of();
+        }
+        return clients.stream()
+                .filter(client -> lease.hasLapsed(client.lease().connectedMs(), client.lease().timeoutMs(), nowMs))
+                .toList();
+    }
+
+    /** Lists every client with unconfirmed activity for the next report. */
+    void onLeaderLinkChanged(Collection<Client> clients) {
+        lease.discardReports();
+        for (Client client : clients) {
+            lease.revokeUnconfirmed(client.lease());
+            if (client.lease().hasUnconfirmedActivity()) {
+                addToReport(client);
+            }
+        }
+    }
+
+    /** Builds the report for a remote leader. The sessions are confirmed when the leader acknowledges it. */
+    Message.Touch takeReport(boolean lowOnDiskSpace, long nowMs) {
+        List<SessionLease> sessions = touched.stream().map(Client::lease).toList();
+        return new Message.Touch(lease.addReport(nowMs, sessions), lowOnDiskSpace, takeSessionIds());
+    }
+
+    /** Returns the active sessions on the leader itself, where they are confirmed at once. */
+    long[] takeLocalReport(long nowMs) {
+        touched.forEach(client -> client.lease().confirm(nowMs));
+        return takeSessionIds();
+    }
+
+    private void addToReport(Client client) {
+        if (client.lease().markAwaitingReport()) {
+            touched.add(client);
+        }
+    }
+
+    private long[] takeSessionIds() {
+        long[] sessionIds = new long[touched.size()];
+        for (int i = 0; i < sessionIds.length; i++) {
+            touched.get(i).lease().markReported();
+            sessionIds[i] = touched.get(i).sessionId();
+        }
+        touched.clear();
+        return sessionIds;
+    }
+}

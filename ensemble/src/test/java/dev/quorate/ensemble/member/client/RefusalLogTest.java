@@ -1,0 +1,163 @@
+package dev.quorate.ensemble.member.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorate.ensemble.tree.model.Acl;
+import dev.quorate.ensemble.tree.model.AuthIdentity;
+import dev.quorate.ensemble.tree.model.Bytes;
+import dev.quorate.ensemble.tree.model.Command;
+import dev.quorate.ensemble.tree.model.CreateMode;
+import dev.quorate.ensemble.tree.model.ErrorCode;
+import dev.quorate.ensemble.tree.model.Outcome;
+import dev.quorate.ensemble.tree.model.Request;
+import dev.quorate.ensemble.tree.model.Response;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** Tests that each refusal by a limit logs one warning that names the client and the setting. */
+class RefusalLogTest extends ClientRig {
+    private void assertWarned(RecordedConnection connection, String action, String limit) {
+        String session = connection.sessionId == 0 ? "" : " (session 0x" + Long.toHexString(connection.sessionId) + ")";
+        assertThat(log.lines()).last().asString().startsWith("WARN " + action + " client 127.0.0.1" + session + ": ")
+                .endsWith(limit);
+    }
+
+    private RecordedConnection tryConnect() {
+        RecordedConnection connection = new RecordedConnection();
+        clients.onConnect(connection, 0, TIMEOUT_MS, 0, new byte[16]);
+        return connection;
+    }
+
+    private void write(RecordedConnection connection, Command command) {
+        send(connection, new Request.Write(command, Request.ReplyShape.PLAIN));
+        commitNext();
+    }
+
+    private static Command.Create createWithAcl(String path, int entries) {
+        List<Acl> acl = IntStream.range(0, entries)
+                .mapToObj(i -> new Acl(Acl.READ, new AuthIdentity("digest", "user" + i + ":hash"))).toList();
+        return new Command.Create(path, null, acl, CreateMode.PERSISTENT);
+    }
+
+    @Test
+    void ordinaryErrorsAreNotLogged() {
+        RecordedConnection connection = connect();
+        send(connection, new Request.Exists("/missing", false));
+        write(connection, new Command.Delete("/missing", -1));
+        write(connection, createWithAcl("no-slash", 1));
+        write(connection, createWithAcl("/empty-acl", 0));
+        assertThat(connection.replies()).hasSize(4).allMatch(reply -> reply.response() instanceof Response.Failed);
+        assertThat(log.lines()).isEmpty();
+    }
+
+    @Test
+    void lossOfQuorumIsLoggedForOpenAndNewConnections() {
+        RecordedConnection connection = connect();
+        clients.serving(false);
+        clock.nowMs += 10_001;
+        clients.tick();
+        assertWarned(connection, "Disconnected", "10000 ms (quorate.noQuorumLimitMs)");
+        assertWarned(tryConnect(), "Refused a connection from", "(quorate.noQuorumLimitMs)");
+    }
+
+    @Test
+    void lapsedLeaseIsLogged() {
+        RecordedConnection connection = connect();
+        clock.nowMs += TIMEOUT_MS;
+        clients.tick();
+        assertWarned(connection, "Disconnected", "6000 ms (fixed limit)");
+    }
+
+    @Test
+    void unappliedWritesLimitIsLogged() {
+        send(connect(), IntStream.range(0, 10_000).mapToObj(i -> create("/" + i)).toArray(Request[]::new));
+        assertWarned(tryConnect(), "Refused a connection from", "(quorate.unappliedLimit)");
+    }
+
+    @Test
+    void unappliedBytesLimitIsLogged() {
+        RecordedConnection connection = connect();
+        Request large = new Request.Write(new Command.SetData("/", new Bytes(new byte[(int) MAX_BYTES]), -1),
+                Request.ReplyShape.PLAIN);
+        send(connection, large, large);
+        assertWarned(connection, "Disconnected", "quorate.outstandingBytesLimit)");
+        assertWarned(tryConnect(), "Refused a connection from", "quorate.outstandingBytesLimit)");
+    }
+
+    @Test
+    void identityLimitIsLoggedWithoutTheCredentials() {
+        RecordedConnection connection = connect();
+        send(connection, new Request.Auth(0, "digest", Bytes.utf8("me:" + "secret".repeat(2000))));
+        assertWarned(connection, "Disconnected", "100 identities of 8192 bytes in total (fixed limit)");
+        assertThat(log.lines()).singleElement().asString().doesNotContain("secret");
+    }
+
+    @Test
+    void authSchemeCannotForgeALogLine() {
+        send(connect(), new Request.Auth(0, "x\nERROR forged", Bytes.utf8("x")));
+        assertThat(log.lines()).singleElement().asString().contains("forged").doesNotContain("\n");
+    }
+
+    @Test
+    void repeatedRefusalsAreSuppressedWithoutHidingOtherCauses() {
+        RecordedConnection connection = connect();
+        diskPressure.setRejectingWrites(true);
+        send(connection, create("/a"), create("/b"), create("/c"));
+        assertWarned(connection, "Refused a request from", "(quorate.diskReserveBytes)");
+        diskPressure.setRejectingWrites(false);
+        send(connection, new Request.Write(new Command.Reconfig("", "2", null, -1), Request.ReplyShape.PLAIN));
+        assertWarned(connection, "Refused a request from", "(reconfigEnabled)");
+        assertThat(log.lines()).hasSize(2);
+    }
+
+    @Test
+    void watchLimitIsLogged() {
+        RecordedConnection connection = connect();
+        List<String> paths = IntStream.range(0, 20).mapToObj(i -> "/" + i).toList();
+        paths.forEach(path -> send(connection, new Request.Exists(path, true)));
+        assertWarned(connection, "Refused a request from", "1000 bytes (quorate.sessionWatchBytesLimit)");
+        RecordedConnection restoring = connect();
+        send(restoring, new Request.SetWatches(0, List.of(), paths, List.of(), List.of(), List.of()));
+        assertWarned(restoring, "Disconnected", "1000 bytes (quorate.sessionWatchBytesLimit)");
+    }
+
+    @Test
+    void replySizeLimitIsLogged() {
+        RecordedConnection connection = connect();
+        write(connection, new Command.Create("/a", new Bytes(new byte[700_000]), Acl.OPEN, CreateMode.PERSISTENT));
+        Request.ReadOp read = new Request.GetData("/a", false);
+        send(connection, new Request.MultiRead(List.of(read, read)));
+        assertWarned(connection, "Refused a request from", "1048576 bytes (quorate.replyBytesLimit)");
+    }
+
+    @Test
+    void aclLimitInTheWarningIsTheLimitOfTheTree() {
+        RecordedConnection connection = connect();
+        write(connection, createWithAcl("/a", RefusalLog.MAX_ACL_ENTRIES));
+        assertThat(connection.replies().getLast().response()).isEqualTo(new Response.Created("/a"));
+        write(connection, createWithAcl("/b", RefusalLog.MAX_ACL_ENTRIES + 1));
+        assertWarned(connection, "Refused a request from", "250 entries (fixed limit)");
+    }
+
+    @Test
+    void pathLimitInAMultiIsLoggedWithAnEscapedAndTruncatedPath() {
+        RecordedConnection connection = connect();
+        Command.Multi multi = new Command.Multi(List.of(createWithAcl("/\n" + "x".repeat(70_000), 1)));
+        send(connection, new Request.WriteMulti(multi, List.of(Request.ReplyShape.PLAIN)));
+        commitNext();
+        assertWarned(connection, "Refused a request from", "500 segments (fixed limit)");
+        assertThat(log.lines().getLast()).doesNotContain("\n").hasSizeLessThan(500);
+    }
+
+    @Test
+    void ephemeralAndTransactionSizeLimitsAreLogged() {
+        RefusalLog refusals = new RefusalLog(settings(false), clock, log);
+        RecordedConnection connection = new RecordedConnection();
+        Client client = clients.newClient(connection);
+        refusals.checkWrite(client, createWithAcl("/a", 1), new Outcome.Failed(ErrorCode.QUOTA_EXCEEDED));
+        assertWarned(connection, "Refused a request from", "ephemeral znodes (fixed limit)");
+        refusals.checkWrite(client, createWithAcl("/a", 1), new Outcome.Failed(ErrorCode.MARSHALLING_ERROR));
+        assertWarned(connection, "Refused a request from", "transaction (fixed limit)");
+    }
+}
