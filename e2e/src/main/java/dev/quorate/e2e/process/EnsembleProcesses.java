@@ -50,6 +50,11 @@ public final class EnsembleProcesses implements AutoCloseable {
         public Options with(Map<String, String> lines) {
             return new Options(kind, folder, size, lines, jvmFlags, classPath);
         }
+
+        /** Returns a copy that runs the server on this class path. */
+        public Options runFrom(String serverClassPath) {
+            return new Options(kind, folder, size, settings, jvmFlags, serverClassPath);
+        }
     }
 
     /** The class path of this process. */
@@ -194,7 +199,8 @@ public final class EnsembleProcesses implements AutoCloseable {
         lines.putAll(servers);
         lines.putAll(options.settings());
         Files.write(config, lines.entrySet().stream().map(line -> line.getKey() + "=" + line.getValue()).toList());
-        return new MemberProcess(id, folder, clientPort, adminPort, command(options, config));
+        return new MemberProcess(id, folder, clientPort, adminPort, options.classPath(),
+                classPath -> command(options.runFrom(classPath), config));
     }
 
     private static String server(FreePorts ports, int clientPort) throws IOException {

@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** One member as a child process. A test can kill, pause and restart it on the same directory. */
@@ -28,17 +29,20 @@ public final class MemberProcess implements AutoCloseable {
     private final Path folder;
     private final int clientPort;
     private final int adminPort;
-    private final List<String> command;
+    private final Function<String, List<String>> commandForClassPath;
+    private String classPath;
     private String serverLine = "";
     private String pvcUid = "";
     private @Nullable Process process;
 
-    MemberProcess(int id, Path folder, int clientPort, int adminPort, List<String> command) {
+    MemberProcess(int id, Path folder, int clientPort, int adminPort, String classPath,
+            Function<String, List<String>> commandForClassPath) {
         this.id = id;
         this.folder = folder;
         this.clientPort = clientPort;
         this.adminPort = adminPort;
-        this.command = List.copyOf(command);
+        this.classPath = classPath;
+        this.commandForClassPath = commandForClassPath;
     }
 
     /** The number in {@code server.N}, from 1. */
@@ -58,6 +62,11 @@ public final class MemberProcess implements AutoCloseable {
     /** Sets the PVC UID that the process gets on its next start. */
     public void setPvcUid(String uid) {
         pvcUid = uid;
+    }
+
+    /** Sets the class path, and so the version of the server, for the next start. */
+    public synchronized void runFrom(String serverClassPath) {
+        classPath = serverClassPath;
     }
 
     /** Holds zoo.cfg, the data folder {@code data} and {@link #log()}. */
@@ -109,7 +118,8 @@ public final class MemberProcess implements AutoCloseable {
         if (isAlive()) {
             throw new IllegalStateException("Member " + id + " is already running");
         }
-        var builder = new ProcessBuilder(command).directory(folder.toFile()).redirectErrorStream(true)
+        var builder = new ProcessBuilder(commandForClassPath.apply(classPath)).directory(folder.toFile())
+                .redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(log().toFile()));
         builder.environment().put("QUORATE_CLAIM_UID", pvcUid);
         process = builder.start();

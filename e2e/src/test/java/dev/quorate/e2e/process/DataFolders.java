@@ -20,7 +20,7 @@ public final class DataFolders {
             delete(to);
         }
         for (var file : tree(from)) {
-            Files.copy(file, to.resolve(from.relativize(file)));
+            Files.copy(file, to.resolve(from.relativize(file).toString()));
         }
     }
 

@@ -1,0 +1,164 @@
+package dev.quorate.e2e.release;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.quorate.e2e.load.HistoryClient;
+import dev.quorate.e2e.process.DataFolders;
+import dev.quorate.e2e.process.EnsembleProcesses;
+import dev.quorate.e2e.process.MemberProcess;
+import dev.quorate.e2e.process.ServerKind;
+import dev.quorate.sim.history.FiredWatch;
+import dev.quorate.sim.history.HistoryChecker;
+import dev.quorate.sim.history.Op;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.apache.zookeeper.ZooKeeper;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.io.CleanupMode;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * The previous release and today's server run in one ensemble under load: a rolling upgrade, then a rollback. Each
+ * version leads the other, sends it a snapshot, and opens the data that the other wrote.
+ */
+@EnabledIfSystemProperty(named = PreviousRelease.PROPERTY, matches = ".+",
+        disabledReason = "needs the previous release: see .ci/build-previous-release")
+class MixedVersionsTest {
+    private static final Duration LIMIT = Duration.ofSeconds(90);
+    private static final int CLIENTS = 4;
+    private static final int SNAP_COUNT = 100;
+    private static final ObjectMapper JSON = new ObjectMapper();
+
+    @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+    Path folder;
+
+    private final List<HistoryClient> clients = new ArrayList<>();
+    /** The dump of each sample subtree, taken when it was written. */
+    private final Map<String, List<String>> samples = new LinkedHashMap<>();
+    private EnsembleProcesses ensemble;
+    private ZooKeeper sampleOwner;
+
+    @BeforeEach
+    void startPreviousRelease() throws Exception {
+        ensemble = EnsembleProcesses.start(new EnsembleProcesses.Options(ServerKind.QUORATE, folder, 3)
+                .with(Map.of("snapCount", Integer.toString(SNAP_COUNT))).runFrom(PreviousRelease.serverClassPath()));
+        sampleOwner = SampleData.connect(ensemble.connectString());
+        List<InetSocketAddress> addresses = ensemble.members().stream()
+                .map(member -> new InetSocketAddress(InetAddress.getLoopbackAddress(), member.clientPort())).toList();
+        for (int i = 0; i < CLIENTS; i++) {
+            clients.add(new HistoryClient(i, () -> addresses, 1));
+            clients.getLast().start();
+        }
+    }
+
+    @AfterEach
+    void stop() throws InterruptedException {
+        for (HistoryClient client : clients) {
+            client.close();
+        }
+        sampleOwner.close();
+        ensemble.close();
+    }
+
+    @Test
+    void upgradeAndRollbackLoseNoWriteAndNoSession() throws Exception {
+        writeAndVerify();
+        switchVersion(PreviousRelease.serverClassPath(), EnsembleProcesses.ownClassPath());
+        switchVersion(EnsembleProcesses.ownClassPath(), PreviousRelease.serverClassPath());
+
+        List<Op> ops = new ArrayList<>();
+        List<FiredWatch> events = new ArrayList<>();
+        for (HistoryClient client : clients) {
+            ops.addAll(client.finish());
+            events.addAll(client.fired());
+            assertThat(client.expired()).as("expired sessions").isZero();
+        }
+        HistoryChecker.check(ops, events);
+        await("equal digests").atMost(LIMIT).untilAsserted(() -> assertThat(statuses().stream()
+                .map(status -> status.required("appliedZxid") + " " + status.required("digest")).distinct()).hasSize(1));
+    }
+
+    private void switchVersion(String from, String to) throws Exception {
+        MemberProcess oldLeader = ensemble.awaitLeader(LIMIT);
+        List<MemberProcess> followers = ensemble.members().stream().filter(member -> member != oldLeader).toList();
+        for (MemberProcess follower : followers) {
+            restart(follower, to);
+        }
+        restartWithEmptyDisk(followers.getFirst());
+        // The hand-over goes to the other version, which then leads a member of the old one.
+        restart(oldLeader, from);
+        restartWithEmptyDisk(oldLeader);
+        restart(oldLeader, to);
+    }
+
+    private void restart(MemberProcess member, String classPath) throws Exception {
+        assertThat(member.stop(LIMIT)).as("exit code").isZero();
+        member.runFrom(classPath);
+        member.start();
+        writeAndVerify();
+    }
+
+    private void restartWithEmptyDisk(MemberProcess member) throws Exception {
+        member.kill();
+        Path data = member.folder().resolve("data");
+        DataFolders.delete(data);
+        Files.writeString(Files.createDirectory(data).resolve("myid"), member.id() + "\n");
+        member.start();
+        writeAndVerify();
+    }
+
+    /** Writes another sample and enough for a snapshot, then checks that every member serves all samples. */
+    private void writeAndVerify() throws Exception {
+        awaitAllVoting();
+        String root = "/sample-" + samples.size();
+        await().atMost(LIMIT).ignoreExceptions().until(() -> sampleOwner.exists("/", false) != null);
+        SampleData.write(sampleOwner, root);
+        for (int i = 0; i < SNAP_COUNT; i++) {
+            sampleOwner.setData(root, new byte[i], i);
+        }
+        samples.put(root, SampleData.dump(sampleOwner, root));
+        for (MemberProcess member : ensemble.members()) {
+            try (ZooKeeper reader = SampleData.connect(member.clientAddress())) {
+                reader.sync("/");
+                for (var sample : samples.entrySet()) {
+                    assertThat(SampleData.dump(reader, sample.getKey())).as("member %d", member.id())
+                            .isEqualTo(sample.getValue());
+                }
+            }
+        }
+        long sinceNs = System.nanoTime();
+        await("every client writes").atMost(LIMIT).until(() -> {
+            clients.forEach(HistoryClient::check);
+            return clients.stream().allMatch(client -> client.lastWriteNs() - sinceNs > 0);
+        });
+    }
+
+    private void awaitAllVoting() {
+        await("all members vote").atMost(LIMIT).untilAsserted(() -> assertThat(statuses())
+                .allMatch(status -> status.path("inSync").asBoolean() && status.path("stayOutReason").isNull()
+                        && status.path("change").isNull()));
+    }
+
+    private List<JsonNode> statuses() throws IOException {
+        List<JsonNode> statuses = new ArrayList<>();
+        for (MemberProcess member : ensemble.members()) {
+            member.checkAlive();
+            statuses.add(JSON.readTree(member.status().orElse("{}")));
+        }
+        return statuses;
+    }
+}
