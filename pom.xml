@@ -69,10 +69,12 @@
     <spotless.version>3.11.0</spotless.version>
     <spotless.check.phase>process-sources</spotless.check.phase>
     <errorprone.options>-XepDisableWarningsInGeneratedCode -Xep:MissingBraces:ERROR -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:HandleTestAssertionLibraries=true -Xep:MissingSummary:OFF -Xep:InvalidBlockTag:OFF -Xep:StringSplitter:OFF -Xep:ArrayRecordComponent:OFF -Xep:DoNotCallSuggester:OFF -Xep:UnnamedVariable:OFF</errorprone.options>
-    <!-- Error Prone warnings slow down the compilation of tests, so only -Pfull enables them there. -->
+    <!-- Error Prone warnings slow down the compilation of tests, so only -Pci and -Pfull enable them there. -->
     <errorprone.tests>-XepDisableAllWarnings</errorprone.tests>
     <!-- -Pfull runs the long variants of the tests. -->
     <quorate.full>false</quorate.full>
+    <!-- Whether a test fails, instead of being skipped, if a tool that it needs is missing. -->
+    <quorate.test.requireTools>false</quorate.test.requireTools>
     <test.jit.level>4</test.jit.level>
     <test.jvm.args></test.jvm.args>
   </properties>
@@ -338,7 +340,7 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.6.1</version>
           <configuration>
-            <argLine>-XX:+UseSerialGC -XX:TieredStopAtLevel=${test.jit.level} --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Dquorate.full=${quorate.full} ${test.jvm.args}</argLine>
+            <argLine>-XX:+UseSerialGC -XX:TieredStopAtLevel=${test.jit.level} --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Dquorate.full=${quorate.full} -Dquorate.test.requireTools=${quorate.test.requireTools} ${test.jvm.args}</argLine>
             <trimStackTrace>false</trimStackTrace>
             <redirectTestOutputToFile>true</redirectTestOutputToFile>
           </configuration>
@@ -480,7 +482,15 @@
       </properties>
     </profile>
     <profile>
-      <!-- Runs the long variants of the tests. -->
+      <!-- What .ci/run adds to `mvn verify`: the short forms of all end-to-end tests, and Error Prone's warnings for tests. -->
+      <id>ci</id>
+      <properties>
+        <quorate.test.requireTools>true</quorate.test.requireTools>
+        <errorprone.tests/>
+      </properties>
+    </profile>
+    <profile>
+      <!-- Runs the long forms of the tests. -->
       <id>full</id>
       <properties>
         <quorate.full>true</quorate.full>

@@ -12,10 +12,13 @@
   <description>End-to-end tests: real processes, real clients, and the operator on the local cluster and on Kubernetes.</description>
 
   <properties>
-    <!-- while one test waits, for an election or a timeout, another one has the processor -->
+    <!-- While one test waits for an election or a timeout, another can use the CPU. -->
     <forkCount>2</forkCount>
-    <!-- much code that runs briefly: the second compiler would take more CPU time than it saves, from the members, too -->
+    <!-- Most code runs briefly, so the optimizing compiler would cost more CPU than it saves. -->
     <test.jit.level>1</test.jit.level>
+    <!-- The tiers, as JUnit tag expressions. Plain `mvn verify` runs the smoke tests. -->
+    <e2e.tier>smoke</e2e.tier>
+    <e2e.kubernetes.tier>cluster &amp; !longest</e2e.kubernetes.tier>
   </properties>
 
   <dependencies>
@@ -46,7 +49,7 @@
       <scope>test</scope>
     </dependency>
     <dependency>
-      <!-- zkCli needs it and does not bring it -->
+      <!-- zkCli needs it, but ZooKeeper does not declare it. -->
       <groupId>commons-cli</groupId>
       <artifactId>commons-cli</artifactId>
       <scope>test</scope>
@@ -94,48 +97,48 @@
             <quorate.archive>${project.build.directory}/member-tests.jsa</quorate.archive>
           </systemPropertyVariables>
         </configuration>
+        <executions>
+          <execution>
+            <id>default-test</id>
+            <configuration>
+              <groups>(${e2e.tier}) &amp; !timed</groups>
+            </configuration>
+          </execution>
+          <execution>
+            <!-- Tests that check a duration run alone. -->
+            <id>timed</id>
+            <goals><goal>test</goal></goals>
+            <configuration>
+              <groups>(${e2e.tier}) &amp; timed</groups>
+              <forkCount>1</forkCount>
+            </configuration>
+          </execution>
+        </executions>
       </plugin>
     </plugins>
   </build>
 
   <profiles>
     <profile>
-      <id>full</id>
+      <id>ci</id>
       <properties>
-        <!-- hundreds of operators that were killed half way leave threads behind, which would disturb other tests -->
-        <reuseForks>false</reuseForks>
+        <e2e.tier>any() | none()</e2e.tier>
       </properties>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-surefire-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>default-test</id>
-                <configuration>
-                  <groups>!timed</groups>
-                </configuration>
-              </execution>
-              <execution>
-                <!-- the long forms that judge how long something takes have the machine for themselves -->
-                <id>timed</id>
-                <goals><goal>test</goal></goals>
-                <configuration>
-                  <groups>timed</groups>
-                  <forkCount>1</forkCount>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
     </profile>
     <profile>
-      <!-- the scenarios a second time, on a real Kubernetes -->
+      <id>full</id>
+      <properties>
+        <e2e.tier>any() | none()</e2e.tier>
+        <e2e.kubernetes.tier>cluster</e2e.kubernetes.tier>
+        <!-- The failpoint tests kill hundreds of operators, whose leftover threads would disturb later tests. -->
+        <reuseForks>false</reuseForks>
+      </properties>
+    </profile>
+    <profile>
+      <!-- Runs the scenarios again, on a real Kubernetes. -->
       <id>kubernetes</id>
       <dependencies>
-        <!-- built before, and no part of the class path -->
+        <!-- Only orders the build: the images must exist first. -->
         <dependency>
           <groupId>dev.quorate</groupId>
           <artifactId>images</artifactId>
@@ -158,7 +161,7 @@
               <execution>
                 <id>default-test</id>
                 <configuration>
-                  <!-- the longest scenarios run once, there -->
+                  <!-- The longest scenarios run only on Kubernetes. -->
                   <excludedGroups>longest</excludedGroups>
                 </configuration>
               </execution>
@@ -173,8 +176,8 @@
                 <phase>integration-test</phase>
                 <goals><goal>test</goal></goals>
                 <configuration>
-                  <groups>cluster</groups>
-                  <!-- one Kubernetes for all classes: it lives as long as the JVM that started it -->
+                  <groups>${e2e.kubernetes.tier}</groups>
+                  <!-- All classes share one Kubernetes, which lives as long as this JVM. -->
                   <forkCount>1</forkCount>
                   <reuseForks>true</reuseForks>
                   <reportNameSuffix>kubernetes</reportNameSuffix>

@@ -46,6 +46,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("cluster")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag("smoke")
 class EnsembleScenarioTest {
     private static final Duration LIMIT = Duration.ofMinutes(3);
     private static final String NAME = "zk";

@@ -69,8 +69,7 @@ final class KubernetesNodes {
     @SuppressWarnings("resource") // All tests share the containers; Testcontainers stops them.
     private static KubernetesNodes startK3s() throws IOException {
         if (!DockerClientFactory.instance().isDockerAvailable()) {
-            throw new TestAbortedException(
-                    "skipped: no Docker engine answers here, and -Dkubeconfig names no Kubernetes");
+            throw new IllegalStateException("-Pkubernetes needs a Docker engine, or a cluster in -Dkubeconfig=FILE");
         }
         var image = DockerImageName.parse(System.getenv().getOrDefault("K3S_IMAGE", "rancher/k3s:v1.34.1-k3s1"))
                 .asCompatibleSubstituteFor("rancher/k3s");

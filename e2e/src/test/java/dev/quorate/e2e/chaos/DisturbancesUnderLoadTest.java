@@ -58,10 +58,12 @@ class DisturbancesUnderLoadTest {
         ensemble.start(3, CLIENTS);
     }
 
+    /** Runs after any selection of tests, so that a single scenario has its client history checked too. */
     @AfterAll
-    void close() throws InterruptedException {
-        ensemble.close();
-        cluster.close();
+    void checkHistoryAndClose() throws InterruptedException {
+        try (cluster; ensemble) {
+            ensemble.finish();
+        }
     }
 
     @Test
@@ -259,12 +261,6 @@ class DisturbancesUnderLoadTest {
             ensemble.awaitSettled(3);
         });
         assertThat(ensemble.voters()).isEqualTo(voters);
-    }
-
-    @Test
-    @Order(20)
-    void nothingAcknowledgedIsLostAndNothingOldIsRead() throws InterruptedException {
-        ensemble.finish();
     }
 
     @Test

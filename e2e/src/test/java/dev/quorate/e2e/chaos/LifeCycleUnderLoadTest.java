@@ -50,10 +50,12 @@ class LifeCycleUnderLoadTest {
         ensemble.start(3, CLIENTS);
     }
 
+    /** Runs after any selection of tests, so that a single scenario has its client history checked too. */
     @AfterAll
-    void close() throws InterruptedException {
-        ensemble.close();
-        cluster.close();
+    void checkHistoryAndClose() throws InterruptedException {
+        try (cluster; ensemble) {
+            ensemble.finish();
+        }
     }
 
     @Test
@@ -235,11 +237,5 @@ class LifeCycleUnderLoadTest {
                 .extracting(member -> cluster.client().persistentVolumeClaims().inNamespace(cluster.namespace())
                         .withName("data-" + member.pod()).get().getSpec().getStorageClassName())
                 .containsOnly(storageClass);
-    }
-
-    @Test
-    @Order(12)
-    void nothingAcknowledgedIsLostAndNothingOldIsRead() throws InterruptedException {
-        ensemble.finish();
     }
 }

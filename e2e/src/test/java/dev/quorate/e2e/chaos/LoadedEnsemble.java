@@ -60,6 +60,7 @@ final class LoadedEnsemble implements AutoCloseable {
     /** Looks up the members in the background, so that a slow API server does not show as a write gap. */
     private final ScheduledExecutorService memberLookup = Executors.newSingleThreadScheduledExecutor();
     private volatile List<InetSocketAddress> members = List.of();
+    private boolean unchecked;
 
     LoadedEnsemble(Cluster cluster, String name) {
         this.cluster = cluster;
@@ -85,6 +86,7 @@ final class LoadedEnsemble implements AutoCloseable {
             clients.add(new HistoryClient(i, () -> members, 1));
             clients.getLast().start();
         }
+        unchecked = true;
         awaitWrites();
     }
 
@@ -121,13 +123,22 @@ final class LoadedEnsemble implements AutoCloseable {
         });
     }
 
+    private int lockAcquisitions() {
+        return clients.stream().mapToInt(HistoryClient::locks).sum();
+    }
+
     private int expired() {
         return clients.stream().mapToInt(HistoryClient::expired).sum();
     }
 
     /** Stops the clients, checks their history and the write gaps, and prints a summary. Later calls do nothing. */
     void finish() throws InterruptedException {
+        if (!unchecked) {
+            return;
+        }
+        unchecked = false;
         awaitWrites();
+        await("the lock is handed on").atMost(LIMIT).until(() -> lockAcquisitions() > clients.size());
         List<Op> ops = new ArrayList<>();
         List<FiredWatch> fired = new ArrayList<>();
         for (HistoryClient load : clients) {
@@ -139,13 +150,11 @@ final class LoadedEnsemble implements AutoCloseable {
                 .map(status -> status.path("appliedZxid").asText() + status.path("digest").asText()).distinct()
                 .count() == 1);
         System.out.print(scenarios.table(ops));
-        int locks = clients.stream().mapToInt(HistoryClient::locks).sum();
         System.out.printf("%d operations, %d of unknown outcome, %d events, %d lock acquisitions, %d sessions expired%n",
-                ops.size(), ops.stream().filter(op -> op.done() == null).count(), fired.size(), locks,
+                ops.size(), ops.stream().filter(op -> op.done() == null).count(), fired.size(), lockAcquisitions(),
                 expired());
         check(ops, fired);
         assertThat(fired).isNotEmpty();
-        assertThat(locks).as("the lock was handed on").isGreaterThan(clients.size());
         scenarios.checkGaps(ops);
     }
 

@@ -10,9 +10,11 @@ import dev.quorate.sim.history.Result;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The check of write gaps fails when it should. */
+@Tag("smoke")
 class ScenarioTimelineTest {
     @Test
     void steadyWritesPass() {

@@ -51,11 +51,13 @@ class SeveralEnsemblesTest {
         deleted.start(3, CLIENTS);
     }
 
+    /** Runs after any selection of tests, so that a single scenario has its client history checked too. */
     @AfterAll
-    void close() throws InterruptedException {
-        kept.close();
-        deleted.close();
-        cluster.close();
+    void checkHistoryAndClose() throws InterruptedException {
+        try (cluster; kept; deleted) {
+            kept.finish();
+            deleted.finish();
+        }
     }
 
     @Test
@@ -89,15 +91,10 @@ class SeveralEnsemblesTest {
     }
 
     @Test
-    @Order(3)
-    void nothingAcknowledgedIsLostAndNothingOldIsRead() throws InterruptedException {
+    @Order(4)
+    void namespaceDeletionIsNotBlocked() throws InterruptedException {
         kept.finish();
         deleted.finish();
-    }
-
-    @Test
-    @Order(4)
-    void namespaceDeletionIsNotBlocked() {
         var namespace = cluster.client().namespaces().withName(cluster.namespace());
         assumeFalse(cluster.namespace().equals("default"), "skipped: the namespace default can't be deleted");
         namespace.delete();

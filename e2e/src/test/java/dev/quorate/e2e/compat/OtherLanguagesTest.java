@@ -34,30 +34,30 @@ class OtherLanguagesTest {
     @Test
     void kazooWorks(EnsembleProcesses ensemble) throws Exception {
         var python = PYTHON.resolve("bin/python");
-        assumeTrue(run(python + " -c 'import kazoo' || (python3 -m venv " + PYTHON + " && " + python
-                + " -m pip install --quiet " + KAZOO + ")").code() == 0,
-                "skipped: python3 with venv and " + KAZOO + " from PyPI are not to be had here");
+        require("python3 with venv, and " + KAZOO, python + " -c 'import kazoo' || (python3 -m venv " + PYTHON + " && " + python
+                + " -m pip install --quiet " + KAZOO + ")");
         program("kazoo_check.py");
         assertPasses("kazoo", python + " kazoo_check.py " + ensemble.connectString());
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
     void goClientWorks(EnsembleProcesses ensemble) throws Exception {
-        assumeTrue(run("go mod init check && go get " + GO_CLIENT).code() == 0,
-                "skipped: go and " + GO_CLIENT + " are not to be had here");
+        require("go, and " + GO_CLIENT, "go mod init check && go get " + GO_CLIENT);
         program("go_check.go");
         assertPasses("go", "go run go_check.go " + ensemble.connectString());
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
     void cClientWorks(EnsembleProcesses ensemble) throws Exception {
-        assumeTrue(run("echo '#include <zookeeper/zookeeper.h>' | cc -E -").code() == 0,
-                "skipped: a C compiler and libzookeeper-mt-dev are not here");
+        require("a C compiler and libzookeeper-mt-dev", "echo '#include <zookeeper/zookeeper.h>' | cc -E -");
         program("c_check.c");
         assertPasses("c", "cc -DTHREADED -o c_check c_check.c -lzookeeper_mt -lpthread && ./c_check "
                 + ensemble.connectString());
+    }
+
+    private void require(String tools, String setUp) throws IOException, InterruptedException {
+        var result = run(setUp);
+        assertThat(result.code()).as("This test needs %s: %s", tools, result.output()).isZero();
     }
 
     private void program(String name) throws IOException {

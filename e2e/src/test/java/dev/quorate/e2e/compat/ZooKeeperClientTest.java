@@ -21,12 +21,14 @@ import org.apache.zookeeper.Watcher.Event.KeeperState;
 import org.apache.zookeeper.ZooDefs.Ids;
 import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.data.Stat;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** The Java client of ZooKeeper 3.9.5. */
 @ExtendWith(SharedEnsemble.class)
 @SuppressWarnings("try") // an interrupt while a client is closed fails the test, as it should
+@Tag("smoke")
 class ZooKeeperClientTest {
     private static final int SESSION_TIMEOUT_MS = 10_000;
 

@@ -5,10 +5,12 @@ import static org.awaitility.Awaitility.await;
 
 import java.nio.file.Path;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The process harness really kills, pauses and restarts members, and the ensemble elects a new leader. */
+@Tag("smoke")
 class EnsembleProcessesTest {
     @TempDir
     Path folder;

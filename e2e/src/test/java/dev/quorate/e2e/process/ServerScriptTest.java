@@ -18,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** {@code bin/quorate-server} runs a member in the foreground until it gets SIGTERM. */
 @Tag("timed")
+@Tag("smoke")
 class ServerScriptTest {
     private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
 
