@@ -7,6 +7,8 @@
   </appender>
   <logger name="org.apache.zookeeper" level="WARN"/>
   <logger name="io.netty" level="WARN"/>
+  <!-- The storage tests recover from thousands of damaged disks. -->
+  <logger name="dev.quorate.ensemble.storage" level="ERROR"/>
   <root level="INFO">
     <appender-ref ref="console"/>
   </root>

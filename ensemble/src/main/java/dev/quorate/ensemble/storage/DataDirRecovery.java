@@ -1,34 +1,42 @@
 package dev.quorate.ensemble.storage;
 
-import dev.quorate.ensemble.storage.snapshot.SnapshotStore;
-import dev.quorate.ensemble.storage.snapshot.SnapshotFormat;
-import dev.quorate.ensemble.storage.meta.PeerWatermarkFile;
-import dev.quorate.ensemble.storage.meta.EpochFile;
-import dev.quorate.ensemble.storage.meta.DiskState;
-import dev.quorate.ensemble.storage.log.TxnLog;
-import dev.quorate.ensemble.storage.log.Segment;
-import dev.quorate.ensemble.storage.log.LogRun;
-import dev.quorate.ensemble.storage.log.LogRecovery;
-import dev.quorate.ensemble.storage.log.LogPoint;
-import dev.quorate.ensemble.storage.log.LogFormat;
+import dev.quorate.ensemble.member.port.DataLoss;
+import dev.quorate.ensemble.member.port.Storage;
+import dev.quorate.ensemble.storage.io.Checksum;
+import dev.quorate.ensemble.storage.io.Disk;
+import dev.quorate.ensemble.storage.io.DiskFile;
+import dev.quorate.ensemble.storage.io.FreeSpace;
 import dev.quorate.ensemble.storage.io.ReadWindow;
 import dev.quorate.ensemble.storage.io.StorageSettings;
-import dev.quorate.ensemble.storage.io.FreeSpace;
-import dev.quorate.ensemble.storage.io.DiskFile;
-import dev.quorate.ensemble.storage.io.Disk;
-import dev.quorate.ensemble.storage.io.Checksum;
-import dev.quorate.ensemble.member.port.Storage;
+import dev.quorate.ensemble.storage.log.LogFormat;
+import dev.quorate.ensemble.storage.log.LogPoint;
+import dev.quorate.ensemble.storage.log.LogRecovery;
+import dev.quorate.ensemble.storage.log.LogRun;
+import dev.quorate.ensemble.storage.log.Segment;
+import dev.quorate.ensemble.storage.log.TxnLog;
+import dev.quorate.ensemble.storage.meta.DiskState;
+import dev.quorate.ensemble.storage.meta.EpochFile;
+import dev.quorate.ensemble.storage.meta.PeerWatermarkFile;
+import dev.quorate.ensemble.storage.snapshot.SnapshotFormat;
+import dev.quorate.ensemble.storage.snapshot.SnapshotStore;
+import dev.quorate.ensemble.zab.Zxid;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * Finds out, at a start, what a data folder holds. Nothing is changed before that is decided but the worse copy of the
- * epoch file. What is damaged stays as it is until it is refilled. Where it is not known any more what was promised or
- * how much was acknowledged, the member begins anew, beside the old data, under a new incarnation.
+ * Recovers a data directory at startup: checks that it belongs to this member, verifies the log and the snapshots, and
+ * prepares the log for appends. Only the worse copy of the epoch file is rewritten before that check is complete.
+ *
+ * <p>A damaged log is left untouched until it is repaired. If the accepted epoch or the last acknowledged zxid is no
+ * longer known, the disk is reset: the member starts with a new incarnation and an empty history next to the old data.
  */
 final class DataDirRecovery {
+    private static final Logger LOG = LoggerFactory.getLogger(DataDirRecovery.class);
+
     private final Disk disk;
     private final StorageSettings settings;
     private final DataDirLayout layout;
@@ -53,7 +61,7 @@ final class DataDirRecovery {
         };
     }
 
-    /** Begins anew beside the data, whatever that looks like: others know that it is an older state. */
+    /** Quarantines the data, however intact it is, because other members have seen a later state of this disk. */
     RecoveredDataDir quarantineOutdated(String reason) throws IOException {
         return epochFile.read() instanceof EpochFile.ReadResult.State result ? quarantine(result.state(), reason) : run();
     }
@@ -66,8 +74,8 @@ final class DataDirRecovery {
     private RecoveredDataDir initialize() throws IOException {
         if (disk.list(settings.dataDir()).contains("version-2")) {
             throw new UnusableDataDirException(
-                    settings.dataDir() + " holds the data of an Apache ZooKeeper server, which cannot be read:"
-                            + " give this member an empty folder (dataDir).");
+                    settings.dataDir() + " holds the data of an Apache ZooKeeper server, which cannot be read."
+                            + " Set dataDir to an empty directory.");
         }
         DiskState state = DiskState.empty(settings, newIncarnation());
         if (settings.ensembleBootstrapped()) {
@@ -78,20 +86,19 @@ final class DataDirRecovery {
     }
 
     private RecoveredDataDir resetWipedDisk(DiskState state) throws IOException {
-        return reset(state, "the disk is empty although the ensemble was founded before: what this member promised"
-                + " and logged is lost");
+        return reset(state, DataLoss.DISK_EMPTIED.encode());
     }
 
     private RecoveredDataDir resetAfterEpochFileLoss() throws IOException {
-        return reset(DiskState.empty(settings, 0), "both copies of the epoch file in " + settings.dataDir()
-                + " are missing or damaged, and so are the promises that they held");
+        return reset(DiskState.empty(settings, 0), DataLoss.EPOCH_FILE_LOST.encode(settings.dataDir()));
     }
 
     /**
-     * An empty history beside what is there, under a new incarnation: nothing that this disk once said counts any more.
+     * Starts an empty history next to the old data. The new incarnation voids all earlier votes and acknowledgments.
      */
     private RecoveredDataDir reset(DiskState before, String lost) throws IOException {
-        new PeerWatermarkFile(disk, settings.dataDir()).delete(); // who has no data must not stop those that have some
+        // A member without data must not exclude members that have data.
+        new PeerWatermarkFile(disk, settings.dataDir()).delete();
         long number = layout.histories().isEmpty() ? 1 : layout.histories().last() + 1;
         DiskState state = before.reset(newIncarnation(), number, settings.pvcUid(), lost);
         epochFile.write(state);
@@ -102,21 +109,20 @@ final class DataDirRecovery {
         DiskState.Owner owner = state.owner();
         if (owner.memberId() != settings.memberId()) {
             throw new UnusableDataDirException(
-                    settings.dataDir() + " belongs to member " + owner.memberId() + ", and this is member "
-                            + settings.memberId() + ": correct the id (myid, QUORATE_ID) or the folder (dataDir).");
+                    settings.dataDir() + " belongs to member " + owner.memberId() + ", but this is member "
+                            + settings.memberId() + ". Correct the member id (myid, QUORATE_ID) or dataDir.");
         }
         String clusterId = settings.clusterId();
         if (!clusterId.isEmpty() && !owner.clusterId().isEmpty() && !owner.clusterId().equals(clusterId)
                 && !state.isUnused()) {
             throw new UnusableDataDirException(
-                    settings.dataDir() + " belongs to the ensemble " + owner.clusterId() + ", and this is "
-                            + clusterId + ": correct the clusterId (QUORATE_CLUSTER_ID) or the folder (dataDir).");
+                    settings.dataDir() + " belongs to the ensemble " + owner.clusterId() + ", but this is ensemble "
+                            + clusterId + ". Correct clusterId (QUORATE_CLUSTER_ID) or dataDir.");
         }
         boolean otherPvc = !owner.pvcUid().isEmpty() && !settings.pvcUid().isEmpty()
                 && !owner.pvcUid().equals(settings.pvcUid());
         if (otherPvc) {
-            return quarantine(state, "the data was written under the claim " + owner.pvcUid()
-                    + ", and this is the claim " + settings.pvcUid() + ": it is a copy, or an older state");
+            return quarantine(state, DataLoss.VOLUME_COPIED.encode(owner.pvcUid(), settings.pvcUid()));
         }
         if (settings.ensembleBootstrapped() && state.isUnused() && owner.lossReason() == null) {
             return resetWipedDisk(state);
@@ -126,9 +132,10 @@ final class DataDirRecovery {
             throw new UnusableDataDirException(missingLogMessage(state.history()));
         }
         if (newest != null && layout.hasStaleLog(state.history(), newest.number())) {
-            throw new UnusableDataDirException("the log in " + layout.logDir(state.history()) + " is an old one, and went on in "
-                    + layout.snapshotDir(state.history()) + ": take dataLogDir out again, or replace the old log by"
-                    + " the files \"" + Segment.PREFIX + "*\" from there.");
+            throw new UnusableDataDirException("The log in " + layout.logDir(state.history())
+                    + " is stale: the current log is in " + layout.snapshotDir(state.history())
+                    + ". Remove the dataLogDir setting, or replace the stale log with the \"" + Segment.PREFIX
+                    + "*\" files from there.");
         }
         return recover(state);
     }
@@ -136,11 +143,11 @@ final class DataDirRecovery {
     private String missingLogMessage(long history) {
         String logs = layout.logDir(history);
         return settings.dataDir().equals(settings.dataLogDir())
-                ? "the log of this member is not in " + logs + " but where dataLogDir was before: set it again. If the"
-                        + " log was moved here, delete " + logs + "/" + DataDirLayout.SEPARATE_LOG_MARKER + "."
-                : logs + " is not there, where this member has written its log: mount the disk of "
-                        + settings.dataLogDir() + ", or correct dataLogDir. If the log is lost for good, make this"
-                        + " folder: the member then gets its data from the others.";
+                ? "The log is not in " + logs + " but in the former dataLogDir. Set dataLogDir again. If you have moved"
+                        + " the log here, delete " + logs + "/" + DataDirLayout.SEPARATE_LOG_MARKER + "."
+                : "The log directory " + logs + " does not exist. Mount the disk of " + settings.dataLogDir()
+                        + " or correct dataLogDir. If the log is permanently lost, create the directory: the member"
+                        + " then resynchronizes from the other members.";
     }
 
     private RecoveredDataDir recover(DiskState state) throws IOException {
@@ -149,20 +156,23 @@ final class DataDirRecovery {
         LogRecovery.Result result = new LogRecovery(disk, logDir, window, state.newest(), state.mark(),
                 snapshots.highestZxid()).run();
         if (result.endIsLost()) {
-            return reset(state, "the log in " + logDir + " ends before what was acknowledged, and how much that was"
-                    + " is not known");
+            return reset(state, DataLoss.LOG_END_LOST.encode(logDir));
         }
         RecoveredLog recoveredLog = RecoveredLog.of(result, snapshots, state.mark());
+        logFindings(logDir, result, recoveredLog);
         LogRun intact = recoveredLog.intact();
         TxnLog log = new TxnLog(disk, logDir, settings, intact.segments(), intact.end());
+        StoredHistory history = new StoredHistory(state.history(), log, snapshots);
         FreeSpace freeSpace = new FreeSpace(disk, settings);
         freeSpace.refresh();
         if (freeSpace.isLow()) {
-            snapshots.purgeOlder(); // even to start takes some
+            // Startup itself needs some space.
+            PurgeSummary purged = new PurgeSummary();
+            purged.measure(history, snapshots::purgeOlder);
+            purged.logAndReset(history);
         }
         DiskState opened = activate(state, result, recoveredLog, log);
-        HistoryStore store = new HistoryStore(disk, settings, window, epochFile, opened,
-                new StoredHistory(state.history(), log, snapshots), recoveredLog);
+        HistoryStore store = new HistoryStore(disk, settings, window, epochFile, opened, history, recoveredLog);
         DiskState.Owner owner = opened.owner();
         String lost = owner.lossReason();
         return new RecoveredDataDir(
@@ -170,10 +180,24 @@ final class DataDirRecovery {
                 store, locks, lost == null ? null : new QuarantinedHistory(disk, layout).describe(lost, store));
     }
 
-    /** Makes what was recovered durable, clears away what is not part of it, and raises the boot number. */
+    private static void logFindings(String logDir, LogRecovery.Result result, RecoveredLog recoveredLog) {
+        if (result.hasTornTail()) {
+            LOG.info("Discarding a torn write at the end of the log in {}, after zxid {}", logDir,
+                    Zxid.text(result.runs().getLast().end().zxid()));
+        }
+        if (!recoveredLog.isComplete()) {
+            LOG.warn("The log in {} is damaged; missing transactions must be fetched from other members: {}", logDir,
+                    recoveredLog.holes());
+        } else if (!recoveredLog.earlier().isEmpty()) {
+            LOG.warn("The log in {} is damaged at or before zxid {}; a snapshot covers the missing transactions",
+                    logDir, Zxid.text(recoveredLog.intact().base().zxid()));
+        }
+    }
+
+    /** Makes the recovered history durable, deletes the files that are not part of it, and increments the boot number. */
     private DiskState activate(DiskState state, LogRecovery.Result result, RecoveredLog recoveredLog, TxnLog log)
             throws IOException {
-        // What was lost may still be of use to a person until a leader's history is here.
+        // After a data loss, keep the old histories for the administrator until a leader's history has arrived.
         if (state.owner().lossReason() == null || state.currentEpoch() > 0) {
             layout.deleteOthers(state.history());
         }
@@ -201,10 +225,11 @@ final class DataDirRecovery {
     }
 
     /**
-     * After a failed fsync some file systems keep in memory what they did not write, and call it written at the next
-     * one. So the last batch, which nothing proves yet, is written again before this member votes with it.
+     * Prepares a segment for appends. After a failed fsync, some file systems keep the unwritten pages in the cache and
+     * report success at the next fsync. So a last batch that is not proven durable is rewritten before the member
+     * votes with it.
      *
-     * @param mark a point up to which the log was durable once
+     * @param mark a point up to which the log is known to have been durable
      */
     private void beginSegment(TxnLog log, LogRecovery.Result result, RecoveredLog recoveredLog, LogPoint mark)
             throws IOException {
@@ -219,9 +244,9 @@ final class DataDirRecovery {
     }
 
     /**
-     * What a killed process wrote may be in memory only, and is about to be voted with.
+     * Syncs the newest segment before the member votes with it. After a kill it may be only in the page cache.
      *
-     * @param header written again when the one in the file is damaged
+     * @param header the header to restore; null if the file's header is valid
      */
     private void makeDurable(String path, LogFormat.@Nullable SegmentHeader header)
             throws IOException {

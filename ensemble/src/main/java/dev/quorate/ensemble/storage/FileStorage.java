@@ -315,7 +315,7 @@ public final class FileStorage implements Storage {
 
     /** Deletes a few segments per task, so that other queued work can run in between. */
     private void deletePurged() throws IOException {
-        if (store().current().log().deletePurged()) {
+        if (store().deletePurged()) {
             submit("purge the log", this::deletePurged);
         }
     }

@@ -36,6 +36,7 @@ final class HistoryStore implements Closeable {
     private final EpochFile epochFile;
     private final ReadWindow window;
     private final FreeSpace freeSpace;
+    private final PurgeSummary purged = new PurgeSummary();
     private DiskState state;
     private StoredHistory current;
     private RecoveredLog recoveredLog;
@@ -189,7 +190,9 @@ final class HistoryStore implements Closeable {
         if (recoveredLog.isComplete()) {
             throw new IllegalStateException("The " + current.log() + " is not damaged");
         }
-        current.snapshots().purgeOlder(); // frees space for the copy of the entries after the damage
+        // Frees space for the copy of the entries after the damage.
+        purged.measure(current, current.snapshots()::purgeOlder);
+        purged.logAndReset(current);
         TxnLog log = current.log();
         long floor = log.floor().zxid();
         boolean reachable = afterZxid == log.end().zxid()
@@ -341,7 +344,7 @@ final class HistoryStore implements Closeable {
             if (!snapshotDidNotFit) {
                 return null;
             }
-            purge(readFrom);
+            purged.measure(current, () -> purge(readFrom));
             return Zxid.NONE;
         }
         if (finished.zxid() > current.log().end().zxid()) {
@@ -351,7 +354,7 @@ final class HistoryStore implements Closeable {
         snapshot = null;
         finished.finish(snapshotTimeMs);
         current.snapshots().add(finished.zxid(), snapshotTimeMs);
-        purge(readFrom);
+        purged.measure(current, () -> purge(readFrom));
         return finished.zxid();
     }
 
@@ -376,10 +379,22 @@ final class HistoryStore implements Closeable {
      * @param readFrom the lowest zxid after which a reader still needs the log
      */
     void reclaimSpace(long readFrom) throws IOException {
-        Long start = current.snapshots().purgeOlder();
-        if (start != null && recoveredLog.isComplete()) {
-            current.log().purge(Math.min(start, readFrom), 0);
+        purged.measure(current, () -> {
+            Long start = current.snapshots().purgeOlder();
+            if (start != null && recoveredLog.isComplete()) {
+                current.log().purge(Math.min(start, readFrom), 0);
+            }
+        });
+    }
+
+    /** Deletes the files of a few purged segments, and returns true if more remain. The last call logs the purge. */
+    boolean deletePurged() throws IOException {
+        purged.measure(current, current.log()::deletePurged);
+        if (current.log().hasPendingDeletions()) {
+            return true;
         }
+        purged.logAndReset(current);
+        return false;
     }
 
     void abandonSnapshot() throws IOException {

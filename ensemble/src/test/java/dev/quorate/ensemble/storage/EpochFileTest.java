@@ -258,7 +258,7 @@ class EpochFileTest {
         FakeDisk unmounted = disk.copy();
         unmounted.files().stream().filter(path -> path.startsWith("log")).forEach(unmounted::lose);
         assertThatThrownBy(() -> StorageRig.open(unmounted)).isInstanceOf(UnusableDataDirException.class)
-                .hasMessageContaining("log/history-1 is not there").hasMessageContaining("mount the disk of log");
+                .hasMessageContaining("log/history-1 does not exist").hasMessageContaining("Mount the disk of log");
         for (String path : disk.files()) {
             if (path.startsWith("data")) {
                 assertThat(unmounted.bytes(path)).as(path).isEqualTo(disk.bytes(path));
@@ -272,7 +272,7 @@ class EpochFileTest {
         StorageSettings without = new StorageSettings("data", "data", 1, "cluster", "", false, StorageRig.SMALL,
                 () -> 1);
         assertThatThrownBy(() -> new StorageRig(disk, without)).isInstanceOf(UnusableDataDirException.class)
-                .hasMessageContaining("where dataLogDir was before");
+                .hasMessageContaining("in the former dataLogDir");
         assertIntact(StorageRig.open(disk), "configured again");
     }
 
@@ -288,7 +288,7 @@ class EpochFileTest {
         disk.create("log/history-1/" + Segment.name(999)).close();
         disk.restart();
         assertThatThrownBy(() -> StorageRig.open(disk)).isInstanceOf(UnusableDataDirException.class)
-                .hasMessageContaining("log/history-1 is an old one, and went on in data/history-1");
+                .hasMessageContaining("log/history-1 is stale: the current log is in data/history-1");
         assertThat(new StorageRig(disk, beside).load().loaded).isEqualTo(StorageRig.entries(1, 1, 2));
     }
 

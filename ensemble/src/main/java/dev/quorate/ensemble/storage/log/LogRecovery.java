@@ -36,6 +36,7 @@ public final class LogRecovery {
     private boolean newestIsUnused;
     private boolean newestHeaderIsCorrupt;
     private boolean endsBlank;
+    private boolean hasTornTail;
     private boolean contradicted;
     private @Nullable LogPoint lastBatch;
 
@@ -62,16 +63,17 @@ public final class LogRecovery {
      * @param newestHeaderIsCorrupt true if the newest segment was readable only through the epoch file's copy of its
      *     header
      * @param lastBatch the start of the last batch in the newest segment, if no later batch proves it durable
+     * @param hasTornTail true if an incomplete batch, which was never acknowledged, follows the last run
      * @param endIsLost true if the log is known to have been longer and no trace of its tail is left, so the last
      *     acknowledged zxid is unknown
      */
     public record Result(List<LogRun> runs, boolean newestIsUnused, boolean newestHeaderIsCorrupt, @Nullable LogPoint lastBatch,
-            boolean endIsLost) {}
+            boolean hasTornTail, boolean endIsLost) {}
 
     public Result run() throws IOException {
         LogFormat.SegmentHeader header = newest;
         if (header == null) {
-            return new Result(List.of(), false, false, null, provenZxid > Zxid.NONE);
+            return new Result(List.of(), false, false, null, false, provenZxid > Zxid.NONE);
         }
         boolean again = true;
         while (again) {
@@ -85,7 +87,7 @@ public final class LogRecovery {
         boolean lost = runs.stream().flatMap(run -> run.segments().stream())
                 .noneMatch(segment -> segment.header.number() == header.number());
         return new Result(joined(), newestIsUnused && !newestHeaderIsCorrupt, newestHeaderIsCorrupt, lastBatch,
-                lost || endsBlank);
+                hasTornTail, lost || endsBlank);
     }
 
     /**
@@ -181,7 +183,8 @@ public final class LogRecovery {
             boolean proven = nextBase != null || provenZxid > reader.point().zxid();
             found.add(part.end(proven ? reader.lastValid() : reader.point()));
             if (nextBase == null) {
-                if (proven || !reader.nothingFollows()) {
+                hasTornTail = !proven && !reader.nothingFollows();
+                if (proven || hasTornTail) {
                     // an unreadable sector here could hide acknowledged entries
                     window.checkReadable(reader.position());
                 }

@@ -214,16 +214,16 @@ public final class TxnLog implements Closeable {
         obsolete.clear();
     }
 
-    /**
-     * Deletes a few purged segments and returns true if more remain. Each deletion needs an fsync, which delays all
-     * other disk work.
-     */
-    public boolean deletePurged() throws IOException {
+    /** Deletes only a few purged segments, because each deletion needs an fsync, which delays all other disk work. */
+    public void deletePurged() throws IOException {
         List<Segment> batch = new ArrayList<>();
         while (batch.size() < MAX_DELETIONS_PER_TASK && !pendingDeletion.isEmpty()) {
             batch.add(pendingDeletion.remove());
         }
         delete(batch);
+    }
+
+    public boolean hasPendingDeletions() {
         return !pendingDeletion.isEmpty();
     }
 

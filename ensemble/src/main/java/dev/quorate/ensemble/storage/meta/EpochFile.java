@@ -12,6 +12,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Stores the {@link DiskState} atomically in two files, {@code epoch.0} and {@code epoch.1}. They are overwritten in
@@ -42,6 +44,7 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  */
 public final class EpochFile implements Closeable {
+    private static final Logger LOG = LoggerFactory.getLogger(EpochFile.class);
     private static final int MAGIC = 0x5145_5031;
     private static final int LENGTH_AT = 4;
     private static final int CRC_AT = 8;
@@ -101,6 +104,10 @@ public final class EpochFile implements Closeable {
         if (best == null) {
             // The second copy is created only after the first is durable.
             return names.contains(NAMES.get(1)) ? new ReadResult.Lost() : new ReadResult.Nothing();
+        }
+        if (copies[0] == null || copies[1] == null) {
+            LOG.info("Restoring {} from the other copy of the epoch file: it is missing, torn or damaged",
+                    path(copies[0] == null ? 0 : 1));
         }
         for (int i = 0; unreadable != null && i < 2; i++) {
             if (files[i] == null) {

@@ -12,9 +12,13 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The completed snapshot files of one history: finds the newest intact one, tracks open reads and deletes old ones. */
 public final class SnapshotStore implements Closeable {
+    private static final Logger LOG = LoggerFactory.getLogger(SnapshotStore.class);
+
     private final Disk disk;
     private final String dir;
     private final List<Long> zxids = new ArrayList<>();
@@ -40,9 +44,9 @@ public final class SnapshotStore implements Closeable {
         }
     }
 
-    /** Returns the zxids in ascending order. The list may include damaged snapshots. */
-    List<Long> zxids() {
-        return zxids;
+    /** Returns the number of snapshots, which may include damaged ones. */
+    public int count() {
+        return zxids.size();
     }
 
     public SnapshotReader open(long zxid) throws IOException {
@@ -97,7 +101,9 @@ public final class SnapshotStore implements Closeable {
             intact.put(zxid, reader.timeMs());
             return true;
         } catch (SnapshotReader.CorruptSnapshotException e) {
-            damaged.add(zxid);
+            if (damaged.add(zxid)) {
+                LOG.warn("Skipping the snapshot at zxid {}: {}", Zxid.text(zxid), e.getMessage());
+            }
             return false;
         }
     }
@@ -112,7 +118,9 @@ public final class SnapshotStore implements Closeable {
 
     /** Stops using an unreadable snapshot. Its file is kept for inspection. */
     public void ignore(long zxid) {
-        zxids.remove((Object) zxid);
+        if (zxids.remove((Object) zxid) && !damaged.contains(zxid)) {
+            LOG.warn("Skipping the snapshot at zxid {}: {} is damaged or unreadable", Zxid.text(zxid), path(zxid));
+        }
     }
 
     /**

@@ -1,7 +1,6 @@
 package dev.quorate.ensemble.tree.model;
 
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /**
  * One line of an access list: what an identity may do.
@@ -21,16 +20,4 @@ public record Acl(int perms, AuthIdentity identity) {
 
     /** Everybody may read. */
     public static final List<Acl> READ_ONLY = List.of(new Acl(READ, AuthIdentity.ANYONE));
-
-    // Written out: a record's own ones are put together at first use, which takes a twentieth of a member's start.
-
-    @Override
-    public boolean equals(@Nullable Object other) {
-        return other instanceof Acl acl && perms == acl.perms && identity.equals(acl.identity);
-    }
-
-    @Override
-    public int hashCode() {
-        return 31 * perms + identity.hashCode();
-    }
 }
