@@ -1,5 +1,6 @@
 package dev.quorate.sim;
 
+import dev.quorate.ensemble.member.rollback.DiskRollbackDetector;
 import dev.quorate.sim.inject.FaultInjector;
 import dev.quorate.sim.inject.DiskFaults;
 import dev.quorate.ensemble.member.Status;
@@ -19,6 +20,7 @@ import dev.quorate.sim.client.SimClient;
 import dev.quorate.sim.fault.Fault;
 import dev.quorate.sim.fault.FaultCounts;
 import dev.quorate.sim.history.Call;
+import dev.quorate.sim.inject.RollbackFaults;
 import dev.quorate.sim.kernel.SimRandom;
 import dev.quorate.sim.kernel.Scheduler;
 import dev.quorate.sim.kernel.Trace;
@@ -51,6 +53,8 @@ public final class Simulation {
     private static final long CHANGE_LIMIT_NS = 5 * SECOND_NS;
     /** Limit on the elections of one member once a leader exists and faults have stopped. */
     private static final int MAX_ELECTIONS = 6;
+    /** Time for a watermark to be announced, delivered and persisted. */
+    private static final long WATERMARK_NS = 3 * DiskRollbackDetector.INTERVAL_MS * 1_000_000L;
     /** How long the invariants are checked after {@link Fault#RUIN}. */
     private static final long RUINED_NS = 20 * SECOND_NS;
 
@@ -120,7 +124,8 @@ public final class Simulation {
         int maxMembers = options.faults().changesMembers() ? size + RESERVE : size;
         invariants = new Invariants(maxMembers, this::committed);
         network = new SimNetwork(scheduler, networkRandom, options.network(), maxMembers);
-        SimContext context = new SimContext(scheduler, trace, network, invariants, sessions, options.ensemble(), faultCounts);
+        SimContext context = new SimContext(scheduler, trace, network, invariants, sessions, options.ensemble(),
+                faultCounts, root.split());
         for (int id = 1; id <= size; id++) {
             members.add(new SimMember(context, id, memberRandom.split(), options.disk()));
         }
@@ -229,6 +234,9 @@ public final class Simulation {
         if (options.faults().has(Fault.HAND_OVER)) {
             checkHandOver();
         }
+        if (options.faults().has(Fault.DISK_ROLLBACK)) {
+            checkDiskRollback();
+        }
         if (faults.disks().damagesWhenQuiet() || options.faults().has(Fault.RUIN)) {
             settle();
             if (faults.disks().scatter()) {
@@ -241,6 +249,29 @@ public final class Simulation {
             faults.disks().damageAtRest();
         }
         clients.forEach(client -> client.paused(false));
+    }
+
+    /** Reverts a disk to the backup of an earlier quiet phase, if there is one, and takes the next backup. */
+    private void checkDiskRollback() {
+        await("network delays to end", scheduler.nowNs() + QUIET_LIMIT_NS, () -> !network.isClogged());
+        settle();
+        RollbackFaults.Rollback rollback = faults.rollbacks().plan();
+        if (rollback != null) {
+            clients.forEach(client -> client.paused(false));
+            scheduler.runUntil(scheduler.nowNs() + WATERMARK_NS);
+            rollback.stopLaggards();
+            scheduler.runUntil(scheduler.nowNs() + 2 * SECOND_NS);
+            rollback.inject();
+            await("a rolled-back disk to be quarantined", scheduler.nowNs() + LEADER_LIMIT_NS, rollback::isQuarantined);
+            rollback.restartAll();
+            long untilNs = scheduler.nowNs() + QUIET_LIMIT_NS;
+            await("a rolled-back member to be readmitted", untilNs, rollback::isReadmitted);
+            clients.forEach(client -> client.paused(true));
+            await("an answer to every client", untilNs, () -> clients.stream().allMatch(SimClient::isIdle));
+            await("members to converge", untilNs, this::hasConverged);
+            rollback.finish();
+        }
+        faults.rollbacks().backUp();
     }
 
     /** After this much idle time, every acknowledged transaction is marked in both copies on disk. */

@@ -68,7 +68,7 @@ class DamageTableTest {
             SimNetwork network = new SimNetwork(scheduler, random.split(),
                     new NetworkOptions(20_000, 50_000, 20_000_000), 3);
             context = new SimContext(scheduler, new Trace(null), network, new Invariants(3, entry -> {}),
-                    new SessionCheck(), ENSEMBLE, new FaultCounts());
+                    new SessionCheck(), ENSEMBLE, new FaultCounts(), new SimRandom(-seed));
             for (int id = 1; id <= 3; id++) {
                 members.add(new SimMember(context, id, random.split(),
                         new DiskOptions(100_000, 1_000, 0, false, false, false)));

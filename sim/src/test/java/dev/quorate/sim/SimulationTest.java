@@ -9,7 +9,6 @@ import dev.quorate.sim.member.EnsembleSettings;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -20,29 +19,29 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Runs as many seeds as a minute allows; with {@code -Pfull} five minutes, from seeds of its own on. */
+/** Runs a fixed range of seeds, which is larger with {@code -Pfull}, and seeds with single kinds of faults. */
 class SimulationTest {
     private static final boolean FULL = Boolean.getBoolean("quorate.full");
-    private static final Duration BUDGET = Duration.ofMinutes(FULL ? 5 : 1);
+    private static final int SEEDS = FULL ? 900 : 150;
     private static final long FIRST_SEED = FULL ? 1_000_001 : 1;
     private static final int SECONDS = 120;
-    private static final int ENOUGH_FOR_ALL_SIZES = 300;
     private static final Pattern COMMITTED = Pattern.compile(" {2}committed {2}0x([0-9a-f]+) ");
     private static final int THREADS = Math.clamp(Runtime.getRuntime().availableProcessors(), 1, 4);
 
     @Test
     @Timeout(600)
     void allSeedsPass() throws InterruptedException {
-        long deadlineNs = System.nanoTime() + BUDGET.toNanos();
         RunStatistics progress = new RunStatistics(System.out);
+        long lastSeed = FIRST_SEED + SEEDS - 1;
         AtomicLong next = new AtomicLong(FIRST_SEED);
         List<String> failed = new CopyOnWriteArrayList<>();
         List<Thread> threads = new ArrayList<>();
         for (int i = 0; i < THREADS; i++) {
             threads.add(
                     Thread.ofPlatform().uncaughtExceptionHandler((thread, e) -> failed.add(e.toString())).start(() -> {
-                        while (System.nanoTime() < deadlineNs && failed.isEmpty()) {
-                            Simulation.Result result = progress.run(Schedule.of(next.getAndIncrement(), SECONDS));
+                        for (long seed = next.getAndIncrement(); seed <= lastSeed && failed.isEmpty();
+                                seed = next.getAndIncrement()) {
+                            Simulation.Result result = progress.run(Schedule.of(seed, SECONDS));
                             Failure failure = result.failure();
                             if (failure != null) {
                                 failed.add(failure.text(result.schedule(), result.options()));
@@ -53,12 +52,10 @@ class SimulationTest {
         for (Thread each : threads) {
             each.join();
         }
-        System.out.println(progress.report(FIRST_SEED + ".." + (next.get() - 1)));
+        System.out.println(progress.report(FIRST_SEED + ".." + lastSeed));
         assertThat(failed).isEmpty();
-        assertThat(progress.seeds()).isPositive();
-        if (progress.seeds() > ENOUGH_FOR_ALL_SIZES) {
-            assertThat(progress.voters()).contains(1, 2, 3, 4, 5, 6, 7);
-        }
+        assertThat(progress.seeds()).isEqualTo(SEEDS);
+        assertThat(progress.voters()).contains(1, 2, 3, 4, 5, 6, 7);
     }
 
     @Test
@@ -161,6 +158,21 @@ class SimulationTest {
             }
         }
         assertThat(rollovers).isGreaterThanOrEqualTo(5);
+    }
+
+    /** Each rollback fails its run unless the member is detected, quarantines its data and is readmitted. */
+    @Test
+    void rolledBackDiskIsQuarantinedAndItsMemberReadmitted() {
+        Restriction others = only(Fault.DISK_ROLLBACK);
+        long rollbacks = 0;
+        for (long seed = 1; seed <= 200 && rollbacks < 10; seed++) {
+            if (SimulationOptions.draw(new SimRandom(seed).split(), others).faults().has(Fault.DISK_ROLLBACK)) {
+                Simulation.Result result = Simulation.run(new Schedule(seed, 90, others), null);
+                assertThat(result.failure()).as("seed " + seed).isNull();
+                rollbacks += result.faults().byName().getOrDefault(Fault.DISK_ROLLBACK.flag(), 0L);
+            }
+        }
+        assertThat(rollbacks).isGreaterThanOrEqualTo(10);
     }
 
     @Test

@@ -55,7 +55,7 @@ public final class DurabilityLedger {
         damaged = now;
     }
 
-    /** The last durable zxid before the disk was wiped. */
+    /** The last durable zxid before the disk was wiped or rolled back. */
     long formerEnd() {
         return formerEnd;
     }
@@ -75,11 +75,16 @@ public final class DurabilityLedger {
     /** Records that the disk was replaced with an empty one. */
     public void onWipe() {
         bootstrapped = false;
+        askedAcceptedEpoch = 0;
+        askedCurrentEpoch = 0;
+        forgetDurableState();
+    }
+
+    /** Lets the next recovery find any state that the disk ever had. */
+    void forgetDurableState() {
         formerEnd = Math.max(formerEnd, durableEnd);
         acceptedEpoch = 0;
         currentEpoch = 0;
-        askedAcceptedEpoch = 0;
-        askedCurrentEpoch = 0;
         durableEnd = 0;
         loading();
         dropStaged();

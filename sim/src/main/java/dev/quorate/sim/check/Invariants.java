@@ -98,6 +98,12 @@ public final class Invariants {
         InvariantViolation.unless(evidence == null, () -> "Member %d would be detected as rolled back: %s".formatted(member, evidence));
     }
 
+    /** Records that the member's disk was reverted to an earlier state on purpose. */
+    public void onRollback(int member) {
+        watermarks[member] = null;
+        ledgers[member].forgetDurableState();
+    }
+
     /** Peers can see this process from now on. They never see one that crashes while opening its disk. */
     public void onReachable(int member) {
         processes[member].reachable = true;

@@ -10,6 +10,7 @@ import java.util.Deque;
 import java.util.Iterator;
 import java.util.List;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /** The content of one file: the page cache, the durable image, and the ordered changes between them. */
 final class Inode {
@@ -18,6 +19,7 @@ final class Inode {
     static final int PAGE_BYTES = 4096;
     private static final long NEVER = Long.MAX_VALUE;
 
+    private final @Nullable SimRandom backgroundRandom;
     private Image cache = new Image();
     private Image durable = new Image();
     private final Deque<Change> changes = new ArrayDeque<>();
@@ -65,6 +67,32 @@ final class Inode {
             grow(position + length);
             System.arraycopy(source, from, bytes, (int) position, length);
         }
+    }
+
+    Inode() {
+        this(null);
+    }
+
+    Inode(@Nullable SimRandom backgroundRandom) {
+        this.backgroundRandom = backgroundRandom;
+    }
+
+    /** Whether the file was created by {@link SimDisk#runInBackground}. */
+    boolean isBackground() {
+        return backgroundRandom != null;
+    }
+
+    /** Returns the stream that decides what a power loss does to this file. */
+    SimRandom randomOr(SimRandom diskRandom) {
+        return backgroundRandom == null ? diskRandom : backgroundRandom;
+    }
+
+    /** Returns a file in which the current cached content is durable. */
+    Inode copy() {
+        Inode copy = new Inode(backgroundRandom);
+        copy.cache = cache.copy();
+        copy.durable = cache.copy();
+        return copy;
     }
 
     long size() {

@@ -49,6 +49,14 @@ final class SimDirectory {
         this.createdNs = createdNs;
     }
 
+    /** Returns a directory with durable copies of the current files. */
+    SimDirectory copy() {
+        SimDirectory copy = new SimDirectory(0);
+        cache.forEach((name, inode) -> copy.durable.put(name, inode.copy()));
+        copy.cache = new TreeMap<>(copy.durable);
+        return copy;
+    }
+
     long createdNs() {
         return createdNs;
     }
@@ -120,6 +128,12 @@ final class SimDirectory {
         boolean any = options.reorderNames() && random.chance(0.5);
         boolean kept = true;
         for (Change change : changes) {
+            if (change.inode.isBackground()) {
+                if (change.inode.randomOr(random).chance(0.5)) {
+                    change.apply(durable);
+                }
+                continue;
+            }
             kept = any ? random.chance(0.5) : kept && random.chance(0.6);
             if (kept) {
                 change.apply(durable);

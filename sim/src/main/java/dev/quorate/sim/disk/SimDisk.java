@@ -30,10 +30,19 @@ public final class SimDisk implements Disk {
     /** Deleted directories that may reappear after a crash. */
     private final TreeMap<String, SimDirectory> deleted = new TreeMap<>();
     private final Set<String> locked = new HashSet<>();
+    /** Set while a background task runs. */
+    private @Nullable SimRandom backgroundRandom;
     private long busyNs;
     private double slowdown = 1;
     private @Nullable Runnable atNextForce;
     private final DiskFaultState faults = new DiskFaultState();
+
+    /** A point-in-time copy of a disk, like a volume snapshot. */
+    public static final class Backup {
+        private final TreeMap<String, SimDirectory> dirs = new TreeMap<>();
+
+        private Backup() {}
+    }
 
     public SimDisk(Scheduler scheduler, SimRandom random, DiskOptions options) {
         this.scheduler = scheduler;
@@ -63,11 +72,11 @@ public final class SimDisk implements Disk {
                 && dirs.values().stream().allMatch(directory -> directory.entries().values().stream().allMatch(Inode::isIntact));
     }
 
-    /** Returns all files with durable content, by path. */
+    /** Returns all files with durable content, by path, except background files. */
     SortedMap<String, Inode> files() {
         SortedMap<String, Inode> files = new TreeMap<>();
         dirs.forEach((path, directory) -> directory.entries().forEach((name, inode) -> {
-            if (inode.durableSize(scheduler.nowNs()) > 0) {
+            if (!inode.isBackground() && inode.durableSize(scheduler.nowNs()) > 0) {
                 files.put(path + "/" + name, inode);
             }
         }));
@@ -88,13 +97,43 @@ public final class SimDisk implements Disk {
         faults.loseFiles();
     }
 
+    public Backup backUp() {
+        Backup backup = new Backup();
+        dirs.forEach((path, directory) -> backup.dirs.put(path, directory.copy()));
+        return backup;
+    }
+
+    /** Reverts the disk to a backup. No process may be using it. */
+    public void rollBack(Backup backup) {
+        wipe();
+        backup.dirs.forEach((path, directory) -> dirs.put(path, directory.copy()));
+    }
+
+    /**
+     * Runs a task of a thread other than the log thread. Its writes take no virtual time, and it must not fsync. A file
+     * that it creates suffers from power loss and failing operations, but uses no space and is not corrupted at rest.
+     * Such a file draws from the given random stream, so it does not change what happens to the other files.
+     */
+    public void runInBackground(SimRandom ownRandom, Runnable task) {
+        long logBusyNs = busyNs;
+        busyNs = 0;
+        backgroundRandom = ownRandom;
+        try {
+            task.run();
+        } finally {
+            backgroundRandom = null;
+            busyNs = logBusyNs;
+        }
+    }
+
     /** Limits the free space to {@code leftBytes} until the given time. */
     public void fill(long leftBytes, long untilNs) {
         faults.boundedUntil(untilNs, usedBytes() + leftBytes);
     }
 
     private long usedBytes() {
-        return dirs.values().stream().flatMap(directory -> directory.entries().values().stream()).mapToLong(Inode::size).sum();
+        return dirs.values().stream().flatMap(directory -> directory.entries().values().stream())
+                .filter(inode -> !inode.isBackground()).mapToLong(Inode::size).sum();
     }
 
     private long usableBytes() {
@@ -153,7 +192,7 @@ public final class SimDisk implements Disk {
         for (SimDirectory directory : dirs.values()) {
             directory.losePower(scheduler.nowNs(), random, options);
             for (Inode inode : directory.entries().values()) {
-                inode.losePower(scheduler.nowNs(), random, options);
+                inode.losePower(scheduler.nowNs(), inode.randomOr(random), options);
             }
         }
     }
@@ -189,7 +228,7 @@ public final class SimDisk implements Disk {
         if (directory.entries().containsKey(nameOf(path))) {
             throw new IOException("File exists: " + path);
         }
-        Inode inode = new Inode();
+        Inode inode = new Inode(backgroundRandom);
         directory.change(taskNowNs(), null, nameOf(path), inode);
         return new OpenFile(inode);
     }
@@ -263,7 +302,9 @@ public final class SimDisk implements Disk {
     }
 
     private void spend(long ns) {
-        busyNs += Math.round(ns * slowdown);
+        if (backgroundRandom == null) {
+            busyNs += Math.round(ns * slowdown);
+        }
     }
 
     private void spendForce() {

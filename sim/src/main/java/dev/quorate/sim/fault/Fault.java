@@ -78,7 +78,9 @@ public enum Fault {
     /** The tail of a log is lost, including every marker of how far the log reached. */
     LOST_END(Timing.WHEN_QUIET),
     /** A page of a file becomes unreadable until it is overwritten completely. */
-    BAD_SECTOR(Timing.WHEN_QUIET);
+    BAD_SECTOR(Timing.WHEN_QUIET),
+    /** A disk is reverted to an earlier copy. The member must be detected, quarantine its data and be readmitted. */
+    DISK_ROLLBACK(Timing.AFTER_FAULTS);
 
     /** When a kind of fault applies. */
     public enum Timing {

@@ -29,6 +29,7 @@ public final class FaultInjector {
     private final ReconfigFaults reconfigs;
     private final JointConsensusFaults jointFaults;
     private final UpgradeFaults upgrades;
+    private final RollbackFaults rollbacks;
     private boolean on;
     private boolean isMinimalQuorum;
 
@@ -65,6 +66,9 @@ public final class FaultInjector {
                 context.faultCounts().count(fault);
             }
         }
+        SimRandom rollbackRandom = random.split();
+        rollbacks = new RollbackFaults(context, members, reconfigs, rollbackRandom,
+                member -> crash(member, false, rollbackRandom));
     }
 
     public void beginFaultPhase() {
@@ -124,6 +128,10 @@ public final class FaultInjector {
         isMinimalQuorum = false;
         members.forEach(member -> member.keepDown(false));
         start();
+    }
+
+    public RollbackFaults rollbacks() {
+        return rollbacks;
     }
 
     public UpgradeFaults upgrades() {

@@ -28,6 +28,9 @@ public final class SimMember {
     private Consumer<SimMember> mustRestart = member -> {};
     private Observer observer = (member, view) -> {};
     private long pausedUntilNs;
+    private boolean startedOnIntactDisk;
+    /** Set from the detection of a rollback until the next start. */
+    private @Nullable String quarantineReason;
     private boolean retired;
     private boolean keptDown;
     private int build = SimBuilds.OLDER;
@@ -148,9 +151,11 @@ public final class SimMember {
         if (process == null && !retired && !keptDown) {
             pausedUntilNs = 0;
             SimProcess started = new SimProcess(context, this, random.split(), disk, clock);
-            context.invariants().ledger(id).setDamaged(!disk.isIntact());
+            startedOnIntactDisk = disk.isIntact();
+            context.invariants().ledger(id).setDamaged(!startedOnIntactDisk);
             try {
                 process = started;
+                quarantineIfRequested(started);
                 started.start();
                 disk.faults().onRecovered();
             } catch (IOException refused) {
@@ -161,6 +166,24 @@ public final class SimMember {
                 mustRestart.accept(this);
             }
         }
+    }
+
+    /** As in the server, a quarantine that fails is not retried until the rollback is detected again. */
+    private void quarantineIfRequested(SimProcess starting) throws IOException {
+        String reason = quarantineReason;
+        quarantineReason = null;
+        if (reason != null) {
+            starting.quarantine(reason);
+        }
+    }
+
+    /** Restarts the member with its data quarantined. A detection on an intact disk is a false alarm. */
+    void onRollbackDetected(SimProcess detected, String reason) {
+        context.trace().event(context.scheduler().nowNs(), id, "rollback detected", 0, reason);
+        InvariantViolation.unless(!startedOnIntactDisk,
+                () -> "Member %d detected a rollback of an intact disk: %s".formatted(id, reason));
+        quarantineReason = reason;
+        restartSoon(detected);
     }
 
     /** Sets the callback for a process that cannot start or continue, because of its disk or an outdated build. */
@@ -186,6 +209,11 @@ public final class SimMember {
     /** Restarts the member, as the real server exits on a storage failure. */
     void onStorageFailure(SimProcess failed, String what, Exception cause) {
         checkFaultWasInjected(what, cause);
+        restartSoon(failed);
+    }
+
+    /** Restarts the process after its current batch. */
+    private void restartSoon(SimProcess failed) {
         context.scheduler().after(0, () -> {
             if (process == failed) {
                 mustRestart.accept(this);

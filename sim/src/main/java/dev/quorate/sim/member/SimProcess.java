@@ -6,10 +6,15 @@ import dev.quorate.ensemble.member.port.ClientListener;
 import dev.quorate.ensemble.member.port.MemberSettings;
 import dev.quorate.ensemble.member.port.RandomSource;
 import dev.quorate.ensemble.member.port.Storage;
+import dev.quorate.ensemble.member.rollback.DiskRollbackDetector;
+import dev.quorate.ensemble.member.rollback.DiskWatermark;
+import dev.quorate.ensemble.member.rollback.ReplicationState;
+import dev.quorate.ensemble.member.rollback.WatermarkSender;
 import dev.quorate.ensemble.settings.SettingValues;
 import dev.quorate.ensemble.settings.Settings;
 import dev.quorate.ensemble.storage.FileStorage;
 import dev.quorate.ensemble.storage.io.StorageSettings;
+import dev.quorate.ensemble.storage.meta.PeerWatermarkFile;
 import dev.quorate.ensemble.tree.model.Command;
 import dev.quorate.ensemble.tree.model.Outcome;
 import dev.quorate.ensemble.tree.model.UnknownFeatureLevelException;
@@ -21,6 +26,7 @@ import dev.quorate.sim.disk.SimDisk;
 import dev.quorate.sim.disk.SimLogThread;
 import dev.quorate.sim.kernel.SimRandom;
 import dev.quorate.sim.network.NetworkHost;
+import dev.quorate.sim.network.SimTransport;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -34,6 +40,7 @@ import org.jspecify.annotations.Nullable;
 public final class SimProcess implements NetworkHost {
     /** The digest of {@link SimAdmin}'s password. */
     private static final String SUPER_DIGEST = "super:OQE4e2t0sFWx1D8wtuq5+F0J9nQ=";
+    private static final String DATA_DIR = "data";
 
     private final SimContext context;
     private final SimMember owner;
@@ -58,15 +65,25 @@ public final class SimProcess implements NetworkHost {
         this.log = new SimLogThread(context.scheduler(), disk);
     }
 
+    /** Quarantines the data on the disk. Must be called before {@link #start}. */
+    void quarantine(String reason) throws IOException {
+        FileStorage.quarantineOutdated(disk, storageSettings(), reason);
+    }
+
     /** @throws IOException if the storage cannot be opened */
     void start() throws IOException {
-        FileStorage files = openStorage();
+        FileStorage files = FileStorage.open(disk, log, this::fromLog, storageSettings());
         Storage.DiskIdentity identity = files.identity();
         context.trace().event(context.scheduler().nowNs(), id(), "start", identity.boot(), identity.recovered());
         context.invariants().onStart(id(), identity.incarnation(), identity.boot(), identity.recovered());
         CheckedStorage storage = new CheckedStorage(context, id(), files);
+        DiskRollbackDetector rollbackDetector = new DiskRollbackDetector(
+                DiskWatermark.atStart(id(), identity, context.watermarkRandom().nextLong()),
+                new PeerWatermarkFile(disk, DATA_DIR), ReplicationState.of(() -> status().peer()),
+                reason -> owner.onRollbackDetected(this, reason));
+        SimTransport transport = context.network().attach(this, rollbackDetector);
         Member started = new Member(memberSettings(), peerSettings(identity.incarnation()), storage,
-                new CheckedTransport(context, id(), context.network().attach(this)), clock,
+                new CheckedTransport(context, id(), transport), clock,
                 new SeededRandomSource(random),
                 (what, cause) -> owner.onStorageFailure(this, what, cause));
         files.setListener(storage.listener(started.disk()));
@@ -74,15 +91,29 @@ public final class SimProcess implements NetworkHost {
         context.scheduler().at(context.scheduler().nowNs() + disk.takeBusyNs(), () -> post("load", 0, null, () -> {
             context.invariants().ledger(id()).opened(identity.recovered());
             started.start();
+            scheduleWatermarks(rollbackDetector, transport);
         }));
         tickLater();
     }
 
-    private FileStorage openStorage() throws IOException {
+    /** Does the work of the server's watermark thread. */
+    private void scheduleWatermarks(DiskRollbackDetector detector, WatermarkSender sender) {
+        context.scheduler().after(clock.realNs(DiskRollbackDetector.INTERVAL_MS), () -> {
+            if (stopped) {
+                return;
+            }
+            if (!owner.isPaused()) {
+                detector.announce(sender);
+                disk.runInBackground(context.watermarkRandom(), detector::persist);
+            }
+            scheduleWatermarks(detector, sender);
+        });
+    }
+
+    private StorageSettings storageSettings() {
         EnsembleSettings settings = context.settings();
-        return FileStorage.open(disk, log, this::fromLog,
-                new StorageSettings("data", "log", id(), settings.clusterId(), "",
-                        mustBeBootstrapped(), settings.limits(), random::nextLong));
+        return new StorageSettings(DATA_DIR, "log", id(), settings.clusterId(), "",
+                        mustBeBootstrapped(), settings.limits(), random::nextLong);
     }
 
     /**

@@ -1,6 +1,7 @@
 package dev.quorate.sim.network;
 
 import dev.quorate.ensemble.member.port.Transport;
+import dev.quorate.ensemble.member.rollback.DiskRollbackDetector;
 import dev.quorate.ensemble.zab.Message;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -27,6 +28,7 @@ final class Endpoint {
     private long lastArrivalNs;
     private boolean closed;
     private boolean corruptsNext;
+    private boolean watermarkHeld;
 
     /** Formats a received message lazily for the trace. */
     private record ReceivedMessage(int from, Message message) {
@@ -98,7 +100,26 @@ final class Endpoint {
         Transport.LocalInfo info = remote().transport.self();
         transport.host().post("link up", link, "to " + peer() + " as " + link,
                 () -> transport.listener().onLinkUp(peer(), link, info.info(), info.clusterId()));
+        sendWatermark();
         sendDirectory();
+    }
+
+    /**
+     * Sends the announced watermark behind the packets in flight. It is not a packet itself and draws no random delay,
+     * so it does not change the timing of other messages.
+     */
+    void sendWatermark() {
+        watermarkHeld = network.isBlocked(member(), peer());
+        if (watermarkHeld) {
+            return;
+        }
+        DiskRollbackDetector sender = transport.rollbackDetector();
+        long zxid = sender.announcedZxid();
+        network.scheduler().at(Math.max(lastArrivalNs, network.scheduler().nowNs() + network.minDelayNs()), () -> {
+            if (!remote().closed) {
+                remote().transport.rollbackDetector().onPeerWatermark(sender.startWatermark(), zxid);
+            }
+        });
     }
 
     void sendDirectory() {
@@ -150,6 +171,9 @@ final class Endpoint {
             if (packet.held) {
                 dispatch(packet);
             }
+        }
+        if (watermarkHeld && !closed) {
+            sendWatermark();
         }
     }
 

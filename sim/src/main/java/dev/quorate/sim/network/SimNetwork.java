@@ -1,6 +1,6 @@
 package dev.quorate.sim.network;
 
-import dev.quorate.ensemble.member.port.Transport;
+import dev.quorate.ensemble.member.rollback.DiskRollbackDetector;
 import dev.quorate.sim.kernel.SimRandom;
 import dev.quorate.sim.kernel.Scheduler;
 import java.util.ArrayList;
@@ -37,8 +37,8 @@ public final class SimNetwork {
     }
 
     /** Creates the transport for a starting process. */
-    public Transport attach(NetworkHost host) {
-        SimTransport transport = new SimTransport(this, host);
+    public SimTransport attach(NetworkHost host, DiskRollbackDetector rollbackDetector) {
+        SimTransport transport = new SimTransport(this, host, rollbackDetector);
         transports[host.id()] = transport;
         return transport;
     }
@@ -123,6 +123,10 @@ public final class SimNetwork {
         return Math.max(scheduler.nowNs(), cloggedUntilNs[index(from, to)]) + delay;
     }
 
+    long minDelayNs() {
+        return options.delayMinNs();
+    }
+
     /** Starts dialing another member. */
     void call(int member, int other) {
         redial(member, other);
@@ -173,6 +177,12 @@ public final class SimNetwork {
             }
         }
         if (isBlocked(one, other) || isBlocked(other, one) || !first.isAccepting() || !second.isAccepting()) {
+            redial(one, other);
+            return;
+        }
+        boolean firstAdmits = first.admits(second);
+        boolean secondAdmits = second.admits(first);
+        if (!firstAdmits || !secondAdmits) {
             redial(one, other);
             return;
         }

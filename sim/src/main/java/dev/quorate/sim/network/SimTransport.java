@@ -1,6 +1,8 @@
 package dev.quorate.sim.network;
 
 import dev.quorate.ensemble.member.port.Transport;
+import dev.quorate.ensemble.member.rollback.DiskRollbackDetector;
+import dev.quorate.ensemble.member.rollback.WatermarkSender;
 import dev.quorate.ensemble.zab.Message;
 import java.util.ArrayList;
 import java.util.List;
@@ -9,9 +11,10 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** The simulated peer transport of one process. */
-final class SimTransport implements Transport {
+public final class SimTransport implements Transport, WatermarkSender {
     private final SimNetwork network;
     private final NetworkHost host;
+    private final DiskRollbackDetector rollbackDetector;
     private final List<Endpoint> endpoints = new ArrayList<>();
     private final List<Endpoint> dirty = new ArrayList<>();
     private @Nullable Listener listener;
@@ -20,9 +23,10 @@ final class SimTransport implements Transport {
     private Set<Integer> called = Set.of();
     private long links;
 
-    SimTransport(SimNetwork network, NetworkHost host) {
+    SimTransport(SimNetwork network, NetworkHost host, DiskRollbackDetector rollbackDetector) {
         this.network = network;
         this.host = host;
+        this.rollbackDetector = rollbackDetector;
     }
 
     @Override
@@ -89,6 +93,25 @@ final class SimTransport implements Transport {
         if (end != null) {
             end.close();
         }
+    }
+
+    @Override
+    public void broadcastWatermark(long zxid) {
+        endpoints.forEach(Endpoint::sendWatermark);
+    }
+
+    /** Checks a peer's disk in the handshake. If it was rolled back, sends the evidence and returns false. */
+    boolean admits(SimTransport peer) {
+        String evidence = rollbackDetector.evidenceAgainst(peer.rollbackDetector.startWatermark());
+        if (evidence != null) {
+            peer.host.post("rollback evidence", host.id(), evidence,
+                    () -> peer.rollbackDetector.onEvidence(host.id(), evidence));
+        }
+        return evidence == null;
+    }
+
+    DiskRollbackDetector rollbackDetector() {
+        return rollbackDetector;
     }
 
     NetworkHost host() {

@@ -1,10 +1,17 @@
 package dev.quorate.sim.network;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.fail;
 
 import dev.quorate.ensemble.member.port.Transport;
+import dev.quorate.ensemble.member.rollback.DiskRollbackDetector;
+import dev.quorate.ensemble.member.rollback.DiskWatermark;
+import dev.quorate.ensemble.member.rollback.ReplicationState;
+import dev.quorate.ensemble.storage.meta.PeerWatermarkFile;
 import dev.quorate.ensemble.zab.Message;
 import dev.quorate.ensemble.zab.PeerInfo;
+import dev.quorate.sim.disk.DiskOptions;
+import dev.quorate.sim.disk.SimDisk;
 import dev.quorate.sim.kernel.SimRandom;
 import dev.quorate.sim.kernel.Scheduler;
 import java.util.ArrayList;
@@ -18,6 +25,8 @@ class SimNetworkTest {
     private final Scheduler scheduler = new Scheduler();
     private final SimNetwork network = new SimNetwork(scheduler, new SimRandom(5),
             new NetworkOptions(100_000, 1_000_000, 50_000_000), 2);
+
+    private int disks;
 
     /** A host that records its transport callbacks. */
     private final class Node implements NetworkHost, Transport.Listener {
@@ -36,7 +45,7 @@ class SimNetworkTest {
 
         Node(int id, List<Transport.PeerAddress> called) {
             this.id = id;
-            this.transport = network.attach(this);
+            this.transport = network.attach(this, newDetector(id));
             transport.start(this, new Transport.LocalInfo(id, "c", new PeerInfo(id, 1, true, 1)));
             transport.setPeers(new Transport.Directory(id, List.of()), called);
         }
@@ -97,6 +106,13 @@ class SimNetworkTest {
 
         @Override
         public void onDrained(int peer, long from) {}
+    }
+
+    /** Returns a detector for a new disk, which no peer has evidence against. */
+    private DiskRollbackDetector newDetector(int id) {
+        SimDisk disk = new SimDisk(scheduler, new SimRandom(0), new DiskOptions(1, 1, 0, false, false, false));
+        return new DiskRollbackDetector(new DiskWatermark(id, ++disks, 1, 0, 0), new PeerWatermarkFile(disk, "data"),
+                ReplicationState.of(() -> fail("Unexpected call")), reason -> fail(reason));
     }
 
     @Test
