@@ -43,7 +43,7 @@ public final class Main {
 
     /** A start-up step whose failure terminates the process. */
     private interface Start {
-        void run() throws ConfigException, IOException, Server.PortTaken;
+        void run() throws ConfigException, IOException, Server.BindFailedException;
     }
 
     private static void runOrExit(Start start) {
@@ -53,7 +53,7 @@ public final class Main {
             exit(ExitCode.USAGE, bad.getMessage());
         } catch (UnusableDataDirException refused) {
             exit(ExitCode.DATA_REFUSED, refused.getMessage());
-        } catch (Server.PortTaken taken) {
+        } catch (Server.BindFailedException taken) {
             exit(ExitCode.USAGE, taken.getMessage());
         } catch (IOException failed) {
             fatal(ExitCode.STORAGE_FAULT, "Disk failure while opening the data directory", failed);
@@ -61,7 +61,7 @@ public final class Main {
     }
 
     private static void start(Config config, AtomicReference<@Nullable Server> running)
-            throws IOException, Server.PortTaken {
+            throws IOException, Server.BindFailedException {
         var server = Server.start(config, Main::fatal);
         running.set(server);
         server.onRestartRequired(restart -> runOrExit(() -> {

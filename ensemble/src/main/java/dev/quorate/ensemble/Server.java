@@ -1,5 +1,6 @@
 package dev.quorate.ensemble;
 
+import dev.quorate.ensemble.lifecycle.WatermarkThread;
 import dev.quorate.ensemble.admin.AdminCommands;
 import dev.quorate.ensemble.admin.AdminPages;
 import dev.quorate.ensemble.admin.FourLetterWords;
@@ -80,10 +81,10 @@ public final class Server implements AutoCloseable {
     }
 
     /** Thrown when the server cannot listen on a configured port. */
-    static final class PortTaken extends Exception {
+    static final class BindFailedException extends Exception {
         private static final long serialVersionUID = 1;
 
-        PortTaken(IOException cause) {
+        BindFailedException(IOException cause) {
             super(cause.getMessage(), cause);
         }
     }
@@ -92,16 +93,16 @@ public final class Server implements AutoCloseable {
         build = BuildInfo.load();
         var random = new SystemRandom();
         // The loop and the member depend on each other. No component posts before the loop exists.
-        var posted = new DeferredExecutor();
+        var loopExecutor = new DeferredExecutor();
         var files = disk.apply(fsyncNs::record);
-        storage = FileStorage.open(files, new LogThread("log"), posted::execute, ComponentSettings.storage(config, random));
+        storage = FileStorage.open(files, new LogThread("log"), loopExecutor::execute, ComponentSettings.storage(config, random));
         var rollbackDetector = new DiskRollbackDetector(
                 DiskWatermark.atStart(config.identity().id(), storage.identity(), random.nextLong()),
                 new PeerWatermarkFile(files, config.get(Settings.DATA_DIR).toString()), ReplicationState.of(this::peerView),
                 reason -> restart.complete(current -> quarantine(current, reason)));
         network = new Network(config.get(Settings.NETWORK_THREADS));
-        transport = new PeerTransport(network, config.peers(), rollbackDetector, posted, storage::isFull);
-        watermarkThread = new WatermarkThread(rollbackDetector, transport, posted);
+        transport = new PeerTransport(network, config.peers(), rollbackDetector, loopExecutor, storage::isFull);
+        watermarkThread = new WatermarkThread(rollbackDetector, transport, loopExecutor);
         live = new LiveSettings(config.live(), this::onSettingsChanged);
         member = new Member(ComponentSettings.member(config, live, this::clientPort),
                 ComponentSettings.protocol(config, storage.identity().incarnation()), storage, transport,
@@ -110,28 +111,28 @@ public final class Server implements AutoCloseable {
                 (what, cause) -> network.loop()
                         .execute(() -> fatal.exit(ExitCode.STORAGE_FAULT, "Disk failure: " + what, cause)));
         loop = new Loop(member, network.loop(), failure -> fatal.exit(ExitCode.forUncaught(failure), "The loop failed", failure));
-        posted.bind(loop::post);
+        loopExecutor.bind(loop::post);
         storage.setListener(member.disk());
-        var ask = new LoopGateway(posted, this::observe, ANSWER_TIMEOUT_MS);
+        var ask = new LoopGateway(loopExecutor, this::observe, ANSWER_TIMEOUT_MS);
         var words = new FourLetterWords(ask, () -> live.get(Settings.WORDS),
                 () -> config.conf(live.values(), clientPort()), build.zooKeeperText());
-        clients = new ClientServer(network, config.clients(), posted, member.clients(), words::answer);
+        clients = new ClientServer(network, config.clients(), loopExecutor, member.clients(), words::answer);
         http = new HttpServer(network, pages(ask, config.adminToken()));
     }
 
     /**
      * Starts a member. It serves clients as soon as it is in a quorum.
      *
-     * @throws PortTaken if a configured port cannot be bound
+     * @throws BindFailedException if a configured port cannot be bound
      * @throws IOException if the data cannot be opened; {@code DataRefused} if this member must not use it
      */
-    static Server start(Config config, Fatal fatal) throws IOException, PortTaken {
+    static Server start(Config config, Fatal fatal) throws IOException, BindFailedException {
         return start(config, NioDisk::new, fatal);
     }
 
     /** @param disk creates the disk, given a consumer for the duration of each fsync in nanoseconds */
     static Server start(Config config, Function<LongConsumer, Disk> disk, Fatal fatal)
-            throws IOException, PortTaken {
+            throws IOException, BindFailedException {
         config.warnings().forEach(LOG::warn);
         var server = new Server(config, disk, fatal);
         server.listen(config);
@@ -173,7 +174,7 @@ public final class Server implements AutoCloseable {
         }
     }
 
-    private void listen(Config config) throws PortTaken {
+    private void listen(Config config) throws BindFailedException {
         try {
             transport.listen();
             clients.listen(config.ports().client());
@@ -182,7 +183,7 @@ public final class Server implements AutoCloseable {
                 http.listen(admin);
             }
         } catch (IOException taken) {
-            throw new PortTaken(taken);
+            throw new BindFailedException(taken);
         }
     }
 

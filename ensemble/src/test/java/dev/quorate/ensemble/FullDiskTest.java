@@ -33,10 +33,10 @@ class FullDiskTest {
             var client = clients.connect(ensemble.address(second));
             create(client, "/a");
             create(client, "/b");
-            ensemble.disk(first).usableBytes(1000);
+            ensemble.disk(first).setUsableBytes(1000);
             await().atMost(LIMIT).until(() -> ensemble.observe(first).status().disk().isLow());
             create(client, "/quorum-has-space");
-            ensemble.disk(second).usableBytes(1000);
+            ensemble.disk(second).setUsableBytes(1000);
             await().atMost(LIMIT).until(() -> ensemble.observe(second).status().disk().rejectingWrites());
             assertThatThrownBy(() -> create(client, "/c")).isInstanceOf(KeeperException.SystemErrorException.class);
             assertThatThrownBy(() -> client.setData("/a", new byte[9], -1))
@@ -49,7 +49,7 @@ class FullDiskTest {
                 await().atMost(LIMIT).until(() -> newcomer.exists("/b", false) != null);
             }
             assertThat(ensemble.leader()).isEqualTo(leader);
-            ensemble.disk(first).usableBytes(AMPLE_BYTES);
+            ensemble.disk(first).setUsableBytes(AMPLE_BYTES);
             await().atMost(LIMIT).until(() -> !ensemble.observe(second).status().disk().rejectingWrites());
             create(client, "/c");
             assertThat(clients.losses()).isZero();
@@ -62,7 +62,7 @@ class FullDiskTest {
         try (var ensemble = new TestEnsemble(folder, 3); var clients = new TestClients()) {
             int leader = ensemble.leader();
             var client = clients.connect(ensemble.address(ensemble.follower(0)));
-            ensemble.disk(leader).usableBytes(1000);
+            ensemble.disk(leader).setUsableBytes(1000);
             await().atMost(LIMIT).until(() -> ensemble.leader() != leader);
             create(client, "/after-hand-over");
             assertThat(clients.losses()).isZero();

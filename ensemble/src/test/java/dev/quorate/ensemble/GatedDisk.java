@@ -38,7 +38,7 @@ final class GatedDisk implements Disk {
         broken = true;
     }
 
-    void usableBytes(long bytes) {
+    void setUsableBytes(long bytes) {
         usableBytes = bytes;
     }
 

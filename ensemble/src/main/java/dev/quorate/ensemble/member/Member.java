@@ -103,7 +103,7 @@ public final class Member implements Loop.Handler {
         this.fatal = fatal;
         this.log = log;
         Storage.DiskIdentity disk = storage.identity();
-        Configuration initial = Configuration.initial(settings.founders());
+        Configuration initial = Configuration.initial(settings.initialMembers());
 
         // The data tree and its clients.
         identity = new LocalIdentity(settings, storage, clock);
@@ -238,7 +238,7 @@ public final class Member implements Loop.Handler {
     }
 
     private void startProtocol() {
-        driver.attach(new Peer(peerSettings, settings.founders(), storage.identity().recovered(),
+        driver.attach(new Peer(peerSettings, settings.initialMembers(), storage.identity().recovered(),
                 replica.loadedConfigurations(), random::nextLong));
         transport.start(peerMessages, identity.localInfo());
         driver.start();

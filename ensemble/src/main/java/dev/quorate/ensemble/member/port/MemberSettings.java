@@ -91,7 +91,7 @@ public final class MemberSettings {
     }
 
     /** Returns the server lines as members of a configuration. */
-    public List<ConfigMember> founders() {
+    public List<ConfigMember> initialMembers() {
         return servers.stream().map(ServerLine::member).toList();
     }
 
@@ -139,10 +139,6 @@ public final class MemberSettings {
 
     public int minSessionTimeoutMs() {
         return get(Settings.MIN_SESSION_TIMEOUT_MS);
-    }
-
-    public int maxSessionTimeoutMs() {
-        return get(Settings.MAX_SESSION_TIMEOUT_MS);
     }
 
     public int peerTimeoutMs() {

@@ -1,4 +1,4 @@
-package dev.quorate.ensemble;
+package dev.quorate.ensemble.lifecycle;
 
 import dev.quorate.ensemble.member.rollback.DiskRollbackDetector;
 import dev.quorate.ensemble.member.rollback.WatermarkSender;
@@ -10,25 +10,25 @@ import java.util.concurrent.TimeUnit;
  * Runs the periodic work of the {@link DiskRollbackDetector}. It has its own thread so that neither the loop nor the log
  * waits for the watermark file.
  */
-final class WatermarkThread {
+public final class WatermarkThread {
     private final DiskRollbackDetector detector;
     private final WatermarkSender sender;
     private final Executor loop;
     private final Thread thread = Thread.ofPlatform().name("watermarks").daemon().unstarted(this::run);
     private final CountDownLatch closing = new CountDownLatch(1);
 
-    WatermarkThread(DiskRollbackDetector detector, WatermarkSender sender, Executor loop) {
+    public WatermarkThread(DiskRollbackDetector detector, WatermarkSender sender, Executor loop) {
         this.detector = detector;
         this.sender = sender;
         this.loop = loop;
     }
 
-    void start() {
+    public void start() {
         thread.start();
     }
 
     /** Stops the thread after a final write of the watermarks. */
-    void close() throws InterruptedException {
+    public void close() throws InterruptedException {
         closing.countDown();
         thread.join();
     }
