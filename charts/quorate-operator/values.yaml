@@ -23,6 +23,8 @@ serviceAccount:
 poll:
   busyMs: 200
   settledMs: 5000
+logLevel: INFO
+logFormat: text
 resources:
   requests:
     cpu: 50m

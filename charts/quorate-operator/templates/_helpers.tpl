@@ -18,7 +18,7 @@ app.kubernetes.io/instance: {{ .Release.Name | quote }}
 app.kubernetes.io/component: operator
 {{- end -}}
 
-{{- /* What selects Pods can't be changed; everything else can. */ -}}
+{{- /* commonLabels may override any label except the selector labels. */ -}}
 {{- define "operator.labels" -}}
 {{- $own := dict "app.kubernetes.io/part-of" "quorate" "app.kubernetes.io/version" .Chart.AppVersion -}}
 {{- $_ := set $own "app.kubernetes.io/managed-by" .Release.Service -}}
@@ -34,7 +34,7 @@ app.kubernetes.io/component: operator
 {{- if .Values.serviceAccount.create -}}
 {{- default (include "operator.fullname" .) .Values.serviceAccount.name -}}
 {{- else -}}
-{{- required "serviceAccount.name is needed where serviceAccount.create is false" .Values.serviceAccount.name -}}
+{{- required "serviceAccount.name is required when serviceAccount.create is false" .Values.serviceAccount.name -}}
 {{- end -}}
 {{- end -}}
 
@@ -46,7 +46,7 @@ app.kubernetes.io/component: operator
 {{- end -}}
 {{- end -}}
 
-{{- /* Where Ensembles are looked after, as the operator takes it. */ -}}
+{{- /* The value of QUORATE_NAMESPACES. */ -}}
 {{- define "operator.namespaces" -}}
 {{- if .Values.watch.allNamespaces -}}
 *
@@ -55,7 +55,7 @@ app.kubernetes.io/component: operator
 {{- end -}}
 {{- end -}}
 
-{{- /* The rules of files/rbac.yaml, which is the operator's own, but for the Lease: that one is only here, and by name. */ -}}
+{{- /* The rules of files/rbac.yaml without the Lease, which gets its own Role, restricted by name. */ -}}
 {{- define "operator.rules" -}}
 {{- $kept := list -}}
 {{- range (index (splitList "\n---\n" (.Files.Get "files/rbac.yaml")) 0 | fromYaml).rules -}}

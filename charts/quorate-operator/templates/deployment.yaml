@@ -47,6 +47,11 @@ spec:
               value: {{ .Values.poll.busyMs | quote }}
             - name: QUORATE_SETTLED_POLL_MS
               value: {{ .Values.poll.settledMs | quote }}
+            {{- /* The defaults apply to helm upgrade --reuse-values from a chart without these values. */}}
+            - name: QUORATE_LOG_LEVEL
+              value: {{ .Values.logLevel | default "INFO" | upper | quote }}
+            - name: QUORATE_LOG_FORMAT
+              value: {{ .Values.logFormat | default "text" | quote }}
             {{- with .Values.extraEnv }}
             {{- toYaml . | nindent 12 }}
             {{- end }}
@@ -54,7 +59,7 @@ spec:
             - name: http
               containerPort: 8081
               protocol: TCP
-          {{- /* A start takes seconds of CPU time. On a busy node these may take minutes, and to be killed for it would be to begin anew. */}}
+          {{- /* Startup needs seconds of CPU time, which can take minutes on a busy node. A restart would only repeat it. */}}
           startupProbe:
             httpGet:
               path: /livez

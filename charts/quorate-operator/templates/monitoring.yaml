@@ -21,7 +21,7 @@ spec:
     - port: http
       path: /metrics
       interval: {{ .interval }}
-      honorLabels: true # the namespace is the Ensemble's, not the operator's
+      honorLabels: true # keep the Ensemble's namespace label instead of the operator's
 {{- end }}
 {{- end }}
 {{- with .Values.metrics.serviceMonitor }}
@@ -61,7 +61,7 @@ spec:
     - port: http
       path: /metrics
       interval: {{ .interval }}
-      honorLabels: true # the namespace is the Ensemble's, not the operator's
+      honorLabels: true # keep the Ensemble's namespace label instead of the operator's
 {{- end }}
 {{- end }}
 {{- with .Values.metrics.memberPodMonitor }}

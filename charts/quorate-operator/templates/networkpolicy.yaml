@@ -12,7 +12,7 @@ spec:
       {{- include "operator.selector" . | nindent 6 }}
   policyTypes: [Ingress, Egress]
   ingress:
-    # Probes come from the node and are not kept out. Nobody listed: whoever scrapes metrics may be anywhere.
+    # Probes come from the node and are always allowed. Without metricsFrom, any peer may scrape metrics.
     - ports:
         - port: http
       {{- with .Values.networkPolicy.metricsFrom }}
@@ -20,18 +20,18 @@ spec:
         {{- toYaml . | nindent 8 }}
       {{- end }}
   egress:
-    # Names.
+    # DNS.
     - ports:
         - port: 53
           protocol: UDP
         - port: 53
           protocol: TCP
-    # The API server, whose address no policy can name.
+    # The API server, by port only, because a policy cannot select it.
     - ports:
         {{- range .Values.networkPolicy.apiServerPorts }}
         - port: {{ . }}
         {{- end }}
-    # The admin port of members.
+    # The members' admin port.
     - ports:
         - port: 8080
       to:

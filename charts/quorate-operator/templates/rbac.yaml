@@ -58,7 +58,7 @@ subjects:
 {{- end }}
 {{- end }}
 ---
-# One of the replicas is chosen by this Lease. A name can't be told for the first write.
+# The Lease for leader election among the replicas. RBAC cannot restrict the verb create by name.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:
@@ -92,7 +92,7 @@ subjects:
     namespace: {{ .Release.Namespace | quote }}
 {{- if .Values.rbac.readNodes }}
 ---
-# A node tells whether a process on it has surely ended.
+# The operator reads a node's status to verify that a member's old process has exited.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:

@@ -2,7 +2,7 @@
 rule_files: [alerts.yaml]
 evaluation_interval: 1m
 tests:
-  - name: a sound ensemble of three
+  - name: a healthy ensemble of three
     interval: 1m
     input_series:
       - {series: 'quorate_ensemble_condition{namespace="a", ensemble="zk", condition="Available"}', values: '1x60'}
@@ -11,7 +11,7 @@ tests:
       - {series: 'role{namespace="a", pod="zk-1", quorate_dev_ensemble="zk", role="leader"}', values: '1x60'}
       - {series: 'synced_followers{namespace="a", pod="zk-1", quorate_dev_ensemble="zk"}', values: '2x60'}
       - {series: 'quorum_size{namespace="a", pod="zk-1", quorate_dev_ensemble="zk"}', values: '3x60'}
-      # Two hand-overs, which each of the members counts.
+      # Two hand-overs, each counted by every member.
       - {series: 'elections{namespace="a", pod="zk-1", quorate_dev_ensemble="zk"}', values: '1x50 2x3 3x5'}
       - {series: 'elections{namespace="a", pod="zk-2", quorate_dev_ensemble="zk"}', values: '1x50 2x3 3x5'}
       - {series: 'elections{namespace="a", pod="zk-3", quorate_dev_ensemble="zk"}', values: '1x50 2x3 3x5'}
@@ -37,7 +37,7 @@ tests:
       - {eval_time: 59m, alertname: QuorateNoSpareVoter}
       - {eval_time: 59m, alertname: QuorateElectionsRepeat}
       - {eval_time: 59m, alertname: QuorateSlowDisk}
-  - name: one that lost its quorum, and one nobody can tell of
+  - name: one ensemble without a quorum and one in an unknown state
     interval: 1m
     input_series:
       - {series: 'quorate_ensemble_condition{namespace="a", ensemble="lost", condition="Available"}', values: '1x4 0x20'}
@@ -53,13 +53,13 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, namespace: a, ensemble: lost}
             exp_annotations:
-              summary: Ensemble a/lost serves no clients
-              description: No quorum serves, no Pod of its members is Ready, or none answers the operator. kubectl describe ens lost says which.
+              summary: Ensemble a/lost is not serving clients
+              description: There is no quorum, no member Pod is Ready, or no member responds to the operator. Run kubectl describe ens lost to see which.
           - exp_labels: {severity: critical, namespace: a, ensemble: unknown}
             exp_annotations:
-              summary: Ensemble a/unknown serves no clients
-              description: No quorum serves, no Pod of its members is Ready, or none answers the operator. kubectl describe ens unknown says which.
-  - name: a lost quorum with no operator that could tell
+              summary: Ensemble a/unknown is not serving clients
+              description: There is no quorum, no member Pod is Ready, or no member responds to the operator. Run kubectl describe ens unknown to see which.
+  - name: a lost quorum while the operator is down
     interval: 1m
     input_series:
       - {series: 'in_sync{namespace="a", pod="zk-1", quorate_dev_ensemble="zk"}', values: '1x4 0x30'}
@@ -78,16 +78,16 @@ tests:
           - exp_labels: {severity: critical, namespace: a, quorate_dev_ensemble: zk}
             exp_annotations:
               summary: No member of Ensemble a/zk is in a quorum
-              description: By the members' own word, with or without an operator. kubectl describe ens zk says what a quorum needs.
+              description: The members report this themselves, independently of the operator. Run kubectl describe ens zk to see what is needed to restore the quorum.
       - {eval_time: 14m, alertname: QuorateOperatorAway}
       - eval_time: 16m
         alertname: QuorateOperatorAway
         exp_alerts:
           - exp_labels: {severity: warning}
             exp_annotations:
-              summary: No operator of Quorate is seen
-              description: Members go on to serve, but nobody starts lost ones again or follows a changed spec. Look at the Deployment of the operator, and whether it is scraped.
-  - name: one voter of three is away, the disk of another stalls
+              summary: The Quorate operator is down or is not being scraped
+              description: Running members keep serving, but lost members are not restarted and spec changes are not applied. Check the operator's Deployment and its scrape target.
+  - name: one voter of three is down and another has a slow disk
     interval: 1m
     input_series:
       - {series: 'role{namespace="a", pod="zk-1", quorate_dev_ensemble="zk", role="leader"}', values: '1x60'}
@@ -106,30 +106,30 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, namespace: a, pod: zk-1, quorate_dev_ensemble: zk}
             exp_annotations:
-              summary: The next member that Ensemble a/zk loses ends its service
-              description: Just a quorum of the voters is in sync.
+              summary: Ensemble a/zk will lose its quorum if one more voter fails
+              description: Only a bare majority of the voters is in sync. Bring back the missing voters before any maintenance.
       - eval_time: 30m
         alertname: QuorateElectionsRepeat
         exp_alerts:
           - exp_labels: {severity: warning, namespace: a, quorate_dev_ensemble: zk}
             exp_annotations:
-              summary: Ensemble a/zk elects leaders again and again
-              description: Look for members that restart, for disks that stall and for a network that loses packets.
+              summary: Ensemble a/zk has frequent leader elections
+              description: Check for restarting members, stalled disks and packet loss.
       - eval_time: 30m
         alertname: QuorateSlowDisk
         exp_alerts:
           - exp_labels: {severity: warning, namespace: a, pod: zk-2, quorate_dev_ensemble: zk}
             exp_annotations:
-              summary: Writing to the disk of a/zk-2 takes more than 100 ms
-              description: Each write waits for a quorum of disks. Give the volumes a faster StorageClass.
+              summary: The mean fsync time on a/zk-2 is above 100 ms
+              description: Each write waits for a quorum of disks. Move the volumes to a faster StorageClass.
       - eval_time: 30m
         alertname: QuorateStepFails
         exp_alerts:
           - exp_labels: {severity: warning, namespace: ops, pod: op, rule: Bootstrap}
             exp_annotations:
-              summary: The API server refuses what the operator asks for by the rule Bootstrap
-              description: A quota, an admission policy or a missing right. The events of the Ensemble hold the answer.
-  - name: disks and heaps that are full
+              summary: The API server is rejecting the operator's requests for the rule Bootstrap
+              description: The usual causes are a quota, an admission policy or a missing permission. Check the Ensemble's events for the API server's response.
+  - name: full disks and heaps
     interval: 1m
     input_series:
       - {series: 'writes_refused{namespace="a", pod="zk-1", quorate_dev_ensemble="zk"}', values: '1x30'}
@@ -144,23 +144,23 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, namespace: a, quorate_dev_ensemble: zk}
             exp_annotations:
-              summary: Ensemble a/zk refuses writes, since its disks are full
-              description: No quorum of the voters has room. Raise spec.storage.size, or delete what is not needed.
+              summary: Ensemble a/zk is rejecting writes because its disks are full
+              description: No quorum of voters has free disk space. Raise spec.storage.size, or delete data that is not needed.
       - eval_time: 10m
         alertname: QuorateDiskShort
         exp_alerts:
           - exp_labels: {severity: warning, namespace: a, pod: zk-1, quorate_dev_ensemble: zk}
             exp_annotations:
-              summary: Hardly any room is left on the disk of a/zk-1
-              description: All members hold the same data, and refuse writes when no quorum of them has room. Raise spec.storage.size.
+              summary: Disk space is low on a/zk-1
+              description: All members hold the same data, and they reject writes once no quorum has free space. Raise spec.storage.size.
       - eval_time: 25m
         alertname: QuorateHeapShort
         exp_alerts:
           - exp_labels: {severity: warning, namespace: a, pod: zk-1, quorate_dev_ensemble: zk, area: heap}
             exp_annotations:
-              summary: The heap of a/zk-1 is nearly full of data
-              description: All members hold the same data, and end when it does not fit any more. Raise spec.resources.limits.memory, or delete what is not needed.
-  - name: a step that stands, and an operator that is refused everything
+              summary: The heap of a/zk-1 is nearly full
+              description: All members hold the same data, and they exit when it no longer fits in the heap. Raise spec.resources.limits.memory, or delete data that is not needed.
+  - name: a stuck step and an operator whose requests are all rejected
     interval: 1m
     input_series:
       - {series: 'quorate_ensemble_step_seconds{namespace="a", ensemble="zk", rule="restart-next"}', values: '0+60x40'}
@@ -173,16 +173,16 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, namespace: a, ensemble: zk, rule: restart-next}
             exp_annotations:
-              summary: The operator has been at restart-next of Ensemble a/zk for a quarter of an hour
-              description: The condition Progressing of the Ensemble says what it waits for.
+              summary: The operator has been stuck at rule restart-next of Ensemble a/zk for 15 minutes
+              description: Check the Ensemble's Progressing condition to see what the operator is waiting for.
       - eval_time: 30m
         alertname: QuorateReconcileFails
         exp_alerts:
           - exp_labels: {severity: warning, namespace: ops, pod: op}
             exp_annotations:
-              summary: The operator ops/op fails again and again
-              description: The API server is away or refuses it. Members go on to serve, but nobody starts them again. The log of the operator says why.
-  - name: a member that is missing, and a spec that is not followed
+              summary: The operator ops/op keeps failing to reconcile
+              description: The API server is unreachable or rejects the operator. Running members keep serving, but lost members are not restarted. Check the operator's log.
+  - name: a missing member and a spec that is not applied
     interval: 1m
     input_series:
       - {series: 'quorate_ensemble_condition{namespace="a", ensemble="zk", condition="Degraded"}', values: '0x4 1x30'}
@@ -195,12 +195,12 @@ tests:
           - exp_labels: {severity: warning, namespace: a, ensemble: zk}
             exp_annotations:
               summary: Ensemble a/zk is degraded
-              description: Something is broken or a member is missing. The condition Degraded of the Ensemble says what to do.
+              description: Something is broken or a member is missing. The Ensemble's Degraded condition gives the cause and the next step.
       - {eval_time: 19m, alertname: QuorateNotReady}
       - eval_time: 21m
         alertname: QuorateNotReady
         exp_alerts:
           - exp_labels: {severity: warning, namespace: a, ensemble: zk}
             exp_annotations:
-              summary: Ensemble a/zk is not as its spec says
-              description: The condition Ready of the Ensemble says what it waits for.
+              summary: Ensemble a/zk is not ready or does not match its spec
+              description: Check the Ensemble's Ready condition to see what it is waiting for.

@@ -21,28 +21,33 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The alert rules, tested by Prometheus' own tool where that is installed, and the dashboard. */
+/** Tests the alert rules with promtool, and checks that alerts and the dashboard use existing metrics. */
 class AlertsTest {
     private static final Path TESTS = Path.of("src", "test", "promtool", "alerts_test.yaml");
 
     private static final Path PAGE = Path.of("..", "docs", "metrics.md");
-    private static final Set<String> WORDS = Set.of("and", "sum", "max", "min", "unless", "absent");
+    private static final Set<String> KEYWORDS = Set.of("and", "sum", "max", "min", "unless", "absent");
 
     @Test
-    void theRulesDoWhatTheirTestsSay(@TempDir Path folder) throws IOException, InterruptedException {
-        assumeThat(onPath("promtool")).as("promtool (Debian's package prometheus) is on the PATH").isTrue();
+    void alertRulesPassPromtoolTests(@TempDir Path folder) throws IOException, InterruptedException {
+        var requirement = "promtool (Debian's package prometheus) is on the PATH";
+        if (Boolean.getBoolean("quorate.test.requireTools")) {
+            assertThat(onPath("promtool")).as(requirement).isTrue();
+        } else {
+            assumeThat(onPath("promtool")).as(requirement).isTrue();
+        }
         Files.copy(Chart.FOLDER.resolve("files").resolve("alerts.yaml"), folder.resolve("alerts.yaml"));
         Files.copy(TESTS, folder.resolve("alerts_test.yaml"));
         var promtool = new ProcessBuilder("promtool", "test", "rules", "alerts_test.yaml").directory(folder.toFile())
                 .redirectErrorStream(true).start();
-        var said = new String(promtool.getInputStream().readAllBytes(), UTF_8);
+        var output = new String(promtool.getInputStream().readAllBytes(), UTF_8);
         assertThat(promtool.waitFor(1, TimeUnit.MINUTES)).isTrue();
-        assertThat(promtool.exitValue()).as(said).isZero();
+        assertThat(promtool.exitValue()).as(output).isZero();
     }
 
-    /** docs/metrics.md is kept equal to what members and the operator expose by tests of theirs. */
+    /** Other tests keep docs/metrics.md equal to the metrics that members and the operator expose. */
     @Test
-    void alertsAndDashboardAskForMetricsThatThereAre() throws IOException {
+    void alertsAndDashboardUseOnlyExistingMetrics() throws IOException {
         var known = new TreeSet<String>();
         Pattern.compile("(?m)^\\| `([a-z_]+)` \\| ([a-z]+)").matcher(Files.readString(PAGE)).results().forEach(row -> {
             known.add(row.group(1));
@@ -64,12 +69,12 @@ class AlertsTest {
         assertThat(known).containsAll(asked);
     }
 
-    /** The names in an expression that are neither functions, nor words of the language, nor labels. */
+    /** Returns the names in a PromQL expression that are not functions, keywords or labels. */
     private static Set<String> metrics(String expression) {
         var bare = expression.replaceAll("\\{[^}]*\\}", " ").replaceAll("(by|on) *\\([^)]*\\)", " ")
                 .replaceAll("\\[[^]]*\\]", " ");
         return Pattern.compile("[a-z_]{3,}(?![a-z_(]| *\\()").matcher(bare).results().map(MatchResult::group)
-                .filter(name -> !WORDS.contains(name)).collect(Collectors.toSet());
+                .filter(name -> !KEYWORDS.contains(name)).collect(Collectors.toSet());
     }
 
     private static boolean onPath(String program) {
@@ -78,7 +83,7 @@ class AlertsTest {
     }
 
     @Test
-    void theDashboardHasPanelsThatAskTheChosenSource() throws IOException {
+    void dashboardPanelsQueryTheSelectedDataSource() throws IOException {
         var dashboard = new ObjectMapper().readTree(Chart.file("files/dashboard.json"));
         assertThat(dashboard.get("uid").asText()).isEqualTo("quorate-ensemble");
         assertThat(dashboard.get("panels")).isNotEmpty().allSatisfy(panel -> {

@@ -14,7 +14,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** The chart as its tests see it. */
+/** Renders the Helm chart and reads its files for the tests. */
 final class Chart {
     static final Path FOLDER = Path.of("quorate-operator");
 
@@ -24,7 +24,9 @@ final class Chart {
 
     private Chart() {}
 
-    /** Everything that {@code helm install quorate -n quorate-system} would apply, with values as in {@code --set}. */
+    /**
+     * Renders what {@code helm install quorate -n quorate-system} would apply. Values use the syntax of {@code --set}.
+     */
     static String render(String... values) {
         var command = template().withName("quorate").withNamespace("quorate-system");
         for (var value : values) {
@@ -38,7 +40,7 @@ final class Chart {
         return new Helm(FOLDER).template().withKubeVersion(KUBERNETES);
     }
 
-    /** The objects of a rendering, by kind, namespace and name. */
+    /** Parses rendered YAML into objects, sorted by kind, namespace and name. */
     static List<GenericKubernetesResource> objects(String rendered) {
         return Stream.of(rendered.split("(?m)^---$")).filter(text -> text.contains("kind:"))
                 .map(text -> Serialization.unmarshal(text, GenericKubernetesResource.class))

@@ -11,17 +11,17 @@ import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
 /**
- * A chart can hold only what lies in its folder: the definition of Ensembles and the operator's rights are copies.
- * {@code -Dtest.jvm.args=-Dquorate.update=true} writes them anew.
+ * Checks the chart's copies of the CRD and the RBAC rules. A chart can only package files in its own directory. {@code
+ * -Dtest.jvm.args=-Dquorate.update=true} refreshes the copies.
  */
 class CopiesTest {
     @Test
-    void theDefinitionIsThatOfTheClasses() throws IOException {
+    void crdMatchesTheCrdsJar() throws IOException {
         compare("files/ensembles.quorate.dev.yaml", Ensemble.definitionYaml());
     }
 
     @Test
-    void theRightsAreThoseOfTheOperator() throws IOException {
+    void rbacRulesMatchTheOperatorJar() throws IOException {
         try (var rbac = Objects.requireNonNull(Operator.class.getResourceAsStream("rbac.yaml"))) {
             compare("files/rbac.yaml", new String(rbac.readAllBytes(), UTF_8));
         }

@@ -17,14 +17,14 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** What the chart tells a Prometheus to scrape is what the operator makes. */
+/** Checks that the chart's PodMonitor and ServiceMonitor match the objects that the operator creates. */
 class MonitorsTest {
     private static final ClusterIdentity IDENTITY = ClusterIdentity.ofNew("cluster", 3, Set.of());
     private static final DesiredState DESIRED = new DesiredState(new ResourceNames("ns", "zk"), new Owner("zk", "uid"),
             EnsembleSpec.of(3, "i", StorageSpec.defaults()), IDENTITY, IDENTITY.initialMembers());
 
     @Test
-    void thePodMonitorSelectsMembersByAPortThatTheyHave() {
+    void podMonitorSelectsMembersByAnExistingPort() {
         var monitor = members("PodMonitor");
         var pod = DESIRED.pod(1, "claim", true, List.of());
         assertThat(pod.getMetadata().getLabels()).containsAllEntriesOf(selector(monitor));
@@ -33,7 +33,7 @@ class MonitorsTest {
     }
 
     @Test
-    void theServiceMonitorFindsEachMemberThroughExactlyOneService() {
+    void serviceMonitorSelectsExactlyOneService() {
         var monitor = members("ServiceMonitor");
         List<HasMetadata> made = Stream.concat(DESIRED.prerequisites().stream(), DESIRED.supportingObjects(3).stream())
                 .toList();

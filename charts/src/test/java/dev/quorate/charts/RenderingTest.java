@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
-/** What the chart renders. {@code -Dtest.jvm.args=-Dquorate.update=true} writes the golden files anew. */
+/** Tests the rendered chart. {@code -Dtest.jvm.args=-Dquorate.update=true} regenerates the golden files. */
 class RenderingTest {
     private static final Path GOLDEN = Path.of("src/test/resources/golden");
     private static final String[] EVERYTHING = {"networkPolicy.enabled=true", "metrics.podMonitor.enabled=true",
@@ -30,17 +30,17 @@ class RenderingTest {
             "extraEnv[0].name=JAVA_TOOL_OPTIONS", "extraEnv[0].value=-Xlog:gc", "imagePullSecrets[0].name=pull"};
 
     @Test
-    void byDefault() throws IOException {
+    void defaultsMatchGoldenFile() throws IOException {
         golden("default", Chart.render());
     }
 
     @Test
-    void withEverything() throws IOException {
+    void allOptionsMatchGoldenFile() throws IOException {
         golden("everything", Chart.render(EVERYTHING));
     }
 
     @Test
-    void inAllNamespaces() throws IOException {
+    void allNamespacesMatchGoldenFile() throws IOException {
         golden("all-namespaces", Chart.render("watch.allNamespaces=true", "replicaCount=1", "rbac.readNodes=false",
                 "metrics.memberPodMonitor.enabled=true"));
     }
@@ -52,21 +52,30 @@ class RenderingTest {
     }
 
     @Test
-    void aWrongValueIsRefused() {
+    void invalidValueIsRejected() {
         assertThatThrownBy(() -> Chart.render("replicaCount=many")).hasMessageContaining("replicaCount");
         assertThatThrownBy(() -> Chart.render("replicas=3")).hasMessageContaining("replicas");
         assertThatThrownBy(() -> Chart.render("serviceAccount.create=false")).hasMessageContaining(
-                "serviceAccount.name is needed");
+                "serviceAccount.name is required");
     }
 
-    /** Helm gives every chart that another one depends on such a value. */
     @Test
-    void anotherChartMayDependOnIt() {
+    void logLevelAndFormatReachTheOperator() {
+        assertThat(Chart.render("logLevel=debug", "logFormat=json"))
+                .containsPattern("name: QUORATE_LOG_LEVEL\\s+value: \"DEBUG\"")
+                .containsPattern("name: QUORATE_LOG_FORMAT\\s+value: \"json\"");
+        assertThatThrownBy(() -> Chart.render("logLevel=loud")).hasMessageContaining("logLevel");
+        assertThatThrownBy(() -> Chart.render("logFormat=xml")).hasMessageContaining("logFormat");
+    }
+
+    /** Helm passes the value {@code global} to every subchart. */
+    @Test
+    void chartWorksAsSubchart() {
         assertThat(Chart.render("global.region=north")).isEqualTo(Chart.render());
     }
 
     @Test
-    void aLabelStandsThereOnceAndSelectorsKeepTheirs() throws IOException {
+    void labelsAreUniqueAndSelectorLabelsCannotBeOverridden() throws IOException {
         var strict = new ObjectMapper(
                 YAMLFactory.builder().enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION).build());
         for (String text : Chart.render("commonLabels.team=a", "podLabels.team=b",
@@ -82,7 +91,7 @@ class RenderingTest {
     }
 
     @Test
-    void theDefinitionIsKeptWhenTheReleaseGoes() {
+    void crdIsKeptOnUninstall() {
         var definition = Chart.objects(Chart.render()).stream()
                 .filter(object -> object.getKind().equals("CustomResourceDefinition")).toList();
         assertThat(definition).singleElement().satisfies(
@@ -91,7 +100,7 @@ class RenderingTest {
     }
 
     @Test
-    void noRightIsAWildcardAndOnlyNodesAndVolumesAreReadInTheWholeCluster() {
+    void rbacHasNoWildcardsAndClusterRoleOnlyReadsNodesAndVolumes() {
         var rendered = Chart.render(EVERYTHING);
         for (var role : Chart.objects(rendered)) {
             if (role.getKind().endsWith("Role")) {
@@ -106,7 +115,7 @@ class RenderingTest {
     }
 
     @Test
-    void namesFitWhateverTheReleaseIsCalled() {
+    void namesFitWithLongestReleaseName() {
         var longest = Chart.template().withName("r".repeat(53)).withNamespace("n".repeat(63)).call();
         assertThat(Chart.objects(longest)).filteredOn(object -> !object.getKind().startsWith("ClusterRole"))
                 .extracting(object -> object.getMetadata().getName()).allMatch(name -> name.length() <= 63);
@@ -122,7 +131,7 @@ class RenderingTest {
         assertThat(Path.of("..", "docs", "install.md")).content().contains(":" + version + "\n");
     }
 
-    /** The definition is compared elsewhere, and would hide the rest. */
+    /** Omits the CRD, which {@link CopiesTest} checks and which would dominate the golden file. */
     private static void golden(String name, String rendered) throws IOException {
         List<GenericKubernetesResource> objects = Chart.objects(rendered);
         var text = objects.stream().filter(object -> !object.getKind().equals("CustomResourceDefinition"))
@@ -132,7 +141,7 @@ class RenderingTest {
             Files.createDirectories(GOLDEN);
             Files.writeString(file, text);
         }
-        assertThat(file).as("differs: look at it, then run with -Dtest.jvm.args=-Dquorate.update=true").content()
+        assertThat(file).as("differs: review the difference, then run with -Dtest.jvm.args=-Dquorate.update=true").content()
                 .isEqualTo(text);
     }
 }

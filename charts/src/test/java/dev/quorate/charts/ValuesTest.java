@@ -10,8 +10,8 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 
 /**
- * The schema describes every value, with the default that it has, and docs/install.md lists them all.
- * {@code -Dtest.jvm.args=-Dquorate.update=true} writes the list anew.
+ * Checks that the schema describes every value with its actual default, and that docs/install.md lists them all. {@code
+ * -Dtest.jvm.args=-Dquorate.update=true} regenerates the table.
  */
 class ValuesTest {
     private static final Path PAGE = Path.of("..", "docs", "install.md");
@@ -19,7 +19,7 @@ class ValuesTest {
     private static final String END = "<!-- end of values -->\n";
 
     @Test
-    void everyDefaultIsWhatTheSchemaSays() throws IOException {
+    void schemaDefaultsMatchValuesYaml() throws IOException {
         assertThat(defaults(Chart.schema())).isEqualTo(Chart.values());
     }
 
@@ -35,12 +35,12 @@ class ValuesTest {
     }
 
     @Test
-    void thePageListsEveryValue() throws IOException {
+    void installPageListsEveryValue() throws IOException {
         var page = Files.readString(PAGE);
         int from = page.indexOf(BEGIN) + BEGIN.length();
         int to = page.indexOf(END);
         var table = new StringBuilder("| value | type | default | meaning |\n|---|---|---|---|\n");
-        rows("", Chart.schema(), "", table);
+        rows("", Chart.schema(), table);
         if (Boolean.getBoolean("quorate.update")) {
             Files.writeString(PAGE, page.substring(0, from) + table + page.substring(to));
         } else {
@@ -48,17 +48,17 @@ class ValuesTest {
         }
     }
 
-    private static void rows(String prefix, JsonNode schema, String about, StringBuilder table) {
+    private static void rows(String prefix, JsonNode schema, StringBuilder table) {
         schema.get("properties").properties().forEach(property -> {
             var value = property.getValue();
             var name = prefix + property.getKey();
             var meaning = value.get("description").asText();
             if (value.has("properties")) {
-                rows(name + ".", value, meaning, table);
+                rows(name + ".", value, table);
             } else {
                 table.append("| `").append(name).append("` | ").append(value.get("type").asText()).append(" | ")
                         .append(value.get("default").toString().equals("\"\"") ? "" : "`" + value.get("default") + "`")
-                        .append(" | ").append(about.isEmpty() ? meaning : about + " " + meaning).append(" |\n");
+                        .append(" | ").append(meaning).append(" |\n");
             }
         });
     }

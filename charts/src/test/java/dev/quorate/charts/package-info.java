@@ -1,4 +1,4 @@
-/** Lints the chart, renders it, and keeps equal what it copies from elsewhere. */
+/** Lints and renders the Helm chart, and checks the files that it copies from other modules. */
 @NullMarked
 package dev.quorate.charts;
 

@@ -3,8 +3,8 @@ package dev.quorate.crds;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonPropertyDescription;
 
-/** Names the Secret by which applications learn how to connect, as the Service Binding Specification has it. */
+/** Names the Secret that tells applications how to connect, as defined by the Service Binding Specification. */
 @JsonIgnoreProperties(ignoreUnknown = true)
 public record BindingStatus(
-        @JsonPropertyDescription("The Secret, in the namespace of the Ensemble, with type, provider, host, port, uri "
-                + "and connection-string.") String name) {}
+        @JsonPropertyDescription("The name of the Secret in the Ensemble's namespace. It has the keys type, provider, "
+                + "host, port, uri and connection-string.") String name) {}

@@ -5,24 +5,23 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonPropertyDescription;
 import io.fabric8.generator.annotation.Required;
 
-/** One observation about an Ensemble, as all Kubernetes conditions are shaped. */
+/** One condition in the status of an Ensemble, in the standard Kubernetes shape. */
 @JsonIgnoreProperties(ignoreUnknown = true)
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record Condition(
-        @JsonPropertyDescription("What is observed: Available, Ready, "
-                + "Progressing, Degraded or Initialized.") @Required String type,
+        @JsonPropertyDescription("Available, Ready, Progressing, Degraded or Initialized.") @Required String type,
 
-        @JsonPropertyDescription("True, False, or Unknown where the operator can't tell.") @Required Status status,
+        @JsonPropertyDescription("True, False, or Unknown if the operator cannot tell.") @Required Status status,
 
-        @JsonPropertyDescription("Why, in one word for programs.") @Required String reason,
+        @JsonPropertyDescription("The machine-readable cause.") @Required String reason,
 
-        @JsonPropertyDescription("Why, in a sentence for people.") @Required String message,
+        @JsonPropertyDescription("The cause and, if there is one, the action to take.") @Required String message,
 
-        @JsonPropertyDescription("When the status changed last, RFC 3339.") @Required String lastTransitionTime,
+        @JsonPropertyDescription("When the status last changed, in RFC 3339 format.") @Required String lastTransitionTime,
 
-        @JsonPropertyDescription("The metadata.generation that was observed.") long observedGeneration) {
+        @JsonPropertyDescription("The metadata.generation on which the condition is based.") long observedGeneration) {
 
-    /** Unknown means that the operator has lost contact, never that something is half true. */
+    /** The status of a condition. Unknown means that the operator has lost contact, never that it is partly true. */
     public enum Status {
         True,
         False,

@@ -15,7 +15,7 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
-/** Members that serve the ZooKeeper protocol: {@code spec} is what is asked for, {@code status} what is. */
+/** The custom resource for an ensemble of ZooKeeper-compatible servers. */
 @Group(Ensemble.GROUP)
 @Version(Ensemble.VERSION)
 @Plural("ensembles")
@@ -28,12 +28,13 @@ import org.jspecify.annotations.Nullable;
 @AdditionalPrinterColumn(name = "Age", jsonPath = ".metadata.creationTimestamp",
         type = AdditionalPrinterColumn.Type.DATE)
 @ValidationRule(value = "self.metadata.name.size() <= 40",
-        message = "metadata.name must have at most 40 characters, since pods and Services are named after it: choose "
-                + "a shorter name")
+        message = "metadata.name must have at most 40 characters, because Pods and Services are "
+                                + "named after it: choose a shorter name")
 @ValidationRule(value = "self.metadata.name.matches('^[a-z]([-a-z0-9]*[a-z0-9])?$')",
-        message = "metadata.name must start with a letter and hold only lower case letters, digits and '-', since "
-                + "Services are named after it: choose a name without '.' and without a digit in front")
-@SuppressWarnings("serial") // CustomResource is Serializable by inheritance only; nothing serializes it that way
+        message = "metadata.name must start with a letter and contain only lowercase letters, "
+                                + "digits and '-', because Services are named after it: choose a name without '.' "
+                                + "and without a leading digit")
+@SuppressWarnings("serial") // CustomResource is Serializable, but Java serialization is never used
 public final class Ensemble extends CustomResource<EnsembleSpec, EnsembleStatus> implements Namespaced {
     /** The API group. */
     public static final String GROUP = "quorate.dev";
@@ -46,11 +47,11 @@ public final class Ensemble extends CustomResource<EnsembleSpec, EnsembleStatus>
 
     private static final String DEFINITION = "ensembles.quorate.dev.yaml";
 
-    /** The custom resource definition of this kind as YAML, as {@code kubectl apply -f -} takes it. */
+    /** Returns the CustomResourceDefinition as YAML, ready for {@code kubectl apply -f -}. */
     public static String definitionYaml() {
         try (InputStream in = Ensemble.class.getResourceAsStream(DEFINITION)) {
             if (in == null) {
-                throw new IllegalStateException(DEFINITION + " is missing in the jar of " + Ensemble.class);
+                throw new IllegalStateException(DEFINITION + " is missing from the jar of " + Ensemble.class);
             }
             return new String(in.readAllBytes(), StandardCharsets.UTF_8);
         } catch (IOException e) {

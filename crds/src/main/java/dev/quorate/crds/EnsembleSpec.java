@@ -11,100 +11,95 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a user asks for. A field left out has the default that the schema names; the constructor repeats it for callers
- * that build a spec without an API server.
+ * The desired state of an Ensemble. The API server fills in the schema's defaults for omitted fields. The constructor
+ * applies the same defaults for callers that build a spec without an API server.
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record EnsembleSpec(
-        @JsonPropertyDescription("How many members the ensemble has. The largest odd number of them up to maxVoters "
-                + "votes, the rest are observers, which only serve clients. It serves as long as more than half of the "
-                + "voters are up, so 3 survive the loss of one and 5 the loss of two. May be changed at any "
-                + "time, by kubectl scale too. Default: 3.") @Default("3") @ValidationRule(
+        @JsonPropertyDescription("The number of members. The largest odd number of them, up to maxVoters, are voters. "
+                + "The rest are observers, which serve clients but do not vote. The ensemble is available while a "
+                + "majority of the voters is up, so 3 tolerate the loss of one and 5 the loss of two. It can be "
+                + "changed at any time, also with kubectl scale. Default: 3.") @Default("3") @ValidationRule(
                         value = "self >= 1 && self <= 99",
-                        message = "replicas must be from 1 to 99: choose 3 to survive the loss of one member, 5 to "
-                                + "survive the loss of two") Integer replicas,
+                        message = "replicas must be from 1 to 99: choose 3 to tolerate the loss of one member, "
+                                + "or 5 to tolerate the loss of two") Integer replicas,
 
-        @JsonPropertyDescription("The most members that vote; members beyond it are observers. At most 7, since "
-                + "each write waits for more than half of the voters. An even number counts as the odd one "
-                + "below it. Default: 7.") @Default("7") @ValidationRule(
+        @JsonPropertyDescription("The maximum number of voters. Additional members are observers. The limit is 7, "
+                + "because each write waits for a majority of the voters. An even number is rounded down to an odd "
+                + "one. Default: 7.") @Default("7") @ValidationRule(
                         value = "self >= 1 && self <= 7",
-                        message = "maxVoters must be from 1 to 7, since each write waits for more than half of the "
+                        message = "maxVoters must be from 1 to 7, because each write waits for a majority of the "
                                 + "voters") Integer maxVoters,
 
-        @JsonPropertyDescription("The container image of the "
-                + "members, for example quorate/ensemble:0.1.0.") @Required @ValidationRule(
+        @JsonPropertyDescription("The members' container image, for example quorate/ensemble:0.1.0.") @Required @ValidationRule(
                         value = "self.size() > 0 && self.size() <= 1024",
                         message = "image must name a container image of at most 1024 characters, for example "
                                 + "quorate/ensemble:0.1.0") String image,
 
-        @JsonPropertyDescription("The volume of each member. Everything that a member must not "
-                + "forget is on it.") @Default("{}") StorageSpec storage,
+        @JsonPropertyDescription("The persistent volume of each member. It holds all of the member's durable state.") @Default("{}") StorageSpec storage,
 
-        @JsonPropertyDescription("CPU and memory of each member, as in a container of a Pod. Where neither a request "
-                + "nor a limit is given, 100m of cpu and 256Mi of memory are requested: without a request a busy node "
-                + "may let a member stand still for seconds. Where no limit of memory is given it is 1Gi, or what is "
-                + "requested if that is more: the heap is 45 % of it.") @Nullable ResourceSpec resources,
+        @JsonPropertyDescription("The CPU and memory of each member, as in a container. A resource with neither a "
+                + "request nor a limit gets a request of 100m CPU or 256Mi memory, because a busy node can otherwise "
+                + "stall a member for seconds. The default memory limit is 1Gi, or the request if that is higher. "
+                + "The heap is 45% of the limit.") @Nullable ResourceSpec resources,
 
-        @JsonPropertyDescription("Settings of the members by their names in zoo.cfg: tickTime (ms, 3000), "
-                + "maxClientCnxns (connections of one address, 60), minSessionTimeout (ms, 2 ticks), "
-                + "maxSessionTimeout (ms, 20 ticks), snapCount (entries, 100000), autopurge.snapRetainCount "
-                + "(snapshots, 3), autopurge.purgeInterval (without meaning), 4lw.commands.whitelist (words, "
-                + "\"srvr, stat, mntr, conf, isro, ruok\"), jute.maxbuffer (bytes, 1048575), quorate.peerTimeoutMs "
-                + "(ms, 1000). Values are strings: put quotes around numbers. maxClientCnxns, snapCount and "
-                + "4lw.commands.whitelist are taken up by members that run; for the others they are restarted, one "
-                + "after the other.") @Nullable @ValidationRule(
+        @JsonPropertyDescription("Server settings by their names in zoo.cfg. The supported settings, with unit and "
+                + "default, are: tickTime (ms, 3000), maxClientCnxns (connections per address, 60), "
+                + "minSessionTimeout (ms, 2 ticks), maxSessionTimeout (ms, 20 ticks), snapCount (transactions, "
+                + "100000), autopurge.snapRetainCount (snapshots, 3), autopurge.purgeInterval (ignored), "
+                + "4lw.commands.whitelist (four-letter words, \"srvr, stat, mntr, conf, isro, ruok\"), "
+                + "jute.maxbuffer (bytes, 1048575) and quorate.peerTimeoutMs (ms, 1000). Values are strings, so "
+                + "quote numbers. Running members apply maxClientCnxns, snapCount and 4lw.commands.whitelist "
+                + "immediately. Changing any other setting causes a rolling restart.") @Nullable @ValidationRule(
                         value = SettingsRules.KNOWN,
-                        message = "config must hold settings that may be changed, and no others: "
+                        message = "config must contain only supported settings: "
                                 + SettingsRules.NAMES) @ValidationRule(
                                         value = SettingsRules.NUMBERS,
-                                        message = "config must have a number in quotes, of up to 10 digits, for every setting but "
-                                                + "4lw.commands.whitelist") @ValidationRule(
+                                        message = "config values must be quoted numbers of up to 10 digits, except for "
+                                + "4lw.commands.whitelist") @ValidationRule(
                                                         value = SettingsRules.TIMEOUTS,
-                                                        message = "config.minSessionTimeout must not be above "
-                                                                + "config.maxSessionTimeout") Map<String, String> config,
+                                                        message = "config.minSessionTimeout must not be greater than config.maxSessionTimeout") Map<String, String> config,
 
-        @JsonPropertyDescription("What else the Pods of the members shall have.") @Nullable PodTemplate podTemplate,
+        @JsonPropertyDescription("Additional metadata, scheduling and security settings for the member Pods.") @Nullable PodTemplate podTemplate,
 
-        @JsonPropertyDescription("True keeps the operator from adding, removing and restarting members for a changed "
-                + "spec. What is under way is left as it is; lost members are started again as "
-                + "always. Default: false.") @Default("false") Boolean paused,
+        @JsonPropertyDescription("Stops the operator from adding, removing or restarting members to apply a spec "
+                + "change. A change in progress stays where it is. Lost members are still restarted. Default: false.") @Default("false") Boolean paused,
 
-        @JsonPropertyDescription("How many seconds a member that was restarted for a changed spec may take to be in "
-                + "sync and Ready again. After that the operator restarts no other member until it is, or until the "
-                + "spec is changed. Default: 600.") @Default("600") @ValidationRule(
+        @JsonPropertyDescription("How long a member may take to become Ready after a restart for a spec change. After "
+                + "this many seconds the rolling update is reported as halted. No other member is restarted until "
+                + "the member is Ready or the spec changes. Default: 600.") @Default("600") @ValidationRule(
                         value = "self >= 10 && self <= 86400",
-                        message = "readyTimeoutSeconds must be from 10 to 86400: a member replays its log and catches "
-                                + "up within it") Integer readyTimeoutSeconds,
+                        message = "readyTimeoutSeconds must be from 10 to 86400: allow enough time for a member "
+                                + "to replay its log and catch up") Integer readyTimeoutSeconds,
 
-        @JsonPropertyDescription("How many seconds all members must have served with a new release before the "
-                + "ensemble takes up its rules and formats for good. Until then the image of the release before may be "
-                + "set again. Default: 3600.") @Default("3600") @ValidationRule(
+        @JsonPropertyDescription("How long all members must serve on a new release before its feature level is "
+                + "activated. Until then you can roll back to the previous image. Activation cannot be undone. "
+                + "Default: 3600.") @Default("3600") @ValidationRule(
                         value = "self >= 0 && self <= 31536000",
-                        message = "levelSettleSeconds must be from 0 to 31536000, a year") Integer levelSettleSeconds,
+                        message = "levelSettleSeconds must be from 0 to 31536000 (one year)") Integer levelSettleSeconds,
 
-        @JsonPropertyDescription("What is done for members that are lost.") @Default("{}") HealSpec heal,
+        @JsonPropertyDescription("Automatic replacement of lost members.") @Default("{}") HealSpec heal,
 
-        @JsonPropertyDescription("When members that serve may be restarted or replaced and volumes grown for a changed "
-                + "spec. Left out, at any time. Lost members are brought back and scaling is done at "
-                + "any time.") @Nullable MaintenanceSpec maintenance,
+        @JsonPropertyDescription("When the operator may restart or replace serving members and expand volumes. If "
+                + "omitted, it may do so at any time. Scaling and the recovery of lost members never wait for a "
+                + "window.") @Nullable MaintenanceSpec maintenance,
 
-        @JsonPropertyDescription("What may be given up when most of the voters are lost for "
-                + "good.") @Nullable RecoverySpec recovery) {
+        @JsonPropertyDescription("Authorizes recovery after a majority of the voters is permanently lost.") @Nullable RecoverySpec recovery) {
 
-    /** Members where nothing else is asked for. */
+    /** The default of {@code replicas}. */
     public static final int DEFAULT_REPLICAS = 3;
 
-    /** Seconds that a restarted member has to get ready where nothing else is asked for. */
+    /** The default of {@code readyTimeoutSeconds}. */
     public static final int DEFAULT_READY_TIMEOUT_SECONDS = 600;
 
-    /** Seconds before the level is raised where nothing else is asked for. */
+    /** The default of {@code levelSettleSeconds}. */
     public static final int DEFAULT_LEVEL_SETTLE_SECONDS = 3600;
 
-    /** The most voters where nothing else is asked for. */
+    /** The default of {@code maxVoters}. */
     public static final int DEFAULT_MAX_VOTERS = 7;
 
-    @SuppressWarnings("NullAway") // a decoder hands in null for what the resource leaves out
+    @SuppressWarnings("NullAway") // the decoder passes null for omitted fields
     public EnsembleSpec {
         replicas = replicas == null ? DEFAULT_REPLICAS : replicas;
         maxVoters = maxVoters == null ? DEFAULT_MAX_VOTERS : maxVoters;
@@ -115,19 +110,19 @@ public record EnsembleSpec(
         heal = heal == null ? HealSpec.defaults() : heal;
     }
 
-    /** A spec with the image and nothing else but what is given; the rest has its defaults. */
-    @SuppressWarnings("NullAway") // null stands for the default
+    /** Returns a spec with the given fields and defaults for all others. */
+    @SuppressWarnings("NullAway") // null selects the default
     public static EnsembleSpec of(int replicas, String image, StorageSpec storage) {
         return new EnsembleSpec(replicas, null, image, storage, null, null, null, null, null, null, null, null, null);
     }
 
-    /** How many of the members vote: the largest odd number up to {@code replicas} and {@code maxVoters}. */
+    /** Returns the number of voters: the largest odd number up to {@code replicas} and {@code maxVoters}. */
     public int voters() {
         int most = Math.min(replicas, maxVoters);
         return most - (most + 1) % 2;
     }
 
-    /** Ids of members that may be given up for good. */
+    /** Returns the ids of the members that quorum recovery is authorized to remove. */
     public List<Integer> lostMembers() {
         return recovery == null ? List.of() : recovery.lostMembers();
     }

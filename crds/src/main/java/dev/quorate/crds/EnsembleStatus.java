@@ -6,40 +6,38 @@ import com.fasterxml.jackson.annotation.JsonPropertyDescription;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What the operator sees. It is a report only: nothing is decided by it. */
+/** The state of an Ensemble as the operator observes it. The operator never bases a decision on it. */
 @JsonIgnoreProperties(ignoreUnknown = true)
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record EnsembleStatus(
-        @JsonPropertyDescription("The metadata.generation that this status speaks of.") long observedGeneration,
+        @JsonPropertyDescription("The metadata.generation on which this status is based.") long observedGeneration,
 
-        @JsonPropertyDescription("The identity of the ensemble and of its data: the uid of the Ensemble that founded "
-                + "it.") @Nullable String clusterId,
+        @JsonPropertyDescription("The id of the cluster and its data. It is the uid of the Ensemble that bootstrapped "
+                + "the cluster.") @Nullable String clusterId,
 
-        @JsonPropertyDescription("The Pod of the leader; left out while there is none.") @Nullable String leader,
+        @JsonPropertyDescription("The leader's Pod. Absent while there is no leader.") @Nullable String leader,
 
-        @JsonPropertyDescription("How many members are ready.") int readyMembers,
+        @JsonPropertyDescription("The number of members that are ready.") int readyMembers,
 
-        @JsonPropertyDescription("How many members there are, those that are being added "
-                + "included.") int replicas,
+        @JsonPropertyDescription("The number of members, including those that are being added.") int replicas,
 
-        @JsonPropertyDescription("Selects the Pods of the members, for autoscalers.") @Nullable String selector,
+        @JsonPropertyDescription("The label selector of the member Pods, for autoscalers.") @Nullable String selector,
 
-        @JsonPropertyDescription("The release that the members run; left out while it isn't known, several while they "
-                + "differ.") @Nullable String version,
+        @JsonPropertyDescription("The release that the members run. Absent if it is unknown. It lists several "
+                + "releases while the members differ.") @Nullable String version,
 
-        @JsonPropertyDescription("Addresses for clients, one a member. Joined by commas they "
-                + "are a connect string.") List<String> clientEndpoints,
+        @JsonPropertyDescription("The client address of each member. Join them with commas to get a connect string.") List<String> clientEndpoints,
 
         @JsonPropertyDescription("The Secret that tells applications how to connect, for the Service Binding "
-                + "Specification; left out until it is there.") @Nullable BindingStatus binding,
+                + "Specification. Absent until the Secret exists.") @Nullable BindingStatus binding,
 
-        @JsonPropertyDescription("The members, by id.") List<MemberStatus> members,
+        @JsonPropertyDescription("The members, ordered by id.") List<MemberStatus> members,
 
-        @JsonPropertyDescription("Available: clients are served by a quorum. Ready: all members serve and are as the "
-                + "spec says. Progressing: the operator is at work. Degraded: something is broken, or a member is "
-                + "missing. Initialized: the ensemble was founded.") List<Condition> conditions) {
+        @JsonPropertyDescription("The ensemble's conditions. Available: a quorum is serving clients. Ready: all "
+                + "members are serving and match the spec. Progressing: the operator is applying a change. Degraded: "
+                + "something is broken or a member is missing. Initialized: the ensemble has bootstrapped.") List<Condition> conditions) {
 
-    @SuppressWarnings("NullAway") // a decoder hands in null for what is left out
+    @SuppressWarnings("NullAway") // the decoder passes null for omitted fields
     public EnsembleStatus {
         clientEndpoints = clientEndpoints == null ? List.of() : List.copyOf(clientEndpoints);
         members = members == null ? List.of() : List.copyOf(members);

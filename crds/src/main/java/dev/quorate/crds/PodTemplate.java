@@ -12,41 +12,33 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** What else the Pods of the members shall have. */
+/** Additional metadata, scheduling and security settings for the member Pods. */
 @JsonIgnoreProperties(ignoreUnknown = true)
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record PodTemplate(
-        @JsonPropertyDescription("Labels for the Pods, besides "
-                + "those of the operator.") @Nullable Map<String, String> labels,
+        @JsonPropertyDescription("Additional labels for the Pods.") @Nullable Map<String, String> labels,
 
-        @JsonPropertyDescription("Annotations for the Pods, besides "
-                + "those of the operator.") @Nullable Map<String, String> annotations,
+        @JsonPropertyDescription("Additional annotations for the Pods.") @Nullable Map<String, String> annotations,
 
-        @JsonPropertyDescription("Where the Pods may run: spec.affinity of a Pod.") @Nullable Affinity affinity,
+        @JsonPropertyDescription("The Pods' spec.affinity.") @Nullable Affinity affinity,
 
-        @JsonPropertyDescription("Taints that the Pods bear: "
-                + "spec.tolerations of a Pod.") @Nullable List<Toleration> tolerations,
+        @JsonPropertyDescription("The Pods' spec.tolerations.") @Nullable List<Toleration> tolerations,
 
-        @JsonPropertyDescription("Labels that a node must have: "
-                + "spec.nodeSelector of a Pod.") @Nullable Map<String, String> nodeSelector,
+        @JsonPropertyDescription("The Pods' spec.nodeSelector.") @Nullable Map<String, String> nodeSelector,
 
-        @JsonPropertyDescription("How the Pods are spread: spec.topologySpreadConstraints of a Pod. Left out, they "
-                + "are spread over zones and nodes as "
-                + "far as that is possible.") @Nullable List<TopologySpreadConstraint> topologySpreadConstraints,
+        @JsonPropertyDescription("The Pods' spec.topologySpreadConstraints. If omitted, the Pods are spread over "
+                + "zones and nodes where possible.") @Nullable List<TopologySpreadConstraint> topologySpreadConstraints,
 
-        @JsonPropertyDescription("The PriorityClass of the Pods.") @Nullable String priorityClassName,
+        @JsonPropertyDescription("The Pods' PriorityClass.") @Nullable String priorityClassName,
 
-        @JsonPropertyDescription("Secrets for pulling the image: "
-                + "spec.imagePullSecrets of a Pod.") @Nullable List<LocalObjectReference> imagePullSecrets,
+        @JsonPropertyDescription("The Pods' spec.imagePullSecrets.") @Nullable List<LocalObjectReference> imagePullSecrets,
 
-        @JsonPropertyDescription("Always, IfNotPresent or Never: imagePullPolicy of a container. Left out, "
-                + "IfNotPresent.") @Nullable String imagePullPolicy,
+        @JsonPropertyDescription("Always, IfNotPresent or Never. If omitted, it is IfNotPresent.") @Nullable String imagePullPolicy,
 
-        @JsonPropertyDescription("spec.securityContext of a Pod, instead of the operator's own: an empty one ({}) "
-                + "leaves user and group to the cluster, as "
-                + "OpenShift wants it.") @Nullable PodSecurityContext securityContext) {
+        @JsonPropertyDescription("The Pods' spec.securityContext, replacing the operator's default. An empty one ({}) "
+                + "lets the cluster assign the user and group, as OpenShift requires.") @Nullable PodSecurityContext securityContext) {
 
-    /** Nothing besides what the operator does by itself. */
+    /** Returns a template that adds nothing to the operator's defaults. */
     public static PodTemplate empty() {
         return new PodTemplate(null, null, null, null, null, null, null, null, null, null);
     }

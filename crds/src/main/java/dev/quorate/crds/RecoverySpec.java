@@ -8,21 +8,21 @@ import io.fabric8.generator.annotation.ValidationRule;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What may be given up for good when most of the voters are lost. */
+/** Authorizes recovery after a majority of the voters is permanently lost. */
 @JsonIgnoreProperties(ignoreUnknown = true)
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record RecoverySpec(
-        @JsonPropertyDescription("Ids of members that are lost for good: the numbers at the ends of their Pods' names. "
-                + "It is a consent to lose what only they have, and no command: as long as a quorum of the "
-                + "voters is left, nothing happens. When it is not, the member with the newest data among the others "
-                + "goes on alone, and new members take the place of those named. Ids are never given again, so "
-                + "it may stay here; but take out who came back after all, or it is given up unasked the next "
-                + "time.") @Required @ValidationRule(
+        @JsonPropertyDescription("The ids of permanently lost members, which are the numbers at the end of their Pod "
+                + "names. The field only authorizes recovery, and has no effect while a quorum exists. Without a "
+                + "quorum, the surviving member with the newest data becomes the only voter, and new members replace "
+                + "the listed ones. Writes that only the listed members hold are lost. Ids are never reused, so the "
+                + "list can stay in the spec. Remove the id of any member that came back, or a later recovery may "
+                + "remove that member without confirmation.") @Required @ValidationRule(
                         value = "self.all(id, id >= 1)",
-                        message = "recovery.lostMembers must hold ids of members, which are the numbers at the ends of "
-                                + "their Pods' names") List<Integer> lostMembers) {
+                        message = "recovery.lostMembers must contain member ids, which are the numbers at the "
+                                + "end of the Pod names") List<Integer> lostMembers) {
 
-    @SuppressWarnings("NullAway") // a decoder hands in null for what the resource leaves out
+    @SuppressWarnings("NullAway") // the decoder passes null for omitted fields
     public RecoverySpec(@Nullable List<Integer> lostMembers) {
         this.lostMembers = lostMembers == null ? List.of() : List.copyOf(lostMembers);
     }

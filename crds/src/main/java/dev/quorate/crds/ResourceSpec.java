@@ -7,14 +7,12 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * CPU and memory of a member. Quantities stay text here: one that can't be parsed is reported on its own Ensemble and
- * must not break the decoding of a list that holds others.
+ * The CPU and memory of a member. Quantities are kept as strings, so that a malformed one is reported on its own
+ * Ensemble and does not break the decoding of a list of Ensembles.
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record ResourceSpec(
-        @JsonPropertyDescription("What a member is promised, for example cpu: "
-                + "500m and memory: 1Gi.") @Nullable Map<String, String> requests,
+        @JsonPropertyDescription("The resource requests of each member, for example cpu: 500m and memory: 1Gi.") @Nullable Map<String, String> requests,
 
-        @JsonPropertyDescription("What a member must not exceed, for "
-                + "example memory: 1Gi.") @Nullable Map<String, String> limits) {}
+        @JsonPropertyDescription("The resource limits of each member, for example memory: 1Gi.") @Nullable Map<String, String> limits) {}

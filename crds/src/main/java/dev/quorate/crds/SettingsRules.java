@@ -1,8 +1,8 @@
 package dev.quorate.crds;
 
-/** What must hold for {@code spec.config}, in the Common Expression Language. */
+/** The validation rules for {@code spec.config}, in the Common Expression Language. */
 final class SettingsRules {
-    /** All settings that a member takes from an Ensemble. */
+    /** The settings that {@code spec.config} may contain. */
     static final String NAMES = "tickTime, maxClientCnxns, minSessionTimeout, maxSessionTimeout, snapCount, "
             + "autopurge.snapRetainCount, autopurge.purgeInterval, 4lw.commands.whitelist, jute.maxbuffer, "
             + "quorate.peerTimeoutMs";
@@ -15,8 +15,8 @@ final class SettingsRules {
             + "self[key].matches('^(-1|[0-9]{1,10})$'))";
 
     /**
-     * One that is missing or not positive follows from the tick time. Of numbers without leading zeros the longer one is
-     * larger.
+     * Compares the two timeouts only if both are set and positive, since others are derived from the tick time. The
+     * numbers are compared as strings, first by length.
      */
     static final String TIMEOUTS = "!['minSessionTimeout', 'maxSessionTimeout'].all(key, key in self && "
             + "self[key].matches('^[1-9][0-9]{0,9}$')) || "

@@ -1,7 +1,6 @@
 /**
- * The Java model of the {@code Ensemble} resource, {@code quorate.dev/v1alpha1}: what a user asks for and what the
- * operator reports. The custom resource definition in this jar is generated from these classes by a test, so that
- * other programs may use either.
+ * The Java model of the {@code Ensemble} resource, {@code quorate.dev/v1alpha1}. A test generates the
+ * CustomResourceDefinition in this jar from these classes, so other programs can use either.
  */
 @NullMarked
 package dev.quorate.crds;

@@ -22,7 +22,7 @@ import java.util.Properties;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** Generates the definition of {@link Ensemble} from its classes, and adds what the generator does not know. */
+/** Generates the CRD from the {@link Ensemble} classes, and adds what the fabric8 generator cannot derive. */
 final class DefinitionGenerator {
     private DefinitionGenerator() {}
 
@@ -38,7 +38,7 @@ final class DefinitionGenerator {
         CustomResourceDefinition crd = Serialization.unmarshal(out.toString(StandardCharsets.UTF_8),
                 CustomResourceDefinition.class);
         CustomResourceDefinitionVersion version = crd.getSpec().getVersions().getFirst();
-        // Tells service binding operators, and the roles that they aggregate, that a Secret is named in the status.
+        // Tells service binding operators, and their aggregated roles, that the status names a binding Secret.
         crd.getMetadata().setLabels(new TreeMap<>(Map.of("servicebinding.io/provisioned-service", "true")));
         JSONSchemaProps schema = version.getSchema().getOpenAPIV3Schema();
         complete(schema);
@@ -46,7 +46,7 @@ final class DefinitionGenerator {
                 .withSpecReplicasPath(".spec.replicas").withStatusReplicasPath(".status.replicas")
                 .withLabelSelectorPath(".status.selector").build());
         eachRuleOnce(schema);
-        // The generator sorts columns by path; people read them in the order of the annotations.
+        // The generator sorts the columns by path. Restore the order of the annotations.
         List<String> columns = Arrays.stream(Ensemble.class.getAnnotationsByType(AdditionalPrinterColumn.class))
                 .map(AdditionalPrinterColumn::name).toList();
         version.getAdditionalPrinterColumns()
@@ -54,7 +54,9 @@ final class DefinitionGenerator {
         return crd;
     }
 
-    /** The generator finds the annotation of a record's component on its field and on its accessor. */
+    /**
+     * Removes duplicate rules. The generator sees a record component's annotation on both its field and its accessor.
+     */
     private static void eachRuleOnce(JSONSchemaProps schema) {
         if (schema.getXKubernetesValidations() != null) {
             schema.setXKubernetesValidations(schema.getXKubernetesValidations().stream().distinct().toList());
@@ -68,10 +70,10 @@ final class DefinitionGenerator {
     }
 
     private static void complete(JSONSchemaProps root) {
-        root.setDescription("An ensemble of members that serve the ZooKeeper protocol.");
-        property(root, "spec").setDescription("What the ensemble shall be.");
+        root.setDescription("An ensemble of ZooKeeper-compatible servers.");
+        property(root, "spec").setDescription("The desired state of the ensemble.");
         property(root, "status")
-                .setDescription("What the operator sees. It is a report only: nothing is decided by it.");
+                .setDescription("The state that the operator observes. The operator never bases a decision on it.");
         root.setRequired(new ArrayList<>(List.of("spec")));
 
         JSONSchemaProps conditions = property(root, "status", "conditions");
@@ -86,12 +88,12 @@ final class DefinitionGenerator {
         members.setXKubernetesListMapKeys(List.of("id"));
 
         for (String kind : new TreeSet<>(List.of("requests", "limits"))) {
-            // As the Pod API has it: 2 and "2" are both quantities.
+            // As in the Pod API, both 2 and "2" are valid quantities.
             JSONSchemaProps quantity = property(root, "spec", "resources", kind).getAdditionalProperties().getSchema();
             quantity.setType(null);
             quantity.setXKubernetesIntOrString(true);
         }
-        // The API server counts what rules may cost at most, so what they look at has bounds.
+        // The API server estimates the worst-case cost of each rule, so the fields that rules read need bounds.
         JSONSchemaProps config = property(root, "spec", "config");
         config.setMaxProperties(64L);
         config.getAdditionalProperties().getSchema().setMaxLength(1024L);
@@ -104,7 +106,7 @@ final class DefinitionGenerator {
         describe("podTemplate", property(root, "spec", "podTemplate"), podApi());
     }
 
-    /** The classes of the Pod API carry no descriptions. */
+    /** Adds descriptions to fields from the Pod API, whose classes have none. */
     private static void describe(String name, JSONSchemaProps schema, Properties texts) {
         if (schema.getItems() != null) {
             describe(name, schema.getItems().getSchema(), texts);
@@ -136,7 +138,7 @@ final class DefinitionGenerator {
             Map<String, JSONSchemaProps> properties = at.getProperties();
             at = properties.get(name);
             if (at == null) {
-                throw new IllegalStateException("no property " + name + " among " + properties.keySet());
+                throw new IllegalStateException("No property " + name + " among " + properties.keySet());
             }
         }
         return at;

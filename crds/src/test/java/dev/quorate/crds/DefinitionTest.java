@@ -14,6 +14,7 @@ import java.util.Map;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
+/** Checks the generated CRD. {@code -Dtest.jvm.args=-Dquorate.rewrite=true} regenerates the committed copy. */
 class DefinitionTest {
     private static final Path FILE = Path.of("src/main/resources/dev/quorate/crds/ensembles.quorate.dev.yaml");
 
@@ -30,7 +31,7 @@ class DefinitionTest {
     }
 
     @Test
-    void theDefinitionInTheJarIsWhatTheClassesSay() {
+    void committedCrdMatchesTheClasses() {
         assertThat(FILE).as("stale: run the tests of crds with -Dtest.jvm.args=-Dquorate.rewrite=true").content()
                 .isEqualTo(YAML);
     }
@@ -53,7 +54,7 @@ class DefinitionTest {
     }
 
     @Test
-    void everyRuleSaysWhatToDo() {
+    void everyRuleStatesItsRequirement() {
         rules("", schema());
     }
 
@@ -61,7 +62,7 @@ class DefinitionTest {
         var rules = schema.getXKubernetesValidations();
         if (rules != null) {
             assertThat(rules).as(path).allSatisfy(rule -> assertThat(rule.getMessage()).contains("must"));
-            // A rule over the former object could refuse the way back to what ran before.
+            // A transition rule could reject a rollback to the previous spec.
             assertThat(rules).as(path).noneMatch(rule -> rule.getRule().contains("oldSelf"));
         }
         if (schema.getProperties() != null) {
@@ -70,12 +71,12 @@ class DefinitionTest {
     }
 
     @Test
-    void theDefinitionIsSmallEnoughForKubectlApply() throws IOException {
+    void crdIsSmallEnoughForKubectlApply() throws IOException {
         assertThat(Files.size(FILE)).isLessThan(200_000);
     }
 
     @Test
-    void namesAreThoseOfTheDesign() {
+    void namesSubresourcesAndColumnsAreAsReleased() {
         assertThat(CRD.getMetadata().getName()).isEqualTo("ensembles.quorate.dev");
         assertThat(CRD.getSpec().getNames().getShortNames()).containsExactly("ens");
         assertThat(CRD.getSpec().getNames().getCategories()).containsExactly("all");
@@ -88,7 +89,7 @@ class DefinitionTest {
     }
 
     @Test
-    void aResourceSurvivesTheWayThroughJson() {
+    void resourceSurvivesRoundTripThroughYaml() {
         String resource = """
                 apiVersion: quorate.dev/v1alpha1
                 kind: Ensemble
@@ -105,7 +106,7 @@ class DefinitionTest {
     }
 
     @Test
-    void theVotersAreTheLargestOddNumber() {
+    void voterCountIsTheLargestAllowedOddNumber() {
         assertThat(List.of(1, 2, 3, 4, 5, 6, 7, 8, 20)).extracting(replicas -> voters(replicas, 7))
                 .containsExactly(1, 1, 3, 3, 5, 5, 7, 7, 7);
         assertThat(voters(5, 4)).isEqualTo(3);

@@ -8,24 +8,27 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** docs/crd-reference.md says what the definition says. {@code -Dquorate.rewrite=true} writes it anew. */
+/** Checks that docs/crd-reference.md matches the CRD. {@code -Dquorate.rewrite=true} regenerates the page. */
 class ReferencePageTest {
     private static final Path PAGE = Path.of("..", "docs", "crd-reference.md");
 
-    /** These are of the Pod API, which describes what is below them. */
-    private static final Set<String> OF_THE_POD_API = Set.of("affinity", "tolerations", "topologySpreadConstraints",
+    /** Fields from the Pod API. The page leaves their subfields to the Kubernetes documentation. */
+    private static final Set<String> POD_API_FIELDS = Set.of("affinity", "tolerations", "topologySpreadConstraints",
             "imagePullSecrets", "securityContext");
 
     @Test
-    void thePageIsWhatTheDefinitionSays() throws IOException {
+    void pageMatchesTheCrd() throws IOException {
         String page = page();
         if (Boolean.getBoolean("quorate.rewrite")) {
             Files.writeString(PAGE, page, StandardCharsets.UTF_8);
@@ -38,47 +41,71 @@ class ReferencePageTest {
         CustomResourceDefinitionVersion version = DefinitionGenerator.generate().getSpec().getVersions().getFirst();
         JSONSchemaProps root = version.getSchema().getOpenAPIV3Schema();
         var text = new StringBuilder("# Ensemble, `").append(Ensemble.GROUP).append('/').append(version.getName())
-                .append("`\n\nMade of the custom resource definition, as `kubectl explain ens.spec` is.\n\n")
+                .append("`\n\nThis page is generated from the CRD. `kubectl explain ens.spec` shows the same text.\n\n")
                 .append("    kubectl get ens").append(" ".repeat(10)).append("# ")
                 .append(String.join(", ", version.getAdditionalPrinterColumns().stream()
-                        .map(column -> column.getName().toUpperCase(java.util.Locale.ROOT)).toList()))
+                        .map(column -> column.getName().toUpperCase(Locale.ROOT)).toList()))
                 .append("\n    kubectl scale ens/zk --replicas=5\n");
-        rules("The object as a whole", root, text);
         section("spec", root, text);
         section("status", root, text);
+        text.append("\n## Validation\n\nThe API server rejects an Ensemble with these messages:\n\n");
+        Stream.concat(Stream.of(root), fields("", root).stream().map(Field::schema))
+                .flatMap(schema -> Stream.ofNullable(schema.getXKubernetesValidations())).flatMap(List::stream)
+                .forEach(rule -> text.append("- ").append(rule.getMessage()).append('\n'));
         return text.toString();
+    }
+
+    /** One row of a table. The first sentence of its description goes into the cell, and the rest below the table. */
+    private record Field(String path, String name, JSONSchemaProps schema, boolean required) {
+        /** Drops the sentence with the default, which has its own column. */
+        List<String> summaryAndDetails() {
+            return List.of(schema.getDescription().replaceFirst(" Default: \\S+$", "").split("(?<=\\.) (?=[A-Z])", 2));
+        }
+
+        String defaultValue() {
+            if (schema.getDefault() != null) {
+                return "`" + schema.getDefault() + "`";
+            }
+            return required ? "required" : "";
+        }
     }
 
     private static void section(String name, JSONSchemaProps root, StringBuilder text) {
         JSONSchemaProps schema = Objects.requireNonNull(root.getProperties().get(name));
         text.append("\n## `").append(name).append("`\n\n").append(schema.getDescription())
                 .append("\n\n| field | type | default | meaning |\n|---|---|---|---|\n");
-        rows("", schema, text);
+        var details = new StringBuilder();
+        for (Field field : fields("", schema)) {
+            List<String> description = field.summaryAndDetails();
+            text.append("| `").append(field.path()).append("` | ").append(type(field.name(), field.schema()))
+                    .append(" | ").append(field.defaultValue()).append(" | ").append(description.getFirst())
+                    .append(" |\n");
+            if (description.size() > 1) {
+                details.append("- **`").append(field.path()).append("`**: ").append(description.getLast()).append('\n');
+            }
+        }
+        text.append("\n### Notes on `").append(name).append("`\n\n").append(details);
     }
 
-    private static void rows(String prefix, JSONSchemaProps schema, StringBuilder text) {
+    /** Returns all fields below a schema, depth first and sorted by name. */
+    private static List<Field> fields(String prefix, JSONSchemaProps schema) {
         List<String> required = Objects.requireNonNullElse(schema.getRequired(), List.of());
+        var fields = new ArrayList<Field>();
         new TreeMap<>(schema.getProperties()).forEach((name, property) -> {
-            String path = prefix + name;
-            text.append("| `").append(path).append("` | ").append(type(name, property)).append(" | ")
-                    .append(property.getDefault() == null
-                            ? required.contains(name) && prefix.isEmpty() ? "required" : ""
-                            : "`" + property.getDefault() + "`")
-                    .append(" | ").append(property.getDescription()).append(rules(property)).append(" |\n");
-            below(path, name, property, text);
+            fields.add(new Field(prefix + name, name, property, prefix.isEmpty() && required.contains(name)));
+            if (!POD_API_FIELDS.contains(name)) {
+                fields.addAll(subfields(prefix + name, property));
+            }
         });
+        return fields;
     }
 
-    private static void below(String path, String name, JSONSchemaProps property, StringBuilder text) {
-        if (OF_THE_POD_API.contains(name)) {
-            return;
+    private static List<Field> subfields(String path, JSONSchemaProps property) {
+        if (hasProperties(property)) {
+            return fields(path + ".", property);
         }
         JSONSchemaProps items = property.getItems() == null ? null : property.getItems().getSchema();
-        if (hasProperties(property)) {
-            rows(path + ".", property, text);
-        } else if (items != null && hasProperties(items)) {
-            rows(path + "[].", items, text);
-        }
+        return items != null && hasProperties(items) ? fields(path + "[].", items) : List.of();
     }
 
     private static boolean hasProperties(JSONSchemaProps schema) {
@@ -87,37 +114,21 @@ class ReferencePageTest {
     }
 
     private static String type(String name, JSONSchemaProps schema) {
-        if (OF_THE_POD_API.contains(name)) {
+        if (POD_API_FIELDS.contains(name)) {
             return "as in a Pod";
         }
         if (schema.getItems() != null) {
-            return "list of " + word(schema.getItems().getSchema().getType());
+            return "list of " + typeName(schema.getItems().getSchema().getType());
         }
         return schema.getAdditionalProperties() != null && !hasProperties(schema)
-                ? "map of " + word(schema.getAdditionalProperties().getSchema().getType())
+                ? "map of " + typeName(schema.getAdditionalProperties().getSchema().getType())
                 : schema.getEnum() == null || schema.getEnum().isEmpty()
-                        ? word(schema.getType())
+                        ? typeName(schema.getType())
                         : String.join(" or ", schema.getEnum().stream().map(one -> "`" + one.asText() + "`").toList());
     }
 
-    /** A quantity is a number or a text, for which a schema has no type. */
-    private static String word(@Nullable String type) {
+    /** A quantity is a number or a string, so its schema has no type. */
+    private static String typeName(@Nullable String type) {
         return type == null ? "quantity" : type;
-    }
-
-    /** What the API server refuses, in the words in which it does. */
-    private static String rules(JSONSchemaProps schema) {
-        var text = new StringBuilder();
-        Objects.requireNonNullElse(schema.getXKubernetesValidations(),
-                List.<io.fabric8.kubernetes.api.model.apiextensions.v1.ValidationRule>of())
-                .forEach(rule -> text.append(" Refused: \"").append(rule.getMessage()).append(".\""));
-        return text.toString();
-    }
-
-    private static void rules(String title, JSONSchemaProps schema, StringBuilder text) {
-        String rules = rules(schema);
-        if (!rules.isEmpty()) {
-            text.append('\n').append(title).append(':').append(rules).append('\n');
-        }
     }
 }

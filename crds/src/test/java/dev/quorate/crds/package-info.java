@@ -1,4 +1,4 @@
-/** Keeps the definition in the jar equal to the classes. */
+/** Generates the CRD and its reference page, and checks that the committed copies are current. */
 @NullMarked
 package dev.quorate.crds;
 

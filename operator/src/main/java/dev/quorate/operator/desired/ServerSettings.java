@@ -54,7 +54,7 @@ public final class ServerSettings {
             "maxClientCnxns", new Range(0, 10_000_000, "connections"),
             MIN_SESSION_TIMEOUT, new Range(-1, 86_400_000, "ms"),
             MAX_SESSION_TIMEOUT, new Range(-1, 86_400_000, "ms"),
-            "snapCount", new Range(100, 1_000_000_000, "entries"),
+            "snapCount", new Range(100, 1_000_000_000, "transactions"),
             "autopurge.snapRetainCount", new Range(1, 1000, "snapshots"),
             "autopurge.purgeInterval", new Range(0, 1_000_000, "h"),
             "jute.maxbuffer", new Range(1024, 64 << 20, "bytes"),
