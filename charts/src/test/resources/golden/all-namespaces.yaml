@@ -190,6 +190,10 @@ spec:
           value: "200"
         - name: "QUORATE_SETTLED_POLL_MS"
           value: "5000"
+        - name: "QUORATE_LOG_LEVEL"
+          value: "INFO"
+        - name: "QUORATE_LOG_FORMAT"
+          value: "text"
         ports:
         - name: "http"
           containerPort: 8081

@@ -161,7 +161,7 @@ data:
       {
        "id": 2,
        "type": "timeseries",
-       "title": "Role of leader",
+       "title": "Leader",
        "description": "",
        "gridPos": {
         "x": 12,
@@ -195,7 +195,7 @@ data:
       {
        "id": 3,
        "type": "timeseries",
-       "title": "Requests a second",
+       "title": "Requests per second",
        "description": "",
        "gridPos": {
         "x": 0,
@@ -229,7 +229,7 @@ data:
       {
        "id": 4,
        "type": "timeseries",
-       "title": "Entries applied a second",
+       "title": "Transactions applied per second",
        "description": "",
        "gridPos": {
         "x": 12,
@@ -263,7 +263,7 @@ data:
       {
        "id": 5,
        "type": "timeseries",
-       "title": "Request latency, p99 since the start",
+       "title": "Request latency, p99 since member start",
        "description": "",
        "gridPos": {
         "x": 0,
@@ -297,7 +297,7 @@ data:
       {
        "id": 6,
        "type": "timeseries",
-       "title": "fsync, mean",
+       "title": "Mean fsync time",
        "description": "",
        "gridPos": {
         "x": 12,
@@ -331,7 +331,7 @@ data:
       {
        "id": 7,
        "type": "timeseries",
-       "title": "Lag of learners, entries",
+       "title": "Learner lag in transactions",
        "description": "",
        "gridPos": {
         "x": 0,
@@ -365,7 +365,7 @@ data:
       {
        "id": 8,
        "type": "timeseries",
-       "title": "Elections in an hour",
+       "title": "Elections per hour",
        "description": "",
        "gridPos": {
         "x": 12,
@@ -501,7 +501,7 @@ data:
       {
        "id": 12,
        "type": "timeseries",
-       "title": "Memory of the process",
+       "title": "Resident memory",
        "description": "",
        "gridPos": {
         "x": 12,
@@ -535,7 +535,7 @@ data:
       {
        "id": 13,
        "type": "timeseries",
-       "title": "Steps of the operator",
+       "title": "Operator steps per 10 minutes",
        "description": "",
        "gridPos": {
         "x": 0,
@@ -569,7 +569,7 @@ data:
       {
        "id": 14,
        "type": "timeseries",
-       "title": "Duration of a round of the operator, p99",
+       "title": "Reconciliation duration, p99",
        "description": "",
        "gridPos": {
         "x": 12,
@@ -603,7 +603,7 @@ data:
       {
        "id": 15,
        "type": "timeseries",
-       "title": "Members as the operator sees them",
+       "title": "Members observed by the operator",
        "description": "",
        "gridPos": {
         "x": 0,
@@ -635,7 +635,7 @@ data:
         {
          "refId": "B",
          "expr": "max(quorate_ensemble_members{namespace=\"$namespace\", ensemble=\"$ensemble\"})",
-         "legendFormat": "there",
+         "legendFormat": "current",
          "datasource": {
           "type": "prometheus",
           "uid": "${datasource}"
@@ -671,7 +671,7 @@ data:
         {
          "refId": "F",
          "expr": "max(quorate_ensemble_updated_members{namespace=\"$namespace\", ensemble=\"$ensemble\"})",
-         "legendFormat": "with the present spec",
+         "legendFormat": "updated",
          "datasource": {
           "type": "prometheus",
           "uid": "${datasource}"
@@ -682,7 +682,7 @@ data:
       {
        "id": 16,
        "type": "timeseries",
-       "title": "Changes of the leader",
+       "title": "Leader changes",
        "description": "",
        "gridPos": {
         "x": 12,
@@ -705,7 +705,7 @@ data:
         {
          "refId": "A",
          "expr": "sum(increase(quorate_ensemble_leader_changes_total{namespace=\"$namespace\", ensemble=\"$ensemble\"}[10m]))",
-         "legendFormat": "in 10 minutes",
+         "legendFormat": "per 10 minutes",
          "datasource": {
           "type": "prometheus",
           "uid": "${datasource}"
@@ -716,7 +716,7 @@ data:
       {
        "id": 17,
        "type": "timeseries",
-       "title": "Time in the present step",
+       "title": "Time in the current step",
        "description": "",
        "gridPos": {
         "x": 0,
@@ -750,7 +750,7 @@ data:
       {
        "id": 18,
        "type": "timeseries",
-       "title": "Failed rounds and refused steps",
+       "title": "Failed reconciliations and rejected steps",
        "description": "",
        "gridPos": {
         "x": 12,
@@ -773,7 +773,7 @@ data:
         {
          "refId": "A",
          "expr": "sum(increase(quorate_operator_reconcile_errors_total[10m]))",
-         "legendFormat": "rounds",
+         "legendFormat": "reconciliations",
          "datasource": {
           "type": "prometheus",
           "uid": "${datasource}"
@@ -856,6 +856,10 @@ spec:
           value: "200"
         - name: "QUORATE_SETTLED_POLL_MS"
           value: "5000"
+        - name: "QUORATE_LOG_LEVEL"
+          value: "INFO"
+        - name: "QUORATE_LOG_FORMAT"
+          value: "text"
         - name: "JAVA_TOOL_OPTIONS"
           value: "-Xlog:gc"
         ports:
@@ -1063,10 +1067,11 @@ spec:
       labels:
         severity: "critical"
       annotations:
-        summary: "Ensemble {{ $labels.namespace }}/{{ $labels.ensemble }} serves no\
+        summary: "Ensemble {{ $labels.namespace }}/{{ $labels.ensemble }} is not serving\
           \ clients"
-        description: "No quorum serves, no Pod of its members is Ready, or none answers\
-          \ the operator. kubectl describe ens {{ $labels.ensemble }} says which."
+        description: "There is no quorum, no member Pod is Ready, or no member responds\
+          \ to the operator. Run kubectl describe ens {{ $labels.ensemble }} to see\
+          \ which."
     - alert: "QuorateNoQuorum"
       expr: "max by (namespace, quorate_dev_ensemble) (in_sync{quorate_dev_ensemble!=\"\
         \"}) < 1 and max by (namespace, quorate_dev_ensemble) (epoch{quorate_dev_ensemble!=\"\
@@ -1077,18 +1082,19 @@ spec:
       annotations:
         summary: "No member of Ensemble {{ $labels.namespace }}/{{ $labels.quorate_dev_ensemble\
           \ }} is in a quorum"
-        description: "By the members' own word, with or without an operator. kubectl\
-          \ describe ens {{ $labels.quorate_dev_ensemble }} says what a quorum needs."
+        description: "The members report this themselves, independently of the operator.\
+          \ Run kubectl describe ens {{ $labels.quorate_dev_ensemble }} to see what\
+          \ is needed to restore the quorum."
     - alert: "QuorateOperatorAway"
       expr: "absent(quorate_operator_reconcile_seconds_count)"
       for: "15m"
       labels:
         severity: "warning"
       annotations:
-        summary: "No operator of Quorate is seen"
-        description: "Members go on to serve, but nobody starts lost ones again or\
-          \ follows a changed spec. Look at the Deployment of the operator, and whether\
-          \ it is scraped."
+        summary: "The Quorate operator is down or is not being scraped"
+        description: "Running members keep serving, but lost members are not restarted\
+          \ and spec changes are not applied. Check the operator's Deployment and\
+          \ its scrape target."
     - alert: "QuorateDegraded"
       expr: "max by (namespace, ensemble) (quorate_ensemble_condition{condition=\"\
         Degraded\"}) == 1"
@@ -1097,8 +1103,8 @@ spec:
         severity: "warning"
       annotations:
         summary: "Ensemble {{ $labels.namespace }}/{{ $labels.ensemble }} is degraded"
-        description: "Something is broken or a member is missing. The condition Degraded\
-          \ of the Ensemble says what to do."
+        description: "Something is broken or a member is missing. The Ensemble's Degraded\
+          \ condition gives the cause and the next step."
     - alert: "QuorateNotReady"
       expr: "max by (namespace, ensemble) (quorate_ensemble_condition{condition=\"\
         Ready\"}) < 1"
@@ -1106,9 +1112,10 @@ spec:
       labels:
         severity: "warning"
       annotations:
-        summary: "Ensemble {{ $labels.namespace }}/{{ $labels.ensemble }} is not as\
-          \ its spec says"
-        description: "The condition Ready of the Ensemble says what it waits for."
+        summary: "Ensemble {{ $labels.namespace }}/{{ $labels.ensemble }} is not ready\
+          \ or does not match its spec"
+        description: "Check the Ensemble's Ready condition to see what it is waiting\
+          \ for."
     - alert: "QuorateStepFails"
       expr: "sum by (namespace, pod, rule) (increase(quorate_operator_step_failures_total[10m]))\
         \ > 3"
@@ -1116,10 +1123,10 @@ spec:
       labels:
         severity: "warning"
       annotations:
-        summary: "The API server refuses what the operator asks for by the rule {{\
-          \ $labels.rule }}"
-        description: "A quota, an admission policy or a missing right. The events\
-          \ of the Ensemble hold the answer."
+        summary: "The API server is rejecting the operator's requests for the rule\
+          \ {{ $labels.rule }}"
+        description: "The usual causes are a quota, an admission policy or a missing\
+          \ permission. Check the Ensemble's events for the API server's response."
     - alert: "QuorateReconcileFails"
       expr: "sum by (namespace, pod) (increase(quorate_operator_reconcile_errors_total[10m]))\
         \ > 5"
@@ -1127,20 +1134,21 @@ spec:
       labels:
         severity: "warning"
       annotations:
-        summary: "The operator {{ $labels.namespace }}/{{ $labels.pod }} fails again\
-          \ and again"
-        description: "The API server is away or refuses it. Members go on to serve,\
-          \ but nobody starts them again. The log of the operator says why."
+        summary: "The operator {{ $labels.namespace }}/{{ $labels.pod }} keeps failing\
+          \ to reconcile"
+        description: "The API server is unreachable or rejects the operator. Running\
+          \ members keep serving, but lost members are not restarted. Check the operator's\
+          \ log."
     - alert: "QuorateStepStands"
       expr: "max by (namespace, ensemble, rule) (quorate_ensemble_step_seconds{rule!~\"\
         done|wait\"}) > 900"
       labels:
         severity: "warning"
       annotations:
-        summary: "The operator has been at {{ $labels.rule }} of Ensemble {{ $labels.namespace\
-          \ }}/{{ $labels.ensemble }} for a quarter of an hour"
-        description: "The condition Progressing of the Ensemble says what it waits\
-          \ for."
+        summary: "The operator has been stuck at rule {{ $labels.rule }} of Ensemble\
+          \ {{ $labels.namespace }}/{{ $labels.ensemble }} for 15 minutes"
+        description: "Check the Ensemble's Progressing condition to see what the operator\
+          \ is waiting for."
     - alert: "QuorateNoSpareVoter"
       expr: "(synced_followers{quorate_dev_ensemble!=\"\"} + 1 <= floor(quorum_size{quorate_dev_ensemble!=\"\
         \"} / 2) + 1) and on (namespace, pod) (role{role=\"leader\", quorate_dev_ensemble!=\"\
@@ -1150,9 +1158,10 @@ spec:
       labels:
         severity: "warning"
       annotations:
-        summary: "The next member that Ensemble {{ $labels.namespace }}/{{ $labels.quorate_dev_ensemble\
-          \ }} loses ends its service"
-        description: "Just a quorum of the voters is in sync."
+        summary: "Ensemble {{ $labels.namespace }}/{{ $labels.quorate_dev_ensemble\
+          \ }} will lose its quorum if one more voter fails"
+        description: "Only a bare majority of the voters is in sync. Bring back the\
+          \ missing voters before any maintenance."
     - alert: "QuorateElectionsRepeat"
       expr: "avg by (namespace, quorate_dev_ensemble) (increase(elections{quorate_dev_ensemble!=\"\
         \"}[15m])) > 3"
@@ -1160,9 +1169,8 @@ spec:
         severity: "warning"
       annotations:
         summary: "Ensemble {{ $labels.namespace }}/{{ $labels.quorate_dev_ensemble\
-          \ }} elects leaders again and again"
-        description: "Look for members that restart, for disks that stall and for\
-          \ a network that loses packets."
+          \ }} has frequent leader elections"
+        description: "Check for restarting members, stalled disks and packet loss."
     - alert: "QuorateWritesRefused"
       expr: "max by (namespace, quorate_dev_ensemble) (writes_refused{quorate_dev_ensemble!=\"\
         \"}) == 1"
@@ -1171,9 +1179,9 @@ spec:
         severity: "critical"
       annotations:
         summary: "Ensemble {{ $labels.namespace }}/{{ $labels.quorate_dev_ensemble\
-          \ }} refuses writes, since its disks are full"
-        description: "No quorum of the voters has room. Raise spec.storage.size, or\
-          \ delete what is not needed."
+          \ }} is rejecting writes because its disks are full"
+        description: "No quorum of voters has free disk space. Raise spec.storage.size,\
+          \ or delete data that is not needed."
     - alert: "QuorateDiskShort"
       expr: "max by (namespace, pod, quorate_dev_ensemble) (disk_short{quorate_dev_ensemble!=\"\
         \"}) == 1"
@@ -1181,10 +1189,9 @@ spec:
       labels:
         severity: "warning"
       annotations:
-        summary: "Hardly any room is left on the disk of {{ $labels.namespace }}/{{\
-          \ $labels.pod }}"
-        description: "All members hold the same data, and refuse writes when no quorum\
-          \ of them has room. Raise spec.storage.size."
+        summary: "Disk space is low on {{ $labels.namespace }}/{{ $labels.pod }}"
+        description: "All members hold the same data, and they reject writes once\
+          \ no quorum has free space. Raise spec.storage.size."
     - alert: "QuorateHeapShort"
       expr: "min_over_time(jvm_memory_bytes_used{area=\"heap\", quorate_dev_ensemble!=\"\
         \"}[15m]) / jvm_memory_bytes_max{area=\"heap\", quorate_dev_ensemble!=\"\"\
@@ -1194,9 +1201,10 @@ spec:
         severity: "warning"
       annotations:
         summary: "The heap of {{ $labels.namespace }}/{{ $labels.pod }} is nearly\
-          \ full of data"
-        description: "All members hold the same data, and end when it does not fit\
-          \ any more. Raise spec.resources.limits.memory, or delete what is not needed."
+          \ full"
+        description: "All members hold the same data, and they exit when it no longer\
+          \ fits in the heap. Raise spec.resources.limits.memory, or delete data that\
+          \ is not needed."
     - alert: "QuorateSlowDisk"
       expr: "rate(fsynctime_sum{quorate_dev_ensemble!=\"\"}[5m]) / rate(fsynctime_count{quorate_dev_ensemble!=\"\
         \"}[5m]) > 100"
@@ -1204,10 +1212,10 @@ spec:
       labels:
         severity: "warning"
       annotations:
-        summary: "Writing to the disk of {{ $labels.namespace }}/{{ $labels.pod }}\
-          \ takes more than 100 ms"
-        description: "Each write waits for a quorum of disks. Give the volumes a faster\
-          \ StorageClass."
+        summary: "The mean fsync time on {{ $labels.namespace }}/{{ $labels.pod }}\
+          \ is above 100 ms"
+        description: "Each write waits for a quorum of disks. Move the volumes to\
+          \ a faster StorageClass."
 ---
 apiVersion: "rbac.authorization.k8s.io/v1"
 kind: "Role"

@@ -41,39 +41,40 @@ spec:
     name: "v1alpha1"
     schema:
       openAPIV3Schema:
-        description: "An ensemble of members that serve the ZooKeeper protocol."
+        description: "An ensemble of ZooKeeper-compatible servers."
         properties:
           spec:
-            description: "What the ensemble shall be."
+            description: "The desired state of the ensemble."
             properties:
               config:
                 additionalProperties:
                   maxLength: 1024
                   type: "string"
-                description: "Settings of the members by their names in zoo.cfg: tickTime\
-                  \ (ms, 3000), maxClientCnxns (connections of one address, 60), minSessionTimeout\
-                  \ (ms, 2 ticks), maxSessionTimeout (ms, 20 ticks), snapCount (entries,\
-                  \ 100000), autopurge.snapRetainCount (snapshots, 3), autopurge.purgeInterval\
-                  \ (without meaning), 4lw.commands.whitelist (words, \"srvr, stat,\
-                  \ mntr, conf, isro, ruok\"), jute.maxbuffer (bytes, 1048575), quorate.peerTimeoutMs\
-                  \ (ms, 1000). Values are strings: put quotes around numbers. maxClientCnxns,\
-                  \ snapCount and 4lw.commands.whitelist are taken up by members that\
-                  \ run; for the others they are restarted, one after the other."
+                description: "Server settings by their names in zoo.cfg. The supported\
+                  \ settings, with unit and default, are: tickTime (ms, 3000), maxClientCnxns\
+                  \ (connections per address, 60), minSessionTimeout (ms, 2 ticks),\
+                  \ maxSessionTimeout (ms, 20 ticks), snapCount (transactions, 100000),\
+                  \ autopurge.snapRetainCount (snapshots, 3), autopurge.purgeInterval\
+                  \ (ignored), 4lw.commands.whitelist (four-letter words, \"srvr,\
+                  \ stat, mntr, conf, isro, ruok\"), jute.maxbuffer (bytes, 1048575)\
+                  \ and quorate.peerTimeoutMs (ms, 1000). Values are strings, so quote\
+                  \ numbers. Running members apply maxClientCnxns, snapCount and 4lw.commands.whitelist\
+                  \ immediately. Changing any other setting causes a rolling restart."
                 maxProperties: 64
                 type: "object"
                 x-kubernetes-validations:
-                - message: "config must hold settings that may be changed, and no\
-                    \ others: tickTime, maxClientCnxns, minSessionTimeout, maxSessionTimeout,\
-                    \ snapCount, autopurge.snapRetainCount, autopurge.purgeInterval,\
-                    \ 4lw.commands.whitelist, jute.maxbuffer, quorate.peerTimeoutMs"
+                - message: "config must contain only supported settings: tickTime,\
+                    \ maxClientCnxns, minSessionTimeout, maxSessionTimeout, snapCount,\
+                    \ autopurge.snapRetainCount, autopurge.purgeInterval, 4lw.commands.whitelist,\
+                    \ jute.maxbuffer, quorate.peerTimeoutMs"
                   rule: "self.all(key, key in ['tickTime', 'maxClientCnxns', 'minSessionTimeout',\
                     \ 'maxSessionTimeout', 'snapCount', 'autopurge.snapRetainCount',\
                     \ 'autopurge.purgeInterval', '4lw.commands.whitelist', 'jute.maxbuffer',\
                     \ 'quorate.peerTimeoutMs'])"
-                - message: "config must have a number in quotes, of up to 10 digits,\
-                    \ for every setting but 4lw.commands.whitelist"
+                - message: "config values must be quoted numbers of up to 10 digits,\
+                    \ except for 4lw.commands.whitelist"
                   rule: "self.all(key, key == '4lw.commands.whitelist' || self[key].matches('^(-1|[0-9]{1,10})$'))"
-                - message: "config.minSessionTimeout must not be above config.maxSessionTimeout"
+                - message: "config.minSessionTimeout must not be greater than config.maxSessionTimeout"
                   rule: "!['minSessionTimeout', 'maxSessionTimeout'].all(key, key\
                     \ in self && self[key].matches('^[1-9][0-9]{0,9}$')) || self['minSessionTimeout'].size()\
                     \ < self['maxSessionTimeout'].size() || (self['minSessionTimeout'].size()\
@@ -81,24 +82,24 @@ spec:
                     \ <= self['maxSessionTimeout'])"
               heal:
                 default: {}
-                description: "What is done for members that are lost."
+                description: "Automatic replacement of lost members."
                 properties:
                   replaceAfterSeconds:
-                    description: "After how many seconds a member that does not serve\
-                      \ and can't come back on its volume by itself is replaced by\
-                      \ a new one with a new id and an empty volume, which learns\
-                      \ from the others: its node or its volume is lost, its data\
-                      \ is damaged, or it reaches none of the others. Left out, never:\
-                      \ then it is replaced when you ask for it by the annotation\
-                      \ quorate.dev/replace."
+                    description: "How long a lost member may be down before the operator\
+                      \ replaces it. A member is lost if it is not serving and cannot\
+                      \ come back by itself: its node or volume is gone, its data\
+                      \ is damaged, or it cannot reach the other members. The replacement\
+                      \ gets a new id and an empty volume, and synchronizes from the\
+                      \ ensemble. If omitted, members are replaced only on request,\
+                      \ with the annotation quorate.dev/replace."
                     type: "integer"
                     x-kubernetes-validations:
-                    - message: "heal.replaceAfterSeconds must be from 60 to 31536000:\
-                        \ most members that are gone come back within minutes"
+                    - message: "heal.replaceAfterSeconds must be from 60 to 31536000,\
+                        \ because most lost members come back within minutes"
                       rule: "self >= 60 && self <= 31536000"
                 type: "object"
               image:
-                description: "The container image of the members, for example quorate/ensemble:0.1.0."
+                description: "The members' container image, for example quorate/ensemble:0.1.0."
                 type: "string"
                 x-kubernetes-validations:
                 - message: "image must name a container image of at most 1024 characters,\
@@ -106,18 +107,17 @@ spec:
                   rule: "self.size() > 0 && self.size() <= 1024"
               levelSettleSeconds:
                 default: 3600
-                description: "How many seconds all members must have served with a\
-                  \ new release before the ensemble takes up its rules and formats\
-                  \ for good. Until then the image of the release before may be set\
-                  \ again. Default: 3600."
+                description: "How long all members must serve on a new release before\
+                  \ its feature level is activated. Until then you can roll back to\
+                  \ the previous image. Activation cannot be undone. Default: 3600."
                 type: "integer"
                 x-kubernetes-validations:
-                - message: "levelSettleSeconds must be from 0 to 31536000, a year"
+                - message: "levelSettleSeconds must be from 0 to 31536000 (one year)"
                   rule: "self >= 0 && self <= 31536000"
               maintenance:
-                description: "When members that serve may be restarted or replaced\
-                  \ and volumes grown for a changed spec. Left out, at any time. Lost\
-                  \ members are brought back and scaling is done at any time."
+                description: "When the operator may restart or replace serving members\
+                  \ and expand volumes. If omitted, it may do so at any time. Scaling\
+                  \ and the recovery of lost members never wait for a window."
                 properties:
                   timeZone:
                     default: "UTC"
@@ -126,13 +126,14 @@ spec:
                     maxLength: 64
                     type: "string"
                   windows:
-                    description: "The windows. What is begun in one may end after\
-                      \ it; what is left waits for the next one."
+                    description: "The maintenance windows. A step that starts in a\
+                      \ window may finish after it. The remaining steps wait for the\
+                      \ next window."
                     items:
                       properties:
                         days:
-                          description: "The days on which it begins; left out, every\
-                            \ day."
+                          description: "The days on which the window starts. If omitted,\
+                            \ it starts every day."
                           items:
                             enum:
                             - "Fri"
@@ -146,13 +147,14 @@ spec:
                           maxItems: 7
                           type: "array"
                         durationMinutes:
-                          description: "How many minutes it lasts."
+                          description: "The length of the window in minutes."
                           type: "integer"
                           x-kubernetes-validations:
-                          - message: "durationMinutes must be from 1 to 10080, a week"
+                          - message: "durationMinutes must be from 1 to 10080 (one\
+                              \ week)"
                             rule: "self >= 1 && self <= 10080"
                         start:
-                          description: "When it begins, as HH:MM, for example 02:00."
+                          description: "The start time as HH:MM, for example 02:00."
                           maxLength: 5
                           type: "string"
                           x-kubernetes-validations:
@@ -170,79 +172,81 @@ spec:
                 type: "object"
               maxVoters:
                 default: 7
-                description: "The most members that vote; members beyond it are observers.\
-                  \ At most 7, since each write waits for more than half of the voters.\
-                  \ An even number counts as the odd one below it. Default: 7."
+                description: "The maximum number of voters. Additional members are\
+                  \ observers. The limit is 7, because each write waits for a majority\
+                  \ of the voters. An even number is rounded down to an odd one. Default:\
+                  \ 7."
                 type: "integer"
                 x-kubernetes-validations:
-                - message: "maxVoters must be from 1 to 7, since each write waits\
-                    \ for more than half of the voters"
+                - message: "maxVoters must be from 1 to 7, because each write waits\
+                    \ for a majority of the voters"
                   rule: "self >= 1 && self <= 7"
               paused:
                 default: false
-                description: "True keeps the operator from adding, removing and restarting\
-                  \ members for a changed spec. What is under way is left as it is;\
-                  \ lost members are started again as always. Default: false."
+                description: "Stops the operator from adding, removing or restarting\
+                  \ members to apply a spec change. A change in progress stays where\
+                  \ it is. Lost members are still restarted. Default: false."
                 type: "boolean"
               podTemplate:
-                description: "What else the Pods of the members shall have."
+                description: "Additional metadata, scheduling and security settings\
+                  \ for the member Pods."
                 properties:
                   affinity:
-                    description: "Where the Pods may run: spec.affinity of a Pod."
+                    description: "The Pods' spec.affinity."
                     properties:
                       nodeAffinity:
-                        description: "Rules for the nodes of the Pods."
+                        description: "Rules for the nodes on which the Pods are scheduled."
                         properties:
                           preferredDuringSchedulingIgnoredDuringExecution:
-                            description: "Rules that a node should fulfil; the one\
-                              \ with the most weight on its side is taken. Running\
-                              \ Pods stay where they are."
+                            description: "Preferred rules. The scheduler favors the\
+                              \ node with the highest total weight. Running Pods are\
+                              \ not moved."
                             items:
                               properties:
                                 preference:
-                                  description: "Which nodes are preferred."
+                                  description: "Selects the preferred nodes."
                                   properties:
                                     matchExpressions:
-                                      description: "Conditions on labels, all of which\
-                                        \ must hold."
+                                      description: "Requirements on labels, all of\
+                                        \ which must match."
                                       items:
                                         properties:
                                           key:
-                                            description: "The key of the label."
+                                            description: "The label key."
                                             type: "string"
                                           operator:
-                                            description: "How the value is compared:\
-                                              \ In, NotIn, Exists or DoesNotExist;\
-                                              \ for nodes Gt and Lt as well."
+                                            description: "The comparison: In, NotIn,\
+                                              \ Exists or DoesNotExist, and for nodes\
+                                              \ also Gt or Lt."
                                             type: "string"
                                           values:
-                                            description: "What is compared with: some\
-                                              \ for In and NotIn, none for Exists\
-                                              \ and DoesNotExist, one number for Gt\
-                                              \ and Lt."
+                                            description: "The values to compare with:\
+                                              \ at least one for In and NotIn, none\
+                                              \ for Exists and DoesNotExist, and one\
+                                              \ integer for Gt and Lt."
                                             items:
                                               type: "string"
                                             type: "array"
                                         type: "object"
                                       type: "array"
                                     matchFields:
-                                      description: "Conditions on fields of the node,\
-                                        \ all of which must hold."
+                                      description: "Requirements on node fields, all\
+                                        \ of which must match."
                                       items:
                                         properties:
                                           key:
                                             description: "The field, such as metadata.name."
                                             type: "string"
                                           operator:
-                                            description: "How the value is compared:\
-                                              \ In, NotIn, Exists or DoesNotExist;\
-                                              \ for nodes Gt and Lt as well."
+                                            description: "The comparison: In, NotIn,\
+                                              \ Exists or DoesNotExist, and for nodes\
+                                              \ also Gt or Lt."
                                             type: "string"
                                           values:
-                                            description: "What is compared with: some\
-                                              \ for In and NotIn, none for Exists\
-                                              \ and DoesNotExist, one number for Gt\
-                                              \ and Lt."
+                                            description: "The values to compare with:\
+                                              \ at least one for In and NotIn, none\
+                                              \ for Exists and DoesNotExist, and one\
+                                              \ integer for Gt and Lt."
                                             items:
                                               type: "string"
                                             type: "array"
@@ -250,61 +254,61 @@ spec:
                                       type: "array"
                                   type: "object"
                                 weight:
-                                  description: "What the rule counts when nodes are\
-                                    \ compared, from 1 to 100."
+                                  description: "The weight of the rule when nodes\
+                                    \ are compared, from 1 to 100."
                                   type: "integer"
                               type: "object"
                             type: "array"
                           requiredDuringSchedulingIgnoredDuringExecution:
-                            description: "Rules that a node must fulfil to get a Pod.\
-                              \ Running Pods stay where they are."
+                            description: "Rules that a node must satisfy for the Pod\
+                              \ to be scheduled on it. Running Pods are not moved."
                             properties:
                               nodeSelectorTerms:
-                                description: "Descriptions of nodes, one of which\
-                                  \ must fit."
+                                description: "Node selector terms, at least one of\
+                                  \ which must match."
                                 items:
                                   properties:
                                     matchExpressions:
-                                      description: "Conditions on labels, all of which\
-                                        \ must hold."
+                                      description: "Requirements on labels, all of\
+                                        \ which must match."
                                       items:
                                         properties:
                                           key:
-                                            description: "The key of the label."
+                                            description: "The label key."
                                             type: "string"
                                           operator:
-                                            description: "How the value is compared:\
-                                              \ In, NotIn, Exists or DoesNotExist;\
-                                              \ for nodes Gt and Lt as well."
+                                            description: "The comparison: In, NotIn,\
+                                              \ Exists or DoesNotExist, and for nodes\
+                                              \ also Gt or Lt."
                                             type: "string"
                                           values:
-                                            description: "What is compared with: some\
-                                              \ for In and NotIn, none for Exists\
-                                              \ and DoesNotExist, one number for Gt\
-                                              \ and Lt."
+                                            description: "The values to compare with:\
+                                              \ at least one for In and NotIn, none\
+                                              \ for Exists and DoesNotExist, and one\
+                                              \ integer for Gt and Lt."
                                             items:
                                               type: "string"
                                             type: "array"
                                         type: "object"
                                       type: "array"
                                     matchFields:
-                                      description: "Conditions on fields of the node,\
-                                        \ all of which must hold."
+                                      description: "Requirements on node fields, all\
+                                        \ of which must match."
                                       items:
                                         properties:
                                           key:
                                             description: "The field, such as metadata.name."
                                             type: "string"
                                           operator:
-                                            description: "How the value is compared:\
-                                              \ In, NotIn, Exists or DoesNotExist;\
-                                              \ for nodes Gt and Lt as well."
+                                            description: "The comparison: In, NotIn,\
+                                              \ Exists or DoesNotExist, and for nodes\
+                                              \ also Gt or Lt."
                                             type: "string"
                                           values:
-                                            description: "What is compared with: some\
-                                              \ for In and NotIn, none for Exists\
-                                              \ and DoesNotExist, one number for Gt\
-                                              \ and Lt."
+                                            description: "The values to compare with:\
+                                              \ at least one for In and NotIn, none\
+                                              \ for Exists and DoesNotExist, and one\
+                                              \ integer for Gt and Lt."
                                             items:
                                               type: "string"
                                             type: "array"
@@ -315,40 +319,41 @@ spec:
                             type: "object"
                         type: "object"
                       podAffinity:
-                        description: "Rules for being near other Pods."
+                        description: "Rules for scheduling the Pods close to other\
+                          \ Pods."
                         properties:
                           preferredDuringSchedulingIgnoredDuringExecution:
-                            description: "Rules that a node should fulfil; the one\
-                              \ with the most weight on its side is taken. Running\
-                              \ Pods stay where they are."
+                            description: "Preferred rules. The scheduler favors the\
+                              \ node with the highest total weight. Running Pods are\
+                              \ not moved."
                             items:
                               properties:
                                 podAffinityTerm:
-                                  description: "Which other Pods are meant, and what\
-                                    \ is near them."
+                                  description: "Selects the other Pods and the topology\
+                                    \ domain."
                                   properties:
                                     labelSelector:
-                                      description: "The labels of the Pods that are\
-                                        \ meant. Left out, none is."
+                                      description: "Selects the other Pods. If omitted,\
+                                        \ no Pod matches."
                                       properties:
                                         matchExpressions:
-                                          description: "Conditions on labels, all\
-                                            \ of which must hold."
+                                          description: "Requirements on labels, all\
+                                            \ of which must match."
                                           items:
                                             properties:
                                               key:
-                                                description: "The key of the label."
+                                                description: "The label key."
                                                 type: "string"
                                               operator:
-                                                description: "How the value is compared:\
-                                                  \ In, NotIn, Exists or DoesNotExist;\
-                                                  \ for nodes Gt and Lt as well."
+                                                description: "The comparison: In,\
+                                                  \ NotIn, Exists or DoesNotExist,\
+                                                  \ and for nodes also Gt or Lt."
                                                 type: "string"
                                               values:
-                                                description: "What is compared with:\
-                                                  \ some for In and NotIn, none for\
-                                                  \ Exists and DoesNotExist, one number\
-                                                  \ for Gt and Lt."
+                                                description: "The values to compare\
+                                                  \ with: at least one for In and\
+                                                  \ NotIn, none for Exists and DoesNotExist,\
+                                                  \ and one integer for Gt and Lt."
                                                 items:
                                                   type: "string"
                                                 type: "array"
@@ -357,46 +362,45 @@ spec:
                                         matchLabels:
                                           additionalProperties:
                                             type: "string"
-                                          description: "Labels that must all be there,\
+                                          description: "Labels that must all be present\
                                             \ with these values."
                                           type: "object"
                                       type: "object"
                                     matchLabelKeys:
-                                      description: "Keys of labels whose values must\
-                                        \ be those of the Pod that looks for a node."
+                                      description: "Label keys whose values must equal\
+                                        \ those of the Pod being scheduled."
                                       items:
                                         type: "string"
                                       type: "array"
                                     mismatchLabelKeys:
-                                      description: "Keys of labels whose values must\
-                                        \ not be those of the Pod that looks for a\
-                                        \ node."
+                                      description: "Label keys whose values must differ\
+                                        \ from those of the Pod being scheduled."
                                       items:
                                         type: "string"
                                       type: "array"
                                     namespaceSelector:
-                                      description: "The labels of the namespaces that\
-                                        \ are looked at, besides those in namespaces.\
-                                        \ Empty ({}) means all."
+                                      description: "Selects namespaces in addition\
+                                        \ to those in namespaces. An empty selector\
+                                        \ ({}) matches all."
                                       properties:
                                         matchExpressions:
-                                          description: "Conditions on labels, all\
-                                            \ of which must hold."
+                                          description: "Requirements on labels, all\
+                                            \ of which must match."
                                           items:
                                             properties:
                                               key:
-                                                description: "The key of the label."
+                                                description: "The label key."
                                                 type: "string"
                                               operator:
-                                                description: "How the value is compared:\
-                                                  \ In, NotIn, Exists or DoesNotExist;\
-                                                  \ for nodes Gt and Lt as well."
+                                                description: "The comparison: In,\
+                                                  \ NotIn, Exists or DoesNotExist,\
+                                                  \ and for nodes also Gt or Lt."
                                                 type: "string"
                                               values:
-                                                description: "What is compared with:\
-                                                  \ some for In and NotIn, none for\
-                                                  \ Exists and DoesNotExist, one number\
-                                                  \ for Gt and Lt."
+                                                description: "The values to compare\
+                                                  \ with: at least one for In and\
+                                                  \ NotIn, none for Exists and DoesNotExist,\
+                                                  \ and one integer for Gt and Lt."
                                                 items:
                                                   type: "string"
                                                 type: "array"
@@ -405,56 +409,56 @@ spec:
                                         matchLabels:
                                           additionalProperties:
                                             type: "string"
-                                          description: "Labels that must all be there,\
+                                          description: "Labels that must all be present\
                                             \ with these values."
                                           type: "object"
                                       type: "object"
                                     namespaces:
-                                      description: "Names of the namespaces that are\
-                                        \ looked at. Without them and without namespaceSelector\
-                                        \ it is the one of the Ensemble."
+                                      description: "The namespaces to search. If this\
+                                        \ and namespaceSelector are omitted, it is\
+                                        \ the Ensemble's namespace."
                                       items:
                                         type: "string"
                                       type: "array"
                                     topologyKey:
-                                      description: "The label of nodes by which places\
-                                        \ are told apart, such as kubernetes.io/hostname\
+                                      description: "The node label that defines a\
+                                        \ topology domain, such as kubernetes.io/hostname\
                                         \ or topology.kubernetes.io/zone."
                                       type: "string"
                                   type: "object"
                                 weight:
-                                  description: "What the rule counts when nodes are\
-                                    \ compared, from 1 to 100."
+                                  description: "The weight of the rule when nodes\
+                                    \ are compared, from 1 to 100."
                                   type: "integer"
                               type: "object"
                             type: "array"
                           requiredDuringSchedulingIgnoredDuringExecution:
-                            description: "Rules that a node must fulfil to get a Pod.\
-                              \ Running Pods stay where they are."
+                            description: "Rules that a node must satisfy for the Pod\
+                              \ to be scheduled on it. Running Pods are not moved."
                             items:
                               properties:
                                 labelSelector:
-                                  description: "The labels of the Pods that are meant.\
-                                    \ Left out, none is."
+                                  description: "Selects the other Pods. If omitted,\
+                                    \ no Pod matches."
                                   properties:
                                     matchExpressions:
-                                      description: "Conditions on labels, all of which\
-                                        \ must hold."
+                                      description: "Requirements on labels, all of\
+                                        \ which must match."
                                       items:
                                         properties:
                                           key:
-                                            description: "The key of the label."
+                                            description: "The label key."
                                             type: "string"
                                           operator:
-                                            description: "How the value is compared:\
-                                              \ In, NotIn, Exists or DoesNotExist;\
-                                              \ for nodes Gt and Lt as well."
+                                            description: "The comparison: In, NotIn,\
+                                              \ Exists or DoesNotExist, and for nodes\
+                                              \ also Gt or Lt."
                                             type: "string"
                                           values:
-                                            description: "What is compared with: some\
-                                              \ for In and NotIn, none for Exists\
-                                              \ and DoesNotExist, one number for Gt\
-                                              \ and Lt."
+                                            description: "The values to compare with:\
+                                              \ at least one for In and NotIn, none\
+                                              \ for Exists and DoesNotExist, and one\
+                                              \ integer for Gt and Lt."
                                             items:
                                               type: "string"
                                             type: "array"
@@ -463,45 +467,45 @@ spec:
                                     matchLabels:
                                       additionalProperties:
                                         type: "string"
-                                      description: "Labels that must all be there,\
+                                      description: "Labels that must all be present\
                                         \ with these values."
                                       type: "object"
                                   type: "object"
                                 matchLabelKeys:
-                                  description: "Keys of labels whose values must be\
-                                    \ those of the Pod that looks for a node."
+                                  description: "Label keys whose values must equal\
+                                    \ those of the Pod being scheduled."
                                   items:
                                     type: "string"
                                   type: "array"
                                 mismatchLabelKeys:
-                                  description: "Keys of labels whose values must not\
-                                    \ be those of the Pod that looks for a node."
+                                  description: "Label keys whose values must differ\
+                                    \ from those of the Pod being scheduled."
                                   items:
                                     type: "string"
                                   type: "array"
                                 namespaceSelector:
-                                  description: "The labels of the namespaces that\
-                                    \ are looked at, besides those in namespaces.\
-                                    \ Empty ({}) means all."
+                                  description: "Selects namespaces in addition to\
+                                    \ those in namespaces. An empty selector ({})\
+                                    \ matches all."
                                   properties:
                                     matchExpressions:
-                                      description: "Conditions on labels, all of which\
-                                        \ must hold."
+                                      description: "Requirements on labels, all of\
+                                        \ which must match."
                                       items:
                                         properties:
                                           key:
-                                            description: "The key of the label."
+                                            description: "The label key."
                                             type: "string"
                                           operator:
-                                            description: "How the value is compared:\
-                                              \ In, NotIn, Exists or DoesNotExist;\
-                                              \ for nodes Gt and Lt as well."
+                                            description: "The comparison: In, NotIn,\
+                                              \ Exists or DoesNotExist, and for nodes\
+                                              \ also Gt or Lt."
                                             type: "string"
                                           values:
-                                            description: "What is compared with: some\
-                                              \ for In and NotIn, none for Exists\
-                                              \ and DoesNotExist, one number for Gt\
-                                              \ and Lt."
+                                            description: "The values to compare with:\
+                                              \ at least one for In and NotIn, none\
+                                              \ for Exists and DoesNotExist, and one\
+                                              \ integer for Gt and Lt."
                                             items:
                                               type: "string"
                                             type: "array"
@@ -510,60 +514,60 @@ spec:
                                     matchLabels:
                                       additionalProperties:
                                         type: "string"
-                                      description: "Labels that must all be there,\
+                                      description: "Labels that must all be present\
                                         \ with these values."
                                       type: "object"
                                   type: "object"
                                 namespaces:
-                                  description: "Names of the namespaces that are looked\
-                                    \ at. Without them and without namespaceSelector\
-                                    \ it is the one of the Ensemble."
+                                  description: "The namespaces to search. If this\
+                                    \ and namespaceSelector are omitted, it is the\
+                                    \ Ensemble's namespace."
                                   items:
                                     type: "string"
                                   type: "array"
                                 topologyKey:
-                                  description: "The label of nodes by which places\
-                                    \ are told apart, such as kubernetes.io/hostname\
-                                    \ or topology.kubernetes.io/zone."
+                                  description: "The node label that defines a topology\
+                                    \ domain, such as kubernetes.io/hostname or topology.kubernetes.io/zone."
                                   type: "string"
                               type: "object"
                             type: "array"
                         type: "object"
                       podAntiAffinity:
-                        description: "Rules for being apart from other Pods."
+                        description: "Rules for scheduling the Pods away from other\
+                          \ Pods."
                         properties:
                           preferredDuringSchedulingIgnoredDuringExecution:
-                            description: "Rules that a node should fulfil; the one\
-                              \ with the most weight on its side is taken. Running\
-                              \ Pods stay where they are."
+                            description: "Preferred rules. The scheduler favors the\
+                              \ node with the highest total weight. Running Pods are\
+                              \ not moved."
                             items:
                               properties:
                                 podAffinityTerm:
-                                  description: "Which other Pods are meant, and what\
-                                    \ is near them."
+                                  description: "Selects the other Pods and the topology\
+                                    \ domain."
                                   properties:
                                     labelSelector:
-                                      description: "The labels of the Pods that are\
-                                        \ meant. Left out, none is."
+                                      description: "Selects the other Pods. If omitted,\
+                                        \ no Pod matches."
                                       properties:
                                         matchExpressions:
-                                          description: "Conditions on labels, all\
-                                            \ of which must hold."
+                                          description: "Requirements on labels, all\
+                                            \ of which must match."
                                           items:
                                             properties:
                                               key:
-                                                description: "The key of the label."
+                                                description: "The label key."
                                                 type: "string"
                                               operator:
-                                                description: "How the value is compared:\
-                                                  \ In, NotIn, Exists or DoesNotExist;\
-                                                  \ for nodes Gt and Lt as well."
+                                                description: "The comparison: In,\
+                                                  \ NotIn, Exists or DoesNotExist,\
+                                                  \ and for nodes also Gt or Lt."
                                                 type: "string"
                                               values:
-                                                description: "What is compared with:\
-                                                  \ some for In and NotIn, none for\
-                                                  \ Exists and DoesNotExist, one number\
-                                                  \ for Gt and Lt."
+                                                description: "The values to compare\
+                                                  \ with: at least one for In and\
+                                                  \ NotIn, none for Exists and DoesNotExist,\
+                                                  \ and one integer for Gt and Lt."
                                                 items:
                                                   type: "string"
                                                 type: "array"
@@ -572,46 +576,45 @@ spec:
                                         matchLabels:
                                           additionalProperties:
                                             type: "string"
-                                          description: "Labels that must all be there,\
+                                          description: "Labels that must all be present\
                                             \ with these values."
                                           type: "object"
                                       type: "object"
                                     matchLabelKeys:
-                                      description: "Keys of labels whose values must\
-                                        \ be those of the Pod that looks for a node."
+                                      description: "Label keys whose values must equal\
+                                        \ those of the Pod being scheduled."
                                       items:
                                         type: "string"
                                       type: "array"
                                     mismatchLabelKeys:
-                                      description: "Keys of labels whose values must\
-                                        \ not be those of the Pod that looks for a\
-                                        \ node."
+                                      description: "Label keys whose values must differ\
+                                        \ from those of the Pod being scheduled."
                                       items:
                                         type: "string"
                                       type: "array"
                                     namespaceSelector:
-                                      description: "The labels of the namespaces that\
-                                        \ are looked at, besides those in namespaces.\
-                                        \ Empty ({}) means all."
+                                      description: "Selects namespaces in addition\
+                                        \ to those in namespaces. An empty selector\
+                                        \ ({}) matches all."
                                       properties:
                                         matchExpressions:
-                                          description: "Conditions on labels, all\
-                                            \ of which must hold."
+                                          description: "Requirements on labels, all\
+                                            \ of which must match."
                                           items:
                                             properties:
                                               key:
-                                                description: "The key of the label."
+                                                description: "The label key."
                                                 type: "string"
                                               operator:
-                                                description: "How the value is compared:\
-                                                  \ In, NotIn, Exists or DoesNotExist;\
-                                                  \ for nodes Gt and Lt as well."
+                                                description: "The comparison: In,\
+                                                  \ NotIn, Exists or DoesNotExist,\
+                                                  \ and for nodes also Gt or Lt."
                                                 type: "string"
                                               values:
-                                                description: "What is compared with:\
-                                                  \ some for In and NotIn, none for\
-                                                  \ Exists and DoesNotExist, one number\
-                                                  \ for Gt and Lt."
+                                                description: "The values to compare\
+                                                  \ with: at least one for In and\
+                                                  \ NotIn, none for Exists and DoesNotExist,\
+                                                  \ and one integer for Gt and Lt."
                                                 items:
                                                   type: "string"
                                                 type: "array"
@@ -620,56 +623,56 @@ spec:
                                         matchLabels:
                                           additionalProperties:
                                             type: "string"
-                                          description: "Labels that must all be there,\
+                                          description: "Labels that must all be present\
                                             \ with these values."
                                           type: "object"
                                       type: "object"
                                     namespaces:
-                                      description: "Names of the namespaces that are\
-                                        \ looked at. Without them and without namespaceSelector\
-                                        \ it is the one of the Ensemble."
+                                      description: "The namespaces to search. If this\
+                                        \ and namespaceSelector are omitted, it is\
+                                        \ the Ensemble's namespace."
                                       items:
                                         type: "string"
                                       type: "array"
                                     topologyKey:
-                                      description: "The label of nodes by which places\
-                                        \ are told apart, such as kubernetes.io/hostname\
+                                      description: "The node label that defines a\
+                                        \ topology domain, such as kubernetes.io/hostname\
                                         \ or topology.kubernetes.io/zone."
                                       type: "string"
                                   type: "object"
                                 weight:
-                                  description: "What the rule counts when nodes are\
-                                    \ compared, from 1 to 100."
+                                  description: "The weight of the rule when nodes\
+                                    \ are compared, from 1 to 100."
                                   type: "integer"
                               type: "object"
                             type: "array"
                           requiredDuringSchedulingIgnoredDuringExecution:
-                            description: "Rules that a node must fulfil to get a Pod.\
-                              \ Running Pods stay where they are."
+                            description: "Rules that a node must satisfy for the Pod\
+                              \ to be scheduled on it. Running Pods are not moved."
                             items:
                               properties:
                                 labelSelector:
-                                  description: "The labels of the Pods that are meant.\
-                                    \ Left out, none is."
+                                  description: "Selects the other Pods. If omitted,\
+                                    \ no Pod matches."
                                   properties:
                                     matchExpressions:
-                                      description: "Conditions on labels, all of which\
-                                        \ must hold."
+                                      description: "Requirements on labels, all of\
+                                        \ which must match."
                                       items:
                                         properties:
                                           key:
-                                            description: "The key of the label."
+                                            description: "The label key."
                                             type: "string"
                                           operator:
-                                            description: "How the value is compared:\
-                                              \ In, NotIn, Exists or DoesNotExist;\
-                                              \ for nodes Gt and Lt as well."
+                                            description: "The comparison: In, NotIn,\
+                                              \ Exists or DoesNotExist, and for nodes\
+                                              \ also Gt or Lt."
                                             type: "string"
                                           values:
-                                            description: "What is compared with: some\
-                                              \ for In and NotIn, none for Exists\
-                                              \ and DoesNotExist, one number for Gt\
-                                              \ and Lt."
+                                            description: "The values to compare with:\
+                                              \ at least one for In and NotIn, none\
+                                              \ for Exists and DoesNotExist, and one\
+                                              \ integer for Gt and Lt."
                                             items:
                                               type: "string"
                                             type: "array"
@@ -678,45 +681,45 @@ spec:
                                     matchLabels:
                                       additionalProperties:
                                         type: "string"
-                                      description: "Labels that must all be there,\
+                                      description: "Labels that must all be present\
                                         \ with these values."
                                       type: "object"
                                   type: "object"
                                 matchLabelKeys:
-                                  description: "Keys of labels whose values must be\
-                                    \ those of the Pod that looks for a node."
+                                  description: "Label keys whose values must equal\
+                                    \ those of the Pod being scheduled."
                                   items:
                                     type: "string"
                                   type: "array"
                                 mismatchLabelKeys:
-                                  description: "Keys of labels whose values must not\
-                                    \ be those of the Pod that looks for a node."
+                                  description: "Label keys whose values must differ\
+                                    \ from those of the Pod being scheduled."
                                   items:
                                     type: "string"
                                   type: "array"
                                 namespaceSelector:
-                                  description: "The labels of the namespaces that\
-                                    \ are looked at, besides those in namespaces.\
-                                    \ Empty ({}) means all."
+                                  description: "Selects namespaces in addition to\
+                                    \ those in namespaces. An empty selector ({})\
+                                    \ matches all."
                                   properties:
                                     matchExpressions:
-                                      description: "Conditions on labels, all of which\
-                                        \ must hold."
+                                      description: "Requirements on labels, all of\
+                                        \ which must match."
                                       items:
                                         properties:
                                           key:
-                                            description: "The key of the label."
+                                            description: "The label key."
                                             type: "string"
                                           operator:
-                                            description: "How the value is compared:\
-                                              \ In, NotIn, Exists or DoesNotExist;\
-                                              \ for nodes Gt and Lt as well."
+                                            description: "The comparison: In, NotIn,\
+                                              \ Exists or DoesNotExist, and for nodes\
+                                              \ also Gt or Lt."
                                             type: "string"
                                           values:
-                                            description: "What is compared with: some\
-                                              \ for In and NotIn, none for Exists\
-                                              \ and DoesNotExist, one number for Gt\
-                                              \ and Lt."
+                                            description: "The values to compare with:\
+                                              \ at least one for In and NotIn, none\
+                                              \ for Exists and DoesNotExist, and one\
+                                              \ integer for Gt and Lt."
                                             items:
                                               type: "string"
                                             type: "array"
@@ -725,21 +728,20 @@ spec:
                                     matchLabels:
                                       additionalProperties:
                                         type: "string"
-                                      description: "Labels that must all be there,\
+                                      description: "Labels that must all be present\
                                         \ with these values."
                                       type: "object"
                                   type: "object"
                                 namespaces:
-                                  description: "Names of the namespaces that are looked\
-                                    \ at. Without them and without namespaceSelector\
-                                    \ it is the one of the Ensemble."
+                                  description: "The namespaces to search. If this\
+                                    \ and namespaceSelector are omitted, it is the\
+                                    \ Ensemble's namespace."
                                   items:
                                     type: "string"
                                   type: "array"
                                 topologyKey:
-                                  description: "The label of nodes by which places\
-                                    \ are told apart, such as kubernetes.io/hostname\
-                                    \ or topology.kubernetes.io/zone."
+                                  description: "The node label that defines a topology\
+                                    \ domain, such as kubernetes.io/hostname or topology.kubernetes.io/zone."
                                   type: "string"
                               type: "object"
                             type: "array"
@@ -748,131 +750,128 @@ spec:
                   annotations:
                     additionalProperties:
                       type: "string"
-                    description: "Annotations for the Pods, besides those of the operator."
+                    description: "Additional annotations for the Pods."
                     type: "object"
                   imagePullPolicy:
-                    description: "Always, IfNotPresent or Never: imagePullPolicy of\
-                      \ a container. Left out, IfNotPresent."
+                    description: "Always, IfNotPresent or Never. If omitted, it is\
+                      \ IfNotPresent."
                     type: "string"
                   imagePullSecrets:
-                    description: "Secrets for pulling the image: spec.imagePullSecrets\
-                      \ of a Pod."
+                    description: "The Pods' spec.imagePullSecrets."
                     items:
                       properties:
                         name:
-                          description: "The name of the Secret, in the namespace of\
-                            \ the Ensemble."
+                          description: "The name of a Secret in the Ensemble's namespace."
                           type: "string"
                       type: "object"
                     type: "array"
                   labels:
                     additionalProperties:
                       type: "string"
-                    description: "Labels for the Pods, besides those of the operator."
+                    description: "Additional labels for the Pods."
                     type: "object"
                   nodeSelector:
                     additionalProperties:
                       type: "string"
-                    description: "Labels that a node must have: spec.nodeSelector\
-                      \ of a Pod."
+                    description: "The Pods' spec.nodeSelector."
                     type: "object"
                   priorityClassName:
-                    description: "The PriorityClass of the Pods."
+                    description: "The Pods' PriorityClass."
                     type: "string"
                   securityContext:
-                    description: "spec.securityContext of a Pod, instead of the operator's\
-                      \ own: an empty one ({}) leaves user and group to the cluster,\
-                      \ as OpenShift wants it."
+                    description: "The Pods' spec.securityContext, replacing the operator's\
+                      \ default. An empty one ({}) lets the cluster assign the user\
+                      \ and group, as OpenShift requires."
                     properties:
                       appArmorProfile:
                         description: "The AppArmor profile of the containers."
                         properties:
                           localhostProfile:
-                            description: "The name of a profile on the node, with\
-                              \ the type Localhost only."
+                            description: "The name of a profile on the node. It applies\
+                              \ only to the type Localhost."
                             type: "string"
                           type:
-                            description: "Where the profile is from: RuntimeDefault,\
-                              \ Localhost or Unconfined."
+                            description: "The kind of profile: RuntimeDefault, Localhost\
+                              \ or Unconfined."
                             type: "string"
                         type: "object"
                       fsGroup:
-                        description: "The id of the group that volumes belong to,\
-                          \ so that the server may write to them."
+                        description: "The id of the group that owns the volumes, so\
+                          \ that the server can write to them."
                         type: "integer"
                       fsGroupChangePolicy:
-                        description: "When the group of what is on a volume is set:\
-                          \ Always, or with OnRootMismatch only where that of its\
-                          \ root differs. The default is Always."
+                        description: "When the ownership of a volume's files is changed:\
+                          \ Always, or OnRootMismatch to change it only if the root\
+                          \ directory differs. The default is Always."
                         type: "string"
                       runAsGroup:
-                        description: "The id of the group that the server runs as."
+                        description: "The group id of the server process."
                         type: "integer"
                       runAsNonRoot:
-                        description: "Whether the node refuses to run the server as\
-                          \ root."
+                        description: "Whether the kubelet refuses to run the server\
+                          \ as root."
                         type: "boolean"
                       runAsUser:
-                        description: "The id of the user that the server runs as."
+                        description: "The user id of the server process."
                         type: "integer"
                       seLinuxChangePolicy:
-                        description: "How volumes get their SELinux label: Recursive,\
-                          \ file by file, or MountOption, by the way they are mounted.\
-                          \ Left out, the cluster chooses."
+                        description: "How volumes get their SELinux label: Recursive\
+                          \ relabels every file, and MountOption uses a mount option.\
+                          \ If omitted, the cluster decides."
                         type: "string"
                       seLinuxOptions:
-                        description: "The SELinux context of the containers. Left\
-                          \ out, the node gives each one of its own."
+                        description: "The SELinux context of the containers. If omitted,\
+                          \ the runtime assigns one to each container."
                         properties:
                           level:
-                            description: "The level of the SELinux context."
+                            description: "The SELinux level."
                             type: "string"
                           role:
-                            description: "The role of the SELinux context."
+                            description: "The SELinux role."
                             type: "string"
                           type:
-                            description: "The type of the SELinux context."
+                            description: "The SELinux type."
                             type: "string"
                           user:
-                            description: "The user of the SELinux context."
+                            description: "The SELinux user."
                             type: "string"
                         type: "object"
                       seccompProfile:
                         description: "The seccomp profile of the containers."
                         properties:
                           localhostProfile:
-                            description: "The name of a profile on the node, with\
-                              \ the type Localhost only."
+                            description: "The name of a profile on the node. It applies\
+                              \ only to the type Localhost."
                             type: "string"
                           type:
-                            description: "Where the profile is from: RuntimeDefault,\
-                              \ Localhost or Unconfined."
+                            description: "The kind of profile: RuntimeDefault, Localhost\
+                              \ or Unconfined."
                             type: "string"
                         type: "object"
                       supplementalGroups:
-                        description: "Ids of further groups of the server's process."
+                        description: "Additional group ids of the server process."
                         items:
                           type: "integer"
                         type: "array"
                       supplementalGroupsPolicy:
-                        description: "Whether the groups in the image count, too:\
-                          \ Merge, or Strict for not. The default is Merge."
+                        description: "Whether groups defined in the image are added\
+                          \ (Merge) or not (Strict). The default is Merge."
                         type: "string"
                       sysctls:
-                        description: "Settings of the kernel for the Pod."
+                        description: "Kernel parameters for the Pod."
                         items:
                           properties:
                             name:
-                              description: "The name of the setting."
+                              description: "The name of the parameter."
                               type: "string"
                             value:
-                              description: "The value of the setting."
+                              description: "The value of the parameter."
                               type: "string"
                           type: "object"
                         type: "array"
                       windowsOptions:
-                        description: "Settings for nodes with Windows, on which the\
-                          \ server does not run."
+                        description: "Settings for Windows nodes, which the server\
+                          \ does not support."
                         properties:
                           gmsaCredentialSpec:
                             description: "The credential spec of a group managed service\
@@ -882,69 +881,67 @@ spec:
                             description: "The name of the credential spec."
                             type: "string"
                           hostProcess:
-                            description: "Whether it runs as a process of the host."
+                            description: "Whether the container runs as a host process."
                             type: "boolean"
                           runAsUserName:
-                            description: "The name of the Windows user that it runs\
-                              \ as."
+                            description: "The Windows user name of the container's\
+                              \ process."
                             type: "string"
                         type: "object"
                     type: "object"
                   tolerations:
-                    description: "Taints that the Pods bear: spec.tolerations of a\
-                      \ Pod."
+                    description: "The Pods' spec.tolerations."
                     items:
                       properties:
                         effect:
-                          description: "The effect of the taint: NoSchedule, PreferNoSchedule\
-                            \ or NoExecute. Left out, it is any."
+                          description: "The taint effect: NoSchedule, PreferNoSchedule\
+                            \ or NoExecute. If omitted, all effects match."
                           type: "string"
                         key:
-                          description: "The key of the taint. Left out, with the operator\
-                            \ Exists, it is any."
+                          description: "The taint key. If omitted with the operator\
+                            \ Exists, all taints match."
                           type: "string"
                         operator:
-                          description: "Exists, or Equal for a taint with the same\
-                            \ value. The default is Equal."
+                          description: "Exists, or Equal to match the taint's value.\
+                            \ The default is Equal."
                           type: "string"
                         tolerationSeconds:
-                          description: "For how many seconds a Pod stays on a node\
-                            \ that gets a taint with the effect NoExecute. Left out,\
-                            \ for ever."
+                          description: "How many seconds a Pod stays on a node after\
+                            \ it gets a NoExecute taint. If omitted, the Pod stays\
+                            \ indefinitely."
                           type: "integer"
                         value:
-                          description: "The value of the taint; none with the operator\
-                            \ Exists."
+                          description: "The taint value. It must be empty with the\
+                            \ operator Exists."
                           type: "string"
                       type: "object"
                     type: "array"
                   topologySpreadConstraints:
-                    description: "How the Pods are spread: spec.topologySpreadConstraints\
-                      \ of a Pod. Left out, they are spread over zones and nodes as\
-                      \ far as that is possible."
+                    description: "The Pods' spec.topologySpreadConstraints. If omitted,\
+                      \ the Pods are spread over zones and nodes where possible."
                     items:
                       properties:
                         labelSelector:
-                          description: "The labels of the Pods that are counted. Left\
-                            \ out, none is."
+                          description: "Selects the Pods to count. If omitted, no\
+                            \ Pod matches."
                           properties:
                             matchExpressions:
-                              description: "Conditions on labels, all of which must\
-                                \ hold."
+                              description: "Requirements on labels, all of which must\
+                                \ match."
                               items:
                                 properties:
                                   key:
-                                    description: "The key of the label."
+                                    description: "The label key."
                                     type: "string"
                                   operator:
-                                    description: "How the value is compared: In, NotIn,\
-                                      \ Exists or DoesNotExist; for nodes Gt and Lt\
-                                      \ as well."
+                                    description: "The comparison: In, NotIn, Exists\
+                                      \ or DoesNotExist, and for nodes also Gt or\
+                                      \ Lt."
                                     type: "string"
                                   values:
-                                    description: "What is compared with: some for\
-                                      \ In and NotIn, none for Exists and DoesNotExist,\
-                                      \ one number for Gt and Lt."
+                                    description: "The values to compare with: at least\
+                                      \ one for In and NotIn, none for Exists and\
+                                      \ DoesNotExist, and one integer for Gt and Lt."
                                     items:
                                       type: "string"
                                     type: "array"
@@ -953,146 +950,150 @@ spec:
                             matchLabels:
                               additionalProperties:
                                 type: "string"
-                              description: "Labels that must all be there, with these\
+                              description: "Labels that must all be present with these\
                                 \ values."
                               type: "object"
                           type: "object"
                         matchLabelKeys:
-                          description: "Keys of labels whose values must be those\
-                            \ of the Pod that looks for a node."
+                          description: "Label keys whose values must equal those of\
+                            \ the Pod being scheduled."
                           items:
                             type: "string"
                           type: "array"
                         maxSkew:
-                          description: "By how many Pods places may differ, 1 or more."
+                          description: "The largest allowed difference in the number\
+                            \ of Pods between topology domains, at least 1."
                           type: "integer"
                         minDomains:
-                          description: "How many places there should be at least:\
-                            \ with fewer of them the least number of Pods counts as\
-                            \ 0. The default is 1."
+                          description: "The minimum number of eligible domains. With\
+                            \ fewer, the global minimum of Pods counts as 0. The default\
+                            \ is 1."
                           type: "integer"
                         nodeAffinityPolicy:
-                          description: "Whether only nodes count that the Pod's own\
-                            \ rules allow: Honor or Ignore. The default is Honor."
+                          description: "Whether only nodes that match the Pod's node\
+                            \ affinity and selector count: Honor or Ignore. The default\
+                            \ is Honor."
                           type: "string"
                         nodeTaintsPolicy:
-                          description: "Whether nodes count whose taints the Pod does\
-                            \ not bear: with Ignore they do, with Honor they don't.\
+                          description: "Whether nodes with taints that the Pod does\
+                            \ not tolerate are excluded (Honor) or included (Ignore).\
                             \ The default is Ignore."
                           type: "string"
                         topologyKey:
-                          description: "The label of nodes by which places are told\
-                            \ apart, such as kubernetes.io/hostname or topology.kubernetes.io/zone."
+                          description: "The node label that defines a topology domain,\
+                            \ such as kubernetes.io/hostname or topology.kubernetes.io/zone."
                           type: "string"
                         whenUnsatisfiable:
-                          description: "What becomes of a Pod that would break the\
-                            \ rule: DoNotSchedule or ScheduleAnyway."
+                          description: "What happens to a Pod that would violate the\
+                            \ constraint: DoNotSchedule or ScheduleAnyway."
                           type: "string"
                       type: "object"
                     type: "array"
                 type: "object"
               readyTimeoutSeconds:
                 default: 600
-                description: "How many seconds a member that was restarted for a changed\
-                  \ spec may take to be in sync and Ready again. After that the operator\
-                  \ restarts no other member until it is, or until the spec is changed.\
-                  \ Default: 600."
+                description: "How long a member may take to become Ready after a restart\
+                  \ for a spec change. After this many seconds the rolling update\
+                  \ is reported as halted. No other member is restarted until the\
+                  \ member is Ready or the spec changes. Default: 600."
                 type: "integer"
                 x-kubernetes-validations:
-                - message: "readyTimeoutSeconds must be from 10 to 86400: a member\
-                    \ replays its log and catches up within it"
+                - message: "readyTimeoutSeconds must be from 10 to 86400: allow enough\
+                    \ time for a member to replay its log and catch up"
                   rule: "self >= 10 && self <= 86400"
               recovery:
-                description: "What may be given up when most of the voters are lost\
-                  \ for good."
+                description: "Authorizes recovery after a majority of the voters is\
+                  \ permanently lost."
                 properties:
                   lostMembers:
-                    description: "Ids of members that are lost for good: the numbers\
-                      \ at the ends of their Pods' names. It is a consent to lose\
-                      \ what only they have, and no command: as long as a quorum of\
-                      \ the voters is left, nothing happens. When it is not, the member\
-                      \ with the newest data among the others goes on alone, and new\
-                      \ members take the place of those named. Ids are never given\
-                      \ again, so it may stay here; but take out who came back after\
-                      \ all, or it is given up unasked the next time."
+                    description: "The ids of permanently lost members, which are the\
+                      \ numbers at the end of their Pod names. The field only authorizes\
+                      \ recovery, and has no effect while a quorum exists. Without\
+                      \ a quorum, the surviving member with the newest data becomes\
+                      \ the only voter, and new members replace the listed ones. Writes\
+                      \ that only the listed members hold are lost. Ids are never\
+                      \ reused, so the list can stay in the spec. Remove the id of\
+                      \ any member that came back, or a later recovery may remove\
+                      \ that member without confirmation."
                     items:
                       type: "integer"
                     maxItems: 99
                     type: "array"
                     x-kubernetes-validations:
-                    - message: "recovery.lostMembers must hold ids of members, which\
-                        \ are the numbers at the ends of their Pods' names"
+                    - message: "recovery.lostMembers must contain member ids, which\
+                        \ are the numbers at the end of the Pod names"
                       rule: "self.all(id, id >= 1)"
                 required:
                 - "lostMembers"
                 type: "object"
               replicas:
                 default: 3
-                description: "How many members the ensemble has. The largest odd number\
-                  \ of them up to maxVoters votes, the rest are observers, which only\
-                  \ serve clients. It serves as long as more than half of the voters\
-                  \ are up, so 3 survive the loss of one and 5 the loss of two. May\
-                  \ be changed at any time, by kubectl scale too. Default: 3."
+                description: "The number of members. The largest odd number of them,\
+                  \ up to maxVoters, are voters. The rest are observers, which serve\
+                  \ clients but do not vote. The ensemble is available while a majority\
+                  \ of the voters is up, so 3 tolerate the loss of one and 5 the loss\
+                  \ of two. It can be changed at any time, also with kubectl scale.\
+                  \ Default: 3."
                 type: "integer"
                 x-kubernetes-validations:
-                - message: "replicas must be from 1 to 99: choose 3 to survive the\
-                    \ loss of one member, 5 to survive the loss of two"
+                - message: "replicas must be from 1 to 99: choose 3 to tolerate the\
+                    \ loss of one member, or 5 to tolerate the loss of two"
                   rule: "self >= 1 && self <= 99"
               resources:
-                description: "CPU and memory of each member, as in a container of\
-                  \ a Pod. Where neither a request nor a limit is given, 100m of cpu\
-                  \ and 256Mi of memory are requested: without a request a busy node\
-                  \ may let a member stand still for seconds. Where no limit of memory\
-                  \ is given it is 1Gi, or what is requested if that is more: the\
-                  \ heap is 45 % of it."
+                description: "The CPU and memory of each member, as in a container.\
+                  \ A resource with neither a request nor a limit gets a request of\
+                  \ 100m CPU or 256Mi memory, because a busy node can otherwise stall\
+                  \ a member for seconds. The default memory limit is 1Gi, or the\
+                  \ request if that is higher. The heap is 45% of the limit."
                 properties:
                   limits:
                     additionalProperties:
                       x-kubernetes-int-or-string: true
-                    description: "What a member must not exceed, for example memory:\
-                      \ 1Gi."
+                    description: "The resource limits of each member, for example\
+                      \ memory: 1Gi."
                     type: "object"
                   requests:
                     additionalProperties:
                       x-kubernetes-int-or-string: true
-                    description: "What a member is promised, for example cpu: 500m\
-                      \ and memory: 1Gi."
+                    description: "The resource requests of each member, for example\
+                      \ cpu: 500m and memory: 1Gi."
                     type: "object"
                 type: "object"
               storage:
                 default:
                   size: "10Gi"
                   claimPolicy: "Retain"
-                description: "The volume of each member. Everything that a member\
-                  \ must not forget is on it."
+                description: "The persistent volume of each member. It holds all of\
+                  \ the member's durable state."
                 properties:
                   accessMode:
-                    description: "How volumes are asked for that are made from now\
-                      \ on. With ReadWriteOncePod, which most CSI drivers know, Kubernetes\
-                      \ itself keeps a second Pod from a volume that is in use. Left\
-                      \ out: ReadWriteOnce, which every driver knows."
+                    description: "The access mode of PVCs created from now on. With\
+                      \ ReadWriteOncePod, which most CSI drivers support, Kubernetes\
+                      \ itself prevents a second Pod from using the volume. If omitted,\
+                      \ it is ReadWriteOnce, which every driver supports."
                     enum:
                     - "ReadWriteOnce"
                     - "ReadWriteOncePod"
                     type: "string"
                   claimPolicy:
                     default: "Retain"
-                    description: "What becomes of the volumes when the Ensemble is\
-                      \ deleted. Retain keeps them: an Ensemble made again under the\
-                      \ same name has its data back. Delete removes them and all data.\
-                      \ It may be changed at any time. Default: Retain."
+                    description: "What happens to the PVCs when the Ensemble is deleted\
+                      \ or a member is removed. Retain keeps them, so an Ensemble\
+                      \ recreated with the same name gets its data back. Delete deletes\
+                      \ them and their data. The policy can be changed at any time.\
+                      \ Default: Retain."
                     enum:
                     - "Delete"
                     - "Retain"
                     type: "string"
                   className:
-                    description: "The StorageClass of the volumes; left out, the default\
-                      \ class of the cluster."
+                    description: "The StorageClass of the PVCs. If omitted, the cluster's\
+                      \ default class is used."
                     type: "string"
                   size:
                     default: "10Gi"
-                    description: "The size of the volume of each member, for example\
-                      \ 500Mi. Default: 10Gi."
+                    description: "The size of each member's volume, for example 500Mi.\
+                      \ Default: 10Gi."
                     type: "string"
                     x-kubernetes-validations:
                     - message: "storage.size must be a quantity of bytes such as 500Mi\
@@ -1103,51 +1104,53 @@ spec:
             - "image"
             type: "object"
           status:
-            description: "What the operator sees. It is a report only: nothing is\
-              \ decided by it."
+            description: "The state that the operator observes. The operator never\
+              \ bases a decision on it."
             properties:
               binding:
                 description: "The Secret that tells applications how to connect, for\
-                  \ the Service Binding Specification; left out until it is there."
+                  \ the Service Binding Specification. Absent until the Secret exists."
                 properties:
                   name:
-                    description: "The Secret, in the namespace of the Ensemble, with\
-                      \ type, provider, host, port, uri and connection-string."
+                    description: "The name of the Secret in the Ensemble's namespace.\
+                      \ It has the keys type, provider, host, port, uri and connection-string."
                     type: "string"
                 type: "object"
               clientEndpoints:
-                description: "Addresses for clients, one a member. Joined by commas\
-                  \ they are a connect string."
+                description: "The client address of each member. Join them with commas\
+                  \ to get a connect string."
                 items:
                   type: "string"
                 type: "array"
               clusterId:
-                description: "The identity of the ensemble and of its data: the uid\
-                  \ of the Ensemble that founded it."
+                description: "The id of the cluster and its data. It is the uid of\
+                  \ the Ensemble that bootstrapped the cluster."
                 type: "string"
               conditions:
-                description: "Available: clients are served by a quorum. Ready: all\
-                  \ members serve and are as the spec says. Progressing: the operator\
-                  \ is at work. Degraded: something is broken, or a member is missing.\
-                  \ Initialized: the ensemble was founded."
+                description: "The ensemble's conditions. Available: a quorum is serving\
+                  \ clients. Ready: all members are serving and match the spec. Progressing:\
+                  \ the operator is applying a change. Degraded: something is broken\
+                  \ or a member is missing. Initialized: the ensemble has bootstrapped."
                 items:
                   properties:
                     lastTransitionTime:
-                      description: "When the status changed last, RFC 3339."
+                      description: "When the status last changed, in RFC 3339 format."
                       format: "date-time"
                       type: "string"
                     message:
-                      description: "Why, in a sentence for people."
+                      description: "The cause and, if there is one, the action to\
+                        \ take."
                       type: "string"
                     observedGeneration:
-                      description: "The metadata.generation that was observed."
+                      description: "The metadata.generation on which the condition\
+                        \ is based."
                       format: "int64"
                       type: "integer"
                     reason:
-                      description: "Why, in one word for programs."
+                      description: "The machine-readable cause."
                       type: "string"
                     status:
-                      description: "True, False, or Unknown where the operator can't\
+                      description: "True, False, or Unknown if the operator cannot\
                         \ tell."
                       enum:
                       - "False"
@@ -1155,8 +1158,7 @@ spec:
                       - "Unknown"
                       type: "string"
                     type:
-                      description: "What is observed: Available, Ready, Progressing,\
-                        \ Degraded or Initialized."
+                      description: "Available, Ready, Progressing, Degraded or Initialized."
                       type: "string"
                   required:
                   - "lastTransitionTime"
@@ -1170,27 +1172,26 @@ spec:
                 - "type"
                 x-kubernetes-list-type: "map"
               leader:
-                description: "The Pod of the leader; left out while there is none."
+                description: "The leader's Pod. Absent while there is no leader."
                 type: "string"
               members:
-                description: "The members, by id."
+                description: "The members, ordered by id."
                 items:
                   properties:
                     id:
-                      description: "The member's id. It is never given to another\
-                        \ member."
+                      description: "The member's id, which is never reused."
                       type: "integer"
                     pod:
-                      description: "The name of its Pod."
+                      description: "The name of the member's Pod."
                       type: "string"
                     ready:
-                      description: "Whether it is in sync in a quorum and its Pod\
-                        \ is Ready."
+                      description: "Whether the member is in sync with a quorum and\
+                        \ its Pod is Ready."
                       type: "boolean"
                     role:
-                      description: "What the member says that it is: leader, follower,\
-                        \ observer, looking, founding or stopped; unknown where it\
-                        \ does not answer."
+                      description: "The role that the member reports. One of leader,\
+                        \ follower, observer, looking, founding (bootstrapping) or\
+                        \ stopped, or unknown if the member does not respond."
                       type: "string"
                   required:
                   - "id"
@@ -1203,34 +1204,34 @@ spec:
                 - "id"
                 x-kubernetes-list-type: "map"
               observedGeneration:
-                description: "The metadata.generation that this status speaks of."
+                description: "The metadata.generation on which this status is based."
                 format: "int64"
                 type: "integer"
               readyMembers:
-                description: "How many members are ready."
+                description: "The number of members that are ready."
                 type: "integer"
               replicas:
-                description: "How many members there are, those that are being added\
-                  \ included."
+                description: "The number of members, including those that are being\
+                  \ added."
                 type: "integer"
               selector:
-                description: "Selects the Pods of the members, for autoscalers."
+                description: "The label selector of the member Pods, for autoscalers."
                 type: "string"
               version:
-                description: "The release that the members run; left out while it\
-                  \ isn't known, several while they differ."
+                description: "The release that the members run. Absent if it is unknown.\
+                  \ It lists several releases while the members differ."
                 type: "string"
             type: "object"
         required:
         - "spec"
         type: "object"
         x-kubernetes-validations:
-        - message: "metadata.name must have at most 40 characters, since pods and\
+        - message: "metadata.name must have at most 40 characters, because Pods and\
             \ Services are named after it: choose a shorter name"
           rule: "self.metadata.name.size() <= 40"
-        - message: "metadata.name must start with a letter and hold only lower case\
-            \ letters, digits and '-', since Services are named after it: choose a\
-            \ name without '.' and without a digit in front"
+        - message: "metadata.name must start with a letter and contain only lowercase\
+            \ letters, digits and '-', because Services are named after it: choose\
+            \ a name without '.' and without a leading digit"
           rule: "self.metadata.name.matches('^[a-z]([-a-z0-9]*[a-z0-9])?$')"
     served: true
     storage: true

@@ -238,7 +238,7 @@ class ApiConformanceTest {
         assertThatThrownBy(() -> client.resource(Clusters.ensemble(cluster, "none", 0)).create())
                 .hasMessageContaining("replicas must be from 1 to 99");
         assertThatThrownBy(() -> client.resource(Clusters.ensemble(cluster, "1st", 3)).create())
-                .hasMessageContaining("choose a name without '.' and without a digit in front");
+                .hasMessageContaining("choose a name without '.' and without a leading digit");
         var created = client.resource(generic("good", Map.of("image", cluster.image(), "unknown", "field"))).create();
         assertThat(created.<Object>get("spec", "replicas")).isEqualTo(3);
         assertThat(created.<Object>get("spec", "unknown")).isNull();

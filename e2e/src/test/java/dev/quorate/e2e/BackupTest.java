@@ -33,7 +33,7 @@ class BackupTest {
         try (var cluster = LocalCluster.start(folder.resolve("cluster"))) {
             restore(cluster, folder, 3, pvc -> true);
             assertThat(authorizeRecovery(cluster, QuorumLossTest.awaitStatus(cluster,
-                    status -> message(status).contains("Nobody votes with a restored volume by itself")))).isTrue();
+                    status -> message(status).contains("restored volume does not vote until you authorize it")))).isTrue();
             await("all members vote").atMost(QuorumLossTest.LIMIT).ignoreExceptions()
                     .until(() -> QuorumLossTest.voters(cluster), List.of(1, 2, 3)::equals);
             for (var member : QuorumLossTest.awaitStatus(cluster, QuorumLossTest::isReady).members()) {
@@ -73,7 +73,7 @@ class BackupTest {
             }
             cluster.startOperator();
             QuorumLossTest.awaitStatus(cluster,
-                    status -> message(status).contains("was put back") && authorizeRecovery(cluster, status));
+                    status -> message(status).contains("was restored from a backup") && authorizeRecovery(cluster, status));
             for (var member : QuorumLossTest.awaitStatus(cluster, status -> isSettled(status, 3)).members()) {
                 QuorumLossTest.assertKept(cluster, member.pod());
             }

@@ -81,8 +81,8 @@ public final class Planner {
             rule("restart-broken", RollingUpdateRules::restartBroken).dispensable());
 
     /**
-     * Listed from the last phase of a change to the first, so that one change finishes before the next starts. They
-     * precede the rolling update, which then does not restart members that are about to leave.
+     * Later phases come first, so that one change finishes before the next starts, and a leader hands over before it is
+     * removed. The group precedes the rolling update, which then does not restart members that are about to leave.
      */
     private static final List<Rule<Rule.Input>> MEMBERSHIP = List.of(
             rule("retire", ScaleRules::retire),
