@@ -76,10 +76,10 @@ class EnsembleScenarioTest {
     void invalidEnsembleIsRejectedWithAnExplanation() {
         assertThatThrownBy(() -> client.resource(Clusters.ensemble(cluster, NAME, 0)).create())
                 .hasMessageContaining("replicas must be from 1 to 99");
-        assertRefused(Map.of("ticktime", "2000"), "config must hold settings that may be changed, and no others");
-        assertRefused(Map.of("tickTime", "2s"), "config must have a number in quotes");
+        assertRefused(Map.of("ticktime", "2000"), "config must contain only supported settings");
+        assertRefused(Map.of("tickTime", "2s"), "config values must be quoted numbers");
         assertRefused(Map.of("minSessionTimeout", "9000", "maxSessionTimeout", "8000"),
-                "config.minSessionTimeout must not be above");
+                "config.minSessionTimeout must not be greater than");
     }
 
     private void assertRefused(Map<String, String> config, String why) {

@@ -33,7 +33,7 @@ final class Blockers {
         if (IdentityResolver.of(observed).isEmpty()) {
             return Optional.of(new Problem(Reason.ClaimsDisagree, "The annotations quorate.dev/cluster-id and "
                     + "quorate.dev/founders on this ensemble's PVCs are missing or do not agree on one cluster. "
-                    + "Remove the PVCs that belong to another ensemble, or restore the annotations"));
+                    + "Move away the PVCs that belong to another ensemble, or restore the annotations"));
         }
         String bootstrapped = observed.bootstrappedClusterId();
         boolean other = bootstrapped != null && !observed.memberPvcs().isEmpty()
