@@ -6,20 +6,23 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A member with an empty disk. Voters found an ensemble when all of them are linked, none is founded, and all propose
- * the same incarnations; so no member can be founded with another set. Who meets a founded member adopts its set; if
- * its disk is not in it, it learns without a vote until a configuration names it.
+ * The role of a member with an empty disk, which either bootstraps a new ensemble or learns about an existing one.
+ *
+ * <p>Voters bootstrap an ensemble when all of them are connected, none is bootstrapped yet, and all propose the same
+ * disk incarnations. No two members can therefore start with different initial members. A member that meets a
+ * bootstrapped peer adopts that peer's initial members. If its own disk is not among them, it replicates without a vote
+ * until a configuration includes it.
  */
 final class Bootstrapping implements Role {
     private final Context context;
     private final boolean mayPropose;
     private final long startedMs;
-    /** What the other voters proposed on their present links. */
+    /** The proposal of each other voter on its current link. */
     private final TreeMap<Integer, List<InitialMember>> proposals = new TreeMap<>();
     private @Nullable List<InitialMember> proposed;
     private @Nullable List<InitialMember> saving;
 
-    /** @param mayPropose false on a disk that is empty because what was on it is lost: it may belong to an ensemble */
+    /** @param mayPropose false if the disk is empty because its data was lost, since an ensemble may already exist */
     Bootstrapping(Context context, boolean mayPropose) {
         this.context = context;
         this.mayPropose = mayPropose;
@@ -38,7 +41,7 @@ final class Bootstrapping implements Role {
     }
 
     @Override
-    public Next linkUp(Link link) {
+    public Next onLinkUp(Link link) {
         List<InitialMember> before = proposed;
         propose();
         if (proposed != null && proposed.equals(before)) {
@@ -48,50 +51,50 @@ final class Bootstrapping implements Role {
     }
 
     @Override
-    public Next linkDown(Link link) {
+    public Next onLinkDown(Link link) {
         proposals.remove(link.peer());
         propose();
         return Next.STAY;
     }
 
-    /** Who is founded tells this member of it, which then looks for a leader: before that nobody has data. */
+    /** A bootstrapped peer would send the initial members and end this role. Without one, no peer has data. */
     @Override
-    public ForcedRecoveryResult restoration() {
-        boolean rested = context.nowMs() - startedMs > 2 * context.settings().peerTimeoutMs();
-        return rested && context.links().stream().noneMatch(link -> link.info().bootstrapped())
+    public ForcedRecoveryResult evaluateRestore() {
+        boolean waitedLongEnough = context.nowMs() - startedMs > 2 * context.settings().peerTimeoutMs();
+        return waitedLongEnough && context.links().all().stream().noneMatch(link -> link.info().bootstrapped())
                 ? new ForcedRecoveryResult.Restorable()
                 : new ForcedRecoveryResult.Undecided();
     }
 
-    /** Proposes what it sees, once it sees all voters and none of them is founded. */
+    /** Proposes the initial members once all voters are connected and none of them is bootstrapped. */
     private void propose() {
-        List<InitialMember> seen = seen();
-        if (!seen.isEmpty() && !seen.equals(proposed)) {
-            for (Link link : context.links()) {
-                context.send(link, new Message.BootstrapProposal(seen));
+        List<InitialMember> visible = visibleVoters();
+        if (!visible.isEmpty() && !visible.equals(proposed)) {
+            for (Link link : context.links().all()) {
+                context.send(link, new Message.BootstrapProposal(visible));
             }
         }
-        proposed = seen.isEmpty() ? null : seen;
-        foundIfUnanimous();
+        proposed = visible.isEmpty() ? null : visible;
+        saveIfUnanimous();
     }
 
-    /** All voters with their incarnations; empty when one is not linked or founded already. */
-    private List<InitialMember> seen() {
-        List<InitialMember> seen = new ArrayList<>();
-        List<Integer> founders = context.founders();
-        for (int voter : founders) {
-            Link link = context.link(voter);
+    /** Returns all voters with their incarnations, or an empty list if this member cannot propose them. */
+    private List<InitialMember> visibleVoters() {
+        List<InitialMember> visible = new ArrayList<>();
+        List<Integer> voters = context.membership().configuredVoters();
+        for (int voter : voters) {
+            Link link = context.links().get(voter);
             if (voter == context.id()) {
-                seen.add(new InitialMember(voter, context.settings().incarnation()));
+                visible.add(new InitialMember(voter, context.settings().incarnation()));
             } else if (link != null && !link.info().bootstrapped()) {
-                seen.add(new InitialMember(voter, link.info().incarnation()));
+                visible.add(new InitialMember(voter, link.info().incarnation()));
             }
         }
-        boolean all = founders.contains(context.id()) && seen.size() == founders.size();
-        return all && mayPropose ? List.copyOf(seen) : List.of();
+        boolean all = voters.contains(context.id()) && visible.size() == voters.size();
+        return all && mayPropose ? List.copyOf(visible) : List.of();
     }
 
-    private void foundIfUnanimous() {
+    private void saveIfUnanimous() {
         if (proposed == null || saving != null) {
             return;
         }
@@ -109,14 +112,14 @@ final class Bootstrapping implements Role {
     }
 
     @Override
-    public Next foundingProposal(Link from, Message.BootstrapProposal message) {
+    public Next onBootstrapProposal(Link from, Message.BootstrapProposal message) {
         proposals.put(from.peer(), message.members());
-        foundIfUnanimous();
+        saveIfUnanimous();
         return Next.STAY;
     }
 
     @Override
-    public Next foundingSet(Link from, Message.InitialMembers message) {
+    public Next onInitialMembers(Link from, Message.InitialMembers message) {
         if (saving == null) {
             save(List.copyOf(message.members()));
         }
@@ -124,11 +127,11 @@ final class Bootstrapping implements Role {
     }
 
     @Override
-    public Next foundingSaved() {
+    public Next onInitialMembersSaved() {
         if (saving == null) {
             return Next.STAY;
         }
-        context.founded(saving);
+        context.membership().onBootstrapped(saving);
         return new Next.Look(false);
     }
 }

@@ -2,13 +2,16 @@ package dev.quorate.ensemble.zab;
 
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
-/** The activated leader's broadcast: orders entries, counts acknowledgments, commits. */
-final class Broadcast {
+/** The leader's last phase: it assigns zxids, proposes log entries and commits them, until it hands over. */
+final class Broadcast implements LeaderPhase.Established {
     private final Context context;
     private final Learners learners;
     private final LearnerSync sync;
     private final long epoch;
+    /** The hand-over in progress, if any. Nothing more is proposed once it is set. */
+    private @Nullable HandOver handOver;
 
     Broadcast(Context context, Learners learners, LearnerSync sync, long epoch) {
         this.context = context;
@@ -17,8 +20,40 @@ final class Broadcast {
         this.epoch = epoch;
     }
 
-    /** Orders these; false, and nothing done, when the epoch's counter does not suffice. */
-    boolean order(List<Payload> payloads, long timeMs) {
+    @Override
+    public long epoch() {
+        return epoch;
+    }
+
+    @Override
+    public LearnerSync sync() {
+        return sync;
+    }
+
+    @Nullable
+    HandOver handOver() {
+        return handOver;
+    }
+
+    /** Starts a hand-over to another voter. Returns false, and changes nothing, if no voter is eligible. */
+    boolean beginHandOver(List<Integer> exceptTo) {
+        HandOver candidate = HandOver.toAnother(context, learners, epoch, exceptTo);
+        if (learners.all().stream().noneMatch(candidate::isEligibleSuccessor)) {
+            return false;
+        }
+        handOver = candidate;
+        return true;
+    }
+
+    /** Starts a hand-over to this leader itself, unless a hand-over is already in progress. */
+    void beginHandOverToSelf() {
+        if (handOver == null) {
+            handOver = HandOver.toItself(context, learners, epoch);
+        }
+    }
+
+    /** Appends and proposes the payloads. Returns false, and changes nothing, if the epoch has too few zxids left. */
+    boolean propose(List<Payload> payloads, long timeMs) {
         History history = context.history();
         long counter = Zxid.epoch(history.lastZxid()) == epoch ? Zxid.counter(history.lastZxid()) : 0;
         if (counter + payloads.size() > context.settings().maxCounter()) {
@@ -39,11 +74,11 @@ final class Broadcast {
         return true;
     }
 
-    /** Commits what a quorum has acknowledged, if it is of this epoch: older entries were committed by activation. */
-    void advance() {
+    /** Commits the log entries of this epoch that a quorum has acknowledged. Activation committed all older ones. */
+    void advanceCommit() {
         long zxid = context.configuration().quorumValue(this::ackedBy);
-        if (Zxid.epoch(zxid) == epoch && context.commit(epoch, zxid)) {
-            learners.send(Learner::hearsCommits, new Message.Commit(epoch, zxid));
+        if (Zxid.epoch(zxid) == epoch && context.log().commit(epoch, zxid)) {
+            learners.send(Learner::receivesCommits, new Message.Commit(epoch, zxid));
         }
     }
 

@@ -1,15 +1,15 @@
 package dev.quorate.ensemble.zab;
 
 /**
- * One member as a {@link Configuration} names it.
+ * One member of a {@link Configuration}.
  *
- * @param id positive, given by the configuration and never again to another member
- * @param incarnation of its disk: only that disk votes. 0 for an observer, whose disk may be any
- * @param voter whether it votes and acknowledges; else it only learns
- * @param address ZooKeeper's text after {@code server.N=}; means nothing to the protocol
+ * @param id positive, and never reused for another member
+ * @param incarnation identifies the only disk whose votes count; 0 for an observer, which may use any disk
+ * @param voter true if the member votes and its acknowledgments count; false for an observer
+ * @param address the text after {@code server.N=} in ZooKeeper's syntax; opaque to the protocol
  */
 public record ConfigMember(int id, long incarnation, boolean voter, String address) {
-    /** The same member with another disk. */
+    /** Returns the same member with another disk incarnation. */
     public ConfigMember withIncarnation(long other) {
         return new ConfigMember(id, other, voter, address);
     }

@@ -7,17 +7,18 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who takes part. Every decision by quorum goes through here. A configuration is in force for a member as soon as its
- * entry is in that member's history, committed or not, and falls when the entry is truncated. A change goes through a
- * <em>joint</em> configuration, in which every decision needs a quorum of the old members and one of the next ones
- * (Ongaro and Ousterhout, "In Search of an Understandable Consensus Algorithm", extended version, section 6).
+ * The members of the ensemble, and the quorum arithmetic on which every decision is based.
  *
- * @param version zxid of the entry that set these members, 0 before the first entry; a joint one has that of its old
- *     members
- * @param level of the rules and formats that follow this configuration, 0 before the first entry
- * @param highestId the highest id that was ever given
- * @param members in the order of ids, at least one of them a voter
- * @param next what the members will be, in the same form; null unless a change is under way
+ * <p>A configuration takes effect on a member as soon as its log entry is in that member's history, committed or not.
+ * It is reverted if that entry is truncated. A change passes through a <em>joint</em> configuration, in which every
+ * decision needs a quorum of the old members and a quorum of the new ones (Ongaro and Ousterhout, "In Search of an
+ * Understandable Consensus Algorithm", extended version, section 6).
+ *
+ * @param version the zxid of the log entry that set {@code members}; 0 before the first log entry
+ * @param level the feature level in effect with this configuration; 0 before the first log entry
+ * @param highestId the highest member id ever assigned
+ * @param members ascending by id, with at least one voter
+ * @param next the new members in the same form; null unless the configuration is joint
  */
 public record Configuration(
         long version,
@@ -26,23 +27,23 @@ public record Configuration(
         List<ConfigMember> members,
         @Nullable List<ConfigMember> next) {
 
-    /** Whether a disk has something. */
+    /** A condition on one voter's disk, such as having acknowledged an epoch. */
     @FunctionalInterface
     public interface Holder {
         boolean has(int id, long incarnation);
     }
 
-    /** How far a disk has come. */
+    /** A value that one voter's disk has reached, such as its acknowledged zxid. */
     @FunctionalInterface
     public interface Progress {
         long of(int id, long incarnation);
     }
 
     /**
-     * Sorts the members.
+     * Sorts the members by id.
      *
-     * @throws IllegalArgumentException if there is no voter, an id is not positive or occurs twice, or is above the
-     *     highest
+     * @throws IllegalArgumentException if there is no voter, or an id is not positive, is duplicated or exceeds {@code
+     *     highestId}
      */
     public Configuration {
         members = sorted(members, highestId);
@@ -54,18 +55,18 @@ public record Configuration(
         int last = 0;
         for (ConfigMember member : sorted) {
             if (member.id() <= last || member.id() > highestId) {
-                throw new IllegalArgumentException("member ids must be positive, unique and given (up to " + highestId
-                        + "), but there is " + member.id());
+                throw new IllegalArgumentException("Invalid member id " + member.id()
+                        + ": ids must be positive, unique and at most " + highestId);
             }
             last = member.id();
         }
         if (sorted.stream().noneMatch(ConfigMember::voter)) {
-            throw new IllegalArgumentException("an ensemble needs at least one voter");
+            throw new IllegalArgumentException("An ensemble needs at least one voter");
         }
         return sorted;
     }
 
-    /** The configuration that members begin with, before there is any entry. */
+    /** Returns the configuration that applies before the first log entry. */
     public static Configuration initial(List<ConfigMember> members) {
         return new Configuration(0, 0, highestId(members), members, null);
     }
@@ -74,12 +75,12 @@ public record Configuration(
         return members.stream().mapToInt(ConfigMember::id).max().orElse(0);
     }
 
-    /** These members and the next ones: what the entry that begins a change brings. */
+    /** Returns the joint configuration that starts a change to {@code nextMembers}. */
     public Configuration joint(List<ConfigMember> nextMembers) {
         return new Configuration(version, level, Math.max(highestId, highestId(nextMembers)), members, nextMembers);
     }
 
-    /** What the entry at {@code zxid} brings, which ends a change with these members. */
+    /** Returns the configuration that the log entry at {@code zxid} sets when it completes a change. */
     public Configuration changed(long zxid, int newLevel, List<ConfigMember> newMembers) {
         return new Configuration(zxid, newLevel, Math.max(highestId, highestId(newMembers)), newMembers, null);
     }
@@ -88,7 +89,7 @@ public record Configuration(
         return next != null;
     }
 
-    /** Whether this disk's votes count, among the old members or the next ones. */
+    /** Returns whether this disk's votes count, among the old or the new members. */
     public boolean isVoter(int id, long incarnation) {
         return isVoter(members, id, incarnation) || (next != null && isVoter(next, id, incarnation));
     }
@@ -98,7 +99,7 @@ public record Configuration(
         return member != null && member.voter() && member.incarnation() == incarnation;
     }
 
-    /** Whether the vote of this id is that of another disk, among the old members or the next ones. */
+    /** Returns whether the old or the new members list this id as a voter with a different disk. */
     public boolean hasOtherIncarnation(int id, long incarnation) {
         return hasOtherIncarnation(members, id, incarnation) || (next != null && hasOtherIncarnation(next, id, incarnation));
     }
@@ -108,18 +109,18 @@ public record Configuration(
         return member != null && member.voter() && member.incarnation() != incarnation;
     }
 
-    /** Whether this disk's votes will still count when the change that is under way, if any, is done. */
+    /** Returns whether this disk's votes will count once any change in progress is complete. */
     public boolean remainsVoter(int id, long incarnation) {
         return isVoter(next == null ? members : next, id, incarnation);
     }
 
-    /** The member of an id, as it will be when the change that is under way is done; null when there is none. */
+    /** Returns the member with this id, preferring the new members over the old; null if neither has it. */
     public @Nullable ConfigMember member(int id) {
         ConfigMember coming = next == null ? null : find(next, id);
         return coming != null ? coming : find(members, id);
     }
 
-    /** Whether this id was a member's and is none any more: ids grow, and are never given again. */
+    /** Returns whether this id belongs to a former member. Ids only increase and are never reused. */
     public boolean hasRemoved(int id) {
         return member(id) == null && id <= highestId;
     }
@@ -133,7 +134,7 @@ public record Configuration(
         return null;
     }
 
-    /** All members, old and next, each once, in the order of ids. */
+    /** Returns the union of the old and the new members, ascending by id. */
     public List<ConfigMember> all() {
         if (next == null) {
             return members;
@@ -142,17 +143,17 @@ public record Configuration(
         return Stream.concat(leaving, next.stream()).sorted(Comparator.comparingInt(ConfigMember::id)).toList();
     }
 
-    /** Ids of the voters (of the old members, while joint), ascending. */
+    /** Returns the ids of the voters, ascending. While joint, these are the old voters. */
     public List<Integer> voters() {
         return members.stream().filter(ConfigMember::voter).map(ConfigMember::id).toList();
     }
 
-    /** Ids of the observers (of the old members, while joint), ascending. */
+    /** Returns the ids of the observers, ascending. While joint, these are the old observers. */
     public List<Integer> observers() {
         return members.stream().filter(member -> !member.voter()).map(ConfigMember::id).toList();
     }
 
-    /** Whether the voters that have something are a quorum: while joint, one of the old members and one of the next. */
+    /** Returns whether the voters that meet a condition are a majority: while joint, of both old and new. */
     public boolean isQuorum(Holder holder) {
         return isQuorum(members, holder) && (next == null || isQuorum(next, holder));
     }
@@ -170,7 +171,7 @@ public record Configuration(
         return count > voters / 2;
     }
 
-    /** The highest value that a quorum has reached: while joint, the lower one of the two. */
+    /** Returns the highest value that a quorum has reached: while joint, the lower of old and new. */
     public long quorumValue(Progress progress) {
         long value = quorumValue(members, progress);
         return next == null ? value : Math.min(value, quorumValue(next, progress));

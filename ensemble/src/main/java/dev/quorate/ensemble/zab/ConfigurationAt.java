@@ -1,8 +1,8 @@
 package dev.quorate.ensemble.zab;
 
 /**
- * A configuration and where it stands in a history: it rules from the entry at {@code zxid} on.
+ * A configuration and the position in the log from which it applies.
  *
- * @param zxid of the entry that brought it, or any zxid up to which nothing can be truncated (that of a snapshot)
+ * @param zxid the log entry that set it, or a later zxid that can never be truncated, such as that of a snapshot
  */
 public record ConfigurationAt(long zxid, Configuration configuration) {}

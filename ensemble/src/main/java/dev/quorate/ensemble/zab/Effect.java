@@ -2,87 +2,94 @@ package dev.quorate.ensemble.zab;
 
 import java.util.List;
 
-/** What a peer wants done. The shell performs effects strictly in the order of the list. */
+/** An action that a {@link Peer} asks its member to perform. The member performs effects strictly in list order. */
 public sealed interface Effect {
-    /** Send a message on a link; dropped silently when the link is gone. */
+    /** Send a message on a link. The message is dropped silently if the link is closed. */
     record Send(int peer, long link, Message message) implements Effect {}
 
-    /** Append to the own log (to the staged history when a snapshot is being installed) → {@link Event.Appended}. */
+    /** Append to the log, or to the staged history if there is one. Completes with {@link Event.Appended}. */
     record Append(long generation, List<Entry> entries) implements Effect {}
 
     /**
-     * Make both epochs durable, after all that was appended before → {@link Event.EpochsSaved}. When a snapshot is
-     * staged this is also the moment at which the staged history replaces the old one, atomically.
+     * Make both epochs durable, after all earlier appends. If a history is staged, it atomically replaces the old one
+     * at the same moment. Completes with {@link Event.EpochsSaved}.
      */
     record SaveEpochs(long generation, long acceptedEpoch, long currentEpoch) implements Effect {}
 
-    /** Durably drop all entries after {@code zxid} → {@link Event.Truncated}. */
+    /** Durably drop all log entries after {@code zxid}. Completes with {@link Event.Truncated}. */
     record Truncate(long generation, long zxid) implements Effect {}
 
     /**
-     * The history is damaged and goes on after {@code afterZxid} with what is appended from now on. That replaces the
-     * rest of it with the next {@link SaveEpochs}, atomically; a fence before that drops it.
+     * Stage a replacement for a damaged history: its log entries up to {@code afterZxid}, followed by those appended
+     * from now on. The next {@link SaveEpochs} installs it atomically. An earlier {@link Fence} discards it.
      */
     record BeginResync(long generation, long afterZxid) implements Effect {}
 
-    /** These entries were missing in the damaged history → {@link Event.Filled}, {@link Event.Repaired} at last. */
+    /**
+     * Write log entries that are missing from a damaged history. Completes with {@link Event.Filled}, or with {@link
+     * Event.Repaired} if no hole remains.
+     */
     record Fill(long generation, List<Entry> entries) implements Effect {}
 
     /**
-     * A damaged member lacks these entries: send it some that are here, from the first on, or none → Message.Records.
+     * Answer a peer with a damaged log: send it {@link Message.Records} with a prefix of the requested range, which may
+     * be empty.
      */
     record SendRecords(int peer, long link, long afterZxid, long toZxid) implements Effect {}
 
-    /** A role has ended: drop what is staged, let the log finish → {@link Event.Fenced}. */
+    /** A role has ended: discard any staged history and finish pending writes. Completes with {@link Event.Fenced}. */
     record Fence(long generation) implements Effect {}
 
-    /** Make the founding set durable → {@link Event.FoundingSaved}. */
+    /** Make the initial members durable. Completes with {@link Event.InitialMembersSaved}. */
     record SaveInitialMembers(List<InitialMember> members) implements Effect {}
 
     /**
      * Everything up to {@code zxid} is committed.
      *
-     * @param entries the newly committed entries that were appended since this process started, in order. Those which
-     *     recovery found on disk have been applied to the tree by recovery already and are not listed again; those
-     *     which followed a staged snapshot went to the staged tree as they came and may be listed once more
+     * @param entries the newly committed log entries that were appended since this process started, in order. Those
+     *     read from disk at startup are already applied to the tree and are not listed. Those that followed a staged
+     *     snapshot were applied to the staged tree on arrival and may still be listed
      */
     record Commit(long zxid, List<Entry> entries) implements Effect {}
 
     /**
-     * Stream entries from the log on disk to a learner, as {@link Message.Propose} messages of this epoch, in order
-     * → {@link Event.HistorySent}. Entries are in ({@code afterZxid}, {@code toZxid}].
+     * Stream the log entries in ({@code afterZxid}, {@code toZxid}] from disk to a learner, in order, as {@link
+     * Message.Propose} messages of this epoch. Completes with {@link Event.HistorySent}.
      */
     record SendHistory(int peer, long link, long epoch, long afterZxid, long toZxid) implements Effect {}
 
-    /** Stream the newest snapshot to a learner → {@link Event.SnapshotSent}. */
+    /** Stream the newest snapshot to a learner. Completes with {@link Event.SnapshotSent}. */
     record SendSnapshot(int peer, long link) implements Effect {}
 
-    /** A snapshot will arrive on the leader's link: stage it → {@link Event.SnapshotStaged}. */
+    /** Stage the snapshot that is about to arrive from the leader. Completes with {@link Event.SnapshotStaged}. */
     record StageSnapshot(long generation) implements Effect {}
 
     /**
-     * The staged snapshot at {@code zxid} is the history now: its tree replaces the present one. Also comes after a
-     * {@link Fence}, when the role ended between {@link SaveEpochs} and its completion: so from {@link SaveEpochs} on a
-     * fence drops nothing.
+     * The staged snapshot at {@code zxid} is now the history, so its tree replaces the current one. This also follows a
+     * {@link Fence} if the role ended while {@link SaveEpochs} was in progress. A fence that comes after {@link
+     * SaveEpochs} must therefore not discard the staged history.
      */
     record Installed(long zxid) implements Effect {}
 
     /** Close a link. */
     record Disconnect(int peer, long link, String reason) implements Effect {}
 
-    /** Another configuration is in force here: others are to be linked from now on. */
+    /** Another configuration has taken effect, so the member must connect to its members. */
     record ConfigurationChanged(Configuration inForce) implements Effect {}
 
-    /** The role, the known leader, or whether this member is in sync has changed; details: {@code Peer.view()}. */
+    /** The role, leader, epoch, in-sync state or exclusion has changed. */
     record RoleChanged(PeerView view) implements Effect {}
 
     /**
-     * This leader is activated: all of its history is committed and the shell may submit.
+     * This leader is activated: its whole history is committed, and the member may submit writes.
      *
-     * @param historyIsEmpty true for the first leader ever: the first thing to submit is the founding command
+     * @param historyIsEmpty true for the ensemble's first leader, which must submit the bootstrap command first
      */
     record Activated(long epoch, boolean historyIsEmpty) implements Effect {}
 
-    /** A quorum answered a heartbeat that was sent after the sync arrived; {@code committedZxid} as of that moment. */
+    /**
+     * A quorum has answered a heartbeat that was sent after the sync request. {@code committedZxid} is the commit point
+     * when that answer arrived.
+     */
     record SyncReady(long token, long committedZxid) implements Effect {}
 }

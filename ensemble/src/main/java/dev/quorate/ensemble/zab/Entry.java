@@ -1,11 +1,11 @@
 package dev.quorate.ensemble.zab;
 
 /**
- * One entry of the replicated history.
+ * One entry of the replicated log.
  *
- * @param zxid its place in the order
- * @param timeMs the leader's wall clock when it was ordered, in milliseconds since 1970; never less than that of the
- *     entry before
- * @param payload what is replicated
+ * @param zxid its position in the total order
+ * @param timeMs the leader's wall clock when it assigned the zxid, in milliseconds since 1970; never less than that of
+ *     the previous log entry
+ * @param payload the encoded transaction
  */
 public record Entry(long zxid, long timeMs, Payload payload) {}

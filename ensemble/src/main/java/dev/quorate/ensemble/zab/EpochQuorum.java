@@ -3,71 +3,71 @@ package dev.quorate.ensemble.zab;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Discovery: which epochs the voters accepted before, which one is proposed to them, and who promised to it. */
+/** Chooses the new epoch during discovery, and counts the voters that have promised it. */
 final class EpochQuorum {
     private final Configuration configuration;
-    private final TreeMap<Integer, Word> words = new TreeMap<>();
+    private final TreeMap<Integer, VoterState> voters = new TreeMap<>();
     private long epoch;
 
-    /** What a voter said: of which disk it speaks, up to which epoch it had promised, whether it promised to ours. */
-    private record Word(long incarnation, long acceptedEpoch, boolean promised) {}
+    /** A voter's disk, the highest epoch it had accepted before, and whether it has promised the proposed epoch. */
+    private record VoterState(long incarnation, long acceptedEpoch, boolean promised) {}
 
-    /** @param configuration the one in force; it stays the same while an epoch is discovered */
+    /** @param configuration the current configuration, which cannot change during discovery */
     EpochQuorum(Configuration configuration) {
         this.configuration = configuration;
     }
 
-    /** A voter says up to which epoch it has promised. */
-    void accepted(int voter, long incarnation, long acceptedEpoch) {
-        words.put(voter, new Word(incarnation, acceptedEpoch, false));
+    /** Records the highest epoch that a voter has accepted. */
+    void recordAcceptedEpoch(int voter, long incarnation, long acceptedEpoch) {
+        voters.put(voter, new VoterState(incarnation, acceptedEpoch, false));
     }
 
-    /** A voter is gone, and its word with it. */
-    void gone(int voter) {
-        words.remove(voter);
+    /** Forgets a voter that has left, including its promise. */
+    void remove(int voter) {
+        voters.remove(voter);
     }
 
     /**
-     * Proposes an epoch above all that the voters accepted, once a quorum spoke; again, when one has already accepted
-     * what was proposed: its promise belongs to another leader.
+     * Proposes an epoch above all accepted epochs, once a quorum has reported them. Proposes a higher one if a voter
+     * had already accepted the proposed epoch, because that promise was made to another leader.
      *
-     * @param heardEpoch the proposal is above this, too
+     * @param heardEpoch another epoch that the proposal must exceed
      * @return whether there is a new proposal
      */
     boolean propose(long heardEpoch) {
-        if (!configuration.isQuorum((id, incarnation) -> isOf(words.get(id), incarnation))) {
+        if (!configuration.isQuorum((id, incarnation) -> hasIncarnation(voters.get(id), incarnation))) {
             return false;
         }
         long highest = 0;
-        for (Word word : words.values()) {
-            highest = Math.max(highest, word.acceptedEpoch());
+        for (VoterState state : voters.values()) {
+            highest = Math.max(highest, state.acceptedEpoch());
         }
         if (epoch > highest) {
             return false;
         }
         epoch = Math.max(highest, heardEpoch) + 1;
-        words.replaceAll((id, word) -> new Word(word.incarnation(), word.acceptedEpoch(), false));
+        voters.replaceAll((id, state) -> new VoterState(state.incarnation(), state.acceptedEpoch(), false));
         return true;
     }
 
-    private static boolean isOf(@Nullable Word word, long incarnation) {
-        return word != null && word.incarnation() == incarnation;
+    private static boolean hasIncarnation(@Nullable VoterState state, long incarnation) {
+        return state != null && state.incarnation() == incarnation;
     }
 
-    /** What is proposed now, 0 before a quorum spoke. */
+    /** Returns the proposed epoch, or 0 until a quorum has reported. */
     long epoch() {
         return epoch;
     }
 
-    /** A voter's promise to the proposed epoch is durable. */
-    void promised(int voter) {
-        words.computeIfPresent(voter, (id, word) -> new Word(word.incarnation(), word.acceptedEpoch(), true));
+    /** Records that a voter has durably promised the proposed epoch. */
+    void recordPromise(int voter) {
+        voters.computeIfPresent(voter, (id, state) -> new VoterState(state.incarnation(), state.acceptedEpoch(), true));
     }
 
     boolean isEstablished() {
         return epoch > 0 && configuration.isQuorum((id, incarnation) -> {
-            Word word = words.get(id);
-            return isOf(word, incarnation) && word != null && word.promised();
+            VoterState state = voters.get(id);
+            return hasIncarnation(state, incarnation) && state != null && state.promised();
         });
     }
 }

@@ -4,56 +4,56 @@ import java.util.List;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Follows a leader, as a voter (follower) or an observer. Bound to one link: when that breaks, the role ends. */
+/** The role of a follower or an observer. It is bound to one link to the leader, and ends when that link closes. */
 final class Following implements Role {
-    /** How far this learner has come. */
+    /** This learner's progress in synchronizing with the leader. */
     private enum Phase {
-        /** It said which epoch it accepted before. */
+        /** It has reported its accepted epoch, and has not yet acknowledged the leader's. */
         JOINING,
-        /** It accepted the epoch and waits for how to synchronize. */
+        /** It has acknowledged the epoch and waits for DIFF, TRUNC or SNAP. */
         ACCEPTED,
         TRUNCATING,
         STAGING,
-        /** Its history, or the staged one, is a prefix of the leader's; entries come in. */
+        /** Its history, or the staged one, is a prefix of the leader's, and log entries are arriving. */
         STREAMING,
-        /** It has the leader's history, and makes that and then the epoch durable. */
+        /** It has received NEWLEADER. It makes the history durable first, and then the epoch. */
         SAVING_HISTORY,
         SAVING_EPOCH,
-        /** It acknowledged NEWLEADER. */
+        /** It has acknowledged NEWLEADER. */
         SYNCED
     }
 
-    /** The leader waits for a quorum, and then for its own disk, before it says an epoch. */
+    /** Peer timeouts to wait for the epoch. The leader first waits for a quorum and then for its own disk. */
     private static final int JOIN_TIMEOUTS = 4;
 
     private final Context context;
     private final Link leader;
     private final long startedMs;
-    private long saidMs;
+    private long lastAnswerMs;
     private Phase phase = Phase.JOINING;
     private long epoch;
     private int pendingSaves;
     private @Nullable History staged;
-    /** Where the leader was last told that its entries are to go on. */
+    /** The zxid last reported to the leader, after which its DIFF must start. */
     private long syncFromZxid;
     private long newLeaderZxid;
     private long commitTarget;
     private boolean upToDate;
-    /** Recovery and a staged snapshot leave everything up to here in the tree, committed or not. */
+    /** The tree may contain uncommitted transactions up to here, from startup recovery or a staged history. */
     private long servesFromZxid;
-    /** When those who look for a leader, and hear this member, last said so. */
-    private final TreeMap<Integer, Long> looking = new TreeMap<>();
+    /** For each looking peer that hears this member, the time of its latest ballot. */
+    private final TreeMap<Integer, Long> lookingPeers = new TreeMap<>();
 
     Following(Context context, Link leader) {
         this.context = context;
         this.leader = leader;
         this.startedMs = context.nowMs();
-        this.saidMs = startedMs;
+        this.lastAnswerMs = startedMs;
     }
 
     @Override
     public PeerView.RoleName name() {
-        return context.isVoter() ? PeerView.RoleName.FOLLOWING : PeerView.RoleName.OBSERVING;
+        return context.membership().isVoter() ? PeerView.RoleName.FOLLOWING : PeerView.RoleName.OBSERVING;
     }
 
     @Override
@@ -66,15 +66,15 @@ final class Following implements Role {
         return leader.id();
     }
 
-    /** In sync only once all that the tree may hold is committed: nothing else may be read. */
+    /** The member is in sync only once everything in its tree is committed, so clients read no uncommitted data. */
     @Override
-    public boolean inSync() {
+    public boolean isInSync() {
         return upToDate && context.history().committedZxid() >= servesFromZxid;
     }
 
     @Override
     public Next start() {
-        context.send(leader, new Message.LearnerInfo(context.acceptedEpoch()));
+        context.send(leader, new Message.LearnerInfo(context.epochs().accepted()));
         return Next.STAY;
     }
 
@@ -84,102 +84,103 @@ final class Following implements Role {
     }
 
     @Override
-    public Next tick() {
+    public Next onTick() {
         long timeoutMs = context.settings().peerTimeoutMs();
         if (context.nowMs() - leader.heardMs() > timeoutMs) {
-            return breakLink("leader " + leader.peer() + " is silent");
+            return disconnectLeader("leader " + leader.peer() + " timed out");
         }
         if (phase == Phase.JOINING && pendingSaves == 0 && context.nowMs() - startedMs > JOIN_TIMEOUTS * timeoutMs) {
-            return breakLink("leader " + leader.peer() + " does not answer");
+            return disconnectLeader("leader " + leader.peer() + " did not send its epoch in time");
         }
-        if (context.nowMs() - saidMs > timeoutMs / 4) {
-            answer(0); // heartbeats wait behind what a learner lacks, and so would the leader for their answers
+        if (context.nowMs() - lastAnswerMs > timeoutMs / 4) {
+            // Heartbeats can queue behind catch-up data. Answer unprompted so that the leader does not time out.
+            sendHeartbeatAck(0);
         }
         return Next.STAY;
     }
 
-    private void answer(long round) {
-        saidMs = context.nowMs();
+    private void sendHeartbeatAck(long round) {
+        lastAnswerMs = context.nowMs();
         context.send(leader, new Message.HeartbeatAck(phase == Phase.JOINING ? 0 : epoch, round));
         if (phase == Phase.SYNCED && isElectable()) {
             context.send(leader, new Message.Electable(epoch));
         }
     }
 
-    /** Whether this member and the voters that look for a leader now, and hear it, are a quorum. */
+    /** Returns whether this member could be elected by the looking voters that hear it. */
     private boolean isElectable() {
-        looking.values().removeIf(saidAtMs -> context.nowMs() - saidAtMs > context.settings().peerTimeoutMs());
-        return context.isVoter() && context.stands()
+        lookingPeers.values().removeIf(ballotMs -> context.nowMs() - ballotMs > context.settings().peerTimeoutMs());
+        return context.membership().isVoter() && context.candidacy().mayBeCandidate()
                 && context.configuration().isQuorum((id, incarnation) -> context.isSelf(id, incarnation)
-                        || (looking.containsKey(id) && context.link(id, incarnation) != null));
+                        || (lookingPeers.containsKey(id) && context.links().get(id, incarnation) != null));
     }
 
-    private Next breakLink(String reason) {
-        context.disconnect(leader, reason);
+    private Next disconnectLeader(String reason) {
+        context.links().disconnect(leader, reason);
         return new Next.Look(false);
     }
 
     @Override
-    public Next linkDown(Link link) {
+    public Next onLinkDown(Link link) {
         return link == leader ? new Next.Look(false) : Next.STAY;
     }
 
     @Override
-    public Next resigned(Link from) {
+    public Next onResigned(Link from) {
         return from == leader ? new Next.Look(false) : Next.STAY;
     }
 
     @Override
-    public Next handOver(List<Integer> exceptTo) {
-        context.decline();
+    public Next onHandOverRequested(List<Integer> exceptTo) {
+        context.candidacy().declineLeadership();
         return Next.STAY;
     }
 
-    /** The leader did not know it either, or it would lead no more. */
+    /** The leader is superseded too, and would have stepped down if it knew. */
     @Override
-    public Next outlived() {
+    public Next onSuperseded() {
         return new Next.Look(false);
     }
 
-    /** Whoever still hears its leader does not join an election; but a leader that looks for one leads no more. */
+    /** A learner with a live leader stays with it. A ballot from the leader itself shows that it has stepped down. */
     @Override
-    public Next ballot(Link from, Message.Ballot message) {
+    public Next onBallot(Link from, Message.Ballot message) {
         if (from == leader) {
             return new Next.Look(false);
         }
         if (message.heard().contains(context.id())) {
-            looking.put(from.peer(), context.nowMs());
+            lookingPeers.put(from.peer(), context.nowMs());
         }
         context.send(from, new Message.HasLeader(leader.peer(), epoch));
         return Next.STAY;
     }
 
     @Override
-    public Next fromLeader(Link from, Message.ToLearner message) {
+    public Next onLeaderMessage(Link from, Message.ToLearner message) {
         if (from != leader) {
             return Next.STAY;
         }
         return switch (message) {
-            case Message.NewEpoch m -> newEpoch(m.epoch());
-            case Message.Heartbeat m -> heartbeat(m);
-            case Message.Diff m -> accepts(m.epoch()) ? diff(m.afterZxid()) : unexpected("Diff");
-            case Message.Trunc m -> accepts(m.epoch()) ? trunc(m.zxid()) : unexpected("Trunc");
-            case Message.Snap m -> accepts(m.epoch()) ? snap() : unexpected("Snap");
-            case Message.Propose m -> receives(m.epoch()) ? proposed(m.entries()) : unexpected("Propose");
-            case Message.NewLeader m -> accepts(m.epoch()) ? newLeader(m.zxid()) : unexpected("NewLeader");
-            case Message.UpToDate m -> receives(m.epoch()) ? upToDate(m.committedZxid()) : unexpected("UpToDate");
+            case Message.NewEpoch m -> onNewEpoch(m.epoch());
+            case Message.Heartbeat m -> onHeartbeat(m);
+            case Message.Diff m -> expectsSyncMessage(m.epoch()) ? onDiff(m.afterZxid()) : rejectUnexpected("Diff");
+            case Message.Trunc m -> expectsSyncMessage(m.epoch()) ? onTrunc(m.zxid()) : rejectUnexpected("Trunc");
+            case Message.Snap m -> expectsSyncMessage(m.epoch()) ? onSnap() : rejectUnexpected("Snap");
+            case Message.Propose m -> expectsBroadcastMessage(m.epoch()) ? onPropose(m.entries()) : rejectUnexpected("Propose");
+            case Message.NewLeader m -> expectsSyncMessage(m.epoch()) ? onNewLeader(m.zxid()) : rejectUnexpected("NewLeader");
+            case Message.UpToDate m -> expectsBroadcastMessage(m.epoch()) ? onUpToDate(m.committedZxid()) : rejectUnexpected("UpToDate");
             case Message.HandOver m ->
-                receives(m.epoch()) ? Next.Look.handedOverTo(m.successor()) : unexpected("HandOver");
-            case Message.Commit m -> receives(m.epoch()) ? committed(m.zxid()) : unexpected("Commit");
+                expectsBroadcastMessage(m.epoch()) ? Next.Look.handedOverTo(m.successor()) : rejectUnexpected("HandOver");
+            case Message.Commit m -> expectsBroadcastMessage(m.epoch()) ? onCommit(m.zxid()) : rejectUnexpected("Commit");
         };
     }
 
-    /** Whether the leader may still say how to synchronize in this epoch. */
-    private boolean accepts(long messageEpoch) {
+    /** Returns whether a synchronization message of this epoch is valid now. */
+    private boolean expectsSyncMessage(long messageEpoch) {
         return messageEpoch == epoch && pendingSaves == 0 && phase != Phase.JOINING && phase != Phase.SYNCED;
     }
 
-    private boolean receives(long messageEpoch) {
+    private boolean expectsBroadcastMessage(long messageEpoch) {
         return messageEpoch == epoch
                 && (phase == Phase.STREAMING
                         || phase == Phase.SAVING_HISTORY
@@ -187,39 +188,39 @@ final class Following implements Role {
                         || phase == Phase.SYNCED);
     }
 
-    private Next unexpected(String message) {
-        return breakLink("leader " + leader.peer() + " sent an unexpected " + message + " in phase " + phase);
+    private Next rejectUnexpected(String message) {
+        return disconnectLeader("leader " + leader.peer() + " sent an unexpected " + message + " in phase " + phase);
     }
 
-    private Next heartbeat(Message.Heartbeat message) {
-        answer(message.round());
+    private Next onHeartbeat(Message.Heartbeat message) {
+        sendHeartbeatAck(message.round());
         return Next.STAY;
     }
 
     /**
-     * Promises durably before it answers: an observer, too, for the leader may have it as a voter already. Who promised
-     * to a later epoch may still learn in this one, and its word does not count: the leader was told ({@link
-     * Message.LearnerInfo}).
+     * Makes the promise durable before answering. Observers do so too, because the leader's configuration may already
+     * list them as voters. A member that has promised a later epoch may still replicate in this one. Its
+     * acknowledgments do not count, which the leader knows from {@link Message.LearnerInfo}.
      */
-    private Next newEpoch(long newEpoch) {
+    private Next onNewEpoch(long newEpoch) {
         if (phase != Phase.JOINING && phase != Phase.ACCEPTED) {
-            return unexpected("NewEpoch");
+            return rejectUnexpected("NewEpoch");
         }
         if (newEpoch == epoch) {
-            // Called for twice: this member joined before as well, in a role that ended on the same link. Its one
-            // answer is given, or will be once the promise is durable.
+            // A duplicate: this member had already joined over the same link in an earlier role. It answers only once,
+            // either already or when the promise is durable.
             return Next.STAY;
         }
-        if (newEpoch < context.establishedEpoch()) {
-            return breakLink("an outdated leader");
+        if (newEpoch < context.epochs().established()) {
+            return disconnectLeader("the leader's epoch is outdated");
         }
-        if (newEpoch <= context.acceptedEpoch()) {
+        if (newEpoch <= context.epochs().accepted()) {
             return accept(newEpoch, false);
         }
         phase = Phase.JOINING;
         epoch = newEpoch;
         pendingSaves++;
-        context.saveEpochs(newEpoch, context.currentEpoch());
+        context.epochs().save(newEpoch, context.epochs().current());
         return Next.STAY;
     }
 
@@ -228,13 +229,13 @@ final class Following implements Role {
         epoch = newEpoch;
         History history = context.history();
         syncFromZxid = history.lastZxid();
-        context.send(leader, new Message.AckEpoch(newEpoch, promised, context.currentEpoch(), history.claimedZxid(),
+        context.send(leader, new Message.AckEpoch(newEpoch, promised, context.epochs().current(), history.reportedZxid(),
                 history.lastZxid()));
         return Next.STAY;
     }
 
     @Override
-    public Next epochsSaved() {
+    public Next onEpochsSaved() {
         pendingSaves--;
         if (pendingSaves > 0) {
             return Next.STAY;
@@ -243,74 +244,74 @@ final class Following implements Role {
             return accept(epoch, true);
         }
         if (phase == Phase.SAVING_EPOCH) {
-            context.install();
+            context.log().completeInstall();
             staged = null;
             phase = Phase.SYNCED;
             servesFromZxid = context.history().lastZxid();
             context.send(leader, new Message.AckNewLeader(epoch, newLeaderZxid));
             ackDurable();
-            advance();
+            advanceCommit();
         }
         return Next.STAY;
     }
 
-    /** What the leader's entries are appended to. */
+    /** Returns the history that the leader's log entries are appended to. */
     private History target() {
         return staged != null ? staged : context.history();
     }
 
-    private Next diff(long afterZxid) {
+    private Next onDiff(long afterZxid) {
         if (phase != Phase.ACCEPTED || afterZxid != syncFromZxid) {
-            return unexpected("Diff after " + Zxid.text(afterZxid));
+            return rejectUnexpected("Diff after " + Zxid.text(afterZxid));
         }
         if (staged == null && context.history().isDamaged()) {
-            staged = context.history().refilledAfter(context.settings(), afterZxid);
+            staged = context.history().stageResyncAfter(context.settings(), afterZxid);
             context.emit(new Effect.BeginResync(context.generation(), afterZxid));
         }
         phase = Phase.STREAMING;
         return Next.STAY;
     }
 
-    private Next trunc(long zxid) {
+    private Next onTrunc(long zxid) {
         if (phase != Phase.ACCEPTED) {
-            return unexpected("Trunc");
+            return rejectUnexpected("Trunc");
         }
         long end = context.history().lastAtOrBefore(zxid);
-        // What clients saw committed in a former era is not dropped under them: the whole tree is replaced. And it may
-        // have been so long ago that the log can't be cut there.
-        if (staged != null || end == History.BELOW_FLOOR || context.isOutlived()) {
+        // A superseded member requests a snapshot instead of truncating. Its clients have seen those transactions
+        // committed, so the whole tree must be replaced. Its log may also no longer reach back that far.
+        if (staged != null || end == History.BELOW_FLOOR || context.epochs().isSuperseded()) {
             context.send(leader, new Message.SyncFrom(epoch, target().lastZxid(), true));
             return Next.STAY;
         }
         if (context.history().isDamaged()) {
-            // Dropped now, what is readable after the damage would be missed if this leader did not last.
-            return syncFrom(end);
+            // Do not truncate yet. If this leader fails, the readable log entries after the damage are still needed.
+            return requestSyncFrom(end);
         }
-        Context.check(end >= context.history().committedZxid(), "a leader asks to drop committed entries");
+        Invariants.check(end >= context.history().committedZxid(), "The leader requested the truncation of committed log entries");
         phase = Phase.TRUNCATING;
         context.emit(new Effect.Truncate(context.generation(), end));
         return Next.STAY;
     }
 
     @Override
-    public Next truncated(long zxid) {
+    public Next onTruncated(long zxid) {
         if (phase == Phase.TRUNCATING) {
             context.history().truncate(zxid);
-            return syncFrom(zxid);
+            return requestSyncFrom(zxid);
         }
         return Next.STAY;
     }
 
-    private Next syncFrom(long zxid) {
+    private Next requestSyncFrom(long zxid) {
         phase = Phase.ACCEPTED;
         syncFromZxid = zxid;
         context.send(leader, new Message.SyncFrom(epoch, zxid, false));
         return Next.STAY;
     }
 
-    private Next snap() {
+    private Next onSnap() {
         if (phase != Phase.ACCEPTED && phase != Phase.STREAMING) {
-            return unexpected("Snap");
+            return rejectUnexpected("Snap");
         }
         staged = null;
         phase = Phase.STAGING;
@@ -319,30 +320,30 @@ final class Following implements Role {
     }
 
     @Override
-    public Next snapshotStaged(Event.SnapshotStaged snapshot) {
+    public Next onSnapshotStaged(Event.SnapshotStaged snapshot) {
         if (phase == Phase.STAGING) {
             staged = History.ofSnapshot(
                     context.settings(), snapshot.zxid(), snapshot.lastTimeMs(), snapshot.configuration(),
                     context.history().committedZxid());
-            return syncFrom(snapshot.zxid());
+            return requestSyncFrom(snapshot.zxid());
         }
         return Next.STAY;
     }
 
-    private Next proposed(List<Entry> entries) {
+    private Next onPropose(List<Entry> entries) {
         if (!target().isContinuedBy(entries)) {
-            return breakLink("entries from leader " + leader.peer() + " do not follow "
+            return disconnectLeader("log entries from leader " + leader.peer() + " do not follow "
                     + Zxid.text(target().lastZxid()));
         }
         target().append(entries);
         context.emit(new Effect.Append(context.generation(), entries));
-        advance();
+        advanceCommit();
         return Next.STAY;
     }
 
-    private Next newLeader(long zxid) {
+    private Next onNewLeader(long zxid) {
         if (phase != Phase.STREAMING || zxid != target().lastZxid()) {
-            return unexpected("NewLeader at " + Zxid.text(zxid));
+            return rejectUnexpected("NewLeader at " + Zxid.text(zxid));
         }
         newLeaderZxid = zxid;
         phase = Phase.SAVING_HISTORY;
@@ -350,21 +351,23 @@ final class Following implements Role {
         return Next.STAY;
     }
 
-    /** History first, then the epoch: the other order loses committed entries in a crash between the two. */
+    /**
+     * Saves the epoch only after the history. In the reverse order, a crash in between loses committed transactions.
+     */
     private void saveEpochOnceDurable() {
         if (phase == Phase.SAVING_HISTORY && target().durableZxid() >= newLeaderZxid) {
             phase = Phase.SAVING_EPOCH;
             pendingSaves++;
-            context.saveEpochs(Math.max(epoch, context.acceptedEpoch()), epoch);
+            context.epochs().save(Math.max(epoch, context.epochs().accepted()), epoch);
             if (staged != null) {
-                context.switchTo(staged);
+                context.log().beginInstall(staged);
             }
         }
     }
 
     @Override
-    public Next appended(long zxid) {
-        target().durable(zxid);
+    public Next onAppended(long zxid) {
+        target().markDurable(zxid);
         saveEpochOnceDurable();
         if (phase == Phase.SYNCED) {
             ackDurable();
@@ -379,27 +382,28 @@ final class Following implements Role {
         }
     }
 
-    private Next upToDate(long committedZxid) {
+    private Next onUpToDate(long committedZxid) {
         if (phase != Phase.SYNCED) {
-            return unexpected("UpToDate");
+            return rejectUnexpected("UpToDate");
         }
         upToDate = true;
-        context.partOfQuorum();
-        return committed(committedZxid);
+        context.candidacy().onJoinedQuorum();
+        return onCommit(committedZxid);
     }
 
-    private Next committed(long zxid) {
+    private Next onCommit(long zxid) {
         commitTarget = Math.max(commitTarget, zxid);
-        advance();
+        advanceCommit();
         return Next.STAY;
     }
 
     /**
-     * Commits may run ahead of the entries: what is not here yet waits. A staged history waits until it is installed.
+     * Commits as far as possible. A commit may arrive before its log entries, and then waits for them. Nothing is
+     * committed while a history is staged.
      */
-    private void advance() {
+    private void advanceCommit() {
         if (staged == null) {
-            context.commit(epoch, Math.min(commitTarget, context.history().lastZxid()));
+            context.log().commit(epoch, Math.min(commitTarget, context.history().lastZxid()));
         }
     }
 }

@@ -7,9 +7,11 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides whether a member that finds no leader may go on alone. Nobody's data may be given up by that who was not
- * named as lost: so all others have to be linked, and none may have more than this one. Of those that have the same only
- * one may do it, however many are asked. Whether it had a vote does not matter: what an observer has came from a quorum.
+ * Decides whether a member without a leader may force a recovery, which makes it the only voter.
+ *
+ * <p>Recovery may discard only the data of members that were declared lost. All other members must therefore be
+ * connected, and none may have a newer history. Among members with equal histories only the highest id qualifies, so
+ * concurrent requests cannot recover two members. An observer qualifies too, because its data came from a quorum.
  */
 final class ForcedRecovery {
     private final Context context;
@@ -18,9 +20,9 @@ final class ForcedRecovery {
     private final Map<Integer, Message.Ballot> ballots;
 
     /**
-     * @param lost ids of those whose data is given up
-     * @param heard ids of the members that are linked and not silent
-     * @param ballots of those that look for a leader, too
+     * @param lost ids of the members that were declared lost
+     * @param heard ids of the members that are connected and have not timed out
+     * @param ballots the ballots of the members that are also looking for a leader
      */
     ForcedRecovery(Context context, List<Integer> lost, List<Integer> heard, Map<Integer, Message.Ballot> ballots) {
         this.context = context;
@@ -29,39 +31,51 @@ final class ForcedRecovery {
         this.ballots = ballots;
     }
 
-    /** Why this member can never do it, whoever else is lost; null when it may. */
-    static @Nullable ForcedRecoveryResult unfit(Context context) {
+    /** Returns a refusal if this member cannot recover regardless of which members are lost, otherwise null. */
+    static @Nullable ForcedRecoveryResult checkEligibility(Context context) {
         if (context.configuration().member(context.id()) == null) {
-            return refused(Reason.NOT_A_MEMBER, "this one is no member: ask one of "
+            return refused(Reason.NOT_A_MEMBER, "This server is not a member. Send the request to one of "
                     + context.configuration().all().stream().map(ConfigMember::id).toList());
         }
-        // Entries without an epoch are the beginning of a refill that broke off.
-        if (context.history().lastZxid() == Zxid.NONE || context.currentEpoch() == 0) {
-            return refused(Reason.DAMAGED, "this member has no data to go on with: ask another one");
+        // Log entries without a current epoch come from an interrupted resynchronization.
+        if (context.history().lastZxid() == Zxid.NONE || context.epochs().current() == 0) {
+            return refused(Reason.DAMAGED, "This member has no data to recover from. Try another member");
         }
         return context.history().isDamaged()
-                ? refused(Reason.DAMAGED, "the log of this member is damaged: ask another one, or put back an intact"
-                        + " copy of the data folder")
+                ? refused(Reason.DAMAGED, "The log of this member is damaged. Try another member, or restore an"
+                        + " intact copy of the data directory")
                 : null;
     }
 
     /**
-     * Whether a member without data may take up what it had set aside. Whoever is linked was told of the founding, and
-     * says in a ballot what it has; who says nothing may follow a leader. Entries without an epoch are no data: they are
-     * the beginning of a refill that broke off.
+     * Decides whether a member without data may restore its quarantined data. That requires a ballot from every
+     * connected peer that shows no data. A peer that has sent no ballot may be following a leader. Log entries without
+     * a current epoch come from an interrupted resynchronization and do not count as data.
      */
-    static ForcedRecoveryResult restoration(Context context, Map<Integer, Message.Ballot> ballots) {
+    static ForcedRecoveryResult decideRestore(Context context, Map<Integer, Message.Ballot> ballots) {
         boolean silent = false;
-        for (Link link : context.links()) {
+        for (Link link : context.links().all()) {
             Message.Ballot ballot = ballots.get(link.peer());
             if (ballot != null && ballot.currentEpoch() > 0) {
                 return refused(Reason.MEMBER_NEWER,
-                        "member " + link.peer() + " has data, and this one only what was set"
-                                + " aside: ask that one; or stop it and name it as lost, too, if it can't go on");
+                        "Only quarantined data is available here, and member " + link.peer() + " has data of its own."
+                        + " Send the request to that member. If it cannot recover, stop it and declare it lost");
             }
             silent |= ballot == null;
         }
         return silent ? new ForcedRecoveryResult.Undecided() : new ForcedRecoveryResult.Restorable();
+    }
+
+    /**
+     * Appends the log entry that makes this member the only voter, as the first of a new recovery generation. It takes
+     * effect immediately. It is a single log entry, so a crash leaves either the old state or the new one.
+     */
+    static void begin(Context context, Payload payload, long timeMs) {
+        History history = context.history();
+        long epoch = RecoveryGeneration.firstEpochAfter(context.epochs().latestGeneration(), context);
+        List<Entry> entries = List.of(new Entry(Zxid.of(epoch, 1), Math.max(timeMs, history.lastTimeMs()), payload));
+        history.append(entries);
+        context.emit(new Effect.Append(context.generation(), entries));
     }
 
     private static ForcedRecoveryResult refused(Reason reason, String error) {
@@ -71,66 +85,67 @@ final class ForcedRecovery {
     ForcedRecoveryResult decide() {
         List<Integer> alive = lost.stream().filter(this::isAlive).toList();
         if (!alive.isEmpty()) {
-            return refused(Reason.MEMBER_ALIVE, "members " + alive + " are not lost, they are linked to this one: stop"
-                    + " them first if their data is to be given up");
+            return refused(Reason.MEMBER_ALIVE, "Members " + alive + " are not lost: they are connected to this"
+                    + " member. Stop them first if their data is to be discarded");
         }
         if (context.configuration().isQuorum(this::mayCount)) {
-            return refused(Reason.QUORUM_LEFT, "a quorum is left: start its members, and they go on by themselves; or"
-                    + " name those as lost whose data is gone for good");
+            return refused(Reason.QUORUM_LEFT, "Recovery is not needed while a quorum is left: start its members, and"
+                    + " they will elect a leader. If their data is permanently gone, declare them lost");
         }
-        List<ConfigMember> left = context.configuration().all().stream()
+        List<ConfigMember> survivors = context.configuration().all().stream()
                 .filter(member -> member.id() != context.id() && !lost.contains(member.id())).toList();
-        List<Integer> missing = left.stream().map(ConfigMember::id).filter(id -> !heard.contains(id)).toList();
+        List<Integer> missing = survivors.stream().map(ConfigMember::id).filter(id -> !heard.contains(id)).toList();
         if (!missing.isEmpty()) {
-            return refused(Reason.MEMBER_MISSING, "members " + missing + " are not linked to this one, and may have"
-                    + " more recent data: start them, or name them as lost, too");
+            return refused(Reason.MEMBER_MISSING, "Members " + missing + " are not connected to this member and may"
+                    + " have newer data. Start them, or declare them lost");
         }
-        return compare(left);
+        return compareHistories(survivors);
     }
 
-    /** Whether the disk that is to be given up is there; another one under its id means that it is gone. */
+    /** Returns whether a member that was declared lost is connected. Another disk under its id does not count. */
     private boolean isAlive(int id) {
         ConfigMember member = context.configuration().member(id);
         return member != null && heard.contains(id) && !hasOtherDisk(member.id(), member.incarnation());
     }
 
     private boolean hasOtherDisk(int id, long incarnation) {
-        Link link = context.link(id);
+        Link link = context.links().get(id);
         return link != null && incarnation != 0 && link.info().incarnation() != incarnation;
     }
 
-    /** Whether a voter may still be part of a quorum. One that the ensemble went on without is not, even this one. */
+    /** Returns whether a voter could still be part of a quorum. This member cannot if it is superseded. */
     private boolean mayCount(int id, long incarnation) {
         return id == context.id()
-                ? context.isSelf(id, incarnation) && !context.isOutlived()
+                ? context.isSelf(id, incarnation) && !context.epochs().isSuperseded()
                 : !lost.contains(id) && !hasOtherDisk(id, incarnation);
     }
 
-    private ForcedRecoveryResult compare(List<ConfigMember> left) {
-        for (ConfigMember member : left) {
+    private ForcedRecoveryResult compareHistories(List<ConfigMember> survivors) {
+        for (ConfigMember member : survivors) {
             Message.Ballot ballot = ballots.get(member.id());
             if (ballot == null || ballot.viable()) {
-                return new ForcedRecoveryResult.Undecided(); // it may have a leader, or become one
+                return new ForcedRecoveryResult.Undecided(); // That member may have a leader, or become one.
             }
-            if (context.ownVote().compareTo(new Vote(ballot.currentEpoch(), ballot.lastZxid(), member.id())) < 0) {
-                return refused(Reason.MEMBER_NEWER, "member " + member.id() + " has data up to "
-                        + Zxid.text(ballot.lastZxid()) + ", this one up to " + Zxid.text(context.ownVote().lastZxid())
-                        + ", and the most recent one goes on, of equals that with the highest id: ask that one; or stop"
-                        + " it and name it as lost, too, if it can't go on");
+            if (context.epochs().ownVote().compareTo(new Vote(ballot.currentEpoch(), ballot.lastZxid(), member.id())) < 0) {
+                return refused(Reason.MEMBER_NEWER, "Member " + member.id() + " has data up to "
+                        + Zxid.text(ballot.lastZxid()) + ", and this member up to "
+                        + Zxid.text(context.epochs().ownVote().lastZxid()) + ". Recovery uses the newest data, and the highest"
+                        + " id breaks a tie. Send the request to that member. If it cannot recover, stop it and"
+                        + " declare it lost");
             }
         }
-        return new ForcedRecoveryResult.Possible(next(left));
+        return new ForcedRecoveryResult.Possible(recoveredConfiguration(survivors));
     }
 
-    private Configuration next(List<ConfigMember> left) {
-        Configuration present = context.configuration();
+    private Configuration recoveredConfiguration(List<ConfigMember> survivors) {
+        Configuration current = context.configuration();
         List<ConfigMember> members = new ArrayList<>();
-        for (ConfigMember member : left) {
+        for (ConfigMember member : survivors) {
             members.add(new ConfigMember(member.id(), 0, false, member.address()));
         }
-        ConfigMember self = present.member(context.id());
+        ConfigMember self = current.member(context.id());
         String address = self == null ? "" : self.address();
         members.add(new ConfigMember(context.id(), context.settings().incarnation(), true, address));
-        return new Configuration(present.version(), present.level(), present.highestId(), members, null);
+        return new Configuration(current.version(), current.level(), current.highestId(), members, null);
     }
 }

@@ -1,32 +1,30 @@
 package dev.quorate.ensemble.zab;
 
-/**
- * What becomes of the wish that this member goes on alone, with the data that it has, because others are lost for good.
- */
+/** The answer to a request to recover the ensemble from this member's data after other members are permanently lost. */
 public sealed interface ForcedRecoveryResult {
-    /** It can't be said yet: this member, or one of those that are left, has not come to rest. */
+    /** Ask again later: this member or a surviving peer may still find a leader. */
     record Undecided() implements ForcedRecoveryResult {}
 
-    /** The lost ones are members no more, and this one is in sync: nothing is left to do. */
+    /** Nothing is left to do: the lost members are removed and this member is in sync. */
     record Done(Configuration configuration) implements ForcedRecoveryResult {}
 
     /**
-     * It may: {@link Event.Recover} with these members is next.
+     * Recovery may proceed. The next step is {@link Event.Recover} with this configuration.
      *
-     * @param next this member as the only voter, and those that are left as observers
+     * @param next this member as the only voter, and the surviving members as observers
      */
     record Possible(Configuration next) implements ForcedRecoveryResult {}
 
     /**
-     * This member has no data, and neither has anybody whom it sees: what it had set aside may be put back in its place.
-     * Then it is asked again.
+     * Neither this member nor any connected peer has data, so its quarantined data may be restored. The caller then
+     * asks again.
      */
     record Restorable() implements ForcedRecoveryResult {}
 
-    /** @param error a sentence that says what to do */
+    /** @param error explains the refusal and what to do instead */
     record Refused(Reason reason, String error) implements ForcedRecoveryResult {}
 
-    /** Why it may not. */
+    /** Why recovery is refused. */
     enum Reason {
         QUORUM_LEFT,
         NOT_A_MEMBER,

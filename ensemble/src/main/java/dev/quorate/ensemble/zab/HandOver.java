@@ -3,8 +3,8 @@ package dev.quorate.ensemble.zab;
 import java.util.List;
 
 /**
- * The end of an active leader's time that is not forced on it. From now on it orders nothing; it leaves as soon as all
- * of its history is committed and a successor has it durably. Bounded: a leader that waits longer leaves without a
+ * A hand-over in progress (leadership transfer in Raft). The leader accepts no more writes. It steps down as soon as
+ * its whole history is committed and a successor has it durably. After half a peer timeout it steps down without a
  * successor.
  */
 final class HandOver {
@@ -13,7 +13,7 @@ final class HandOver {
     private final long epoch;
     private final boolean toItself;
     private final List<Integer> exceptTo;
-    private final long untilMs;
+    private final long deadlineMs;
 
     private HandOver(Context context, Learners learners, long epoch, boolean toItself, List<Integer> exceptTo) {
         this.epoch = epoch;
@@ -21,22 +21,22 @@ final class HandOver {
         this.learners = learners;
         this.toItself = toItself;
         this.exceptTo = exceptTo;
-        this.untilMs = context.nowMs() + context.settings().peerTimeoutMs() / 2;
+        this.deadlineMs = context.nowMs() + context.settings().peerTimeoutMs() / 2;
     }
 
-    /** Another voter is to lead, but none of those in {@code exceptTo}. */
+    /** Starts a hand-over to another voter that is not in {@code exceptTo}. */
     static HandOver toAnother(Context context, Learners learners, long epoch, List<Integer> exceptTo) {
         return new HandOver(context, learners, epoch, false, exceptTo);
     }
 
-    /** Only the epoch is to end. */
+    /** Starts a hand-over that only ends the epoch and keeps the leader. */
     static HandOver toItself(Context context, Learners learners, long epoch) {
         return new HandOver(context, learners, epoch, true, List.of());
     }
 
-    /** Whether a learner is in sync and votes, also after a change that is under way. */
-    boolean maySucceed(Learner learner) {
-        return !exceptTo.contains(learner.id()) && learner.isSynced() && learner.isFreeFor(epoch)
+    /** Returns whether a learner is an eligible, in-sync voter that keeps its vote after any change in progress. */
+    boolean isEligibleSuccessor(Learner learner) {
+        return !exceptTo.contains(learner.id()) && learner.isSynced() && learner.countsIn(epoch)
                 && context.configuration().remainsVoter(learner.id(), learner.link().info().incarnation());
     }
 
@@ -44,12 +44,12 @@ final class HandOver {
         return toItself;
     }
 
-    /** Whether writes have waited for long enough. */
+    /** Returns whether the hand-over has blocked writes for too long. */
     boolean isOverdue() {
-        return context.nowMs() > untilMs;
+        return context.nowMs() > deadlineMs;
     }
 
-    /** Who may take over now: of the voters that have everything the one that was heard last; 0 when nobody may yet. */
+    /** Returns the most recently heard voter that has the whole committed history, or 0 if there is none yet. */
     int successor() {
         long last = context.history().lastZxid();
         if (context.history().committedZxid() != last) {
@@ -61,7 +61,7 @@ final class HandOver {
         int successor = 0;
         long heardMs = Long.MIN_VALUE;
         for (Learner learner : learners.all()) {
-            boolean hasAll = maySucceed(learner) && learner.ackedZxid() == last;
+            boolean hasAll = isEligibleSuccessor(learner) && learner.ackedZxid() == last;
             if (hasAll && learner.link().heardMs() >= heardMs) {
                 successor = learner.id();
                 heardMs = learner.link().heardMs();

@@ -5,18 +5,21 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a peer knows of its log: its bounds, how far it is durable and committed, and the tail of it in memory.
- * Committed entries leave the tail when it outgrows its limits; others always stay. Within an epoch zxids have no gaps,
- * so the last zxid of each epoch tells which entries there are.
+ * The protocol's view of a member's log: its bounds, its durable and committed positions, its configurations, and its
+ * tail in memory.
+ *
+ * <p>Committed log entries are evicted from the tail when it exceeds its limits. Uncommitted ones stay, except in a
+ * staged history. Zxids have no gaps within an epoch, so the last zxid of each epoch determines which log entries
+ * exist.
  */
 final class History {
-    /** Below everything that this history knows. */
+    /** Marks a position before the start of the known history. */
     static final long BELOW_FLOOR = -1;
 
     private final int tailEntries;
     private final long tailBytes;
     private long floorZxid;
-    /** Last zxids of the epochs before that of {@link #lastZxid}, the floor first. */
+    /** The last zxid of each epoch before that of {@link #lastZxid}, starting with the floor. */
     private final List<Long> closedEpochs;
     private final Tail tail;
     private long lastZxid;
@@ -25,13 +28,13 @@ final class History {
     private long committedZxid;
     private boolean staged;
     private final PeerSettings.Configurations finder;
-    /** What the entries brought, in their order; of the committed ones only the last. */
+    /** The last committed configuration, followed by the uncommitted ones in log order. */
     private final List<ConfigurationAt> configurations = new ArrayList<>();
     private boolean beginsWithSnapshot;
-    /** What is missing after {@link #lastZxid}, when damage cost this history entries that it held. */
+    /** The ranges after {@link #lastZxid} that were lost to disk damage. */
     private List<Hole> holes = List.of();
-    /** The end of all that it held before the damage. */
-    private long claimedZxid;
+    /** The last zxid before the damage occurred; {@link Zxid#NONE} if there is no damage. */
+    private long reportedZxid;
 
     private History(PeerSettings settings, long floorZxid, List<Long> epochEnds, long lastZxid, long lastTimeMs) {
         this.finder = settings.configurations();
@@ -48,29 +51,29 @@ final class History {
         }
     }
 
-    /** The history that recovery found, with the configurations in it. */
+    /** Creates the history that was recovered from disk. */
     static History of(PeerSettings settings, Recovered recovered, List<ConfigurationAt> configurations) {
         History history = new History(
                 settings, recovered.floorZxid(), recovered.epochEnds(), recovered.intactZxid(), recovered.lastTimeMs());
         history.configurations.addAll(configurations);
         history.holes = recovered.holes();
-        history.claimedZxid = recovered.holes().isEmpty() ? Zxid.NONE : recovered.lastZxid();
+        history.reportedZxid = recovered.holes().isEmpty() ? Zxid.NONE : recovered.lastZxid();
         return history;
     }
 
-    /** What is to replace this damaged history: the same up to {@code zxid}, from where on its entries come anew. */
-    History refilledAfter(PeerSettings settings, long zxid) {
-        check(isDamaged() && contains(zxid), "no place to refill from", zxid);
+    /** Returns a staged replacement for this damaged history, which shares the log entries up to {@code zxid}. */
+    History stageResyncAfter(PeerSettings settings, long zxid) {
+        check(isDamaged() && contains(zxid), "no position to resynchronize from", zxid);
         List<Long> epochEnds = new ArrayList<>(closedEpochs);
         epochEnds.removeIf(end -> end > zxid);
-        History refilled = new History(settings, floorZxid, epochEnds, zxid, lastTimeMs);
-        refilled.configurations.addAll(configurations);
-        refilled.configurations.removeIf(brought -> brought.zxid() > zxid);
-        refilled.staged = true;
-        return refilled;
+        History replacement = new History(settings, floorZxid, epochEnds, zxid, lastTimeMs);
+        replacement.configurations.addAll(configurations);
+        replacement.configurations.removeIf(found -> found.zxid() > zxid);
+        replacement.staged = true;
+        return replacement;
     }
 
-    /** Whether entries that this history held are missing. Its end is then the last one before them. */
+    /** Returns whether log entries are missing. If so, {@link #lastZxid} is the last one before the first hole. */
     boolean isDamaged() {
         return !holes.isEmpty();
     }
@@ -79,14 +82,14 @@ final class History {
         return holes;
     }
 
-    /** How far this history once reached, and still does in the eyes of others. */
-    long claimedZxid() {
-        return Math.max(claimedZxid, lastZxid);
+    /** Returns the last zxid that this history ever reached, even if damaged since. Elections use this value. */
+    long reportedZxid() {
+        return Math.max(reportedZxid, lastZxid);
     }
 
     /**
-     * A history that begins with a snapshot at {@code zxid}. Until it is installed it need not keep what is durable:
-     * its entries go to the staged tree as they come.
+     * Creates a staged history that starts with a snapshot at {@code zxid}. Until it is installed, it may evict durable
+     * log entries that are not committed, because they are applied to the staged tree on arrival.
      */
     static History ofSnapshot(
             PeerSettings settings, long zxid, long lastTimeMs, @Nullable Configuration configuration,
@@ -101,8 +104,8 @@ final class History {
         return history;
     }
 
-    /** This staged history is the member's history now; tells whether it began with a snapshot. */
-    boolean installed() {
+    /** Marks this staged history as installed, and returns whether it starts with a snapshot. */
+    boolean markInstalled() {
         staged = false;
         return beginsWithSnapshot;
     }
@@ -123,13 +126,13 @@ final class History {
         return committedZxid;
     }
 
-    /** The configuration that is in force at the end of this history; null when no entry brought one yet. */
+    /** Returns the latest configuration in this history, or null if there is none. */
     @Nullable
     Configuration configuration() {
         return configurations.isEmpty() ? null : configurations.getLast().configuration();
     }
 
-    /** The last configuration that is known to be committed; null when none is. */
+    /** Returns the latest configuration that is known to be committed, or null if there is none. */
     @Nullable
     Configuration committedConfiguration() {
         for (int i = configurations.size() - 1; i >= 0; i--) {
@@ -140,7 +143,7 @@ final class History {
         return null;
     }
 
-    /** The configuration before that in force; null when that is committed, or there was none. */
+    /** Returns the configuration before the latest, or null if the latest is committed or is the only one. */
     @Nullable
     Configuration formerConfiguration() {
         int last = configurations.size() - 1;
@@ -153,8 +156,8 @@ final class History {
     }
 
     /**
-     * The log was purged: on disk it is complete only after {@code purgedZxid}. What memory holds is known all the same. A word
-     * about an earlier history changes nothing.
+     * Records that the log on disk is complete only after {@code purgedZxid}. Log entries in memory remain available. A
+     * report about an earlier history is ignored.
      */
     void raiseFloor(long purgedZxid) {
         long zxid = Math.min(purgedZxid, tail.afterZxid());
@@ -173,8 +176,8 @@ final class History {
     }
 
     /**
-     * The last zxid of this history that is not after {@code zxid}: {@link Zxid#NONE} when it reaches back to the first
-     * entry and there is none, {@link #BELOW_FLOOR} when that cannot be known.
+     * Returns the last zxid of this history that is at most {@code zxid}. Returns {@link Zxid#NONE} if the history is
+     * complete and has none, and {@link #BELOW_FLOOR} if that part was purged.
      */
     long lastAtOrBefore(long zxid) {
         if (zxid < floorZxid) {
@@ -192,7 +195,7 @@ final class History {
         return Zxid.NONE;
     }
 
-    /** Whether these entries follow the end of this history, and each other, without a gap. */
+    /** Returns whether these log entries continue this history without a gap. */
     boolean isContinuedBy(List<Entry> entries) {
         long last = lastZxid;
         for (Entry entry : entries) {
@@ -213,7 +216,7 @@ final class History {
     private void append(Entry entry) {
         long zxid = entry.zxid();
         if (!Zxid.follows(lastZxid, zxid)) {
-            throw new IllegalStateException(Zxid.text(zxid) + " may not follow " + Zxid.text(lastZxid));
+            throw new IllegalStateException("Log entry " + Zxid.text(zxid) + " cannot follow " + Zxid.text(lastZxid));
         }
         if (lastZxid != Zxid.NONE && Zxid.epoch(zxid) != Zxid.epoch(lastZxid)) {
             closedEpochs.add(lastZxid);
@@ -221,25 +224,25 @@ final class History {
         lastZxid = zxid;
         lastTimeMs = Math.max(lastTimeMs, entry.timeMs());
         tail.append(entry);
-        Configuration brought = finder.of(entry);
-        if (brought != null) {
-            configurations.add(new ConfigurationAt(zxid, brought));
+        Configuration found = finder.of(entry);
+        if (found != null) {
+            configurations.add(new ConfigurationAt(zxid, found));
         }
     }
 
-    /** Everything up to {@code zxid} is durable. */
-    void durable(long zxid) {
-        check(zxid <= lastZxid, "durable beyond the end", zxid);
+    /** Records that everything up to {@code zxid} is durable. */
+    void markDurable(long zxid) {
+        check(zxid <= lastZxid, "durable beyond the end of the log", zxid);
         if (zxid > durableZxid) {
             durableZxid = zxid;
             trim();
         }
     }
 
-    /** Everything up to {@code zxid} is committed; gives what is newly so and in memory. */
+    /** Commits everything up to {@code zxid}, and returns the newly committed log entries that are in memory. */
     List<Entry> commit(long zxid) {
-        check(zxid <= lastZxid, "committed beyond the end", zxid);
-        check(zxid >= committedZxid, "the committed zxid fell", zxid);
+        check(zxid <= lastZxid, "committed beyond the end of the log", zxid);
+        check(zxid >= committedZxid, "the committed zxid decreased", zxid);
         List<Entry> entries = tail.slice(tail.indexAfter(committedZxid), tail.indexAfter(zxid));
         committedZxid = zxid;
         while (configurations.size() > 1 && configurations.get(1).zxid() <= zxid) {
@@ -249,7 +252,7 @@ final class History {
         return entries;
     }
 
-    /** Drops everything after {@code zxid}, the new durable end. */
+    /** Drops everything after {@code zxid}, which becomes the durable end. */
     void truncate(long zxid) {
         check(zxid >= committedZxid, "committed entries are to be dropped", zxid);
         check(contains(zxid), "no entry to end at", zxid);
@@ -262,18 +265,18 @@ final class History {
         durableZxid = zxid;
     }
 
-    /** Whether all entries after {@code zxid} are in memory. */
+    /** Returns whether all log entries after {@code zxid} are in memory. */
     boolean tailCovers(long zxid) {
         return zxid >= tail.afterZxid();
     }
 
-    /** About how many bytes the entries after {@code zxid} have, when they are in memory. */
+    /** Estimates the size in bytes of the log entries in memory after {@code zxid}. */
     long tailBytesAfter(long zxid) {
         int entries = tail.size() - tail.indexAfter(zxid);
         return entries == 0 ? 0 : tail.bytes() / tail.size() * entries;
     }
 
-    /** The first entries after {@code zxid} of the tail, at least one if there is any, up to about so many bytes. */
+    /** Returns the next log entries after {@code zxid} from memory: about {@code maxBytes}, and at least one if any. */
     List<Entry> tailAfter(long zxid, int maxBytes) {
         int from = tail.indexAfter(zxid);
         int to = from;
@@ -292,11 +295,11 @@ final class History {
         }
     }
 
-    private void check(boolean condition, String broken, long zxid) {
+    private void check(boolean condition, String violation, long zxid) {
         if (!condition) {
-            throw new IllegalStateException(broken + ": " + Zxid.text(zxid) + " in a history that ends at "
-                    + Zxid.text(lastZxid) + ", durable to " + Zxid.text(durableZxid) + ", committed to "
-                    + Zxid.text(committedZxid));
+            throw new IllegalStateException("Log invariant violated: " + violation + " (zxid " + Zxid.text(zxid) + ", last "
+                    + Zxid.text(lastZxid) + ", durable " + Zxid.text(durableZxid) + ", committed "
+                    + Zxid.text(committedZxid) + ")");
         }
     }
 }

@@ -1,10 +1,10 @@
 package dev.quorate.ensemble.zab;
 
 /**
- * Entries that are missing in a damaged history.
+ * A range of log entries that is missing from a damaged history.
  *
- * @param afterZxid the last entry before them that is known
- * @param toZxid the last one of them
+ * @param afterZxid the last known log entry before the range
+ * @param toZxid the last missing log entry
  */
 public record Hole(long afterZxid, long toZxid) {
     @Override

@@ -3,28 +3,31 @@ package dev.quorate.ensemble.zab;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A member whose disk is not the one that the ensemble gave a vote: what the other one promised is not known here. It
- * founds nothing, learns from a leader, and votes again only when a change of the configuration names this disk.
- * While that change is joint the old quorum still does without it: were it ready then, another voter might be taken away.
+ * Detects that a member runs on a different disk than the one that the configuration lists as a voter.
+ *
+ * <p>Such a member does not know the promises of its former disk. It never bootstraps an ensemble, replicates from a
+ * leader, and votes again only after a configuration change lists the new disk. It remains excluded while that change
+ * is joint, because the old quorum still cannot count on it. If it reported ready then, another voter might be taken
+ * down.
  */
 final class IncarnationMismatch {
     private IncarnationMismatch() {}
 
     /**
-     * What such a member is, for people; null for any other.
+     * Returns the exclusion for such a member, or null for any other member.
      *
-     * @param lost what happened to the other disk, where that is known
-     * @param inSync whether it has the ensemble's history
+     * @param dataLoss what happened to the former disk, if known
+     * @param inSync whether the member is in sync with a leader
      */
-    static @Nullable Exclusion describe(Context context, @Nullable String lost, boolean inSync) {
-        boolean another = !context.founding().isEmpty()
+    static @Nullable Exclusion detect(Context context, @Nullable String dataLoss, boolean inSync) {
+        boolean hasOtherDisk = context.membership().isBootstrapped()
                 && context.configuration().hasOtherIncarnation(context.id(), context.settings().incarnation());
-        boolean refilled = context.history().lastZxid() != Zxid.NONE;
-        if (!another && (lost == null || refilled || context.isVoter())) {
+        boolean resynchronized = context.history().lastZxid() != Zxid.NONE;
+        if (!hasOtherDisk && (dataLoss == null || resynchronized || context.membership().isVoter())) {
             return null;
         }
         return inSync
-                ? new Exclusion.AwaitingReadmission(context.id(), lost)
-                : new Exclusion.AwaitingResync(context.id(), lost, context.configuration().voters());
+                ? new Exclusion.AwaitingReadmission(context.id(), dataLoss)
+                : new Exclusion.AwaitingResync(context.id(), dataLoss, context.configuration().voters());
     }
 }

@@ -1,4 +1,4 @@
 package dev.quorate.ensemble.zab;
 
-/** A voter of the founding set: its id and the incarnation of its disk when the ensemble was founded. */
+/** A voter that bootstrapped the ensemble, with the incarnation that its disk had at that time. */
 public record InitialMember(int id, long incarnation) {}

@@ -1,18 +1,18 @@
 package dev.quorate.ensemble.zab;
 
 /**
- * How long a leader waits for disks, its own and those of its quorum. They may take their time, however slow they are,
- * as long as something moves. But one may hang without an error, and its member answers heartbeats all the same.
+ * Limits how long a leader waits for its own disk and the disks of its quorum. A slow disk is tolerated as long as
+ * there is progress. Heartbeats cannot detect a stalled disk, because its member keeps answering them.
  */
 final class LeaderProgressTimeout {
-    /** Discovery writes two epoch files after each other, here and at followers. */
+    /** Peer timeouts allowed for discovery, in which the leader and then its followers each write an epoch file. */
     private static final int SAVING_TIMEOUTS = 10;
     private static final int MAX_DOUBLINGS = 3;
 
     private final Context context;
     private final Learners learners;
     private final long startedMs;
-    private long movedMs;
+    private long lastProgressMs;
     private long committedZxid;
 
     LeaderProgressTimeout(Context context, Learners learners) {
@@ -21,47 +21,47 @@ final class LeaderProgressTimeout {
         this.startedMs = context.nowMs();
     }
 
-    /** The leader has come further, or stood still itself. */
-    void renew() {
-        movedMs = context.nowMs();
+    /** Restarts the timeout, after progress or after a pause of the leader's own process. */
+    void reset() {
+        lastProgressMs = context.nowMs();
         committedZxid = context.history().committedZxid();
     }
 
-    private boolean isOver(long sinceMs, long timeouts) {
+    private boolean hasElapsed(long sinceMs, long timeouts) {
         return context.nowMs() - sinceMs > timeouts * context.settings().peerTimeoutMs();
     }
 
-    /** With a quorum here it is only the disks that take their time. */
-    boolean isOverInDiscovery(long epoch) {
-        return isOver(startedMs, epoch > 0 && learners.areQuorum(epoch) ? SAVING_TIMEOUTS : 1);
+    /** Discovery gets more time once a quorum has joined, because it then waits only for disks. */
+    boolean hasExpiredInDiscovery(long epoch) {
+        return hasElapsed(startedMs, epoch > 0 && learners.areQuorum(epoch) ? SAVING_TIMEOUTS : 1);
     }
 
     /**
-     * Whether a quorum has had all it needs for long, and yet is not in sync; a learner that still gets its history is
-     * waited for. Nobody is served before activation, so another election costs nothing: a member whose disk hangs
-     * takes no part in that, since its log has to come to rest first. The next time is given longer, for who is merely
-     * slow may have to begin anew.
+     * Returns whether a quorum received the history long ago and is still not in sync. Time spent sending the history
+     * does not count. No client is served before activation, so another election costs nothing. A member with a stalled
+     * disk cannot vote in it, because it must flush its log first. The timeout doubles with each failed attempt,
+     * because a member that is only slow may have to start over.
      */
-    boolean isOverInSynchronization(long epoch, boolean ownEpochSaved) {
-        return isStuck(!ownEpochSaved || learners.haveHistory(epoch));
+    boolean hasExpiredInSynchronization(long epoch, boolean ownEpochSaved) {
+        return isStalled(!ownEpochSaved || learners.haveHistory(epoch));
     }
 
     /**
-     * Whether nothing has been committed for long, and a learner that has more could be elected instead. Where there is
-     * no such choice an activated leader stays: reads are served, and after an election nobody would serve them,
-     * because the member whose disk hangs is needed for that, too.
+     * Returns whether commits have stalled and a learner with more than the committed history could be elected. Without
+     * such a learner the leader stays and keeps serving reads. An election would not complete, because it too would
+     * need the member with the stalled disk.
      */
-    boolean isOverInBroadcast() {
+    boolean hasExpiredInBroadcast() {
         History history = context.history();
-        return isStuck(history.lastZxid() > history.committedZxid()) && learners.haveSuccessor();
+        return isStalled(history.lastZxid() > history.committedZxid()) && learners.haveSuccessor();
     }
 
-    /** Asked at every tick. */
-    private boolean isStuck(boolean waits) {
-        if (!waits || committedZxid != context.history().committedZxid()) {
-            renew();
+    /** Must be called on every tick, because it also records progress. */
+    private boolean isStalled(boolean waiting) {
+        if (!waiting || committedZxid != context.history().committedZxid()) {
+            reset();
         }
-        int longer = 1 << Math.min(context.failedAttempts(), MAX_DOUBLINGS);
-        return isOver(movedMs, 2L * SAVING_TIMEOUTS * longer);
+        int factor = 1 << Math.min(context.candidacy().failedAttempts(), MAX_DOUBLINGS);
+        return hasElapsed(lastProgressMs, 2L * SAVING_TIMEOUTS * factor);
     }
 }

@@ -4,38 +4,24 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Leads: discovery (a quorum promises to a new epoch), synchronization (a quorum has this history and the epoch),
- * broadcast. The own disk's acknowledgments count like any other's.
+ * The role of the leader. It tracks the learners and the heartbeat rounds, and moves through the phases that
+ * {@link LeaderPhase} lists. The leader's own disk counts toward a quorum like that of any other voter.
  */
 final class Leading implements Role {
-    /** How far this leader has come. */
-    private enum Phase {
-        DISCOVERING,
-        SYNCHRONIZING,
-        ACTIVE
-    }
-
     private final Context context;
     private final Learners learners;
-    private final EpochQuorum promises;
     private final QuorumRounds rounds;
-    private final LeaderProgressTimeout patience;
-    private Phase phase = Phase.DISCOVERING;
-    private @Nullable LearnerSync sync;
-    private @Nullable Broadcast broadcast;
-    private long epoch;
-    private int pendingSaves;
-    private boolean ownEpochSaved;
+    private final LeaderProgressTimeout progressTimeout;
+    private LeaderPhase phase;
     private long nextRoundMs;
-    private @Nullable HandOver handOver;
-    private boolean handedOver;
+    private boolean successorAnnounced;
 
     Leading(Context context) {
         this.context = context;
         this.learners = new Learners(context);
-        this.promises = new EpochQuorum(context.configuration());
         this.rounds = new QuorumRounds(context);
-        this.patience = new LeaderProgressTimeout(context, learners);
+        this.progressTimeout = new LeaderProgressTimeout(context, learners);
+        this.phase = new Discovery(context, learners);
     }
 
     @Override
@@ -49,8 +35,8 @@ final class Leading implements Role {
     }
 
     @Override
-    public boolean inSync() {
-        return phase == Phase.ACTIVE && rounds.isFresh();
+    public boolean isInSync() {
+        return isActivated() && rounds.isFresh();
     }
 
     @Override
@@ -60,397 +46,412 @@ final class Leading implements Role {
 
     @Override
     public List<PeerView.LearnerView> learners() {
-        return learners.views(epoch);
+        return learners.views(phase.epoch());
+    }
+
+    private boolean isActivated() {
+        return phase instanceof Broadcast;
+    }
+
+    /** Returns the epoch that a quorum has promised, or 0 during discovery. */
+    private long establishedEpoch() {
+        return phase instanceof LeaderPhase.Established ? phase.epoch() : 0;
     }
 
     @Override
     public Next start() {
-        Context.check(
+        Invariants.check(
                 context.history().durableZxid() == context.history().lastZxid(),
-                "a leader begins with a history that is not durable");
-        promises.accepted(context.id(), context.settings().incarnation(), context.acceptedEpoch());
-        callForLearners();
+                "A new leader's history must be durable");
+        announceToAll();
         beginRound();
-        propose();
+        if (phase instanceof Discovery discovery) {
+            discovery.propose();
+        }
         return Next.STAY;
     }
 
+    /** Resigns toward every learner that was not sent the hand-over. */
     @Override
     public void end() {
-        learners.send(learner -> !handedOver || !learner.hearsCommits(), new Message.Resigned());
+        learners.send(learner -> !successorAnnounced || !learner.receivesCommits(), new Message.Resigned());
     }
 
-    @Override
-    public Next outlived() {
-        return new Next.Look(false);
-    }
+    // Time.
 
     @Override
-    public void woke() {
-        rounds.woke();
-        patience.renew();
+    public void onResume() {
+        rounds.onResume();
+        progressTimeout.reset();
         beginRound();
     }
 
     @Override
-    public Next tick() {
-        learners.silent().forEach(learner -> drop(learner, "learner " + learner.id() + " is silent"));
-        if (phase == Phase.DISCOVERING ? patience.isOverInDiscovery(epoch) : isLost()) {
-            return new Next.Look(phase != Phase.ACTIVE);
+    public Next onTick() {
+        learners.silent().forEach(learner -> disconnect(learner, "learner " + learner.id() + " timed out"));
+        if (hasFailed()) {
+            return new Next.Look(!isActivated());
         }
-        if (handOver != null ? handOver.isOverdue() : phase == Phase.ACTIVE && patience.isOverInBroadcast()) {
-            return leave(0);
-        }
-        if (phase == Phase.ACTIVE && handOver == null && context.isRetired()) {
-            Next next = handOver(List.of());
+        if (phase instanceof Broadcast broadcast) {
+            Next next = stepDownIfDue(broadcast);
             if (!(next instanceof Next.Stay)) {
                 return next;
             }
         }
-        if (sync != null) {
-            sync.beginAccepted(learners);
+        if (phase instanceof LeaderPhase.Established established) {
+            established.sync().beginAccepted(learners);
         }
         if (context.nowMs() >= nextRoundMs) {
-            callForLearners();
+            announceToAll();
             beginRound();
         }
         return Next.STAY;
     }
 
-    /** What a quorum that is not silent has to answer may wait behind a long entry, but not for disks for ever. */
-    private boolean isLost() {
-        return (rounds.isLost() && !learners.areQuorum(epoch))
-                || (phase == Phase.SYNCHRONIZING && patience.isOverInSynchronization(epoch, ownEpochSaved));
+    private boolean hasFailed() {
+        return switch (phase) {
+            case Discovery discovery -> progressTimeout.hasExpiredInDiscovery(discovery.epoch());
+            case Synchronization syncing -> hasLostQuorum()
+                    || progressTimeout.hasExpiredInSynchronization(syncing.epoch(), syncing.isOwnEpochSaved());
+            case Broadcast unused -> hasLostQuorum();
+        };
     }
 
-    private void drop(Learner learner, String reason) {
-        context.disconnect(learner.link(), reason);
-        remove(learner.link());
+    /** Unanswered rounds alone do not count, because heartbeats can queue behind a large log entry. */
+    private boolean hasLostQuorum() {
+        return rounds.isLost() && !learners.areQuorum(phase.epoch());
     }
 
-    private void remove(Link link) {
-        if (learners.remove(link) && phase == Phase.DISCOVERING) {
-            promises.gone(link.peer());
+    // Other leaders and candidates.
+
+    private void announceToAll() {
+        for (Link link : context.links().all()) {
+            announceTo(link);
         }
     }
 
-    private void callForLearners() {
-        for (Link link : context.links()) {
-            callFor(link);
-        }
-    }
-
-    private void callFor(Link link) {
+    /** Invites a peer to join, unless it is a learner already. */
+    private void announceTo(Link link) {
         if (learners.get(link.peer()) == null) {
-            Vote vote = context.ownVote();
-            long established = phase == Phase.DISCOVERING ? 0 : epoch;
-            context.send(link,
-                    new Message.Lead(established, phase == Phase.ACTIVE, vote.currentEpoch(), vote.lastZxid()));
+            Vote vote = context.epochs().ownVote();
+            context.send(
+                    link, new Message.Lead(establishedEpoch(), isActivated(), vote.currentEpoch(), vote.lastZxid()));
         }
     }
 
     @Override
-    public Next linkUp(Link link) {
-        callFor(link);
+    public Next onLinkUp(Link link) {
+        announceTo(link);
         return Next.STAY;
     }
 
     @Override
-    public Next linkDown(Link link) {
+    public Next onSuperseded() {
+        return new Next.Look(false);
+    }
+
+    /**
+     * A ballot from a later epoch proves that a quorum has followed another leader. This leader steps down immediately,
+     * because its announcements would disrupt the election until it timed out.
+     */
+    @Override
+    public Next onBallot(Link from, Message.Ballot message) {
+        if (phase instanceof LeaderPhase.Established && message.currentEpoch() > phase.epoch()) {
+            context.epochs().observeEpoch(message.currentEpoch());
+            return new Next.Look(false);
+        }
+        remove(from);
+        boolean ahead = learners.recordIfAhead(from, message.currentEpoch(), message.lastZxid());
+        if (phase instanceof Discovery && ahead && !learners.mayBecomeQuorum()) {
+            return new Next.Look(true);
+        }
+        announceTo(from);
+        return Next.STAY;
+    }
+
+    /** When two leaders meet, one yields so that they do not wait for each other's voters. */
+    @Override
+    public Next onLead(Link from, Message.Lead other) {
+        context.epochs().observeEpoch(other.epoch());
+        if (phase instanceof LeaderPhase.Established) {
+            return other.epoch() > phase.epoch() ? Next.Look.yieldedTo(from.peer()) : Next.STAY;
+        }
+        Vote theirs = new Vote(other.currentEpoch(), other.lastZxid(), from.peer());
+        boolean better = theirs.compareTo(context.epochs().ownVote()) > 0;
+        // Do not wait for an outdated leader. It must receive this member's ballot to learn of the later epoch.
+        boolean worthAwaiting = better || other.epoch() >= context.epochs().current();
+        return better || other.epoch() > 0 ? Next.Look.yieldedTo(worthAwaiting ? from.peer() : 0) : Next.STAY;
+    }
+
+    // Learners joining and leaving.
+
+    @Override
+    public Next onLearnerMessage(Link from, Message.ToLeader message) {
+        Learner learner = learners.get(from.peer());
+        if (learner == null) {
+            return message instanceof Message.LearnerInfo info ? onLearnerInfo(from, info) : Next.STAY;
+        }
+        long epoch = phase.epoch();
+        return switch (message) {
+            case Message.LearnerInfo info -> onLearnerInfo(from, info);
+            case Message.AckEpoch m -> m.epoch() == epoch ? onAckEpoch(learner, m) : Next.STAY;
+            case Message.SyncFrom m -> m.epoch() == epoch ? onSyncFrom(learner, m) : Next.STAY;
+            case Message.AckNewLeader m -> m.epoch() == epoch ? onAckNewLeader(learner, m.zxid()) : Next.STAY;
+            case Message.Ack m -> m.epoch() == epoch ? onAck(learner, m.zxid()) : Next.STAY;
+            case Message.HeartbeatAck m -> m.epoch() == epoch ? onHeartbeatAck(learner, m.round()) : Next.STAY;
+            case Message.Electable m -> m.epoch() == epoch ? onElectable(learner) : Next.STAY;
+        };
+    }
+
+    private Next onLearnerInfo(Link from, Message.LearnerInfo info) {
+        learners.add(new Learner(from, info.acceptedEpoch()));
+        context.epochs().observeEpoch(info.acceptedEpoch());
+        if (phase instanceof Discovery discovery) {
+            discovery.onLearnerJoined(from, info.acceptedEpoch());
+            return Next.STAY;
+        }
+        if (context.membership().isVoter(from) && info.acceptedEpoch() > phase.epoch()) {
+            return phase instanceof Broadcast broadcast ? beginNewEpoch(broadcast) : new Next.Look(false);
+        }
+        context.send(from, new Message.NewEpoch(phase.epoch()));
+        return Next.STAY;
+    }
+
+    @Override
+    public Next onLinkDown(Link link) {
         remove(link);
         return Next.STAY;
     }
 
     @Override
-    public Next resigned(Link from) {
+    public Next onResigned(Link from) {
         remove(from);
         return Next.STAY;
+    }
+
+    private Next rejectLearner(Learner learner, String violation) {
+        disconnect(learner, "learner " + learner.id() + " broke the protocol: " + violation);
+        return Next.STAY;
+    }
+
+    private void disconnect(Learner learner, String reason) {
+        context.links().disconnect(learner.link(), reason);
+        remove(learner.link());
+    }
+
+    private void remove(Link link) {
+        if (learners.remove(link) && phase instanceof Discovery discovery) {
+            discovery.onLearnerLeft(link.peer());
+        }
+    }
+
+    // Discovery and synchronization.
+
+    @Override
+    public Next onEpochsSaved() {
+        switch (phase) {
+            case Discovery discovery -> {
+                discovery.onEpochsSaved();
+                synchronizeIfPromised(discovery);
+            }
+            case Synchronization syncing -> {
+                syncing.onEpochsSaved();
+                activateIfSynchronized(syncing);
+            }
+            case Broadcast unused -> {
+                // The other voters activated the epoch before this disk had saved it.
+            }
+        }
+        return Next.STAY;
+    }
+
+    private Next onAckEpoch(Learner learner, Message.AckEpoch ack) {
+        boolean ahead = learners.recordIfAhead(learner.link(), ack.currentEpoch(), ack.lastZxid());
+        learner.onEpochAccepted(ack.intactZxid());
+        if (phase instanceof LeaderPhase.Established established) {
+            established.sync().beginAccepted(learners);
+        } else if (phase instanceof Discovery discovery && context.membership().isVoter(learner.link())) {
+            if (ahead) {
+                return learners.mayBecomeQuorum() ? Next.STAY : new Next.Look(true);
+            }
+            if (ack.promised()) {
+                discovery.onPromise(learner.id());
+            }
+            synchronizeIfPromised(discovery);
+        }
+        return Next.STAY;
+    }
+
+    private void synchronizeIfPromised(Discovery discovery) {
+        if (discovery.isComplete()) {
+            Synchronization syncing = new Synchronization(context, learners, discovery.epoch());
+            phase = syncing;
+            progressTimeout.reset();
+            syncing.start();
+            beginRound();
+        }
+    }
+
+    private Next onSyncFrom(Learner learner, Message.SyncFrom message) {
+        if (!(phase instanceof LeaderPhase.Established established)
+                || learner.state() != Learner.State.AWAITING_TRUNC_OR_SNAP) {
+            return rejectLearner(learner, "it sent SyncFrom without a preceding Trunc or Snap");
+        }
+        if (message.snapshotNeeded()) {
+            established.sync().sendSnapshot(learner);
+        } else {
+            established.sync().begin(learner, message.lastZxid());
+        }
+        return Next.STAY;
+    }
+
+    @Override
+    public Next onHistorySent(Link link, long zxid) {
+        Learner learner = learnerCatchingUp(link);
+        if (learner != null && phase instanceof LeaderPhase.Established established) {
+            learner.markSentUpTo(zxid);
+            established.sync().catchUp(learner);
+        }
+        return Next.STAY;
+    }
+
+    @Override
+    public Next onHistoryGone(Link link, long zxid) {
+        Learner learner = learnerCatchingUp(link);
+        if (learner != null && phase instanceof LeaderPhase.Established established) {
+            established.sync().onLogPurged(learner, zxid);
+        }
+        return Next.STAY;
+    }
+
+    private @Nullable Learner learnerCatchingUp(Link link) {
+        Learner learner = learners.get(link.peer());
+        return learner != null && learner.state() == Learner.State.CATCHING_UP ? learner : null;
+    }
+
+    private Next onAckNewLeader(Learner learner, long zxid) {
+        if (learner.state() != Learner.State.STREAMING || !learner.recordAck(zxid)) {
+            return rejectLearner(learner, "it acknowledged a NEWLEADER that was not sent");
+        }
+        learner.state(Learner.State.SYNCED);
+        if (phase instanceof Synchronization syncing) {
+            activateIfSynchronized(syncing);
+        } else if (isActivated()) {
+            context.send(learner.link(), new Message.UpToDate(phase.epoch(), context.history().committedZxid()));
+            advanceCommit();
+        }
+        return Next.STAY;
+    }
+
+    /** Activation commits the leader's whole history. */
+    private void activateIfSynchronized(Synchronization syncing) {
+        if (!syncing.isComplete()) {
+            return;
+        }
+        long epoch = syncing.epoch();
+        phase = new Broadcast(context, learners, syncing.sync(), epoch);
+        progressTimeout.reset();
+        context.candidacy().onJoinedQuorum();
+        long lastZxid = context.history().lastZxid();
+        context.log().commit(epoch, lastZxid);
+        learners.send(Learner::isSynced, new Message.UpToDate(epoch, lastZxid));
+        beginRound();
+        context.effects().emitLast(new Effect.Activated(epoch, lastZxid == Zxid.NONE));
+    }
+
+    // Broadcast.
+
+    /** Payloads that cannot be proposed are dropped. The members that received the writes submit them again. */
+    @Override
+    public Next onSubmitted(List<Payload> payloads, long timeMs) {
+        if (!(phase instanceof Broadcast broadcast) || broadcast.handOver() != null || payloads.isEmpty()) {
+            return Next.STAY;
+        }
+        return broadcast.propose(payloads, timeMs) ? Next.STAY : beginNewEpoch(broadcast);
+    }
+
+    @Override
+    public Next onAppended(long zxid) {
+        context.history().markDurable(zxid);
+        advanceCommit();
+        return completeHandOverIfReady();
+    }
+
+    private Next onAck(Learner learner, long zxid) {
+        if (!learner.isSynced() || !learner.recordAck(zxid)) {
+            return rejectLearner(learner, "it acknowledged a log entry before NEWLEADER, or one that was not sent");
+        }
+        advanceCommit();
+        return completeHandOverIfReady();
+    }
+
+    private void advanceCommit() {
+        if (phase instanceof Broadcast broadcast && rounds.isFresh()) {
+            broadcast.advanceCommit();
+        }
+    }
+
+    // Hand-over.
+
+    @Override
+    public Next onHandOverRequested(List<Integer> exceptTo) {
+        if (phase instanceof Broadcast broadcast) {
+            return broadcast.beginHandOver(exceptTo) ? completeHandOverIfReady() : Next.STAY;
+        }
+        return stepDown(null, 0);
+    }
+
+    /** Requested when a learner that has promised a later epoch is about to become a voter. */
+    @Override
+    public Next onNewEpochWanted() {
+        return phase instanceof Broadcast broadcast ? beginNewEpoch(broadcast) : Next.STAY;
+    }
+
+    /** The leader hands over to itself, so the new epoch needs no election. */
+    private Next beginNewEpoch(Broadcast broadcast) {
+        broadcast.beginHandOverToSelf();
+        return completeHandOverIfReady();
+    }
+
+    private Next stepDownIfDue(Broadcast broadcast) {
+        HandOver handOver = broadcast.handOver();
+        if (handOver != null) {
+            return handOver.isOverdue() ? stepDown(handOver, 0) : Next.STAY;
+        }
+        if (progressTimeout.hasExpiredInBroadcast()) {
+            return stepDown(null, 0);
+        }
+        return context.membership().isRetired() ? onHandOverRequested(List.of()) : Next.STAY;
+    }
+
+    private Next completeHandOverIfReady() {
+        HandOver handOver = phase instanceof Broadcast broadcast ? broadcast.handOver() : null;
+        int successor = handOver == null ? 0 : handOver.successor();
+        return successor == 0 ? Next.STAY : stepDown(handOver, successor);
     }
 
     /**
-     * Who is in a later epoch got there with a leader that a quorum followed, so this one leads nobody any more. Its
-     * calls would only draw others away from their election until it had noticed that itself.
+     * Ends this role voluntarily.
+     *
+     * @param handOver the hand-over in progress, if any
+     * @param successor the id of the next leader, or 0 to leave the choice to an election
      */
-    @Override
-    public Next ballot(Link from, Message.Ballot message) {
-        if (phase != Phase.DISCOVERING && message.currentEpoch() > epoch) {
-            context.heardOfEpoch(message.currentEpoch());
-            return new Next.Look(false);
-        }
-        remove(from);
-        boolean ahead = learners.isAhead(from, message.currentEpoch(), message.lastZxid());
-        if (phase == Phase.DISCOVERING && ahead && !learners.mayBecomeQuorum()) {
-            return new Next.Look(true);
-        }
-        callFor(from);
-        return Next.STAY;
-    }
-
-    /** Of two leaders one yields, so that neither waits for the other's voters, and gives the other time to call. */
-    @Override
-    public Next lead(Link from, Message.Lead other) {
-        context.heardOfEpoch(other.epoch());
-        if (phase == Phase.DISCOVERING) {
-            Vote theirs = new Vote(other.currentEpoch(), other.lastZxid(), from.peer());
-            boolean better = theirs.compareTo(context.ownVote()) > 0;
-            boolean present = better || other.epoch() >= context.currentEpoch(); // an outdated one has to hear of that
-            return better || other.epoch() > 0 ? Next.Look.yieldedTo(present ? from.peer() : 0) : Next.STAY;
-        }
-        return other.epoch() > epoch ? Next.Look.yieldedTo(from.peer()) : Next.STAY;
-    }
-
-    @Override
-    public Next fromLearner(Link from, Message.ToLeader message) {
-        Learner learner = learners.get(from.peer());
-        if (learner == null) {
-            return message instanceof Message.LearnerInfo info ? joined(from, info) : Next.STAY;
-        }
-        return switch (message) {
-            case Message.LearnerInfo info -> joined(from, info);
-            case Message.AckEpoch m -> m.epoch() == epoch ? epochAcked(learner, m) : Next.STAY;
-            case Message.SyncFrom m -> m.epoch() == epoch ? syncFrom(learner, m) : Next.STAY;
-            case Message.AckNewLeader m -> m.epoch() == epoch ? newLeaderAcked(learner, m.zxid()) : Next.STAY;
-            case Message.Ack m -> m.epoch() == epoch ? acked(learner, m.zxid()) : Next.STAY;
-            case Message.HeartbeatAck m -> m.epoch() == epoch ? answered(learner, m.round()) : Next.STAY;
-            case Message.Electable m -> m.epoch() == epoch ? electable(learner) : Next.STAY;
-        };
-    }
-
-    private Next joined(Link from, Message.LearnerInfo info) {
-        boolean voter = context.isVoter(from);
-        learners.add(new Learner(from, info.acceptedEpoch()));
-        context.heardOfEpoch(info.acceptedEpoch());
-        if (phase != Phase.DISCOVERING) {
-            if (voter && info.acceptedEpoch() > epoch) {
-                return beginEpoch();
-            }
-            context.send(from, new Message.NewEpoch(epoch));
-            return Next.STAY;
-        }
-        if (voter) {
-            promises.accepted(from.peer(), from.info().incarnation(), info.acceptedEpoch());
-        }
-        if (!propose() && epoch > 0 && pendingSaves == 0) {
-            context.send(from, new Message.NewEpoch(epoch));
-        }
-        return Next.STAY;
-    }
-
-    /** Makes a new proposal durable before it is said to anyone. */
-    private boolean propose() {
-        if (!promises.propose(context.heardEpoch())) {
-            return false;
-        }
-        epoch = promises.epoch();
-        // What they accepted was an earlier proposal.
-        learners.all().forEach(learner -> learner.state(Learner.State.JOINED));
-        save(context.currentEpoch());
-        return true;
-    }
-
-    private void save(long currentEpoch) {
-        pendingSaves++;
-        context.saveEpochs(epoch, currentEpoch);
-    }
-
-    @Override
-    public Next epochsSaved() {
-        pendingSaves--;
-        if (pendingSaves > 0) {
-            return Next.STAY;
-        }
-        if (phase == Phase.DISCOVERING) {
-            promises.promised(context.id());
-            learners.send(learner -> true, new Message.NewEpoch(epoch));
-            return establish();
-        }
-        ownEpochSaved = true;
-        return activate();
-    }
-
-    private Next epochAcked(Learner learner, Message.AckEpoch ack) {
-        boolean ahead = learners.isAhead(learner.link(), ack.currentEpoch(), ack.lastZxid());
-        learner.accepted(ack.intactZxid());
-        if (sync != null) {
-            sync.beginAccepted(learners);
-            return Next.STAY;
-        }
-        if (!context.isVoter(learner.link())) {
-            return Next.STAY;
-        }
-        if (ahead) {
-            return learners.mayBecomeQuorum() ? Next.STAY : new Next.Look(true);
-        }
-        if (ack.promised()) {
-            promises.promised(learner.id());
-        }
-        return establish();
-    }
-
-    private Next establish() {
-        if (pendingSaves > 0 || !promises.isEstablished()) {
-            return Next.STAY;
-        }
-        phase = Phase.SYNCHRONIZING;
-        patience.renew();
-        LearnerSync started = new LearnerSync(context, epoch);
-        sync = started;
-        broadcast = new Broadcast(context, learners, started, epoch);
-        save(epoch);
-        started.beginAccepted(learners);
-        beginRound();
-        return Next.STAY;
-    }
-
-    private Next syncFrom(Learner learner, Message.SyncFrom message) {
-        if (sync == null || learner.state() != Learner.State.MOVING) {
-            return broken(learner, "SyncFrom without a Trunc or Snap");
-        }
-        if (message.snapshotNeeded()) {
-            sync.snapshot(learner);
-        } else {
-            sync.begin(learner, message.lastZxid());
-        }
-        return Next.STAY;
-    }
-
-    private Next broken(Learner learner, String what) {
-        drop(learner, "learner " + learner.id() + " broke the protocol: " + what);
-        return Next.STAY;
-    }
-
-    @Override
-    public Next historySent(Link link, long zxid) {
-        Learner learner = learners.get(link.peer());
-        if (sync != null && learner != null && learner.state() == Learner.State.READING) {
-            learner.sentTo(zxid);
-            sync.catchUp(learner);
-        }
-        return Next.STAY;
-    }
-
-    @Override
-    public Next historyGone(Link link, long zxid) {
-        Learner learner = learners.get(link.peer());
-        if (sync != null && learner != null && learner.state() == Learner.State.READING) {
-            sync.logGone(learner, zxid);
-        }
-        return Next.STAY;
-    }
-
-    private Next newLeaderAcked(Learner learner, long zxid) {
-        if (learner.state() != Learner.State.STREAMING || !learner.acked(zxid)) {
-            return broken(learner, "an acknowledgment of NEWLEADER that was not sent");
-        }
-        learner.state(Learner.State.SYNCED);
-        if (phase != Phase.ACTIVE) {
-            return activate();
-        }
-        context.send(learner.link(), new Message.UpToDate(epoch, context.history().committedZxid()));
-        advance();
-        return Next.STAY;
-    }
-
-    /** Everything in the history of an activated leader counts as committed. */
-    private Next activate() {
-        if (phase != Phase.SYNCHRONIZING || !context.configuration().isQuorum(this::hasHistoryAndEpoch)) {
-            return Next.STAY;
-        }
-        phase = Phase.ACTIVE;
-        patience.renew();
-        context.partOfQuorum();
-        long last = context.history().lastZxid();
-        context.commit(epoch, last);
-        learners.send(Learner::isSynced, new Message.UpToDate(epoch, last));
-        beginRound();
-        context.emitLast(new Effect.Activated(epoch, last == Zxid.NONE));
-        return Next.STAY;
-    }
-
-    private boolean hasHistoryAndEpoch(int voter, long incarnation) {
-        return context.isSelf(voter, incarnation) ? ownEpochSaved : learners.isSynced(voter, incarnation, epoch);
-    }
-
-    /** At the end of its counter an epoch ends. What is not ordered stays with its origins, who submit it again. */
-    @Override
-    public Next submitted(List<Payload> payloads, long timeMs) {
-        if (phase != Phase.ACTIVE || broadcast == null || handOver != null || payloads.isEmpty()) {
-            return Next.STAY;
-        }
-        return broadcast.order(payloads, timeMs) ? Next.STAY : beginEpoch();
-    }
-
-    @Override
-    public Next handOver(List<Integer> exceptTo) {
-        if (phase != Phase.ACTIVE) {
-            return leave(0);
-        }
-        HandOver begun = HandOver.toAnother(context, learners, epoch, exceptTo);
-        if (learners.all().stream().noneMatch(begun::maySucceed)) {
-            return Next.STAY;
-        }
-        handOver = begun;
-        return leaveWhenReady();
-    }
-
-    /** Somebody who promised to a later epoch is to vote. */
-    @Override
-    public Next newEpochWanted() {
-        return phase == Phase.ACTIVE ? beginEpoch() : Next.STAY;
-    }
-
-    /** A new epoch with the same leader: handed over to itself, so it needs no vote either. */
-    private Next beginEpoch() {
-        if (phase != Phase.ACTIVE) {
-            return new Next.Look(false);
-        }
-        if (handOver == null) {
-            handOver = HandOver.toItself(context, learners, epoch);
-        }
-        return leaveWhenReady();
-    }
-
-    private Next leaveWhenReady() {
-        int successor = handOver == null ? 0 : handOver.successor();
-        return successor == 0 ? Next.STAY : leave(successor);
-    }
-
-    /** @param successor 0 when it is left to an election */
-    private Next leave(int successor) {
+    private Next stepDown(@Nullable HandOver handOver, int successor) {
         if (successor != 0) {
-            learners.send(Learner::hearsCommits, new Message.HandOver(epoch, successor));
-            handedOver = true;
+            learners.send(Learner::receivesCommits, new Message.HandOver(phase.epoch(), successor));
+            successorAnnounced = true;
         }
         if (handOver == null || !handOver.isToItself()) {
-            context.standBack();
+            context.candidacy().suspend();
         }
         return Next.Look.handedOverTo(successor);
     }
 
-    @Override
-    public Next appended(long zxid) {
-        context.history().durable(zxid);
-        advance();
-        return leaveWhenReady();
-    }
-
-    private Next acked(Learner learner, long zxid) {
-        if (!learner.isSynced() || !learner.acked(zxid)) {
-            return broken(learner, "an acknowledgment of what was not sent");
-        }
-        advance();
-        return leaveWhenReady();
-    }
-
-    private void advance() {
-        if (broadcast != null && inSync()) {
-            broadcast.advance();
-        }
-    }
+    // Heartbeat rounds and syncs.
 
     @Override
-    public Next syncRequested(long token) {
-        if (rounds.await(token) && phase == Phase.ACTIVE) {
+    public Next onSyncRequested(long token) {
+        if (rounds.await(token) && isActivated()) {
             beginRound();
         }
         return Next.STAY;
@@ -458,31 +459,30 @@ final class Leading implements Role {
 
     private void beginRound() {
         nextRoundMs = context.nowMs() + context.settings().heartbeatMs();
-        Message.Heartbeat heartbeat = new Message.Heartbeat(phase == Phase.DISCOVERING ? 0 : epoch, rounds.begin());
-        learners.send(learner -> true, heartbeat);
+        learners.send(learner -> true, new Message.Heartbeat(establishedEpoch(), rounds.begin()));
         countAnswers();
     }
 
-    private Next answered(Learner learner, long round) {
-        learner.answered(Math.min(round, rounds.current()));
+    private Next onHeartbeatAck(Learner learner, long round) {
+        learner.recordAnswer(Math.min(round, rounds.current()));
         countAnswers();
-        return leaveWhenReady();
+        return completeHandOverIfReady();
     }
 
-    private Next electable(Learner learner) {
-        learner.electable(context.nowMs());
+    private Next onElectable(Learner learner) {
+        learner.markElectable(context.nowMs());
         return Next.STAY;
     }
 
     private void countAnswers() {
-        if (phase == Phase.DISCOVERING) {
+        if (phase instanceof Discovery) {
             return;
         }
-        for (long token : rounds.answered(context.configuration().quorumValue(this::answeredBy))) {
+        for (long token : rounds.onQuorumAnswered(context.configuration().quorumValue(this::answeredBy))) {
             context.emit(new Effect.SyncReady(token, context.history().committedZxid()));
         }
-        advance();
-        if (phase == Phase.ACTIVE && rounds.shouldBegin()) {
+        advanceCommit();
+        if (isActivated() && rounds.shouldBegin()) {
             beginRound();
         }
     }
@@ -490,6 +490,6 @@ final class Leading implements Role {
     private long answeredBy(int voter, long incarnation) {
         return context.isSelf(voter, incarnation)
                 ? rounds.current()
-                : learners.answeredBy(voter, incarnation, epoch);
+                : learners.answeredBy(voter, incarnation, phase.epoch());
     }
 }

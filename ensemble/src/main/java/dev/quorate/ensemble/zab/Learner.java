@@ -2,25 +2,29 @@ package dev.quorate.ensemble.zab;
 
 import java.util.List;
 
-/** What the leader knows of one learner on its present link. */
+/**
+ * The leader's record of one learner on its current link.
+ *
+ * <p>Invariant: the log entries sent to a learner have no gaps, and it acknowledges only what was sent.
+ */
 final class Learner {
-    /** How far it has come. */
+    /** The learner's progress in synchronizing with this leader. */
     enum State {
-        /** It joined, and has not accepted the epoch yet. */
+        /** It has joined but has not accepted the epoch yet. */
         JOINED,
-        /** It accepted the epoch. */
+        /** It has accepted the epoch. */
         ACCEPTED,
-        /** It was told to truncate, or is getting a snapshot; it will say where it is then. */
-        MOVING,
-        /** The log on disk is being sent. */
-        READING,
-        /** It got NEWLEADER and everything since. */
+        /** It was sent TRUNC or SNAP, and will report its new last zxid. */
+        AWAITING_TRUNC_OR_SNAP,
+        /** It is being sent the log from disk. */
+        CATCHING_UP,
+        /** It was sent NEWLEADER and every proposal since. */
         STREAMING,
-        /** It acknowledged NEWLEADER. */
+        /** It has acknowledged NEWLEADER. */
         SYNCED
     }
 
-    private static final int MAX_READINGS = 16;
+    private static final int MAX_DISK_ROUNDS = 16;
 
     private final Link link;
     private final long acceptedEpoch;
@@ -29,10 +33,10 @@ final class Learner {
     private long sentZxid;
     private long ackedZxid;
     private long answeredRound;
-    private int readings;
+    private int diskRounds;
     private long electableMs = Long.MIN_VALUE / 2;
 
-    /** @param acceptedEpoch the highest epoch it had promised to when it joined */
+    /** @param acceptedEpoch the highest epoch that it had promised when it joined */
     Learner(Link link, long acceptedEpoch) {
         this.link = link;
         this.acceptedEpoch = acceptedEpoch;
@@ -47,10 +51,10 @@ final class Learner {
     }
 
     /**
-     * Whether its word counts in this epoch, if it is a voter's: who promised to a later one learns here, but may no
-     * more help to commit what that later epoch need not know.
+     * Returns whether its acknowledgments can count in this epoch. A member that has promised a later epoch may
+     * replicate, but must not help to commit transactions that the leader of the later epoch might not have.
      */
-    boolean isFreeFor(long epoch) {
+    boolean countsIn(long epoch) {
         return acceptedEpoch <= epoch;
     }
 
@@ -62,18 +66,18 @@ final class Learner {
         state = next;
     }
 
-    /** What it lacks begins to be sent from disk. */
-    void reading() {
-        state = State.READING;
-        readings = Math.min(readings + 1, MAX_READINGS);
+    /** Starts a round of sending the log from disk. */
+    void beginDiskRound() {
+        state = State.CATCHING_UP;
+        diskRounds = Math.min(diskRounds + 1, MAX_DISK_ROUNDS);
     }
 
-    /** How often that was done on this link, as far as that is counted. */
-    int readings() {
-        return readings;
+    /** Returns the number of rounds from disk on this link, up to a cap. */
+    int diskRounds() {
+        return diskRounds;
     }
 
-    /** Whether it takes part in the broadcast: it gets every proposal as it is made. */
+    /** Returns whether it is sent every new proposal. */
     boolean isStreaming() {
         return state == State.STREAMING || state == State.SYNCED;
     }
@@ -82,17 +86,17 @@ final class Learner {
         return state == State.SYNCED;
     }
 
-    /** Whether it was told how its history becomes ours in place, so that it may hear of commits. */
-    boolean hearsCommits() {
-        return state == State.READING || isStreaming();
+    /** Returns whether it is sent commits, which requires that its history is a prefix of the leader's. */
+    boolean receivesCommits() {
+        return state == State.CATCHING_UP || isStreaming();
     }
 
-    void accepted(long zxid) {
+    void onEpochAccepted(long zxid) {
         state = State.ACCEPTED;
         lastZxid = zxid;
     }
 
-    /** The end of its history as it last said. */
+    /** Returns the last zxid that it reported when it accepted the epoch. */
     long lastZxid() {
         return lastZxid;
     }
@@ -101,17 +105,18 @@ final class Learner {
         return sentZxid;
     }
 
-    /** Everything up to {@code zxid} is there or under way. */
-    void sentTo(long zxid) {
+    /** Records that everything up to {@code zxid} is at the learner or in transit. */
+    void markSentUpTo(long zxid) {
         sentZxid = zxid;
     }
 
-    /** Entries are about to be sent; they must follow what was sent before. */
-    void sending(List<Entry> entries) {
+    /** Records log entries that are about to be sent. They must directly follow those sent before. */
+    void markSent(List<Entry> entries) {
         long first = entries.getFirst().zxid();
-        Context.check(
-                Zxid.follows(sentZxid, first),
-                "entries after " + Zxid.text(sentZxid) + " may not begin at " + Zxid.text(first));
+        if (!Zxid.follows(sentZxid, first)) {
+            throw new IllegalStateException(
+                    "Log entries sent after " + Zxid.text(sentZxid) + " may not begin at " + Zxid.text(first));
+        }
         sentZxid = entries.getLast().zxid();
     }
 
@@ -119,8 +124,8 @@ final class Learner {
         return ackedZxid;
     }
 
-    /** Everything up to {@code zxid} is durable there; false if it acknowledges what it never got. */
-    boolean acked(long zxid) {
+    /** Records that everything up to {@code zxid} is durable there. Returns false if that was never sent. */
+    boolean recordAck(long zxid) {
         if (zxid > sentZxid) {
             return false;
         }
@@ -128,12 +133,12 @@ final class Learner {
         return true;
     }
 
-    /** It could be elected by others, as it says. */
-    void electable(long nowMs) {
+    /** Records its report that other voters could elect it. */
+    void markElectable(long nowMs) {
         electableMs = nowMs;
     }
 
-    /** When it last said so. */
+    /** Returns when it last reported that it could be elected. */
     long electableMs() {
         return electableMs;
     }
@@ -142,7 +147,7 @@ final class Learner {
         return answeredRound;
     }
 
-    void answered(long round) {
+    void recordAnswer(long round) {
         answeredRound = Math.max(answeredRound, round);
     }
 }

@@ -3,12 +3,13 @@ package dev.quorate.ensemble.zab;
 import java.util.List;
 
 /**
- * Brings learners to the leader's history: plan, catch up from disk while much is missing, then memory, then NEWLEADER.
+ * Synchronizes learners with the leader's history. It chooses DIFF, TRUNC or SNAP, sends the log from disk while a
+ * learner is far behind, sends the rest from memory, and finishes with NEWLEADER.
  */
 final class LearnerSync {
     /**
-     * With more than so many batches missing the disk is read, which goes at the learner's pace. Twice as many after
-     * each such round: under full load each leaves about as much as the last, and it has to end.
+     * A learner that lacks more batches than this is served from disk, which is paced by the learner. The limit doubles
+     * with each round. Under full load every round leaves a similar backlog, so a fixed limit might never be met.
      */
     private static final int BATCHES_FROM_MEMORY = 4;
 
@@ -21,8 +22,9 @@ final class LearnerSync {
     }
 
     /**
-     * Begins with those that have accepted the epoch. A voter's other disk gives up what it has set aside when it is
-     * refilled, so it waits while this leader has no quorum: then a person may have to choose which data goes on.
+     * Starts synchronizing the learners that have accepted the epoch. A voter with a new disk incarnation deletes its
+     * quarantined data when it is resynchronized. It therefore waits until this leader has a quorum, since an
+     * administrator may otherwise need that data for a recovery.
      */
     void beginAccepted(Learners learners) {
         for (Learner learner : learners.all()) {
@@ -36,42 +38,42 @@ final class LearnerSync {
         return context.configuration().hasOtherIncarnation(learner.id(), learner.link().info().incarnation());
     }
 
-    /** Plans for a learner whose history, or staged snapshot, ends at {@code lastZxid}. */
+    /** Starts synchronizing a learner whose history, or staged snapshot, ends at {@code lastZxid}. */
     void begin(Learner learner, long lastZxid) {
         History history = context.history();
         switch (SyncPlan.of(lastZxid, history)) {
             case SyncPlan.Diff diff -> {
                 context.send(learner.link(), new Message.Diff(epoch, diff.afterZxid()));
-                learner.sentTo(diff.afterZxid());
+                learner.markSentUpTo(diff.afterZxid());
                 if (history.committedZxid() > Zxid.NONE) {
                     context.send(learner.link(), new Message.Commit(epoch, history.committedZxid()));
                 }
                 catchUp(learner);
             }
             case SyncPlan.Trunc trunc -> {
-                learner.state(Learner.State.MOVING);
+                learner.state(Learner.State.AWAITING_TRUNC_OR_SNAP);
                 context.send(learner.link(), new Message.Trunc(epoch, trunc.zxid()));
             }
-            case SyncPlan.Snap unused -> snapshot(learner);
+            case SyncPlan.Snap unused -> sendSnapshot(learner);
         }
     }
 
-    void snapshot(Learner learner) {
-        learner.state(Learner.State.MOVING);
+    void sendSnapshot(Learner learner) {
+        learner.state(Learner.State.AWAITING_TRUNC_OR_SNAP);
         context.send(learner.link(), new Message.Snap(epoch));
         context.emit(new Effect.SendSnapshot(learner.id(), learner.link().id()));
     }
 
-    /** Sends what is missing: a round from disk, or the rest from memory and NEWLEADER. */
+    /** Sends one round from disk, or else the remaining log entries from memory followed by NEWLEADER. */
     void catchUp(Learner learner) {
         History history = context.history();
         long sent = learner.sentZxid();
-        long fromMemory = ((long) BATCHES_FROM_MEMORY * context.settings().batchBytes()) << learner.readings();
-        boolean little = history.tailCovers(sent)
-                && (history.tailBytesAfter(sent) <= fromMemory || history.durableZxid() <= sent);
-        if (!little) {
-            Context.check(history.durableZxid() > sent, "what memory dropped is not on disk");
-            learner.reading();
+        long memoryLimitBytes = ((long) BATCHES_FROM_MEMORY * context.settings().batchBytes()) << learner.diskRounds();
+        boolean fitsInMemory = history.tailCovers(sent)
+                && (history.tailBytesAfter(sent) <= memoryLimitBytes || history.durableZxid() <= sent);
+        if (!fitsInMemory) {
+            Invariants.check(history.durableZxid() > sent, "Log entries were evicted from memory before they were durable");
+            learner.beginDiskRound();
             context.emit(
                     new Effect.SendHistory(learner.id(), learner.link().id(), epoch, sent, history.durableZxid()));
             return;
@@ -79,17 +81,17 @@ final class LearnerSync {
         finish(learner);
     }
 
-    /** The log was purged while it was read, up to {@code zxid}: memory may have the rest, else it takes a snapshot. */
-    void logGone(Learner learner, long zxid) {
-        learner.sentTo(zxid);
+    /** Handles a purge of the log after {@code zxid} was sent: continues from memory, or else sends a snapshot. */
+    void onLogPurged(Learner learner, long zxid) {
+        learner.markSentUpTo(zxid);
         if (context.history().tailCovers(zxid)) {
             finish(learner);
         } else {
-            snapshot(learner);
+            sendSnapshot(learner);
         }
     }
 
-    /** From memory. */
+    /** Sends the remaining log entries from memory, followed by NEWLEADER. */
     private void finish(Learner learner) {
         History history = context.history();
         while (learner.sentZxid() < history.lastZxid()) {
@@ -100,7 +102,7 @@ final class LearnerSync {
     }
 
     void propose(Learner learner, List<Entry> entries) {
-        learner.sending(entries);
+        learner.markSent(entries);
         context.send(learner.link(), new Message.Propose(epoch, entries));
     }
 }

@@ -9,7 +9,7 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** The learners of a leader, by id. */
+/** The learners that have joined a leader, and the quorum checks over them. */
 final class Learners {
     private final Context context;
     private final TreeMap<Integer, Learner> byId = new TreeMap<>();
@@ -19,7 +19,7 @@ final class Learners {
         this.context = context;
     }
 
-    /** All of them, ascending by id. */
+    /** Returns all learners, ascending by id. */
     Collection<Learner> all() {
         return byId.values();
     }
@@ -33,41 +33,41 @@ final class Learners {
         byId.put(learner.id(), learner);
     }
 
-    /** Forgets the learner on this link; false if there is none. */
+    /** Removes the learner on this link. Returns false if there is none. */
     boolean remove(Link link) {
         Learner learner = byId.get(link.peer());
         return learner != null && learner.link() == link && byId.remove(link.peer()) != null;
     }
 
     /**
-     * Whether a peer's history is ahead of the leader's, which is noted: it follows no leader that has not established
-     * its epoch.
+     * Records and returns whether a peer's history is newer than the leader's. Such a peer does not help this leader to
+     * establish its epoch.
      */
-    boolean isAhead(Link link, long currentEpoch, long lastZxid) {
-        boolean is = context.ownVote().compareRecency(currentEpoch, lastZxid) < 0;
-        if (is) {
+    boolean recordIfAhead(Link link, long currentEpoch, long lastZxid) {
+        boolean newer = context.epochs().ownVote().compareRecency(currentEpoch, lastZxid) < 0;
+        if (newer) {
             ahead.add(link);
         } else {
             ahead.remove(link);
         }
-        return is;
+        return newer;
     }
 
-    /** Whether those that are linked and not ahead are a quorum. */
+    /** Returns whether the leader and the connected voters that are not ahead of it form a quorum. */
     boolean mayBecomeQuorum() {
         return context.configuration().isQuorum((voter, incarnation) -> {
-            Link link = context.link(voter, incarnation);
+            Link link = context.links().get(voter, incarnation);
             return context.isSelf(voter, incarnation) || (link != null && !ahead.contains(link));
         });
     }
 
-    /** Whether those that are here and whose word counts in this epoch, and the leader, are a quorum. */
+    /** Returns whether the leader and the learners that count in this epoch form a quorum. */
     boolean areQuorum(long epoch) {
         return context.configuration().isQuorum((voter, incarnation) -> context.isSelf(voter, incarnation)
                 || counting(voter, incarnation, epoch) != null);
     }
 
-    /** Whether those of them that were sent all of the leader's history, and the leader, are a quorum. */
+    /** Returns whether the leader and the counting learners that were sent its whole history form a quorum. */
     boolean haveHistory(long epoch) {
         return context.configuration().isQuorum((voter, incarnation) -> {
             Learner learner = counting(voter, incarnation, epoch);
@@ -75,22 +75,22 @@ final class Learners {
         });
     }
 
-    /** Whether one that has more than is committed could be elected by those who look for a leader. */
+    /** Returns whether a learner that has acknowledged uncommitted log entries could be elected by looking voters. */
     boolean haveSuccessor() {
         long sinceMs = context.nowMs() - context.settings().peerTimeoutMs();
         return byId.values().stream().anyMatch(learner -> learner.isSynced() && learner.electableMs() >= sinceMs
                 && learner.ackedZxid() > context.history().committedZxid());
     }
 
-    void send(Predicate<Learner> whom, Message.Protocol message) {
+    void send(Predicate<Learner> recipients, Message.Protocol message) {
         for (Learner learner : byId.values()) {
-            if (whom.test(learner)) {
+            if (recipients.test(learner)) {
                 context.send(learner.link(), message);
             }
         }
     }
 
-    /** Those that have not been heard within the silence limit. */
+    /** Returns the learners that have not been heard from within the peer timeout. */
     List<Learner> silent() {
         List<Learner> silent = new ArrayList<>();
         for (Learner learner : byId.values()) {
@@ -101,11 +101,11 @@ final class Learners {
         return silent;
     }
 
-    /** The learner with this disk, if its word counts in this epoch. */
+    /** Returns the learner with this disk if its acknowledgments count in this epoch, otherwise null. */
     private @Nullable Learner counting(int id, long incarnation, long epoch) {
         Learner learner = byId.get(id);
         boolean counts = learner != null && learner.link().info().incarnation() == incarnation
-                && learner.isFreeFor(epoch);
+                && learner.countsIn(epoch);
         return counts ? learner : null;
     }
 
@@ -114,13 +114,13 @@ final class Learners {
         return learner != null && learner.isSynced();
     }
 
-    /** The zxid up to which a learner that has the epoch has acknowledged everything. */
+    /** Returns the zxid that a voter has acknowledged, or {@link Zxid#NONE} if it is not synced or does not count. */
     long ackedBy(int id, long incarnation, long epoch) {
         Learner learner = counting(id, incarnation, epoch);
         return learner != null && learner.isSynced() ? learner.ackedZxid() : Zxid.NONE;
     }
 
-    /** The last heartbeat round that a learner answered. */
+    /** Returns the last heartbeat round that a voter has answered, or 0 if it does not count. */
     long answeredBy(int id, long incarnation, long epoch) {
         Learner learner = counting(id, incarnation, epoch);
         return learner == null ? 0 : learner.answeredRound();
@@ -132,8 +132,8 @@ final class Learners {
             PeerInfo info = learner.link().info();
             views.add(
                     new PeerView.LearnerView(
-                            learner.id(), info.incarnation(), info.level(), context.isVoter(learner.link()),
-                            learner.isSynced(), learner.isFreeFor(epoch), learner.ackedZxid()));
+                            learner.id(), info.incarnation(), info.level(), context.membership().isVoter(learner.link()),
+                            learner.isSynced(), learner.countsIn(epoch), learner.ackedZxid()));
         }
         return views;
     }

@@ -1,6 +1,6 @@
 package dev.quorate.ensemble.zab;
 
-/** The present link to a peer. */
+/** The current connection to a peer. */
 final class Link {
     private final int peer;
     private final long id;
@@ -26,12 +26,12 @@ final class Link {
         return info;
     }
 
-    /** When the peer was last heard on it, in the time of {@code Peer.step}. */
+    /** Returns when the peer was last heard from on this link, on the clock of {@link Peer#step}. */
     long heardMs() {
         return heardMs;
     }
 
-    void heard(long nowMs) {
+    void markHeard(long nowMs) {
         heardMs = nowMs;
     }
 }

@@ -9,13 +9,16 @@ import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Looks for a leader, once the log has come to rest. Each member votes for the best viable candidate that it hears
- * itself and whose history is not behind its own; viable is who, with a quorum that is not ahead of it, hears and is
- * heard: so neither a dead member nor one behind a broken line can attract votes. Elections only propose a leader; that
- * there is one per epoch, and that it has every committed entry, is ensured by discovery.
+ * The role of a member without a leader, which takes part in leader election once its log is flushed.
  *
- * <p>Only a voter of its own configuration stands. But all vote, observers and strangers too: the candidate counts, by
- * its own configuration, which may be a joint one that makes a voter of somebody who has not heard of it yet.
+ * <p>Each member votes for the best viable candidate that it hears directly and whose history is not older than its
+ * own. A candidate is viable if it has two-way connectivity to a quorum in which no member has a newer history. A dead
+ * or partitioned member therefore cannot attract votes. An election only nominates a leader. Discovery ensures that
+ * each epoch has one leader and that this leader has every committed transaction.
+ *
+ * <p>Only a voter can become a candidate, but every server votes, including observers and non-members. The candidate
+ * counts the votes by its own configuration. That may be a joint configuration with a voter that does not know about it
+ * yet.
  */
 final class Looking implements Role {
     private static final long NEVER = -1;
@@ -25,18 +28,18 @@ final class Looking implements Role {
     private final Context context;
     private final long startedMs;
     private final long viableFromMs;
-    /** To whom the former leader handed over or yielded; 0 when it did not, or when that came to nothing. */
+    /** The member that the former leader handed over or yielded to; 0 if there is none or it does not lead. */
     private int successor;
     private final boolean handedOver;
     private final long successorUntilMs;
-    /** Leaders that called before the log had come to rest. */
-    private final TreeMap<Integer, Message.Lead> calls = new TreeMap<>();
-    /** The last ballot of each peer on its present link, while it looks. */
+    /** Leader announcements that are deferred until the log is flushed or a repair write completes. */
+    private final TreeMap<Integer, Message.Lead> deferredAnnouncements = new TreeMap<>();
+    /** The latest ballot of each looking peer on its current link. */
     private final TreeMap<Integer, Message.Ballot> ballots = new TreeMap<>();
-    private Message.@Nullable Ballot own;
+    private Message.@Nullable Ballot ownBallot;
     private boolean fenced;
-    /** Under way while this member's history is damaged and the log is at rest. */
-    private @Nullable Repair repair;
+    /** Non-null if this member's history is damaged and the log is flushed. */
+    private @Nullable LogRepair repair;
     private long agreedSinceMs = NEVER;
     private long nextBallotMs;
 
@@ -50,7 +53,7 @@ final class Looking implements Role {
     }
 
     private long backoffMs() {
-        int failures = context.failedAttempts();
+        int failures = context.candidacy().failedAttempts();
         if (failures == 0) {
             return 0;
         }
@@ -70,39 +73,39 @@ final class Looking implements Role {
     }
 
     @Override
-    public Next fenced(long zxid) {
-        context.fenced(zxid);
+    public Next onFenced(long zxid) {
+        context.log().onFenced(zxid);
         fenced = true;
         if (context.history().isDamaged()) {
-            repair = new Repair(context);
+            repair = new LogRepair(context);
         }
-        if (successor == context.id() && context.succeeds()) {
+        if (successor == context.id() && context.membership().isVoter() && context.candidacy().acceptsHandOver()) {
             return new Next.Lead();
         }
-        Next next = heedCalls();
+        Next next = handleDeferredAnnouncements();
         if (next instanceof Next.Stay) {
-            askSuccessor();
+            promptSuccessor();
         }
         return next;
     }
 
     /**
-     * The successor may have called while this member still followed, and its next call is a heartbeat away: a leader
-     * answers a ballot.
+     * Prompts the successor with a ballot, which a leader answers by announcing itself. Its first announcement may have
+     * arrived while this member was still following, and the next is a heartbeat interval away.
      */
-    private void askSuccessor() {
-        Link link = context.link(successor);
+    private void promptSuccessor() {
+        Link link = context.links().get(successor);
         if (link != null && awaitsSuccessor()) {
-            Vote mine = context.ownVote();
+            Vote mine = context.epochs().ownVote();
             context.send(link, new Message.Ballot(mine.currentEpoch(), mine.lastZxid(), false, 0, heard()));
         }
     }
 
-    /** Hears those who called while that had to wait. */
-    private Next heedCalls() {
-        for (Map.Entry<Integer, Message.Lead> call : calls.entrySet()) {
-            Link from = context.link(call.getKey());
-            Next next = from == null ? Next.STAY : lead(from, call.getValue());
+    /** Handles the deferred leader announcements. */
+    private Next handleDeferredAnnouncements() {
+        for (Map.Entry<Integer, Message.Lead> announcement : deferredAnnouncements.entrySet()) {
+            Link from = context.links().get(announcement.getKey());
+            Next next = from == null ? Next.STAY : onLead(from, announcement.getValue());
             if (!(next instanceof Next.Stay)) {
                 return next;
             }
@@ -111,104 +114,104 @@ final class Looking implements Role {
     }
 
     @Override
-    public Next handOver(List<Integer> exceptTo) {
-        context.decline();
+    public Next onHandOverRequested(List<Integer> exceptTo) {
+        context.candidacy().declineLeadership();
         return evaluate();
     }
 
-    /** Whether the one that is to lead may still call; nobody is elected as long as it may. */
+    /** Returns whether the successor may still announce itself. The election is postponed until then. */
     private boolean awaitsSuccessor() {
-        return successor != 0 && successor != context.id() && context.link(successor) != null
+        return successor != 0 && successor != context.id() && context.links().get(successor) != null
                 && context.nowMs() < successorUntilMs;
     }
 
-    /** This peer does not lead: what it said as a leader is void, and whoever waits for it to call waits no more. */
-    private void leadsNot(Link peer) {
-        calls.remove(peer.peer());
+    /** Discards any announcement from a peer that turns out not to lead, and stops waiting for it as successor. */
+    private void onPeerNotLeading(Link peer) {
+        deferredAnnouncements.remove(peer.peer());
         if (peer.peer() == successor) {
             successor = 0;
         }
     }
 
     @Override
-    public @Nullable Exclusion stayOutReason() {
+    public @Nullable Exclusion exclusion() {
         if (repair != null) {
-            return repair.waitsFor();
+            return repair.exclusion();
         }
-        return context.isOutlived() && context.history().lastZxid() != Zxid.NONE ? new Exclusion.Superseded() : null;
+        return context.epochs().isSuperseded() && context.history().lastZxid() != Zxid.NONE ? new Exclusion.Superseded() : null;
     }
 
     @Override
-    public ForcedRecoveryResult survival(List<Integer> lost) {
-        ForcedRecoveryResult unfit = ForcedRecovery.unfit(context);
-        if (unfit != null) {
-            return unfit;
+    public ForcedRecoveryResult evaluateForcedRecovery(List<Integer> lost) {
+        ForcedRecoveryResult refusal = ForcedRecovery.checkEligibility(context);
+        if (refusal != null) {
+            return refusal;
         }
-        return hasRested()
+        return hasWaitedForLeader()
                 ? new ForcedRecovery(context, lost, heard(), ballots).decide()
                 : new ForcedRecoveryResult.Undecided();
     }
 
-    private boolean hasRested() {
+    private boolean hasWaitedForLeader() {
         return fenced && context.nowMs() - startedMs > 2 * context.settings().peerTimeoutMs();
     }
 
     @Override
-    public ForcedRecoveryResult restoration() {
-        return hasRested() ? ForcedRecovery.restoration(context, ballots) : new ForcedRecoveryResult.Undecided();
+    public ForcedRecoveryResult evaluateRestore() {
+        return hasWaitedForLeader() ? ForcedRecovery.decideRestore(context, ballots) : new ForcedRecoveryResult.Undecided();
     }
 
-    /** With the next fence the entry is durable, and then this member is a quorum by itself. */
+    /** Appends the recovery log entry. The next fence makes it durable, and this member is then a quorum by itself. */
     @Override
-    public Next recover(Payload payload, long timeMs) {
+    public Next onRecover(Payload payload, long timeMs) {
         if (!fenced || context.history().isDamaged()) {
             return Next.STAY;
         }
-        context.beginEra(payload, timeMs);
+        ForcedRecovery.begin(context, payload, timeMs);
         return new Next.Look(false);
     }
 
     @Override
-    public Next records(Link from, Message.Records message) {
+    public Next onRecords(Link from, Message.Records message) {
         if (repair != null) {
-            repair.records(from, message);
+            repair.onRecords(from, message);
         }
         return Next.STAY;
     }
 
     @Override
-    public Next filled(List<Hole> holes) {
+    public Next onFilled(List<Hole> holes) {
         if (repair != null) {
-            repair.filled(holes);
+            repair.onFilled(holes);
         }
-        Next next = heedCalls();
+        Next next = handleDeferredAnnouncements();
         if (repair != null && next instanceof Next.Stay) {
             repair.ask();
         }
         return next;
     }
 
-    /** What was missing may have changed who votes: the election begins anew. */
+    /** Restarts the election, because the repaired log entries may have changed the configuration. */
     @Override
-    public Next repaired() {
+    public Next onRepaired() {
         return new Next.Look(false);
     }
 
     @Override
-    public Next tick() {
+    public Next onTick() {
         if (repair != null) {
-            repair.tick();
+            repair.onTick();
         }
-        if (own != null && context.nowMs() >= nextBallotMs) {
-            say(own);
+        if (ownBallot != null && context.nowMs() >= nextBallotMs) {
+            broadcast(ownBallot);
         }
         return evaluate();
     }
 
     @Override
-    public Next linkUp(Link link) {
-        if (own != null) {
-            context.send(link, own);
+    public Next onLinkUp(Link link) {
+        if (ownBallot != null) {
+            context.send(link, ownBallot);
         }
         if (repair != null) {
             repair.ask();
@@ -217,72 +220,73 @@ final class Looking implements Role {
     }
 
     @Override
-    public Next linkDown(Link link) {
+    public Next onLinkDown(Link link) {
         if (repair != null) {
-            repair.linkDown(link);
+            repair.onLinkDown(link);
         }
         ballots.remove(link.peer());
-        leadsNot(link);
+        onPeerNotLeading(link);
         return evaluate();
     }
 
     @Override
-    public Next ballot(Link from, Message.Ballot message) {
+    public Next onBallot(Link from, Message.Ballot message) {
         ballots.put(from.peer(), message);
-        leadsNot(from);
+        onPeerNotLeading(from);
         return evaluate();
     }
 
-    /** A successor that is loyal has not heard yet that it was named. */
+    /** A successor that still follows its leader has not received the hand-over yet, so keep waiting for it. */
     @Override
-    public Next loyal(Link from) {
+    public Next onHasLeader(Link from) {
         ballots.remove(from.peer());
         if (from.peer() != successor || !handedOver) {
-            leadsNot(from);
+            onPeerNotLeading(from);
         }
         return evaluate();
     }
 
     @Override
-    public Next resigned(Link from) {
+    public Next onResigned(Link from) {
         ballots.remove(from.peer());
-        calls.remove(from.peer());
+        deferredAnnouncements.remove(from.peer());
         return evaluate();
     }
 
     /**
-     * An activated leader is joined at once, by a voter even when its epoch is outdated: that makes it aware of it. One
-     * that is not activated yet is joined only if it is at least as good as the own choice.
+     * Joins an activated leader immediately. A voter does so even if that leader's epoch is outdated, so that the
+     * leader finds out. A leader that is not activated yet is joined only if it is at least as good as this member's
+     * choice.
      */
     @Override
-    public Next lead(Link from, Message.Lead message) {
+    public Next onLead(Link from, Message.Lead message) {
         ballots.remove(from.peer());
         if (!fenced || (repair != null && repair.isFilling())) {
-            calls.put(from.peer(), message);
+            deferredAnnouncements.put(from.peer(), message);
             return Next.STAY;
         }
-        boolean outdated = message.epoch() > 0 && message.epoch() < context.establishedEpoch();
-        if (outdated && !context.isVoter()) {
+        boolean outdated = message.epoch() > 0 && message.epoch() < context.epochs().established();
+        if (outdated && !context.membership().isVoter()) {
             return Next.STAY;
         }
         Vote offered = new Vote(message.currentEpoch(), message.lastZxid(), from.peer());
-        Vote choice = own == null ? null : choice(own.viable(), own.heard());
+        Vote choice = ownBallot == null ? null : choice(ownBallot.viable(), ownBallot.heard());
         boolean best = !isBehind(offered) && (choice == null || offered.compareTo(choice) >= 0);
         return message.active() || best ? new Next.Follow(from) : evaluate();
     }
 
-    /** Whether a candidate lacks what this member has or knows of; its id does not matter for that. */
+    /** Returns whether a candidate has an older history or recovery generation than this member, ignoring ids. */
     private boolean isBehind(Vote candidate) {
-        if (candidate.era() < context.presentEra()) {
+        if (candidate.recoveryGeneration() < context.epochs().latestGeneration()) {
             return true;
         }
-        Vote mine = context.ownVote();
+        Vote mine = context.epochs().ownVote();
         return candidate.compareRecency(mine.currentEpoch(), mine.lastZxid()) < 0;
     }
 
-    /** The best viable candidate among those heard, and this member if it is viable; null when there is none. */
+    /** Returns the best viable candidate among the peers heard and this member, or null if there is none. */
     private @Nullable Vote choice(boolean viable, List<Integer> heard) {
-        Vote best = viable ? context.ownVote() : null;
+        Vote best = viable ? context.epochs().ownVote() : null;
         for (int id : heard) {
             Message.Ballot ballot = ballots.get(id);
             if (ballot != null && ballot.viable()) {
@@ -302,10 +306,10 @@ final class Looking implements Role {
         List<Integer> heard = heard();
         NavigableMap<Integer, Message.Ballot> mutual = mutual(heard);
         int me = context.id();
-        boolean quorum = context.mayLead() && isQuorum(id -> mayFollow(mutual.get(id)));
-        own = withVote(heard, quorum && context.stands() && context.nowMs() >= viableFromMs);
+        boolean quorum = context.membership().mayLead() && isQuorum(id -> mayFollow(mutual.get(id)));
+        ownBallot = updateBallot(heard, quorum && context.candidacy().mayBeCandidate() && context.nowMs() >= viableFromMs);
         IntPredicate supports = id -> votesFor(me, mutual.get(id));
-        if (own.vote() != me || !isQuorum(supports)) {
+        if (ownBallot.vote() != me || !isQuorum(supports)) {
             agreedSinceMs = NEVER;
             return Next.STAY;
         }
@@ -317,21 +321,21 @@ final class Looking implements Role {
         return all || waited ? new Next.Lead() : Next.STAY;
     }
 
-    /** Whether this member together with those for which something holds is a quorum. */
+    /** Returns whether this member and the connected voters that meet a condition form a quorum. */
     private boolean isQuorum(IntPredicate holds) {
         return context.configuration().isQuorum((id, incarnation) -> context.isSelf(id, incarnation)
-                || (context.link(id, incarnation) != null && holds.test(id)));
+                || (context.links().get(id, incarnation) != null && holds.test(id)));
     }
 
     private boolean isVoter(int id) {
-        Link link = context.link(id);
-        return link != null && context.isVoter(link);
+        Link link = context.links().get(id);
+        return link != null && context.membership().isVoter(link);
     }
 
-    /** The members on present links that spoke since this election began, or within the silence limit. */
+    /** Returns the connected peers that have not timed out. The timeout starts no earlier than this election. */
     private List<Integer> heard() {
         List<Integer> heard = new ArrayList<>();
-        for (Link link : context.links()) {
+        for (Link link : context.links().all()) {
             long silentSinceMs = Math.max(link.heardMs(), startedMs);
             if (context.nowMs() - silentSinceMs <= context.settings().peerTimeoutMs()) {
                 heard.add(link.peer());
@@ -340,16 +344,16 @@ final class Looking implements Role {
         return heard;
     }
 
-    /** Nobody votes for who is behind: a candidate that counted on them would only keep others from being elected. */
+    /** A peer with a newer history never votes for this member. Counting on it would block other candidates. */
     private boolean mayFollow(Message.@Nullable Ballot ballot) {
-        return ballot != null && context.ownVote().compareRecency(ballot.currentEpoch(), ballot.lastZxid()) >= 0;
+        return ballot != null && context.epochs().ownVote().compareRecency(ballot.currentEpoch(), ballot.lastZxid()) >= 0;
     }
 
     private static boolean votesFor(int candidate, Message.@Nullable Ballot ballot) {
         return ballot != null && ballot.vote() == candidate;
     }
 
-    /** The ballots of those whom this member hears and is heard by. */
+    /** Returns the ballots of the peers that have two-way connectivity to this member. */
     private NavigableMap<Integer, Message.Ballot> mutual(List<Integer> heard) {
         TreeMap<Integer, Message.Ballot> mutual = new TreeMap<>();
         for (int id : heard) {
@@ -361,22 +365,22 @@ final class Looking implements Role {
         return mutual;
     }
 
-    /** The ballot that follows from what is known now; said to all when it differs from the last. */
-    private Message.Ballot withVote(List<Integer> heard, boolean viable) {
-        Vote mine = context.ownVote();
-        Message.Ballot before = own;
+    /** Computes this member's ballot, and broadcasts it if it has changed. */
+    private Message.Ballot updateBallot(List<Integer> heard, boolean viable) {
+        Vote mine = context.epochs().ownVote();
+        Message.Ballot before = ownBallot;
         Vote best = choice(viable, heard);
         int vote = best == null ? 0 : best.id();
         Message.Ballot ballot = new Message.Ballot(mine.currentEpoch(), mine.lastZxid(), viable, vote, heard);
         if (!ballot.equals(before)) {
-            say(ballot);
+            broadcast(ballot);
         }
         return ballot;
     }
 
-    private void say(Message.Ballot ballot) {
+    private void broadcast(Message.Ballot ballot) {
         nextBallotMs = context.nowMs() + context.settings().heartbeatMs();
-        for (Link link : context.links()) {
+        for (Link link : context.links().all()) {
             context.send(link, ballot);
         }
     }

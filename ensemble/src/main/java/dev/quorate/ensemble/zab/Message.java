@@ -3,146 +3,139 @@ package dev.quorate.ensemble.zab;
 import java.util.List;
 
 /**
- * What members say to each other. {@link Protocol} messages go through the peer; {@link Shell} messages are exchanged
- * by the shells around it, on the same links and so in order with the protocol's.
+ * A message between members. {@link Peer} handles the {@link Protocol} messages. The {@code member} package handles the
+ * others, which use the same links and therefore stay in order with them.
  */
 public sealed interface Message {
 
-    /** A message of the protocol itself. */
+    /** A message of the Zab protocol. */
     sealed interface Protocol extends Message {}
 
-    /** Founding and election: between any two members. */
+    /** A bootstrap or election message, between any two members. */
     sealed interface Electing extends Protocol {}
 
-    /** From a leader to its learner. */
+    /** A message from a leader to a learner. */
     sealed interface ToLearner extends Protocol {}
 
-    /** From a learner to its leader. */
+    /** A message from a learner to its leader. */
     sealed interface ToLeader extends Protocol {}
 
-    /** Unfounded voter to all: the incarnations it sees. The ensemble is founded when all voters say the same. */
+    /** Bootstrapping voter to all: the disk incarnations that it sees. Bootstrap needs all voters to agree. */
     record BootstrapProposal(List<InitialMember> members) implements Electing {}
 
-    /** Founded member to an unfounded one: the set that this ensemble was founded with. */
+    /** Bootstrapped member to a bootstrapping one: the initial members of this ensemble. */
     record InitialMembers(List<InitialMember> members) implements Electing {}
 
     /**
-     * A looking member to all: how recent its history is, and for whom it is.
+     * Looking member to all: the state of its history, and its vote.
      *
-     * @param viable whether it may lead: it and a quorum hear each other, and it is not backing off
-     * @param vote the id of the best viable candidate that it hears, 0 when there is none
-     * @param heard the members it hears, ascending
+     * @param viable whether it is a candidate: it has two-way connectivity to a quorum and is not backing off
+     * @param vote the id of the best viable candidate that it hears, or 0 if there is none
+     * @param heard ids of the members that it hears, ascending
      */
     record Ballot(long currentEpoch, long lastZxid, boolean viable, int vote,
             List<Integer> heard) implements Electing {}
 
-    /** Answer of a follower to a candidate: it still hears its leader and does not join in. */
+    /** A learner's answer to a ballot: it has a live leader and does not take part in the election. */
     record HasLeader(int leader, long epoch) implements Electing {}
 
     /**
-     * Leader to everyone linked who is not its learner yet: join me.
+     * Leader to every connected peer that is not its learner: an announcement that invites the peer to join.
      *
-     * @param epoch the epoch that a quorum promised to it, 0 before that
-     * @param active whether it is activated
+     * @param epoch the epoch that a quorum has promised, or 0 during discovery
+     * @param active whether the leader is activated
      */
     record Lead(long epoch, boolean active, long currentEpoch, long lastZxid) implements Electing {}
 
-    /** The sender's part in this link's role has ended: a leader that leads no more, a learner that follows no more. */
+    /** The sender has stopped leading, or has stopped following the recipient. */
     record Resigned() implements Electing {}
 
-    /** Learner to leader, first: the highest epoch it promised to (FOLLOWERINFO and OBSERVERINFO of ZooKeeper). */
+    /** Learner to leader, first message: its highest promised epoch (FOLLOWERINFO or OBSERVERINFO in ZooKeeper). */
     record LearnerInfo(long acceptedEpoch) implements ToLeader {}
 
-    /** Leader to learner: promise to this epoch (NEWEPOCH of the paper, LEADERINFO of ZooKeeper). */
+    /** Leader to learner: requests a promise for this epoch (NEWEPOCH in the paper, LEADERINFO in ZooKeeper). */
     record NewEpoch(long epoch) implements ToLearner {}
 
     /**
-     * Learner to leader: the epoch is accepted, and durably so when {@code promised}.
+     * Learner to leader: it has accepted the epoch.
      *
-     * @param promised whether this is the learner's first and durable acceptance of this epoch: only then it counts for
-     *     the epoch
+     * @param promised whether this is its first acceptance of the epoch, made durable; only that counts toward a quorum
      * @param lastZxid the end of its history
-     * @param intactZxid the last entry before the first that is missing in a damaged history; {@code lastZxid} in a
-     *     whole one
+     * @param intactZxid the last log entry before the first hole; equal to {@code lastZxid} if there is no damage
      */
     record AckEpoch(long epoch, boolean promised, long currentEpoch, long lastZxid,
             long intactZxid) implements ToLeader {
 
-        /** Of a member whose history is whole. */
+        /** Creates the acknowledgment of a member with an undamaged history. */
         public AckEpoch(long epoch, boolean promised, long currentEpoch, long lastZxid) {
             this(epoch, promised, currentEpoch, lastZxid, lastZxid);
         }
     }
 
-    /** Leader to learner: your history is a prefix of mine, the entries after {@code afterZxid} follow. */
+    /** Leader to learner: the learner's history is a prefix of the leader's, and the log after it follows. */
     record Diff(long epoch, long afterZxid) implements ToLearner {}
 
-    /** Leader to learner: drop what you have after {@code zxid}, then say where you are ({@link SyncFrom}). */
+    /** Leader to learner: drop everything after {@code zxid}, then answer with {@link SyncFrom}. */
     record Trunc(long epoch, long zxid) implements ToLearner {}
 
-    /** Leader to learner: a snapshot follows on this link; say where it ends when it is staged ({@link SyncFrom}). */
+    /** Leader to learner: a snapshot follows on this link. Answer with {@link SyncFrom} once it is staged. */
     record Snap(long epoch) implements ToLearner {}
 
     /**
-     * Learner to leader: its history, or the staged one, now ends here.
+     * Learner to leader: its history, or the staged one, now ends at {@code lastZxid}.
      *
-     * @param snapshotNeeded it cannot go back as far as it was asked to
+     * @param snapshotNeeded whether it could not truncate as requested and needs a snapshot instead
      */
     record SyncFrom(long epoch, long lastZxid, boolean snapshotNeeded) implements ToLeader {}
 
     /**
-     * Leader to learner: entries of the history in their order, live or for catching up. All entries are sent under the
-     * leader's epoch; their own zxids may be of earlier ones.
+     * Leader to learner: log entries in order, either new or for catching up. The message carries the leader's epoch,
+     * but the zxids may belong to earlier epochs.
      */
     record Propose(long epoch, List<Entry> entries) implements ToLearner {}
 
-    /** Leader to learner: you have my history up to {@code zxid}; make it durable, then the epoch, then answer. */
+    /** Leader to learner: the history up to {@code zxid} was sent. Make it durable, then the epoch, then answer. */
     record NewLeader(long epoch, long zxid) implements ToLearner {}
 
-    /** Learner to leader: history up to {@code zxid} is durable, and after it the epoch. */
+    /** Learner to leader: the history up to {@code zxid} and the epoch are durable. */
     record AckNewLeader(long epoch, long zxid) implements ToLeader {}
 
-    /** Leader to learner: the epoch is activated and you are part of it. */
+    /** Leader to learner: the epoch is activated and the learner is in sync. */
     record UpToDate(long epoch, long committedZxid) implements ToLearner {}
 
     /** Learner to leader: everything up to {@code zxid} is durable. Cumulative; never before {@link AckNewLeader}. */
     record Ack(long epoch, long zxid) implements ToLeader {}
 
-    /** Leader to learner: everything up to {@code zxid} is committed. Cumulative; may run ahead of the entries. */
+    /** Leader to learner: everything up to {@code zxid} is committed. Cumulative; may precede the log entries. */
     record Commit(long epoch, long zxid) implements ToLearner {}
 
-    /** Leader to learner: answer this round. The epoch is 0 until a quorum promised to one. */
+    /** Leader to learner: requests a {@link HeartbeatAck} for this round. The epoch is 0 during discovery. */
     record Heartbeat(long epoch, long round) implements ToLearner {}
 
     /**
-     * Leader to learner, last: everything is committed and {@code successor} has it. It goes to discovery without a
-     * vote, and the others follow it when it calls.
+     * Leader to learner, last message: everything is committed and {@code successor} has it. The successor starts
+     * discovery without an election, and the other members join when it announces itself.
      *
-     * @param successor its id; the leader's own when only the epoch ends
+     * @param successor its id; the leader's own id if only the epoch ends
      */
     record HandOver(long epoch, int successor) implements ToLearner {}
 
-    /** Learner to leader: answer to {@link Heartbeat}, with the epoch that the learner accepted of this leader. */
+    /** Learner to leader: answers a {@link Heartbeat}, with the epoch that it has accepted from this leader. */
     record HeartbeatAck(long epoch, long round) implements ToLeader {}
 
     /**
-     * Learner to leader, with its answers to heartbeats: voters that look for a leader hear it, and with it they are a
-     * quorum. That matters only to a leader that gets nothing committed.
+     * Learner to leader, sent with heartbeat answers: the learner and the looking voters that hear it form a quorum.
+     * Only a leader whose commits have stalled acts on this.
      */
     record Electable(long epoch) implements ToLeader {}
 
-    /** Between any two members, whatever they do: entries that one of them lost. */
+    /** A log repair message, between any two members in any role. */
     sealed interface Repairing extends Protocol {}
 
-    /**
-     * My log is damaged: I have {@code afterZxid} and lack what follows up to {@code toZxid}; what of it do you have?
-     */
+    /** A member with a damaged log requests the log entries in ({@code afterZxid}, {@code toZxid}]. */
     record Fetch(long afterZxid, long toZxid) implements Repairing {}
 
-    /**
-     * Answer to {@link Fetch}: the entries that directly follow {@code afterZxid}, as many as one answer takes; or
-     * none.
-     */
+    /** Answers a {@link Fetch} with one batch of the log entries directly after {@code afterZxid}, possibly empty. */
     record Records(long afterZxid, List<Entry> entries) implements Repairing {}
 
     /** A message between the shells. */

@@ -1,17 +1,17 @@
 package dev.quorate.ensemble.zab;
 
-/** What comes after a step of a role: it stays, or another role begins. */
+/** The outcome of one step of a {@link Role}: keep the role, or change to another. */
 sealed interface Next {
     Next STAY = new Stay();
 
     record Stay() implements Next {}
 
     /**
-     * Look for a leader.
+     * Change to {@link Looking}.
      *
-     * @param failedToLead this member was elected but could not activate its epoch: let others try first
-     * @param successor id of the member that is to lead, 0 when there is none: it has some time to call
-     * @param handedOver whether a leader named it, so that it may not know yet
+     * @param failedToLead whether this member was elected but could not activate its epoch, and must back off
+     * @param successor the id of the expected leader, which gets time to announce itself; 0 if there is none
+     * @param handedOver whether the successor was chosen by a hand-over, which it may not have received yet
      */
     record Look(boolean failedToLead, int successor, boolean handedOver) implements Next {
         Look(boolean failedToLead) {
@@ -22,7 +22,7 @@ sealed interface Next {
             return new Look(false, successor, true);
         }
 
-        /** Another one leads that is at least as good. */
+        /** Steps down in favor of another leader. */
         static Look yieldedTo(int leader) {
             return new Look(false, leader, false);
         }
@@ -32,6 +32,6 @@ sealed interface Next {
 
     record Follow(Link leader) implements Next {}
 
-    /** Take part in nothing, for the given reason. */
+    /** Change to {@link Stopped}. */
     record Stop(Exclusion reason) implements Next {}
 }

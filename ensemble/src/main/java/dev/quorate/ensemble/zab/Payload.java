@@ -3,8 +3,8 @@ package dev.quorate.ensemble.zab;
 import java.util.Arrays;
 
 /**
- * What an entry carries: the encoded bytes of a transaction. The protocol never looks into them; they are encoded once,
- * where the write came in, and logged and sent as they are. The array belongs to the payload and must not be changed.
+ * The encoded transaction in a log entry, opaque to the protocol. The member that receives a write encodes it once, and
+ * the same bytes are logged and replicated. The array is not copied and must not be modified.
  */
 public final class Payload {
     private final byte[] bytes;

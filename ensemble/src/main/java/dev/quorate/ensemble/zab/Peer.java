@@ -5,50 +5,54 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The protocol as a value machine: events in, effects out. It does no I/O, knows no time but that of the event, and
- * takes randomness from outside; so the same events give the same effects. Not safe for use by several threads.
+ * One member's side of the Zab protocol, as a deterministic state machine: {@link #step} takes an {@link Event} and
+ * returns {@link Effect}s.
+ *
+ * <p>It performs no I/O, and the caller supplies time and randomness, so the same inputs produce the same effects.
+ * {@link #recordActivity} is the only input that is not an event. {@link Role} lists the roles and their transitions.
+ * Not thread-safe.
  */
 public final class Peer {
     private final Context context;
-    private final @Nullable String lost;
+    private final @Nullable String dataLoss;
     private Role role;
     private boolean started;
     private long elections;
     private Announced announced = new Announced(PeerView.RoleName.STOPPED, 0, 0, false, -1, null);
-    private @Nullable Configuration inForce;
-    /** As this peer stands since the last step; null until somebody looks. */
-    private @Nullable PeerView seen;
+    private @Nullable Configuration announcedConfiguration;
+    /** The view as of the last step, computed on first use. */
+    private @Nullable PeerView cachedView;
 
-    /** What a change of is announced. */
+    /** The state whose changes cause an {@link Effect.RoleChanged}. */
     private record Announced(PeerView.RoleName role, int leader, long leaderLink, boolean inSync, long epoch,
-            @Nullable Exclusion stayOutReason) {}
+            @Nullable Exclusion exclusion) {}
 
     /**
-     * A peer that has not started yet.
+     * Creates a peer that has not started yet.
      *
-     * @param founders the members as this one was told them: those who may found an ensemble, or who know the one that
-     *     it is to join; their incarnations mean nothing
-     * @param recovered what this member found on its disk
-     * @param configurations those in the recovered history, ascending; the first one is that of the snapshot, if there
-     *     is one
-     * @param random gives random numbers, for pauses between elections
+     * @param configuredMembers the members from the static configuration, which either bootstrap an ensemble or belong
+     *     to the ensemble to join; their incarnations are ignored
+     * @param recovered the state read from disk
+     * @param configurations the configurations in the recovered history, ascending, starting with the snapshot's if
+     *     there is one
+     * @param random the source of randomness, for election backoff and for the first epoch after a forced recovery
      */
-    public Peer(PeerSettings settings, List<ConfigMember> founders, Recovered recovered,
+    public Peer(PeerSettings settings, List<ConfigMember> configuredMembers, Recovered recovered,
             List<ConfigurationAt> configurations, LongSupplier random) {
-        this.context = new Context(settings, founders, recovered, configurations, random);
-        this.lost = recovered.dataLoss();
+        this.context = new Context(settings, configuredMembers, recovered, configurations, random);
+        this.dataLoss = recovered.dataLoss();
         this.role = new Stopped(context, new Exclusion.NotStarted());
     }
 
-    /** Begins; called once, before any {@link #step}. Times are milliseconds that never fall. */
+    /** Starts the peer. Call once, before any {@link #step}. Times are milliseconds on a monotonic clock. */
     public List<Effect> start(long nowMs) {
-        Context.check(!started, "started twice");
+        Invariants.check(!started, "The peer has already started");
         started = true;
-        seen = null;
-        context.advanceTo(nowMs, true);
-        if (context.founding().isEmpty()) {
-            context.nextGeneration();
-            role = new Bootstrapping(context, lost == null);
+        cachedView = null;
+        context.time().startAt(nowMs);
+        if (!context.membership().isBootstrapped()) {
+            context.effects().nextGeneration();
+            role = new Bootstrapping(context, dataLoss == null);
             become(role.start());
         } else {
             become(new Next.Look(false));
@@ -57,15 +61,16 @@ public final class Peer {
     }
 
     /**
-     * Takes one event at the given time and gives what is to be done about it, in order.
+     * Handles one event and returns the effects to perform, in order.
      *
-     * @throws IllegalStateException if an invariant of the protocol is broken: this process must stop
+     * @throws IllegalStateException if a protocol invariant is violated, in which case the process must exit
      */
     public List<Effect> step(Event event, long nowMs) {
-        Context.check(started, "not started");
-        seen = null;
-        if (context.advanceTo(nowMs, false)) {
-            role.woke();
+        Invariants.check(started, "The peer has not started");
+        cachedView = null;
+        if (context.time().advanceTo(nowMs) > context.settings().peerTimeoutMs()) {
+            context.links().resetTimeouts(context.nowMs());
+            role.onResume();
         }
         become(handle(event));
         return finish();
@@ -73,117 +78,118 @@ public final class Peer {
 
     private List<Effect> finish() {
         Configuration configuration = context.configuration();
-        if (!configuration.equals(inForce)) {
-            inForce = configuration;
+        if (!configuration.equals(announcedConfiguration)) {
+            announcedConfiguration = configuration;
             context.emit(new Effect.ConfigurationChanged(configuration));
         }
-        Exclusion stayOutReason = stayOutReason();
+        Exclusion exclusion = exclusion();
         Announced now = new Announced(
-                role.name(), role.leader(), role.leaderLink(), serves(), context.currentEpoch(), stayOutReason);
+                role.name(), role.leader(), role.leaderLink(), isServing(), context.epochs().current(), exclusion);
         if (!now.equals(announced)) {
             announced = now;
             context.emit(new Effect.RoleChanged(view()));
         }
-        return context.takeEffects();
+        return context.effects().take();
     }
 
-    /** The configuration by which quorums are counted now. */
+    /** Returns the configuration that currently defines quorums. */
     public Configuration configuration() {
         return context.configuration();
     }
 
-    /** This peer as others may look at it. */
+    /** Returns an immutable view of the current state. */
     public PeerView view() {
-        PeerView view = seen;
+        PeerView view = cachedView;
         if (view == null) {
             view = new PeerView(
-                    role.name(), context.currentEpoch(), role.leader(), role.leaderLink(), serves(),
-                    context.history().claimedZxid(), context.history().committedZxid(), context.history().durableZxid(),
-                    role.learners(), elections, context.configuration(), stayOutReason());
-            seen = view;
+                    role.name(), context.epochs().current(), role.leader(), role.leaderLink(), isServing(),
+                    context.history().reportedZxid(), context.history().committedZxid(), context.history().durableZxid(),
+                    role.learners(), elections, context.configuration(), exclusion());
+            cachedView = view;
         }
         return view;
     }
 
-    /** Who was removed goes on learning, so that it knows; but it serves nobody. */
-    private boolean serves() {
-        return role.inSync() && context.removal() == null;
+    /** A removed member keeps replicating, which is how it learns of its removal, but it serves no clients. */
+    private boolean isServing() {
+        return role.isInSync() && context.membership().removal() == null;
     }
 
-    private @Nullable Exclusion stayOutReason() {
-        Exclusion reason = role.stayOutReason();
+    private @Nullable Exclusion exclusion() {
+        Exclusion reason = role.exclusion();
         if (reason == null) {
-            reason = context.removal();
+            reason = context.membership().removal();
         }
-        return reason != null ? reason : IncarnationMismatch.describe(context, lost, role.inSync());
+        return reason != null ? reason : IncarnationMismatch.detect(context, dataLoss, role.isInSync());
     }
 
-    /** Whether this is an activated leader that a quorum followed within the silence limit before the last step. */
+    /** Returns whether this is an activated leader that a quorum answered within the peer timeout. */
     public boolean hasFreshQuorum() {
-        return role.name() == PeerView.RoleName.LEADING && role.inSync();
+        return role.name() == PeerView.RoleName.LEADING && role.isInSync();
     }
 
     /**
-     * When an activated leader sent the last heartbeat that a quorum has answered, in the time of the steps. Meaningful
-     * only while {@link #hasFreshQuorum}.
+     * Returns when the leader sent the latest heartbeat that a quorum has answered, on the clock of {@link #step}.
+     * Meaningful only while {@link #hasFreshQuorum} is true.
      */
     public long quorumHeardMs() {
         return role.quorumHeardMs();
     }
 
     /**
-     * Whether this member may go on alone, with the data that it has. While that is undecided it may be asked again.
+     * Decides whether this member may force a recovery from its own data. Changes no state.
      *
-     * @param lost ids of the members whose data is given up for good
+     * @param lost ids of the members that are declared permanently lost
      */
     public ForcedRecoveryResult evaluateForcedRecovery(List<Integer> lost) {
         Configuration present = context.configuration();
-        if (!role.inSync()) {
+        if (!role.isInSync()) {
             return role.name() == PeerView.RoleName.STOPPED || role.name() == PeerView.RoleName.BOOTSTRAPPING
                     ? new ForcedRecoveryResult.Refused(ForcedRecoveryResult.Reason.DAMAGED,
-                            "this member has no data to go on with")
-                    : role.survival(lost);
+                            "This member has no data to recover from")
+                    : role.evaluateForcedRecovery(lost);
         }
-        return !serves() || lost.stream().anyMatch(id -> present.member(id) != null)
+        return !isServing() || lost.stream().anyMatch(id -> present.member(id) != null)
                 ? new ForcedRecoveryResult.Refused(ForcedRecoveryResult.Reason.QUORUM_LEFT,
-                        "a quorum is left, and member " + role.leader()
-                                + " leads it: change the members by /v1/reconfig")
+                        "Recovery is not needed: a quorum is left, and member " + role.leader()
+                        + " leads it. Use /v1/reconfig to change the members")
                 : new ForcedRecoveryResult.Done(present);
     }
 
     /**
-     * Whether data that was set aside may be put back in its place, for a member that has no other. It does not vote
-     * with it; but who has data of its own comes first. While that is undecided it may be asked again.
+     * Decides whether a member without data may restore its quarantined data. The restored data gives it no vote, and
+     * any peer with data of its own takes precedence.
      */
     ForcedRecoveryResult evaluateRestore() {
-        return role.restoration();
+        return role.evaluateRestore();
     }
 
     /**
-     * As {@link #evaluateForcedRecovery}, with data that was set aside. That has to be put back first, also where a refill broke off
-     * and left some entries; then any voter that has its own comes first, however old.
+     * Like {@link #evaluateForcedRecovery}, but for quarantined data. That data must be restored first, even if an
+     * interrupted resynchronization has left some log entries. After that, any connected voter with its original disk
+     * takes precedence, however old its data is.
      */
     public ForcedRecoveryResult evaluateRecoveryFromQuarantine(List<Integer> lost) {
-        if (context.currentEpoch() == 0) {
+        if (context.epochs().current() == 0) {
             return evaluateRestore();
         }
-        ForcedRecoveryResult survival = evaluateForcedRecovery(lost);
-        List<Integer> voters = context.links().stream().filter(context::isVoter).map(Link::peer).toList();
-        return survival instanceof ForcedRecoveryResult.Possible && !voters.isEmpty()
-                ? new ForcedRecoveryResult.Refused(ForcedRecoveryResult.Reason.MEMBER_ALIVE, "members " + voters
-                        + " have their own data, and"
-                        + " this one only what was set aside: ask one of those, or stop them and name them as lost, too")
-                : survival;
+        ForcedRecoveryResult result = evaluateForcedRecovery(lost);
+        List<Integer> voters = context.links().all().stream().filter(context.membership()::isVoter).map(Link::peer).toList();
+        return result instanceof ForcedRecoveryResult.Possible && !voters.isEmpty()
+                ? new ForcedRecoveryResult.Refused(ForcedRecoveryResult.Reason.MEMBER_ALIVE, "Members " + voters
+                        + " have their own data, and this member has only quarantined data. Send the request to one"
+                        + " of them, or stop them and declare them lost")
+                : result;
     }
 
-    /** Goes from role to role until one stays. */
+    /** Applies role transitions until a role stays. */
     private void become(Next next) {
-        Next following = next;
-        while (!(following instanceof Next.Stay)) {
+        Next pending = next;
+        while (!(pending instanceof Next.Stay)) {
             role.end();
-            context.nextGeneration();
-            role = roleFor(following);
-            following = role.start();
+            context.effects().nextGeneration();
+            role = roleFor(pending);
+            pending = role.start();
         }
     }
 
@@ -193,7 +199,7 @@ public final class Peer {
             case Next.Look look -> {
                 elections++;
                 if (look.failedToLead()) {
-                    context.failedToLead();
+                    context.candidacy().onFailedToLead();
                 }
                 yield new Looking(context, look);
             }
@@ -205,37 +211,37 @@ public final class Peer {
 
     private Next handle(Event event) {
         return switch (event) {
-            case Event.Tick unused -> role.tick();
-            case Event.LinkUp e -> linkUp(e);
-            case Event.LinkDown e -> linkDown(context.link(e.peer()), e.link());
-            case Event.Received e -> received(e);
-            case Event.Submitted e -> role.submitted(e.payloads(), e.timeMs());
-            case Event.SyncRequested e -> role.syncRequested(e.token());
-            case Event.HandOver e -> role.handOver(e.exceptTo());
-            case Event.NewEpochWanted unused -> role.newEpochWanted();
-            case Event.Appended e -> isCurrent(e.generation()) ? role.appended(e.zxid()) : Next.STAY;
-            case Event.EpochsSaved e -> isCurrent(e.generation()) ? role.epochsSaved() : Next.STAY;
-            case Event.Truncated e -> isCurrent(e.generation()) ? role.truncated(e.zxid()) : Next.STAY;
-            case Event.Filled e -> isCurrent(e.generation()) ? role.filled(e.holes()) : Next.STAY;
-            case Event.Repaired e -> repaired(e);
-            case Event.Fenced e -> isCurrent(e.generation()) ? role.fenced(e.zxid()) : Next.STAY;
+            case Event.Tick unused -> role.onTick();
+            case Event.LinkUp e -> onLinkUp(e);
+            case Event.LinkDown e -> onLinkDown(context.links().get(e.peer()), e.link());
+            case Event.Received e -> onReceived(e);
+            case Event.Submitted e -> role.onSubmitted(e.payloads(), e.timeMs());
+            case Event.SyncRequested e -> role.onSyncRequested(e.token());
+            case Event.HandOver e -> role.onHandOverRequested(e.exceptTo());
+            case Event.NewEpochWanted unused -> role.onNewEpochWanted();
+            case Event.Appended e -> isCurrent(e.generation()) ? role.onAppended(e.zxid()) : Next.STAY;
+            case Event.EpochsSaved e -> isCurrent(e.generation()) ? role.onEpochsSaved() : Next.STAY;
+            case Event.Truncated e -> isCurrent(e.generation()) ? role.onTruncated(e.zxid()) : Next.STAY;
+            case Event.Filled e -> isCurrent(e.generation()) ? role.onFilled(e.holes()) : Next.STAY;
+            case Event.Repaired e -> onRepaired(e);
+            case Event.Fenced e -> isCurrent(e.generation()) ? role.onFenced(e.zxid()) : Next.STAY;
             case Event.SnapshotStaged e ->
-                isCurrent(e.generation()) ? role.snapshotStaged(e) : Next.STAY;
-            case Event.InitialMembersSaved unused -> foundingSaved();
+                isCurrent(e.generation()) ? role.onSnapshotStaged(e) : Next.STAY;
+            case Event.InitialMembersSaved unused -> onInitialMembersSaved();
             case Event.HistorySent e -> {
-                Link link = present(e.peer(), e.link());
-                yield link == null ? Next.STAY : role.historySent(link, e.zxid());
+                Link link = currentLink(e.peer(), e.link());
+                yield link == null ? Next.STAY : role.onHistorySent(link, e.zxid());
             }
             case Event.HistoryGone e -> {
-                Link link = present(e.peer(), e.link());
-                yield link == null ? Next.STAY : role.historyGone(link, e.zxid());
+                Link link = currentLink(e.peer(), e.link());
+                yield link == null ? Next.STAY : role.onHistoryGone(link, e.zxid());
             }
             case Event.SnapshotSent unused -> Next.STAY;
             case Event.FloorRaised e -> {
                 context.history().raiseFloor(e.floorZxid());
                 yield Next.STAY;
             }
-            case Event.Recover e -> role.recover(e.payload(), e.timeMs());
+            case Event.Recover e -> role.onRecover(e.payload(), e.timeMs());
             case Event.DiskFailed e -> new Next.Stop(new Exclusion.DiskFailed(e.operation()));
         };
     }
@@ -244,98 +250,107 @@ public final class Peer {
         return generation == context.generation();
     }
 
-    private @Nullable Link present(int peer, long id) {
-        Link link = context.link(peer);
+    private @Nullable Link currentLink(int peer, long id) {
+        Link link = context.links().get(peer);
         return link != null && link.id() == id ? link : null;
     }
 
-    private Next linkUp(Event.LinkUp event) {
-        Link older = context.link(event.peer());
+    private Next onLinkUp(Event.LinkUp event) {
+        Link older = context.links().get(event.peer());
         if (older != null) {
-            become(linkDown(older, older.id()));
+            become(onLinkDown(older, older.id()));
         }
         Link link = new Link(event.peer(), event.link(), event.info(), context.nowMs());
-        context.linkUp(link);
+        context.links().add(link);
         if (!event.info().bootstrapped()) {
-            tellFounding(link);
+            sendInitialMembers(link);
         }
-        return role.linkUp(link);
+        return role.onLinkUp(link);
     }
 
-    private Next linkDown(@Nullable Link link, long id) {
+    private Next onLinkDown(@Nullable Link link, long id) {
         if (link == null || link.id() != id) {
             return Next.STAY;
         }
-        context.linkDown(link);
-        return role.linkDown(link);
+        context.links().remove(link);
+        return role.onLinkDown(link);
     }
 
-    private Next foundingSaved() {
-        Next next = role.foundingSaved();
-        for (Link link : context.links()) {
+    private Next onInitialMembersSaved() {
+        Next next = role.onInitialMembersSaved();
+        for (Link link : context.links().all()) {
             if (!link.info().bootstrapped()) {
-                tellFounding(link);
+                sendInitialMembers(link);
             }
         }
         return next;
     }
 
-    /** A founded member tells the founding set to one that does not know it. */
-    private void tellFounding(Link link) {
-        if (!context.founding().isEmpty() && role.name() != PeerView.RoleName.STOPPED) {
-            context.send(link, new Message.InitialMembers(context.founding()));
+    /** Sends the initial members to a peer that is not bootstrapped, if this member knows them. */
+    private void sendInitialMembers(Link link) {
+        if (context.membership().isBootstrapped() && role.name() != PeerView.RoleName.STOPPED) {
+            context.send(link, new Message.InitialMembers(context.membership().initialMembers()));
         }
     }
 
-    /** Something that is not for the protocol came in on a link: whoever sends that is not silent either. */
+    /**
+     * Records that a link carried traffic other than protocol messages, so that its peer does not time out. Heartbeats
+     * can queue behind a snapshot or a large message for longer than the peer timeout.
+     *
+     * <p>This is the only input that bypasses {@link #step}. It runs for every forwarded batch, snapshot chunk and
+     * partially received message, where a full step would add allocations for nothing. It only updates the link's
+     * timestamp, so it causes no effect or transition and leaves {@link #view} unchanged.
+     */
     public void recordActivity(int peer, long linkId, long nowMs) {
-        Link link = present(peer, linkId);
+        Link link = currentLink(peer, linkId);
         if (link != null) {
-            link.heard(nowMs);
+            link.markHeard(nowMs);
         }
     }
 
-    private Next received(Event.Received event) {
-        Link link = present(event.peer(), event.link());
+    private Next onReceived(Event.Received event) {
+        Link link = currentLink(event.peer(), event.link());
         if (link == null) {
             return Next.STAY;
         }
-        link.heard(context.nowMs());
-        if (context.learnsOfEra(latestEpoch(event.message()))) {
-            become(role.outlived());
+        link.markHeard(context.nowMs());
+        if (context.epochs().observeGenerationOf(latestEpoch(event.message()))) {
+            become(role.onSuperseded());
         }
         return switch (event.message()) {
             case Message.BootstrapProposal m -> {
-                tellFounding(link);
-                yield role.foundingProposal(link, m);
+                sendInitialMembers(link);
+                yield role.onBootstrapProposal(link, m);
             }
-            case Message.InitialMembers m -> role.foundingSet(link, m);
+            case Message.InitialMembers m -> role.onInitialMembers(link, m);
             case Message.Fetch m -> {
                 context.emit(new Effect.SendRecords(link.peer(), link.id(), m.afterZxid(), m.toZxid()));
                 yield Next.STAY;
             }
-            case Message.Records m -> role.records(link, m);
-            case Message.Electing m -> electing(link, m);
-            case Message.ToLearner m -> role.fromLeader(link, m);
-            case Message.ToLeader m -> fromLearner(link, m);
+            case Message.Records m -> role.onRecords(link, m);
+            case Message.Electing m -> onElectionMessage(link, m);
+            case Message.ToLearner m -> role.onLeaderMessage(link, m);
+            case Message.ToLeader m -> onLearnerMessage(link, m);
         };
     }
 
-    /** Who joins a leader that has just ended was no learner yet when that said so. */
-    private Next fromLearner(Link from, Message.ToLeader message) {
+    /** A peer that joins after this member has stepped down missed the resignation, so send it again. */
+    private Next onLearnerMessage(Link from, Message.ToLeader message) {
         if (message instanceof Message.LearnerInfo && role.name() != PeerView.RoleName.LEADING) {
             context.send(from, new Message.Resigned());
         }
-        return role.fromLearner(from, message);
+        return role.onLearnerMessage(from, message);
     }
 
-    /** Whoever asked for it: the disk is whole now. */
-    private Next repaired(Event.Repaired event) {
-        context.repaired(event.whole(), event.configurations());
-        return isCurrent(event.generation()) ? role.repaired() : Next.STAY;
+    /**
+     * Installs the repaired history even if the role that requested the repair has ended, since the disk has changed.
+     */
+    private Next onRepaired(Event.Repaired event) {
+        context.log().onRepaired(event.whole(), event.configurations());
+        return isCurrent(event.generation()) ? role.onRepaired() : Next.STAY;
     }
 
-    /** The latest epoch that a peer shows to know of, 0 when it shows none. */
+    /** Returns the latest epoch that a message reveals, or 0 if it reveals none. */
     private static long latestEpoch(Message.Protocol message) {
         return switch (message) {
             case Message.Ballot m -> Math.max(m.currentEpoch(), Zxid.epoch(m.lastZxid()));
@@ -345,17 +360,17 @@ public final class Peer {
         };
     }
 
-    private Next electing(Link link, Message.Electing message) {
-        if (message instanceof Message.Lead && RecoveryGeneration.of(latestEpoch(message)) < context.presentEra()) {
-            return Next.STAY; // it will hear of the present era, too, and lead no more
+    private Next onElectionMessage(Link link, Message.Electing message) {
+        if (message instanceof Message.Lead && RecoveryGeneration.of(latestEpoch(message)) < context.epochs().latestGeneration()) {
+            return Next.STAY; // That leader will learn of the current recovery generation and step down.
         }
         return switch (message) {
             case Message.BootstrapProposal unused -> Next.STAY;
             case Message.InitialMembers unused -> Next.STAY;
-            case Message.Ballot m -> role.ballot(link, m);
-            case Message.HasLeader unused -> role.loyal(link);
-            case Message.Lead m -> role.lead(link, m);
-            case Message.Resigned unused -> role.resigned(link);
+            case Message.Ballot m -> role.onBallot(link, m);
+            case Message.HasLeader unused -> role.onHasLeader(link);
+            case Message.Lead m -> role.onLead(link, m);
+            case Message.Resigned unused -> role.onResigned(link);
         };
     }
 }

@@ -1,11 +1,11 @@
 package dev.quorate.ensemble.zab;
 
 /**
- * What a peer says of itself when a link to it comes up.
+ * What a peer reports about itself when a link comes up.
  *
- * @param incarnation random number of its disk; an emptied disk has another one
- * @param boot how often this disk was started, from 1
- * @param bootstrapped whether it durably holds the founding set (see {@link Recovered})
- * @param level the highest level of rules and formats that its build knows
+ * @param incarnation the random id of its disk, which changes when the disk is emptied
+ * @param boot the number of starts on this disk, from 1
+ * @param bootstrapped whether it durably holds the initial members (see {@link Recovered})
+ * @param level the highest feature level that its build supports
  */
 public record PeerInfo(long incarnation, long boot, boolean bootstrapped, int level) {}

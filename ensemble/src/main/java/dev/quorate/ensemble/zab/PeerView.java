@@ -4,21 +4,20 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A peer as others may look at it.
+ * An immutable view of a peer's state, for the member and for monitoring.
  *
- * @param role what it does now
+ * @param role its current role
  * @param epoch the current epoch of its history
- * @param leader id of the leader it knows, 0 when none
- * @param leaderLink the link to that leader, 0 when this member leads or knows none
- * @param inSync whether it serves as part of an established quorum: an activated leader with a fresh quorum, or a
- *     learner that is up to date with one
+ * @param leader the id of the known leader, or 0
+ * @param leaderLink the link to that leader; 0 if this member leads or has no leader
+ * @param inSync whether it can serve clients, as an activated leader with a fresh quorum or as an up-to-date learner
  * @param lastLoggedZxid the end of its history
- * @param committedZxid the highest zxid it knows to be committed
- * @param durableZxid up to where its history is on its own disk
- * @param learners the leader's learners, ascending by id; empty elsewhere
- * @param elections how many elections this process went through
- * @param configuration the one in force here, committed or not
- * @param exclusion why this member takes no part in a quorum; null when it may
+ * @param committedZxid the highest zxid that it knows to be committed
+ * @param durableZxid the highest zxid that is durable on its own disk
+ * @param learners on a leader, its learners ascending by id; otherwise empty
+ * @param elections the number of elections since the process started
+ * @param configuration the current configuration, committed or not
+ * @param exclusion why this member is excluded from the quorum; null if it is not
  */
 public record PeerView(
         RoleName role,
@@ -34,12 +33,12 @@ public record PeerView(
         Configuration configuration,
         @Nullable Exclusion exclusion) {
 
-    /** Up to where its history is committed and durable: each later start on this disk finds at least that much. */
+    /** Returns the highest zxid that is both committed and durable. Every later start on this disk must recover it. */
     public long durableCommittedZxid() {
         return Math.min(committedZxid, durableZxid);
     }
 
-    /** Leader only: up to which zxid the quickest other voter in sync has everything; {@link Zxid#NONE} without one. */
+    /** Leader only: returns the highest zxid that another in-sync voter has acknowledged, or {@link Zxid#NONE}. */
     public long ackedByOtherVoter() {
         long acked = Zxid.NONE;
         for (LearnerView each : learners) {
@@ -49,20 +48,20 @@ public record PeerView(
     }
 
     /**
-     * Leader only: whether the other voters in sync are a quorum, so that whatever is written can be committed without
-     * this member's disk.
+     * Leader only: returns whether the other in-sync voters form a quorum, so that writes can commit without this
+     * member's disk.
      */
     public boolean othersAreQuorum() {
         return configuration.isQuorum((voter, disk) -> learners.stream().anyMatch(
                 each -> each.id() == voter && each.incarnation() == disk && each.inSync() && each.counts()));
     }
 
-    /** Whether it is a learner in sync. */
+    /** Returns whether this member is an in-sync follower or observer. */
     public boolean isSyncedLearner() {
         return inSync && (role == RoleName.FOLLOWING || role == RoleName.OBSERVING);
     }
 
-    /** What a member does. */
+    /** The role as reported outside the protocol. */
     public enum RoleName {
         BOOTSTRAPPING,
         LOOKING,
@@ -75,12 +74,12 @@ public record PeerView(
     /**
      * The leader's view of one learner.
      *
-     * @param incarnation of its disk
-     * @param level the highest level that its build knows
-     * @param voter whether it votes in the configuration in force
-     * @param inSync whether it acknowledged this epoch and takes part in the broadcast
-     * @param counts whether its word would count in this epoch if it votes: not when it promised to a later one before
-     * @param ackedZxid the last zxid it has acknowledged
+     * @param incarnation the incarnation of its disk
+     * @param level the highest feature level that its build supports
+     * @param voter whether it votes in the current configuration
+     * @param inSync whether it has acknowledged NEWLEADER and takes part in the broadcast
+     * @param counts whether its acknowledgments would count as a voter's; false if it has promised a later epoch
+     * @param ackedZxid the last zxid that it has acknowledged
      */
     public record LearnerView(int id, long incarnation, int level, boolean voter, boolean inSync, boolean counts,
             long ackedZxid) {}

@@ -5,9 +5,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The leader's heartbeat rounds. A round that a quorum answered shows that no other leader was established when it was
- * sent: from then on, for the silence limit, the leader may commit; and whoever asked for a sync before it was sent can
- * be answered.
+ * Tracks the leader's heartbeat rounds. A round that a quorum has answered proves that no newer leader was established
+ * when it was sent. The leader may commit for one peer timeout from that moment, and may answer every sync that was
+ * requested before it.
  */
 final class QuorumRounds {
     private static final long NEVER = Long.MIN_VALUE / 2;
@@ -32,7 +32,7 @@ final class QuorumRounds {
         this.sinceMs = context.nowMs();
     }
 
-    /** Begins a round, to be answered with its number. */
+    /** Starts a round and returns its number. */
     long begin() {
         round++;
         inFlight.add(new Sent(round, context.nowMs()));
@@ -48,19 +48,19 @@ final class QuorumRounds {
         return round;
     }
 
-    /** A sync waits for the next round; true when that should begin now. */
+    /** Queues a sync for the next round. Returns true if that round should start now. */
     boolean await(long token) {
         waiting.add(token);
         return shouldBegin();
     }
 
-    /** Whether syncs wait and no earlier round for syncs is under way: so each round serves all that came meanwhile. */
+    /** Returns whether syncs are queued and no round for earlier syncs is in flight. This batches concurrent syncs. */
     boolean shouldBegin() {
         return !waiting.isEmpty() && answered >= lastServingRound;
     }
 
-    /** A quorum has answered all rounds up to this one; gives the syncs that are served by it. */
-    List<Long> answered(long quorumRound) {
+    /** Records that a quorum has answered all rounds up to this one, and returns the syncs that are now complete. */
+    List<Long> onQuorumAnswered(long quorumRound) {
         if (quorumRound <= answered) {
             return List.of();
         }
@@ -76,9 +76,10 @@ final class QuorumRounds {
     }
 
     /**
-     * The process stood still: what was fresh before is not any more, and the limit to lead without a quorum restarts.
+     * Handles a pause of the process: earlier rounds are no longer fresh, and the time allowed without a quorum
+     * restarts.
      */
-    void woke() {
+    void onResume() {
         notBeforeMs = context.nowMs();
         sinceMs = context.nowMs();
         while (!served.isEmpty()) {
@@ -87,17 +88,17 @@ final class QuorumRounds {
         lastServingRound = answered;
     }
 
-    /** When the last round was sent that a quorum has answered. */
+    /** Returns when the latest round that a quorum has answered was sent. */
     long freshFromMs() {
         return freshFromMs;
     }
 
-    /** Whether a quorum answered within the silence limit, and since the last pause. */
+    /** Returns whether a quorum has answered a round sent within the peer timeout and after the last pause. */
     boolean isFresh() {
         return freshFromMs >= notBeforeMs && context.nowMs() - freshFromMs <= context.settings().peerTimeoutMs();
     }
 
-    /** Whether no quorum answered for so long that leadership is to be given up. */
+    /** Returns whether no quorum has answered for two peer timeouts. */
     boolean isLost() {
         return context.nowMs() - Math.max(sinceMs, freshFromMs) > 2 * context.settings().peerTimeoutMs();
     }

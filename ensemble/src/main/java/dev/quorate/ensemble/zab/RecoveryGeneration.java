@@ -1,16 +1,17 @@
 package dev.quorate.ensemble.zab;
 
 /**
- * Epochs come in eras. An election leads to the next epoch of the same era; a new era begins only when one member goes
- * on alone with what it has ({@link Event.Recover}), because the others are given up. So whatever those others went
- * through, or still go through among themselves, their epochs stay below those of the recovered ensemble: no zxid is
- * given twice, a client that saw one of theirs is still served, and whoever hears of a later era than that of its own
- * history knows that the ensemble went on without it.
+ * Divides epochs into recovery generations, which count the forced recoveries of an ensemble.
+ *
+ * <p>An election moves to a later epoch of the same generation. Only a forced recovery ({@link Event.Recover}) starts a
+ * new generation. The epochs of the members that were declared lost therefore stay below those of the recovered
+ * ensemble, even if those members keep holding elections. No zxid is assigned twice, and a client that saw one of their
+ * zxids is still served. A member that hears of a later generation than its own knows that it is superseded.
  */
 final class RecoveryGeneration {
     /**
-     * An era has 2²⁴ epochs: more than 90 days of one election a second, even from its middle. Epochs stay below 2³¹,
-     * so an ensemble may be recovered 127 times.
+     * A generation has 2²⁴ epochs. Even half of them last more than 90 days at one election a second. Epochs stay below
+     * 2³¹, so an ensemble can be recovered 127 times.
      */
     private static final int EPOCH_BITS = 24;
 
@@ -18,17 +19,17 @@ final class RecoveryGeneration {
 
     private RecoveryGeneration() {}
 
-    /** The era of an epoch, from 0. */
+    /** Returns the recovery generation of an epoch, counted from 0. */
     static long of(long epoch) {
         return epoch >>> EPOCH_BITS;
     }
 
     /**
-     * The epoch with which the era after {@code present} begins. It is drawn from the first half of that era: if
-     * people recover two members apart from each other, against all advice, these still give no zxid twice.
+     * Returns the first epoch of the generation after {@code current}, chosen at random from its first half. Two
+     * members that are mistakenly recovered separately are then unlikely to assign the same zxid.
      */
-    static long beginAfter(long present, Context context) {
-        Context.check(present < LAST, "this ensemble was recovered too often");
-        return ((present + 1) << EPOCH_BITS) + context.random(1L << (EPOCH_BITS - 1));
+    static long firstEpochAfter(long current, Context context) {
+        Invariants.check(current < LAST, "The ensemble has reached the limit of " + LAST + " forced recoveries");
+        return ((current + 1) << EPOCH_BITS) + context.random(1L << (EPOCH_BITS - 1));
     }
 }

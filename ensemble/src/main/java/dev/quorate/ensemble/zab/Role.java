@@ -4,30 +4,58 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a peer does at a time. Only messages of present links and completions of this role's own generation reach it.
- * What a role does not react to leaves it as it is. Whoever asks is answered; whether an answer counts is decided by
- * who asked, by the configuration in force there: that may be one which this member has not heard of yet.
+ * The behavior of a {@link Peer} in one role. These are all legal transitions:
+ *
+ * <pre>
+ * Stopped (not started) to:
+ *   Bootstrapping  at start, if the disk has no initial members
+ *   Looking        at start, otherwise
+ *
+ * Bootstrapping to:
+ *   Looking        when the initial members are durable
+ *
+ * Looking to:
+ *   Leading        when a quorum votes for this member, or it is the successor in a hand-over
+ *   Following      when an acceptable leader announces itself
+ *   Looking        when the log is repaired, or a forced recovery has appended its log entry
+ *
+ * Following (as follower or observer) to:
+ *   Looking        when the link to the leader closes or times out; when the leader resigns, hands over, sends a
+ *                  ballot, is outdated or violates the protocol; or when this member is superseded
+ *
+ * Leading to:
+ *   Looking        for the reasons listed in {@link LeaderPhase}
+ *
+ * Any role to:
+ *   Stopped        when the disk fails; no other role follows
+ * </pre>
+ *
+ * <p>Every path from one leader to the next passes through Looking, which first flushes the log with a fence. A role
+ * receives only messages from current links and completions of its own generation. By default it ignores an input.
+ *
+ * <p>Members answer vote and epoch requests whether or not they consider themselves voters. The requester decides
+ * whether an answer counts, using a configuration that the answering member may not have seen yet.
  */
 interface Role {
     PeerView.RoleName name();
 
-    /** The first thing a role does. */
+    /** Called once when the role begins. */
     Next start();
 
-    /** The role has ended: say so to those who count on it. */
+    /** Called once when the role ends, to notify the peers that depend on it. */
     default void end() {}
 
-    /** The known leader, 0 when none. */
+    /** Returns the id of the known leader, or 0. */
     default int leader() {
         return 0;
     }
 
-    /** The link to the known leader, 0 when there is none. */
+    /** Returns the id of the link to the known leader, or 0. */
     default long leaderLink() {
         return 0;
     }
 
-    default boolean inSync() {
+    default boolean isInSync() {
         return false;
     }
 
@@ -35,143 +63,141 @@ interface Role {
         return List.of();
     }
 
-    default @Nullable Exclusion stayOutReason() {
+    default @Nullable Exclusion exclusion() {
         return null;
     }
 
-    default Next tick() {
+    default Next onTick() {
         return Next.STAY;
     }
 
-    /** This member has just learned that the ensemble went on without its data. */
-    default Next outlived() {
+    /** This member has just learned that a forced recovery continued the ensemble without its data. */
+    default Next onSuperseded() {
         return Next.STAY;
     }
 
-    /** May this member go on alone, without those who are lost? */
-    default ForcedRecoveryResult survival(List<Integer> lost) {
+    /** See {@link Peer#evaluateForcedRecovery}. */
+    default ForcedRecoveryResult evaluateForcedRecovery(List<Integer> lost) {
         return new ForcedRecoveryResult.Undecided();
     }
 
-    /** May this member, which has no data, go on with what was set aside? */
-    default ForcedRecoveryResult restoration() {
+    /** See {@link Peer#evaluateRestore}. */
+    default ForcedRecoveryResult evaluateRestore() {
         return new ForcedRecoveryResult.Undecided();
     }
 
-    /** It may, and this entry says so. */
-    default Next recover(Payload payload, long timeMs) {
+    /** See {@link Event.Recover}. */
+    default Next onRecover(Payload payload, long timeMs) {
         return Next.STAY;
     }
 
-    /** This process did not run for longer than the silence limit. */
-    default void woke() {}
+    /** The process was paused for longer than the peer timeout. */
+    default void onResume() {}
 
-    default Next linkUp(Link link) {
+    default Next onLinkUp(Link link) {
         return Next.STAY;
     }
 
-    default Next linkDown(Link link) {
+    default Next onLinkDown(Link link) {
         return Next.STAY;
     }
 
-    default Next submitted(List<Payload> payloads, long timeMs) {
+    default Next onSubmitted(List<Payload> payloads, long timeMs) {
         return Next.STAY;
     }
 
-    /** @param exceptTo who is not to lead either */
-    default Next handOver(List<Integer> exceptTo) {
+    /** See {@link Event.HandOver}. */
+    default Next onHandOverRequested(List<Integer> exceptTo) {
         return Next.STAY;
     }
 
-    default Next syncRequested(long token) {
+    default Next onSyncRequested(long token) {
         return Next.STAY;
     }
 
-    /** When a leader sent the last heartbeat that a quorum has answered; long ago for every other role. */
+    /** See {@link Peer#quorumHeardMs}. Roles other than the leader return a time in the distant past. */
     default long quorumHeardMs() {
         return Long.MIN_VALUE / 2;
     }
 
-    default Next newEpochWanted() {
+    default Next onNewEpochWanted() {
         return Next.STAY;
     }
 
-    default Next appended(long zxid) {
+    default Next onAppended(long zxid) {
         return Next.STAY;
     }
 
-    default Next epochsSaved() {
+    default Next onEpochsSaved() {
         return Next.STAY;
     }
 
-    default Next truncated(long zxid) {
+    default Next onTruncated(long zxid) {
         return Next.STAY;
     }
 
-    default Next filled(List<Hole> holes) {
+    default Next onFilled(List<Hole> holes) {
         return Next.STAY;
     }
 
-    default Next repaired() {
+    default Next onRepaired() {
         return Next.STAY;
     }
 
-    /** Somebody answers a {@link Message.Fetch}. */
-    default Next records(Link from, Message.Records message) {
+    /** A peer has answered a {@link Message.Fetch}. */
+    default Next onRecords(Link from, Message.Records message) {
         return Next.STAY;
     }
 
-    default Next fenced(long zxid) {
+    default Next onFenced(long zxid) {
         return Next.STAY;
     }
 
-    default Next foundingSaved() {
+    default Next onInitialMembersSaved() {
         return Next.STAY;
     }
 
-    default Next snapshotStaged(Event.SnapshotStaged staged) {
+    default Next onSnapshotStaged(Event.SnapshotStaged staged) {
         return Next.STAY;
     }
 
-    default Next historySent(Link link, long zxid) {
+    default Next onHistorySent(Link link, long zxid) {
         return Next.STAY;
     }
 
-    default Next historyGone(Link link, long zxid) {
+    default Next onHistoryGone(Link link, long zxid) {
         return Next.STAY;
     }
 
-    default Next foundingProposal(Link from, Message.BootstrapProposal message) {
+    default Next onBootstrapProposal(Link from, Message.BootstrapProposal message) {
         return Next.STAY;
     }
 
-    default Next foundingSet(Link from, Message.InitialMembers message) {
+    default Next onInitialMembers(Link from, Message.InitialMembers message) {
         return Next.STAY;
     }
 
-    default Next ballot(Link from, Message.Ballot message) {
+    default Next onBallot(Link from, Message.Ballot message) {
         return Next.STAY;
     }
 
-    default Next loyal(Link from) {
+    default Next onHasLeader(Link from) {
         return Next.STAY;
     }
 
-    default Next lead(Link from, Message.Lead message) {
+    default Next onLead(Link from, Message.Lead message) {
         return Next.STAY;
     }
 
-    default Next resigned(Link from) {
+    default Next onResigned(Link from) {
         return Next.STAY;
     }
 
-    /** A message that only leaders send to learners. */
-    default Next fromLeader(Link from, Message.ToLearner message) {
+    default Next onLeaderMessage(Link from, Message.ToLearner message) {
         return Next.STAY;
     }
 
-    /** A message that only learners send to leaders. */
-    default Next fromLearner(Link from, Message.ToLeader message) {
+    default Next onLearnerMessage(Link from, Message.ToLeader message) {
         return Next.STAY;
     }
 }

@@ -1,6 +1,6 @@
 package dev.quorate.ensemble.zab;
 
-/** Takes part in nothing, for good. */
+/** The role of a member that takes no part in the protocol, before it starts or after its disk has failed. */
 final class Stopped implements Role {
     private final Context context;
     private final Exclusion reason;
@@ -22,13 +22,13 @@ final class Stopped implements Role {
     }
 
     @Override
-    public Next fenced(long zxid) {
-        context.fenced(zxid);
+    public Next onFenced(long zxid) {
+        context.log().onFenced(zxid);
         return Next.STAY;
     }
 
     @Override
-    public Exclusion stayOutReason() {
+    public Exclusion exclusion() {
         return reason;
     }
 }

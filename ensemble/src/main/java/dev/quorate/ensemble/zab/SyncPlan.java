@@ -1,19 +1,19 @@
 package dev.quorate.ensemble.zab;
 
-/** How a learner's history becomes the leader's. */
+/** The choice between DIFF, TRUNC and SNAP for a learner. */
 sealed interface SyncPlan {
-    /** The learner's history is a prefix of ours: send what comes after it. */
+    /** The learner's history is a prefix of the leader's: send the rest. */
     record Diff(long afterZxid) implements SyncPlan {}
 
-    /** The learner's history leaves ours: it drops what it has after {@code zxid}, then the plan is made again. */
+    /** The histories diverge: the learner drops everything after {@code zxid}, and the leader plans again. */
     record Trunc(long zxid) implements SyncPlan {}
 
-    /** Our log does not reach back to where the learner is. */
+    /** The leader's log does not reach back to the learner's last zxid: send a snapshot. */
     record Snap() implements SyncPlan {}
 
-    /** The plan for a learner whose history ends at {@code learnerLast}. */
-    static SyncPlan of(long learnerLast, History ours) {
-        long common = ours.lastAtOrBefore(learnerLast);
+    /** Returns the plan for a learner whose history ends at {@code learnerLast}. */
+    static SyncPlan of(long learnerLast, History leaderHistory) {
+        long common = leaderHistory.lastAtOrBefore(learnerLast);
         if (common == learnerLast) {
             return new Diff(learnerLast);
         }

@@ -5,7 +5,7 @@ import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The end of a history in memory: a ring of entries, found by binary search. */
+/** The most recent log entries in memory: a ring buffer that is searched by zxid. */
 final class Tail {
     private @Nullable Entry[] ring = new Entry[256];
     private int head;
@@ -13,12 +13,12 @@ final class Tail {
     private long bytes;
     private long afterZxid;
 
-    /** An empty tail of a history that ends at {@code afterZxid}. */
+    /** Creates an empty tail for a history that ends at {@code afterZxid}. */
     Tail(long afterZxid) {
         this.afterZxid = afterZxid;
     }
 
-    /** Every entry of the history after this zxid is here. */
+    /** Returns the zxid after which every log entry is in this tail. */
     long afterZxid() {
         return afterZxid;
     }
@@ -34,7 +34,7 @@ final class Tail {
     Entry get(int index) {
         Entry entry = ring[(head + index) & (ring.length - 1)];
         if (entry == null) {
-            throw new IllegalStateException("no entry at " + index + " of " + size);
+            throw new IllegalStateException("No log entry at index " + index + " in a tail of size " + size);
         }
         return entry;
     }
@@ -58,7 +58,7 @@ final class Tail {
         head = 0;
     }
 
-    /** The index of the first entry after {@code zxid}; {@link #size} when there is none. */
+    /** Returns the index of the first log entry after {@code zxid}, or {@link #size} if there is none. */
     int indexAfter(long zxid) {
         int low = 0;
         int high = size;
@@ -73,7 +73,7 @@ final class Tail {
         return low;
     }
 
-    /** The entries from one index up to, but without, another. */
+    /** Returns the log entries from index {@code from}, inclusive, to {@code to}, exclusive. */
     List<Entry> slice(int from, int to) {
         Entry[] entries = new Entry[to - from];
         for (int i = from; i < to; i++) {
@@ -91,7 +91,7 @@ final class Tail {
         afterZxid = first.zxid();
     }
 
-    /** Drops all entries after {@code zxid}, which becomes the end of the history. */
+    /** Drops all log entries after {@code zxid}, which becomes the end of the history. */
     void dropAfter(long zxid) {
         while (size > 0 && get(size - 1).zxid() > zxid) {
             bytes -= get(size - 1).payload().size();

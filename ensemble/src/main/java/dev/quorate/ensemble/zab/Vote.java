@@ -1,11 +1,11 @@
 package dev.quorate.ensemble.zab;
 
 /**
- * How recent a member's history is. The order decides elections: by era, then by epoch, by the last zxid, and by id.
+ * A candidate's rank in an election. Votes are ordered by recovery generation, then epoch, then last zxid, then id.
  *
- * @param currentEpoch the epoch whose history it holds
+ * @param currentEpoch the epoch whose history the candidate holds
  * @param lastZxid the end of that history
- * @param id the member
+ * @param id the candidate's id
  */
 record Vote(long currentEpoch, long lastZxid, int id) implements Comparable<Vote> {
     @Override
@@ -14,20 +14,20 @@ record Vote(long currentEpoch, long lastZxid, int id) implements Comparable<Vote
         return recency != 0 ? recency : Integer.compare(id, other.id);
     }
 
-    /** Of the history: its entries may have begun an era before any epoch of that was established. */
-    long era() {
-        return era(currentEpoch, lastZxid);
+    /** Considers the last zxid too, because a recovery log entry precedes the first epoch of its generation. */
+    long recoveryGeneration() {
+        return recoveryGeneration(currentEpoch, lastZxid);
     }
 
-    private static long era(long epoch, long zxid) {
+    private static long recoveryGeneration(long epoch, long zxid) {
         return RecoveryGeneration.of(Math.max(epoch, Zxid.epoch(zxid)));
     }
 
-    /** Compares the histories alone. */
+    /** Compares only the histories, ignoring ids. */
     int compareRecency(long otherEpoch, long otherLastZxid) {
-        long otherEra = era(otherEpoch, otherLastZxid);
-        if (era() != otherEra) {
-            return Long.compare(era(), otherEra);
+        long otherGeneration = recoveryGeneration(otherEpoch, otherLastZxid);
+        if (recoveryGeneration() != otherGeneration) {
+            return Long.compare(recoveryGeneration(), otherGeneration);
         }
         return currentEpoch != otherEpoch
                 ? Long.compare(currentEpoch, otherEpoch)

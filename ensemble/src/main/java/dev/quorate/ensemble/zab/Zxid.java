@@ -1,19 +1,18 @@
 package dev.quorate.ensemble.zab;
 
 /**
- * A zxid is a {@code long}: the epoch in the upper 32 bits, a counter in the lower 32. Zxids are compared as signed
- * longs; epochs stay below 2³¹. This class names what one does with them.
+ * Operations on zxids. A zxid is a {@code long} with the epoch in the upper 32 bits and a counter in the lower 32.
+ * Epochs stay below 2³¹, so zxids can be compared as signed values.
  */
 public final class Zxid {
-    /** Before everything: nothing was ever logged. */
+    /** The position before the first log entry. */
     public static final long NONE = 0;
 
-    /** The largest counter of an epoch. */
+    /** The largest counter within an epoch. */
     public static final long MAX_COUNTER = 0xFFFFFFFFL;
 
     private Zxid() {}
 
-    /** The zxid of the given epoch and counter. */
     public static long of(long epoch, long counter) {
         return (epoch << 32) | counter;
     }
@@ -26,12 +25,12 @@ public final class Zxid {
         return zxid & MAX_COUNTER;
     }
 
-    /** Whether {@code next} may directly follow {@code last}: the next counter, or the first of a later epoch. */
+    /** Returns whether {@code next} can directly follow {@code last}: the next counter, or a later epoch's first. */
     public static boolean follows(long last, long next) {
         return epoch(next) == epoch(last) ? next == last + 1 : epoch(next) > epoch(last) && counter(next) == 1;
     }
 
-    /** As people write it: hexadecimal, {@code 0x100000003}. */
+    /** Formats a zxid in hexadecimal, such as {@code 0x100000003}. */
     public static String text(long zxid) {
         return "0x" + Long.toHexString(zxid);
     }

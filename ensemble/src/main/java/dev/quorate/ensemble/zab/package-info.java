@@ -1,7 +1,8 @@
 /**
- * ZAB as a value machine: {@code Peer.step(event)} gives ordered effects. Pure: no thread, clock, file, socket,
- * randomness or logger. Sources: Junqueira, Reed, Serafini, "Zab: High-performance broadcast for primary-backup
- * systems" (DSN 2011), and the corrections that model checking of ZooKeeper brought.
+ * The Zab replication protocol as a deterministic state machine: {@code Peer.step(event)} returns ordered effects. This
+ * package uses no thread, clock, file, socket, source of randomness or logger. It follows Junqueira, Reed and Serafini,
+ * "Zab: High-performance broadcast for primary-backup systems" (DSN 2011), with the corrections from model checking of
+ * ZooKeeper.
  */
 @org.jspecify.annotations.NullMarked
 package dev.quorate.ensemble.zab;

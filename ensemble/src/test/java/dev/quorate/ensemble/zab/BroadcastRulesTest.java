@@ -6,13 +6,13 @@ import dev.quorate.ensemble.zab.PeerView.RoleName;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The rules of broadcast. */
+/** Tests proposing, acknowledging and committing in the broadcast phase. */
 class BroadcastRulesTest {
     private static final long E1 = Zxid.of(1, 5);
     private static final long FIRST = Zxid.of(2, 1);
 
     private static Rig leader() {
-        return Rig.founded(3, 1, 1, E1).activate(2);
+        return Rig.bootstrapped(3, 1, 1, E1).activate(2);
     }
 
     private static List<Long> commits(Rig rig) {
@@ -20,7 +20,7 @@ class BroadcastRulesTest {
     }
 
     @Test
-    void aBatchIsOneAppendAndOneProposalToEachLearner() {
+    void batchCausesOneAppendAndOneProposalPerLearner() {
         Rig rig = leader().join(3, 2).submit(3);
         assertThat(rig.all(Effect.Append.class)).singleElement()
                 .satisfies(e -> assertThat(e.entries()).extracting(Entry::zxid).containsExactly(
@@ -31,19 +31,19 @@ class BroadcastRulesTest {
     }
 
     @Test
-    void timesNeverFall() {
+    void logEntryTimesNeverDecrease() {
         Rig rig = leader().submit(1, 9000).submit(1, 400);
         assertThat(rig.all(Effect.Append.class).getFirst().entries().getFirst().timeMs()).isEqualTo(9000);
         rig = leader().submit(1, 3);
         assertThat(rig.all(Effect.Append.class).getFirst().entries().getFirst().timeMs())
-                .as("not before the time of the history it found").isEqualTo(1000);
+                .as("not earlier than the recovered history").isEqualTo(1000);
     }
 
     @Test
-    void theOwnDiskIsCountedLikeAnyOther() {
+    void leadersDiskCountsLikeAnyOtherVoters() {
         Rig rig = leader().join(3, 2).submit(1).receive(2, new Message.Ack(2, FIRST));
         assertThat(commits(rig)).isEmpty();
-        assertThat(commits(rig.receive(3, new Message.Ack(2, FIRST)))).as("without its own").containsExactly(FIRST);
+        assertThat(commits(rig.receive(3, new Message.Ack(2, FIRST)))).as("without the leader").containsExactly(FIRST);
         rig = leader().submit(1).appended(FIRST);
         assertThat(commits(rig)).isEmpty();
         assertThat(commits(rig.receive(2, new Message.Ack(2, FIRST)))).containsExactly(FIRST);
@@ -60,7 +60,7 @@ class BroadcastRulesTest {
     }
 
     @Test
-    void anObserverGetsProposalsAndCommitsButItsAcksDoNotCount() {
+    void observerReceivesProposalsAndCommitsButItsAcksDoNotCount() {
         Rig rig = leader().linkUp(4, 9999, true).receive(4, new Message.LearnerInfo(1));
         rig.receive(4, new Message.AckEpoch(2, false, 1, E1)).receive(4, new Message.AckNewLeader(2, E1)).submit(1);
         assertThat(rig.sentTo(4)).hasSize(1);
@@ -77,15 +77,15 @@ class BroadcastRulesTest {
     }
 
     @Test
-    void anAckOfWhatWasNeverSentBreaksTheLink() {
+    void ackOfUnsentZxidClosesTheLink() {
         Rig rig = leader().submit(1).receive(2, new Message.Ack(2, FIRST + 1));
         assertThat(rig.has(Effect.Disconnect.class)).isTrue();
         assertThat(commits(rig)).isEmpty();
     }
 
     @Test
-    void aFollowerAcksWhatItsDiskHas() {
-        Rig rig = Rig.founded(3, 1, 1, E1).follow(2).receive(2, new Message.Diff(2, E1));
+    void followerAcksOnlyDurableLogEntries() {
+        Rig rig = Rig.bootstrapped(3, 1, 1, E1).follow(2).receive(2, new Message.Diff(2, E1));
         rig.receive(2, new Message.NewLeader(2, E1)).saved().receive(2, new Message.UpToDate(2, E1));
         assertThat(rig.peer.view().inSync()).isTrue();
         rig.receive(2, new Message.Propose(2, Rig.entries(FIRST, FIRST + 3)));
@@ -95,15 +95,15 @@ class BroadcastRulesTest {
     }
 
     @Test
-    void nothingIsOrderedBeforeActivation() {
-        Rig rig = Rig.founded(3, 1, 1, E1).establish(2).submit(1);
+    void nothingIsProposedBeforeActivation() {
+        Rig rig = Rig.bootstrapped(3, 1, 1, E1).establish(2).submit(1);
         assertThat(rig.effects).isEmpty();
         assertThat(rig.role()).isEqualTo(RoleName.LEADING);
     }
 
     @Test
-    void committedEntriesLeaveMemoryAndComeFromDiskThen() {
-        Rig rig = Rig.founded(Rig.SETTINGS.withTail(2, 1000), 3, 1, 1, E1).activate(2).submit(6).appended(FIRST + 5);
+    void evictedLogEntriesAreSentFromDisk() {
+        Rig rig = Rig.bootstrapped(Rig.SETTINGS.withTail(2, 1000), 3, 1, 1, E1).activate(2).submit(6).appended(FIRST + 5);
         rig.receive(2, new Message.Ack(2, FIRST + 5)).linkUp(3).receive(3, new Message.LearnerInfo(1));
         rig.receive(3, new Message.AckEpoch(2, true, 1, FIRST + 3));
         assertThat(rig.sentTo(3)).contains(new Message.NewLeader(2, FIRST + 5));

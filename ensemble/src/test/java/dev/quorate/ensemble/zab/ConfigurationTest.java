@@ -2,15 +2,14 @@ package dev.quorate.ensemble.zab;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** Quorums of one set of members, and of two while a change is under way. */
+/** Tests the quorums of simple and joint configurations. */
 class ConfigurationTest {
-    /** Voters with these ids, each with the incarnation 100 + id. */
+    /** Returns voters with these ids, each with the incarnation 100 + id. */
     private static List<ConfigMember> voters(int... ids) {
         List<ConfigMember> voters = new ArrayList<>();
         for (int id : ids) {
@@ -29,7 +28,7 @@ class ConfigurationTest {
     }
 
     @Test
-    void aQuorumIsMoreThanHalfOfTheVoters() {
+    void quorumIsAMajorityOfTheVoters() {
         Configuration four = Configuration.initial(voters(1, 2, 3, 4));
         assertThat(isQuorum(four, 1, 2)).isFalse();
         assertThat(isQuorum(four, 1, 2, 4)).isTrue();
@@ -37,7 +36,7 @@ class ConfigurationTest {
     }
 
     @Test
-    void observersAreInNoQuorum() {
+    void observersDoNotCountTowardAQuorum() {
         List<ConfigMember> members = voters(1, 2, 3);
         members.add(observer(4));
         Configuration configuration = Configuration.initial(members);
@@ -56,12 +55,12 @@ class ConfigurationTest {
     }
 
     @Test
-    void aJointConfigurationNeedsAQuorumOfTheOldAndOneOfTheNext() {
+    void jointConfigurationNeedsOldAndNewMajorities() {
         Configuration joint = Configuration.initial(voters(1, 2, 3)).joint(voters(3, 4, 5, 6, 7));
-        assertThat(isQuorum(joint, 1, 2, 3)).as("the old alone").isFalse();
-        assertThat(isQuorum(joint, 4, 5, 6, 7)).as("the next alone").isFalse();
+        assertThat(isQuorum(joint, 1, 2, 3)).as("only old members").isFalse();
+        assertThat(isQuorum(joint, 4, 5, 6, 7)).as("only new members").isFalse();
         assertThat(isQuorum(joint, 1, 3, 4, 5)).isTrue();
-        assertThat(isQuorum(joint, 1, 4, 5, 6)).as("one of three old").isFalse();
+        assertThat(isQuorum(joint, 1, 4, 5, 6)).as("one of three old members").isFalse();
         assertThat(joint.all()).extracting(ConfigMember::id).containsExactly(1, 2, 3, 4, 5, 6, 7);
         assertThat(joint.isVoter(1, 101)).isTrue();
         assertThat(joint.remainsVoter(1, 101)).isFalse();
@@ -69,7 +68,7 @@ class ConfigurationTest {
     }
 
     @Test
-    void theQuorumsValueIsTheLowerOneOfOldAndNext() {
+    void jointQuorumValueIsTheLowerOfOldAndNew() {
         Configuration old = Configuration.initial(voters(1, 2, 3));
         Configuration joint = old.joint(voters(3, 4, 5));
         long[] reached = {0, 50, 40, 30, 20, 10};
@@ -80,7 +79,7 @@ class ConfigurationTest {
     }
 
     @Test
-    void whileADiskIsReadmittedTheFormerOneCountsForTheOldMembersAndTheNewOneForTheNext() {
+    void readmissionCountsTheFormerDiskAmongOldMembersAndTheNewDiskAmongNew() {
         List<ConfigMember> next = List.of(new ConfigMember(1, 101, true, ""), new ConfigMember(2, 222, true, ""),
                 new ConfigMember(3, 103, true, ""));
         Configuration joint = Configuration.initial(voters(1, 2, 3)).joint(next);
@@ -92,7 +91,7 @@ class ConfigurationTest {
     }
 
     @Test
-    void aChangeEndsWithItsNextMembersAndRemembersTheHighestId() {
+    void completedChangeHasTheNewMembersAndKeepsTheHighestId() {
         Configuration done = Configuration.initial(voters(1, 2, 9)).changed(77, 1, voters(1, 2, 3));
         assertThat(done.version()).isEqualTo(77);
         assertThat(done.isJoint()).isFalse();
@@ -101,7 +100,7 @@ class ConfigurationTest {
     }
 
     @Test
-    void impossibleMembersAreRefused() {
+    void invalidMembersAreRejected() {
         assertThatThrownBy(() -> Configuration.initial(List.of(observer(1)))).hasMessageContaining("voter");
         assertThatThrownBy(() -> Configuration.initial(voters(1, 1))).hasMessageContaining("1");
         assertThatThrownBy(() -> Configuration.initial(voters(0, 1))).hasMessageContaining("0");

@@ -6,7 +6,7 @@ import dev.quorate.ensemble.zab.PeerView.RoleName;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The rules of discovery: a quorum promises to a new epoch. */
+/** Tests the discovery phase, in which a quorum promises a new epoch. */
 class DiscoveryRulesTest {
     private static final long E1 = Zxid.of(1, 5);
 
@@ -15,22 +15,22 @@ class DiscoveryRulesTest {
     }
 
     @Test
-    void theLeaderTakesOneMoreThanTheHighestAcceptedEpochOfAQuorum() {
-        Rig rig = Rig.founded(5, 3, 1, E1).elect5();
+    void leaderProposesOneAboveTheHighestAcceptedEpochOfAQuorum() {
+        Rig rig = Rig.bootstrapped(5, 3, 1, E1).elect5();
         assertThat(saves(rig.receive(2, new Message.LearnerInfo(7)))).isEmpty();
         assertThat(saves(rig.receive(3, new Message.LearnerInfo(4))))
                 .containsExactly(new Effect.SaveEpochs(rig.generation(), 8, 1));
     }
 
     @Test
-    void itsOwnAcceptedEpochCounts() {
-        Rig rig = Rig.founded(3, 9, 1, E1).elect().receive(2, new Message.LearnerInfo(2));
+    void proposalExceedsTheLeadersOwnAcceptedEpoch() {
+        Rig rig = Rig.bootstrapped(3, 9, 1, E1).elect().receive(2, new Message.LearnerInfo(2));
         assertThat(saves(rig)).containsExactly(new Effect.SaveEpochs(rig.generation(), 10, 1));
     }
 
     @Test
-    void theLeaderPersistsTheEpochBeforeItSaysIt() {
-        Rig rig = Rig.founded(3, 1, 1, E1).elect().receive(2, new Message.LearnerInfo(1));
+    void leaderPersistsTheEpochBeforeSendingIt() {
+        Rig rig = Rig.bootstrapped(3, 1, 1, E1).elect().receive(2, new Message.LearnerInfo(1));
         assertThat(rig.sentTo(2)).isEmpty();
         assertThat(rig.saved().sentTo(2)).containsExactly(new Message.NewEpoch(2));
     }
@@ -38,15 +38,15 @@ class DiscoveryRulesTest {
     @Test
     void aLeaderWithAQuorumWaitsForSlowDisks() {
         long timeoutMs = Rig.SETTINGS.peerTimeoutMs();
-        Rig rig = heard(Rig.founded(3, 1, 1, E1).elect().receive(2, new Message.LearnerInfo(1)), 5 * timeoutMs);
+        Rig rig = heard(Rig.bootstrapped(3, 1, 1, E1).elect().receive(2, new Message.LearnerInfo(1)), 5 * timeoutMs);
         assertThat(rig.role()).isEqualTo(RoleName.LEADING);
         assertThat(rig.saved().sentTo(2)).contains(new Message.NewEpoch(2));
-        assertThat(heard(rig, 6 * timeoutMs).role()).as("it has an end").isEqualTo(RoleName.LOOKING);
-        Rig alone = heard(Rig.founded(3, 1, 1, E1).elect(), timeoutMs + 20);
-        assertThat(alone.role()).as("nobody followed").isEqualTo(RoleName.LOOKING);
+        assertThat(heard(rig, 6 * timeoutMs).role()).as("the wait is bounded").isEqualTo(RoleName.LOOKING);
+        Rig alone = heard(Rig.bootstrapped(3, 1, 1, E1).elect(), timeoutMs + 20);
+        assertThat(alone.role()).as("no voter joined").isEqualTo(RoleName.LOOKING);
     }
 
-    /** Member 2 answers heartbeats meanwhile. */
+    /** Advances time while member 2 answers heartbeats. */
     private static Rig heard(Rig rig, long forMs) {
         for (int passed = 0; passed < forMs && rig.role() == RoleName.LEADING; passed += 20) {
             rig.tickAfter(20).receive(2, new Message.HeartbeatAck(0, 0));
@@ -56,7 +56,7 @@ class DiscoveryRulesTest {
 
     @Test
     void aFollowerWaitsForItsOwnSlowDisk() {
-        Rig rig = Rig.founded(3, 1, 1, E1).fenced(E1).linkUp(2).receive(2, new Message.Lead(0, false, 1, E1 + 1));
+        Rig rig = Rig.bootstrapped(3, 1, 1, E1).fenced(E1).linkUp(2).receive(2, new Message.Lead(0, false, 1, E1 + 1));
         rig.receive(2, new Message.NewEpoch(2));
         for (int i = 0; i < 10; i++) {
             rig.tickAfter(Rig.SETTINGS.peerTimeoutMs() / 2).receive(2, new Message.Heartbeat(2, i));
@@ -66,7 +66,7 @@ class DiscoveryRulesTest {
 
     @Test
     void aFollowerPersistsItsAcceptedEpochBeforeItAnswers() {
-        Rig rig = Rig.founded(3, 1, 1, E1).fenced(E1).linkUp(2).receive(2, new Message.Lead(0, false, 1, E1 + 1));
+        Rig rig = Rig.bootstrapped(3, 1, 1, E1).fenced(E1).linkUp(2).receive(2, new Message.Lead(0, false, 1, E1 + 1));
         assertThat(rig.sentTo(2)).containsExactly(new Message.LearnerInfo(1));
         rig.receive(2, new Message.NewEpoch(2));
         assertThat(rig.sentTo(2)).isEmpty();
@@ -75,25 +75,25 @@ class DiscoveryRulesTest {
     }
 
     @Test
-    void aFollowerThatIsCalledForTwiceAnswersOnce() {
-        Rig rig = Rig.founded(3, 1, 1, E1).fenced(E1).linkUp(2).receive(2, new Message.Lead(0, false, 1, E1 + 1));
+    void duplicateNewEpochIsAnsweredOnce() {
+        Rig rig = Rig.bootstrapped(3, 1, 1, E1).fenced(E1).linkUp(2).receive(2, new Message.Lead(0, false, 1, E1 + 1));
         rig.receive(2, new Message.NewEpoch(2));
-        assertThat(rig.receive(2, new Message.NewEpoch(2)).effects).as("before its promise is durable").isEmpty();
+        assertThat(rig.receive(2, new Message.NewEpoch(2)).effects).as("before the promise is durable").isEmpty();
         assertThat(rig.saved().sentTo(2)).containsExactly(new Message.AckEpoch(2, true, 1, E1));
         assertThat(rig.receive(2, new Message.NewEpoch(2)).effects).isEmpty();
     }
 
     @Test
-    void aFollowerPromisesToNoLowerEpoch() {
-        Rig rig = Rig.founded(3, 5, 1, E1).fenced(E1).linkUp(2).receive(2, new Message.Lead(4, true, 4, E1));
+    void followerDoesNotPromiseALowerEpoch() {
+        Rig rig = Rig.bootstrapped(3, 5, 1, E1).fenced(E1).linkUp(2).receive(2, new Message.Lead(4, true, 4, E1));
         rig.receive(2, new Message.NewEpoch(4));
         assertThat(rig.effects).containsExactly(
                 new Effect.Send(2, rig.link(2), new Message.AckEpoch(4, false, 1, E1)));
     }
 
     @Test
-    void whoPromisedToALaterEpochLearnsInThisOneButDoesNotCount() {
-        Rig rig = Rig.founded(5, 1, 1, E1).elect5().receive(2, new Message.LearnerInfo(1))
+    void learnerThatPromisedALaterEpochReplicatesButDoesNotCount() {
+        Rig rig = Rig.bootstrapped(5, 1, 1, E1).elect5().receive(2, new Message.LearnerInfo(1))
                 .receive(3, new Message.LearnerInfo(1)).saved();
         rig.receive(2, new Message.AckEpoch(2, true, 1, E1)).receive(3, new Message.AckEpoch(2, true, 1, E1)).saved();
         rig.linkUp(6).receive(6, new Message.LearnerInfo(9));
@@ -105,51 +105,51 @@ class DiscoveryRulesTest {
     }
 
     @Test
-    void whoKnowsThatALaterEpochCommittedSomethingFollowsNoEarlierLeader() {
+    void memberThatSawALaterEpochCommitRejectsEarlierLeaders() {
         long next = Zxid.of(2, 1);
-        Rig rig = Rig.founded(3, 1, 1, E1).follow(2).receive(2, new Message.Diff(2, E1));
+        Rig rig = Rig.bootstrapped(3, 1, 1, E1).follow(2).receive(2, new Message.Diff(2, E1));
         rig.receive(2, new Message.Propose(2, Rig.entries(E1 + 1, E1 + 1))).receive(2,
                 new Message.NewLeader(2, E1 + 1));
         rig.receive(2, new Message.Propose(2, Rig.entries(next, next)));
         rig.receive(2, new Message.Commit(2, next)).receive(2, new Message.HandOver(2, 3)).fenced(next);
-        assertThat(rig.peer.view().epoch()).as("the epoch never became durable here").isEqualTo(1);
+        assertThat(rig.peer.view().epoch()).as("the epoch never became durable").isEqualTo(1);
         rig.linkUp(3).receive(3, new Message.Lead(1, true, 1, E1)).receive(3, new Message.NewEpoch(1));
         assertThat(rig.sentTo(3)).isEmpty();
         assertThat(rig.role()).isEqualTo(RoleName.LOOKING);
     }
 
-    /** Called by a leader of epoch 2, after that of epoch 3 committed four entries of epoch 1 which 2 need not have. */
-    private static Rig calledByAnOutdatedLeader(int id) {
-        Rig rig = Rig.founded(PeerSettings.defaults(id, 100 + id), 3, 1, 1, E1).follow(3);
+    /** A leader of epoch 2 announces itself after epoch 3 committed four epoch-1 log entries that it may lack. */
+    private static Rig withOutdatedLeader(int id) {
+        Rig rig = Rig.bootstrapped(PeerSettings.defaults(id, 100 + id), 3, 1, 1, E1).follow(3);
         rig.receive(2, new Message.Diff(3, E1)).receive(2, new Message.Propose(3, Rig.entries(E1 + 1, E1 + 4)));
         rig.receive(2, new Message.Commit(3, E1 + 4)).linkDown(2).fenced(E1 + 4);
         return rig.linkUp(3).receive(3, new Message.Lead(2, false, 2, E1));
     }
 
     @Test
-    void norWhenWhatTheLaterEpochCommittedIsOfAnEvenEarlierOne() {
-        Rig rig = calledByAnOutdatedLeader(1);
-        assertThat(rig.sentTo(3)).as("so that it hears of the later epoch").contains(new Message.LearnerInfo(3));
+    void earlierLeaderIsRejectedEvenIfTheCommittedLogEntriesPredateIt() {
+        Rig rig = withOutdatedLeader(1);
+        assertThat(rig.sentTo(3)).as("the leader learns of the later epoch").contains(new Message.LearnerInfo(3));
         rig.receive(3, new Message.NewEpoch(2));
         assertThat(rig.sentTo(3)).isEmpty();
         assertThat(rig.role()).isEqualTo(RoleName.LOOKING);
-        assertThat(calledByAnOutdatedLeader(4).role()).as("an observer").isEqualTo(RoleName.LOOKING);
+        assertThat(withOutdatedLeader(4).role()).as("an observer").isEqualTo(RoleName.LOOKING);
     }
 
     @Test
-    void aSecondAcceptanceOfAnEpochIsNoPromise() {
-        Rig rig = Rig.founded(3, 4, 1, E1).fenced(E1).linkUp(2).receive(2, new Message.Lead(4, true, 4, E1));
+    void secondAcceptanceOfAnEpochIsNotAPromise() {
+        Rig rig = Rig.bootstrapped(3, 4, 1, E1).fenced(E1).linkUp(2).receive(2, new Message.Lead(4, true, 4, E1));
         rig.receive(2, new Message.NewEpoch(4));
         assertThat(saves(rig)).isEmpty();
         assertThat(rig.sentTo(2)).containsExactly(new Message.AckEpoch(4, false, 1, E1));
-        Rig leader = Rig.founded(3, 1, 1, E1).elect().receive(2, new Message.LearnerInfo(1)).saved();
+        Rig leader = Rig.bootstrapped(3, 1, 1, E1).elect().receive(2, new Message.LearnerInfo(1)).saved();
         assertThat(saves(leader.receive(2, new Message.AckEpoch(2, false, 1, E1)))).isEmpty();
         assertThat(saves(leader.receive(2, new Message.AckEpoch(2, true, 1, E1)))).hasSize(1);
     }
 
     @Test
-    void aVoterThatPromisedAsMuchToAnotherLeaderRaisesTheProposal() {
-        Rig rig = Rig.founded(3, 1, 1, E1).elect().receive(2, new Message.LearnerInfo(1)).saved().linkUp(3);
+    void voterThatAlreadyAcceptedTheProposedEpochRaisesTheProposal() {
+        Rig rig = Rig.bootstrapped(3, 1, 1, E1).elect().receive(2, new Message.LearnerInfo(1)).saved().linkUp(3);
         rig.receive(3, new Message.LearnerInfo(2));
         assertThat(saves(rig)).containsExactly(new Effect.SaveEpochs(rig.generation(), 3, 1));
         assertThat(rig.receive(2, new Message.AckEpoch(2, true, 1, E1)).effects).isEmpty();
@@ -157,8 +157,8 @@ class DiscoveryRulesTest {
     }
 
     @Test
-    void whoAcceptedAnEarlierProposalIsSynchronizedWhenItAcceptsThePresentOne() {
-        Rig rig = Rig.founded(5, 1, 1, E1).elect5().receive(2, new Message.LearnerInfo(1))
+    void learnerIsSynchronizedOnlyAfterAcceptingTheCurrentProposal() {
+        Rig rig = Rig.bootstrapped(5, 1, 1, E1).elect5().receive(2, new Message.LearnerInfo(1))
                 .receive(3, new Message.LearnerInfo(1)).saved();
         rig.receive(2, new Message.AckEpoch(2, true, 1, E1)).linkUp(4).receive(4, new Message.LearnerInfo(2)).saved();
         assertThat(rig.sentTo(2)).containsExactly(new Message.NewEpoch(3));
@@ -169,29 +169,29 @@ class DiscoveryRulesTest {
     }
 
     @Test
-    void aMoreRecentVoterMakesALeaderGiveUpBeforeActivation() {
+    void voterWithNewerHistoryMakesLeaderStepDownBeforeActivation() {
         for (Message.AckEpoch ack : List.of(
                 new Message.AckEpoch(3, true, 2, Zxid.of(1, 1)), new Message.AckEpoch(3, true, 1, E1 + 1))) {
-            Rig rig = Rig.founded(3, 2, 1, E1).elect().receive(2, new Message.LearnerInfo(2)).saved();
+            Rig rig = Rig.bootstrapped(3, 2, 1, E1).elect().receive(2, new Message.LearnerInfo(2)).saved();
             assertThat(rig.receive(2, ack).role()).isEqualTo(RoleName.LOOKING);
         }
     }
 
     @Test
-    void aLeaderGivesUpWhenWhoLooksForOneIsAheadAndNoQuorumIsLeft() {
-        Rig rig = Rig.founded(3, 1, 1, E1).elect().linkUp(3).receive(2, new Message.LearnerInfo(1)).saved();
+    void leaderStepsDownWhenTooManyVotersAreAheadToFormAQuorum() {
+        Rig rig = Rig.bootstrapped(3, 1, 1, E1).elect().linkUp(3).receive(2, new Message.LearnerInfo(1)).saved();
         Message.Ballot ahead = new Message.Ballot(1, E1 + 1, false, 0, List.of(1, 2));
         assertThat(rig.receive(3, ahead).role()).as("member 2 may follow").isEqualTo(RoleName.LEADING);
         assertThat(rig.receive(2, new Message.AckEpoch(2, true, 1, E1 + 1)).role()).isEqualTo(RoleName.LOOKING);
-        rig = Rig.founded(3, 1, 1, E1).elect().linkUp(3).receive(2, new Message.LearnerInfo(1)).saved();
+        rig = Rig.bootstrapped(3, 1, 1, E1).elect().linkUp(3).receive(2, new Message.LearnerInfo(1)).saved();
         rig.receive(2, new Message.AckEpoch(2, true, 1, E1 + 1));
         assertThat(rig.role()).as("member 3 may follow").isEqualTo(RoleName.LEADING);
         assertThat(rig.receive(3, ahead).role()).isEqualTo(RoleName.LOOKING);
     }
 
     @Test
-    void aMoreRecentVoterIsNotNeededWhenTheOthersAreAQuorum() {
-        Rig rig = Rig.founded(3, 1, 1, E1).elect().linkUp(3).receive(2, new Message.LearnerInfo(1)).saved();
+    void voterWithNewerHistoryIsNotNeededWhenTheOthersFormAQuorum() {
+        Rig rig = Rig.bootstrapped(3, 1, 1, E1).elect().linkUp(3).receive(2, new Message.LearnerInfo(1)).saved();
         rig.receive(3, new Message.LearnerInfo(1)).receive(3, new Message.AckEpoch(2, true, 1, E1 + 1));
         assertThat(rig.role()).isEqualTo(RoleName.LEADING);
         assertThat(saves(rig.receive(2, new Message.AckEpoch(2, true, 1, E1)))).hasSize(1);
@@ -199,8 +199,8 @@ class DiscoveryRulesTest {
     }
 
     @Test
-    void anActivatedLeaderTruncatesAMoreRecentVoter() {
-        Rig rig = Rig.founded(3, 1, 1, E1).activate(2).linkUp(3).receive(3, new Message.LearnerInfo(1));
+    void activatedLeaderTruncatesAVoterWithNewerHistory() {
+        Rig rig = Rig.bootstrapped(3, 1, 1, E1).activate(2).linkUp(3).receive(3, new Message.LearnerInfo(1));
         assertThat(rig.sentTo(3)).containsExactly(new Message.NewEpoch(2));
         rig.receive(3, new Message.AckEpoch(2, true, 1, E1 + 1));
         assertThat(rig.role()).isEqualTo(RoleName.LEADING);
@@ -208,8 +208,8 @@ class DiscoveryRulesTest {
     }
 
     @Test
-    void anObserverNeverMakesALeaderGiveUp() {
-        Rig rig = Rig.founded(3, 1, 1, E1).elect().linkUp(4, 9999, true).receive(4, new Message.LearnerInfo(77));
+    void observerNeverMakesALeaderStepDown() {
+        Rig rig = Rig.bootstrapped(3, 1, 1, E1).elect().linkUp(4, 9999, true).receive(4, new Message.LearnerInfo(77));
         rig.receive(2, new Message.LearnerInfo(1)).saved();
         rig.receive(4, new Message.AckEpoch(78, true, 9, E1 + 9)).receive(2, new Message.AckEpoch(78, true, 1, E1));
         assertThat(rig.role()).isEqualTo(RoleName.LEADING);
@@ -217,31 +217,31 @@ class DiscoveryRulesTest {
     }
 
     @Test
-    void aPromiseOfAnObserverDoesNotCount() {
-        Rig rig = Rig.founded(3, 1, 1, E1).elect().linkUp(4, 9999, true).receive(4, new Message.LearnerInfo(1));
+    void observersPromiseDoesNotCount() {
+        Rig rig = Rig.bootstrapped(3, 1, 1, E1).elect().linkUp(4, 9999, true).receive(4, new Message.LearnerInfo(1));
         rig.receive(2, new Message.LearnerInfo(1)).saved();
         assertThat(saves(rig.receive(4, new Message.AckEpoch(2, true, 1, E1)))).isEmpty();
     }
 
     @Test
-    void aPromiseOfAVoterWithAnotherDiskDoesNotCount() {
-        Rig rig = Rig.founded(3, 1, 1, E1).elect().linkUp(3, 666, true).receive(3, new Message.LearnerInfo(1));
+    void promiseFromAnotherDiskIncarnationDoesNotCount() {
+        Rig rig = Rig.bootstrapped(3, 1, 1, E1).elect().linkUp(3, 666, true).receive(3, new Message.LearnerInfo(1));
         assertThat(saves(rig)).isEmpty();
     }
 
     @Test
-    void aLeaderWithoutAQuorumOfPromisesGivesUp() {
-        Rig rig = Rig.founded(3, 1, 1, E1).elect().receive(2, new Message.LearnerInfo(1)).saved();
+    void leaderWithoutAQuorumOfPromisesStepsDown() {
+        Rig rig = Rig.bootstrapped(3, 1, 1, E1).elect().receive(2, new Message.LearnerInfo(1)).saved();
         rig.pass(500).receive(2, new Message.HeartbeatAck(0, 1)).pass(510);
-        assertThat(rig.role()).as("it waits for the disk of the other").isEqualTo(RoleName.LEADING);
+        assertThat(rig.role()).as("waiting for the follower's disk").isEqualTo(RoleName.LEADING);
         assertThat(rig.linkDown(2).pass(10).role()).isEqualTo(RoleName.LOOKING);
     }
 
     @Test
-    void anActivatedLeaderThatMeetsAVotersHigherAcceptedEpochBeginsOneAboveIt() {
-        Rig rig = Rig.founded(3, 1, 1, E1).activate(2).linkUp(3).receive(3, new Message.LearnerInfo(7));
+    void votersHigherAcceptedEpochMakesActivatedLeaderStartANewEpoch() {
+        Rig rig = Rig.bootstrapped(3, 1, 1, E1).activate(2).linkUp(3).receive(3, new Message.LearnerInfo(7));
         assertThat(rig.role()).isEqualTo(RoleName.LOOKING);
-        assertThat(rig.sentTo(2)).as("itself goes on, without a vote").containsExactly(new Message.HandOver(2, 1));
+        assertThat(rig.sentTo(2)).as("hands over to itself").containsExactly(new Message.HandOver(2, 1));
         assertThat(rig.sentTo(3)).containsExactly(new Message.Resigned());
         assertThat(rig.fenced(E1).role()).isEqualTo(RoleName.LEADING);
         rig.receive(2, new Message.LearnerInfo(2));
@@ -250,7 +250,7 @@ class DiscoveryRulesTest {
 
     @Test
     void anObserversHigherAcceptedEpochChangesNothing() {
-        Rig rig = Rig.founded(3, 1, 1, E1).activate(2).linkUp(4, 9999, true).receive(4, new Message.LearnerInfo(7));
+        Rig rig = Rig.bootstrapped(3, 1, 1, E1).activate(2).linkUp(4, 9999, true).receive(4, new Message.LearnerInfo(7));
         assertThat(rig.role()).isEqualTo(RoleName.LEADING);
         assertThat(rig.sentTo(4)).containsExactly(new Message.NewEpoch(2));
     }

@@ -6,7 +6,7 @@ import dev.quorate.ensemble.zab.PeerView.RoleName;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The rules of election. */
+/** Tests leader election. */
 class ElectionRulesTest {
     private static final long E1 = Zxid.of(1, 5);
 
@@ -14,7 +14,7 @@ class ElectionRulesTest {
         return new Message.Ballot(currentEpoch, lastZxid, true, 0, List.of(1));
     }
 
-    /** The vote of the last ballot that was sent to member 2. */
+    /** Returns the vote in the last ballot sent to member 2. */
     private static int voteOf(Rig rig) {
         return rig.sentTo(2).stream().filter(Message.Ballot.class::isInstance).map(Message.Ballot.class::cast)
                 .reduce((first, second) -> second).orElseThrow().vote();
@@ -30,23 +30,23 @@ class ElectionRulesTest {
     }
 
     @Test
-    void itVotesForTheBestViableCandidateThatItHears() {
-        Rig rig = Rig.founded(3, 1, 1, E1).fenced(E1).linkUp(2).linkUp(3);
+    void memberVotesForTheBestViableCandidate() {
+        Rig rig = Rig.bootstrapped(3, 1, 1, E1).fenced(E1).linkUp(2).linkUp(3);
         assertThat(voteOf(rig.receive(2, viable(1, E1)))).isEqualTo(2);
         rig.receive(3, viable(1, E1 + 1));
         assertThat(voteOf(rig)).isEqualTo(3);
     }
 
     @Test
-    void itDoesNotVoteForAHistoryBehindItsOwn() {
-        Rig rig = Rig.founded(5, 1, 1, E1).fenced(E1).linkUp(2);
+    void memberDoesNotVoteForAnOlderHistory() {
+        Rig rig = Rig.bootstrapped(5, 1, 1, E1).fenced(E1).linkUp(2);
         assertThat(voteOf(rig)).isZero();
         assertThat(rig.receive(2, viable(1, E1 - 1)).sentTo(2)).isEmpty();
     }
 
     @Test
     void aCandidateThatIsNotHeardByAQuorumIsNotViable() {
-        Rig rig = Rig.founded(3, 1, 1, E1).fenced(E1).linkUp(2);
+        Rig rig = Rig.bootstrapped(3, 1, 1, E1).fenced(E1).linkUp(2);
         rig.receive(2, new Message.Ballot(1, E1 - 1, false, 0, List.of()));
         assertThat(rig.sentTo(2)).isEmpty();
         rig.receive(2, new Message.Ballot(1, E1 - 1, false, 0, List.of(1)));
@@ -54,62 +54,62 @@ class ElectionRulesTest {
     }
 
     @Test
-    void aCandidateThatItsVotersAreAheadOfIsNotViable() {
-        Rig rig = Rig.founded(3, 1, 1, E1).fenced(E1).linkUp(2).linkUp(3).receive(2, Rig.ballot(1, E1 + 1, 0));
+    void candidateIsNotViableWhenItsVotersAreAhead() {
+        Rig rig = Rig.bootstrapped(3, 1, 1, E1).fenced(E1).linkUp(2).linkUp(3).receive(2, Rig.ballot(1, E1 + 1, 0));
         assertThat(rig.sentTo(2)).isEmpty();
         assertThat(voteOf(rig.receive(3, Rig.ballot(1, E1, 0)))).isEqualTo(1);
     }
 
     @Test
     void aQuorumOfVotesMakesALeader() {
-        Rig rig = Rig.founded(3, 1, 1, E1).fenced(E1).linkUp(2).receive(2, Rig.ballot(1, E1 - 1, 0));
+        Rig rig = Rig.bootstrapped(3, 1, 1, E1).fenced(E1).linkUp(2).receive(2, Rig.ballot(1, E1 - 1, 0));
         assertThat(rig.role()).isEqualTo(RoleName.LOOKING);
         assertThat(rig.receive(2, Rig.ballot(1, E1 - 1, 1)).role()).isEqualTo(RoleName.LEADING);
     }
 
     @Test
-    void withAQuorumItWaitsOnlyShortlyForTheOthers() {
-        Rig rig = Rig.founded(3, 1, 1, E1).fenced(E1).linkUp(2).linkUp(3).receive(2, Rig.ballot(1, E1 - 1, 0));
+    void candidateWithAQuorumWaitsBrieflyForTheOtherVoters() {
+        Rig rig = Rig.bootstrapped(3, 1, 1, E1).fenced(E1).linkUp(2).linkUp(3).receive(2, Rig.ballot(1, E1 - 1, 0));
         assertThat(rig.receive(2, Rig.ballot(1, E1 - 1, 1)).role()).isEqualTo(RoleName.LOOKING);
         assertThat(rig.pass(40).role()).isEqualTo(RoleName.LOOKING);
         assertThat(rig.pass(10).role()).isEqualTo(RoleName.LEADING);
     }
 
     @Test
-    void nobodyVotesBeforeItsLogHasComeToRest() {
-        Rig rig = Rig.founded(3, 1, 1, E1).linkUp(2).receive(2, viable(1, E1 + 1));
+    void memberDoesNotVoteBeforeItsLogIsFlushed() {
+        Rig rig = Rig.bootstrapped(3, 1, 1, E1).linkUp(2).receive(2, viable(1, E1 + 1));
         assertThat(rig.sentTo(2)).isEmpty();
         assertThat(voteOf(rig.fenced(E1))).isEqualTo(2);
     }
 
     @Test
-    void aMemberThatHearsItsLeaderAnswersACandidateWithItAndDoesNotJoinIn() {
-        Rig rig = Rig.founded(3, 1, 1, E1).follow(2).linkUp(3).receive(3, viable(9, E1 + 100));
+    void followerAnswersABallotWithItsLeaderAndKeepsFollowing() {
+        Rig rig = Rig.bootstrapped(3, 1, 1, E1).follow(2).linkUp(3).receive(3, viable(9, E1 + 100));
         assertThat(rig.sentTo(3)).containsExactly(new Message.HasLeader(2, 2));
         assertThat(rig.role()).isEqualTo(RoleName.FOLLOWING);
     }
 
     @Test
-    void aLeaderAnswersACandidateWithItself() {
-        Rig rig = Rig.founded(3, 1, 1, E1).activate(2).linkUp(3).receive(3, viable(2, E1 + 100));
+    void leaderAnswersABallotByAnnouncingItself() {
+        Rig rig = Rig.bootstrapped(3, 1, 1, E1).activate(2).linkUp(3).receive(3, viable(2, E1 + 100));
         assertThat(rig.sentTo(3)).containsExactly(new Message.Lead(2, true, 2, E1));
     }
 
     @Test
-    void aLeaderThatLooksForOneIsFollowedNoMore() {
-        Rig rig = Rig.founded(3, 1, 1, E1).follow(2).receive(2, viable(1, E1));
+    void followerLeavesALeaderThatSendsABallot() {
+        Rig rig = Rig.bootstrapped(3, 1, 1, E1).follow(2).receive(2, viable(1, E1));
         assertThat(rig.role()).isEqualTo(RoleName.LOOKING);
     }
 
     @Test
-    void aBrokenLinkToTheLeaderIsAnImmediateHint() {
-        Rig rig = Rig.founded(3, 1, 1, E1).follow(2).linkDown(2);
+    void closedLinkToTheLeaderStartsAnElectionImmediately() {
+        Rig rig = Rig.bootstrapped(3, 1, 1, E1).follow(2).linkDown(2);
         assertThat(rig.role()).isEqualTo(RoleName.LOOKING);
     }
 
     @Test
-    void silenceOfTheLeaderIsASlowHint() {
-        Rig rig = Rig.founded(3, 1, 1, E1).follow(2);
+    void silentLeaderStartsAnElectionAfterThePeerTimeout() {
+        Rig rig = Rig.bootstrapped(3, 1, 1, E1).follow(2);
         assertThat(rig.pass(1000).role()).isEqualTo(RoleName.FOLLOWING);
         assertThat(rig.pass(10).role()).isEqualTo(RoleName.LOOKING);
         assertThat(rig.has(Effect.Disconnect.class)).isTrue();
@@ -117,7 +117,7 @@ class ElectionRulesTest {
 
     @Test
     void votesCountByIdAndIncarnation() {
-        Rig rig = Rig.founded(3, 1, 1, E1).fenced(E1).linkUp(2, 666, true).receive(2, Rig.ballot(1, E1 - 1, 1));
+        Rig rig = Rig.bootstrapped(3, 1, 1, E1).fenced(E1).linkUp(2, 666, true).receive(2, Rig.ballot(1, E1 - 1, 1));
         assertThat(rig.role()).isEqualTo(RoleName.LOOKING);
         assertThat(rig.sentTo(2)).noneMatch(m -> m instanceof Message.Ballot ballot && ballot.viable());
         rig.linkUp(2).receive(2, Rig.ballot(1, E1 - 1, 0)).receive(2, Rig.ballot(1, E1 - 1, 1));
@@ -127,9 +127,9 @@ class ElectionRulesTest {
     @Test
     void backoffIsBoundedAndRandomFromTheInjectedSource() {
         for (long random : new long[]{0, 49, Long.MAX_VALUE, -1}) {
-            Rig rig = Rig.founded(3, 1, 1, E1).random(random).elect();
+            Rig rig = Rig.bootstrapped(3, 1, 1, E1).random(random).elect();
             rig.pass(1010);
-            assertThat(rig.role()).as("gave up").isEqualTo(RoleName.LOOKING);
+            assertThat(rig.role()).as("stepped down").isEqualTo(RoleName.LOOKING);
             rig.fenced(E1).receive(2, Rig.ballot(1, E1 - 1, 0));
             long waitedMs = 0;
             while (rig.sentTo(2).stream().noneMatch(m -> m instanceof Message.Ballot b && b.viable())) {
@@ -144,37 +144,37 @@ class ElectionRulesTest {
 
     @Test
     void ofTwoLeadersTheOneWithTheOlderHistoryYields() {
-        Rig rig = Rig.founded(3, 1, 1, E1).elect().linkUp(3);
+        Rig rig = Rig.bootstrapped(3, 1, 1, E1).elect().linkUp(3);
         assertThat(rig.receive(3, new Message.Lead(0, false, 1, E1 - 1)).role()).isEqualTo(RoleName.LEADING);
         assertThat(rig.receive(3, new Message.Lead(0, false, 1, E1 + 1)).role()).isEqualTo(RoleName.LOOKING);
     }
 
-    /** A voter that is a quorum by itself would else lead again and again, until a call found it looking. */
+    /** Otherwise a voter that is a quorum by itself would keep electing itself before an announcement arrives. */
     @Test
-    void whoYieldsWaitsForTheOtherOneToCall() {
-        Rig rig = Rig.founded(1, 1, 1, E1).fenced(E1).linkUp(2);
+    void yieldingLeaderWaitsForTheOtherLeadersAnnouncement() {
+        Rig rig = Rig.bootstrapped(1, 1, 1, E1).fenced(E1).linkUp(2);
         assertThat(rig.role()).isEqualTo(RoleName.LEADING);
         rig.receive(2, new Message.Lead(1, true, 1, E1)).fenced(E1);
         assertThat(rig.role()).isEqualTo(RoleName.LOOKING);
         assertThat(rig.sentTo(2)).hasOnlyElementsOfTypes(Message.Ballot.class);
         assertThat(rig.receive(2, new Message.Lead(1, true, 1, E1)).role()).isEqualTo(RoleName.FOLLOWING);
-        Rig loyal = Rig.founded(1, 1, 1, E1).fenced(E1).linkUp(2).receive(2, new Message.Lead(1, true, 1, E1));
-        assertThat(loyal.fenced(E1).receive(2, new Message.HasLeader(3, 1)).role()).isEqualTo(RoleName.LEADING);
-        Rig silent = Rig.founded(1, 1, 1, E1).fenced(E1).linkUp(2).receive(2, new Message.Lead(1, true, 1, E1));
+        Rig otherHasLeader = Rig.bootstrapped(1, 1, 1, E1).fenced(E1).linkUp(2).receive(2, new Message.Lead(1, true, 1, E1));
+        assertThat(otherHasLeader.fenced(E1).receive(2, new Message.HasLeader(3, 1)).role()).isEqualTo(RoleName.LEADING);
+        Rig silent = Rig.bootstrapped(1, 1, 1, E1).fenced(E1).linkUp(2).receive(2, new Message.Lead(1, true, 1, E1));
         assertThat(silent.fenced(E1).pass(260).role()).isEqualTo(RoleName.LEADING);
     }
 
-    /** Its quorum has followed another leader since; were it to call on, it would draw those that look for one away. */
+    /** Its quorum has since followed another leader, and its announcements would only disrupt the election. */
     @Test
-    void aLeaderEndsAtTheFirstBallotOfALaterEpoch() {
-        Rig rig = Rig.founded(3, 1, 1, E1).activate(2).linkUp(3);
+    void leaderStepsDownOnABallotFromALaterEpoch() {
+        Rig rig = Rig.bootstrapped(3, 1, 1, E1).activate(2).linkUp(3);
         assertThat(rig.receive(3, Rig.ballot(2, E1, 0)).role()).isEqualTo(RoleName.LEADING);
         assertThat(rig.receive(3, Rig.ballot(3, E1, 0)).role()).isEqualTo(RoleName.LOOKING);
     }
 
     @Test
     void anActivatedLeaderYieldsToALaterEpochOnly() {
-        Rig rig = Rig.founded(3, 1, 1, E1).activate(5).linkUp(3);
+        Rig rig = Rig.bootstrapped(3, 1, 1, E1).activate(5).linkUp(3);
         assertThat(rig.receive(3, new Message.Lead(4, true, 9, E1 + 9)).role()).isEqualTo(RoleName.LEADING);
         assertThat(rig.receive(3, new Message.Lead(6, true, 6, E1)).role()).isEqualTo(RoleName.LOOKING);
     }

@@ -1,23 +1,22 @@
 package dev.quorate.ensemble.zab;
 
 import static org.assertj.core.api.Assertions.assertThat;
-
 import dev.quorate.ensemble.zab.PeerView.RoleName;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** How roles end, and what a leader may do without a quorum. */
+/** Tests how roles end, and what a leader may do without a quorum. */
 class EndOfRoleRulesTest {
     private static final long E1 = Zxid.of(1, 5);
     private static final long FIRST = Zxid.of(2, 1);
 
     private static Rig leader() {
-        return Rig.founded(3, 1, 1, E1).activate(2);
+        return Rig.bootstrapped(3, 1, 1, E1).activate(2);
     }
 
     @Test
-    void aRoleEndsWithAFenceAndItsAnswerIsWhatTheMemberVotesWith() {
+    void roleEndsWithAFenceWhoseZxidIsUsedInTheElection() {
         Rig rig = leader().linkUp(3).submit(4).receive(3, new Message.Lead(9, true, 9, E1));
         assertThat(rig.role()).isEqualTo(RoleName.LOOKING);
         assertThat(rig.all(Effect.Fence.class)).containsExactly(new Effect.Fence(rig.generation()));
@@ -65,7 +64,7 @@ class EndOfRoleRulesTest {
     }
 
     @Test
-    void aLeaderWhoseQuorumSpeaksWaitsForWhatALongEntryHoldsUp() {
+    void leaderStaysWhileItsQuorumIsHeardButHeartbeatsAreDelayed() {
         Rig rig = leader();
         for (int i = 0; i < 5; i++) {
             loseQuorum(rig);
@@ -73,10 +72,10 @@ class EndOfRoleRulesTest {
         assertThat(rig.role()).isEqualTo(RoleName.LEADING);
         assertThat(rig.peer.hasFreshQuorum()).isFalse();
         rig.pass(1100);
-        assertThat(rig.role()).as("once it is silent").isEqualTo(RoleName.LOOKING);
+        assertThat(rig.role()).as("once the quorum is silent").isEqualTo(RoleName.LOOKING);
     }
 
-    /** Member 2 speaks, so that its link stays, but answers no heartbeat. */
+    /** Member 2 sends messages, which keeps its link open, but answers no heartbeat round. */
     private static void loseQuorum(Rig rig) {
         for (int i = 0; i < 11; i++) {
             rig.pass(100).receive(2, new Message.HeartbeatAck(2, 0));
@@ -84,7 +83,7 @@ class EndOfRoleRulesTest {
     }
 
     @Test
-    void aSyncIsAnsweredByOneRoundThatIsSentAfterItCame() {
+    void syncIsAnsweredOnlyByARoundSentAfterIt() {
         Rig rig = leader().step(new Event.SyncRequested(7));
         Message.Heartbeat round = (Message.Heartbeat) rig.sentTo(2).getFirst();
         assertThat(rig.receive(2, new Message.HeartbeatAck(2, round.round() - 1)).has(Effect.SyncReady.class))
@@ -104,7 +103,7 @@ class EndOfRoleRulesTest {
     }
 
     @Test
-    void aLeaderThatWokeFromAPauseNeedsAFreshRound() {
+    void leaderNeedsAFreshRoundAfterAPause() {
         Rig rig = leader().submit(1).appended(FIRST).step(new Event.SyncRequested(7));
         Message.Heartbeat before = (Message.Heartbeat) rig.sentTo(2).getFirst();
         rig.tickAfter(1500);
@@ -120,10 +119,10 @@ class EndOfRoleRulesTest {
     }
 
     /**
-     * What a leader answers for on the strength of its quorum counts from when it asked, not from when it was answered.
+     * The guarantee from a quorum's answer dates from when the heartbeat was sent, not from when the answer arrived.
      */
     @Test
-    void aQuorumWasHeardWhenTheHeartbeatWasSentThatItAnswered() {
+    void quorumFreshnessIsMeasuredFromSendingTheHeartbeat() {
         Rig rig = leader().pass(100);
         Message.Heartbeat round = rig.sentTo(2).stream().filter(Message.Heartbeat.class::isInstance)
                 .map(Message.Heartbeat.class::cast).findFirst().orElseThrow();
@@ -131,11 +130,11 @@ class EndOfRoleRulesTest {
         rig.pass(300).receive(2, new Message.HeartbeatAck(2, round.round()));
         assertThat(rig.peer.quorumHeardMs() - beforeMs).as("300 ms before the answer").isBetween(50L, 150L);
         assertThat(rig.pass(600).peer.hasFreshQuorum()).isTrue();
-        assertThat(rig.pass(200).peer.hasFreshQuorum()).as("asked for longer ago than the limit").isFalse();
+        assertThat(rig.pass(200).peer.hasFreshQuorum()).as("sent more than a peer timeout ago").isFalse();
     }
 
     @Test
-    void aLeaderThatStaysWithoutAQuorumGivesUp() {
+    void leaderWithoutAQuorumStepsDown() {
         Rig rig = leader().linkDown(2);
         assertThat(rig.pass(1950).role()).isEqualTo(RoleName.LEADING);
         assertThat(rig.pass(100).role()).isEqualTo(RoleName.LOOKING);
@@ -150,7 +149,7 @@ class EndOfRoleRulesTest {
     }
 
     @Test
-    void whoStaysOutTakesPartInNothingAndSaysWhy() {
+    void memberWithAFailedDiskStopsParticipatingAndReportsWhy() {
         Rig rig = leader().step(new Event.DiskFailed("fsync"));
         assertThat(rig.role()).isEqualTo(RoleName.STOPPED);
         assertThat(rig.peer.view().exclusion()).isEqualTo(new Exclusion.DiskFailed("fsync"));
@@ -162,31 +161,31 @@ class EndOfRoleRulesTest {
     }
 
     @Test
-    void whoResignsTellsItsLearners() {
-        Rig rig = Rig.founded(3, 1, 1, E1).follow(2).receive(2, new Message.Resigned());
+    void followerStartsAnElectionWhenItsLeaderResigns() {
+        Rig rig = Rig.bootstrapped(3, 1, 1, E1).follow(2).receive(2, new Message.Resigned());
         assertThat(rig.role()).isEqualTo(RoleName.LOOKING);
     }
 
-    /** It was no learner yet when the leader ended, so nobody told it; it would wait for as long as a leader may take. */
+    /** The peer missed the resignation because it was not a learner yet, and would otherwise wait for its timeout. */
     @Test
-    void whoJoinsALeaderThatHasEndedIsTold() {
+    void peerThatJoinsAFormerLeaderReceivesAResignation() {
         Rig rig = leader().linkDown(2).linkUp(3).pass(2100);
         assertThat(rig.role()).isEqualTo(RoleName.LOOKING);
         assertThat(rig.receive(3, new Message.LearnerInfo(1)).sentTo(3)).containsExactly(new Message.Resigned());
-        Rig follower = Rig.founded(3, 1, 1, E1).follow(2).linkUp(3).receive(3, new Message.LearnerInfo(1));
+        Rig follower = Rig.bootstrapped(3, 1, 1, E1).follow(2).linkUp(3).receive(3, new Message.LearnerInfo(1));
         assertThat(follower.sentTo(3)).containsExactly(new Message.Resigned());
     }
 
-    /** Member 2 answers all the time, and may be the only one that another voter could elect. */
+    /** Member 2 keeps answering, and may be the only member that another voter could elect. */
     @Test
-    void aLeaderWhoseDiskStandsStillBeforeItsEpochIsSavedGivesUp() {
-        Rig rig = Rig.founded(3, 1, 1, E1).elect().receive(2, new Message.LearnerInfo(1)).saved();
+    void leaderStepsDownIfItsDiskStallsBeforeTheEpochIsSaved() {
+        Rig rig = Rig.bootstrapped(3, 1, 1, E1).elect().receive(2, new Message.LearnerInfo(1)).saved();
         rig.receive(2, new Message.AckEpoch(2, true, 1, E1)).receive(2, new Message.AckNewLeader(2, E1));
         assertThat(answered(rig, 19_000, 2).role()).isEqualTo(RoleName.LEADING);
         assertThat(answered(rig, 2000, 2).role()).isEqualTo(RoleName.LOOKING);
     }
 
-    /** Members answer all heartbeats for so long, or until it leads no more. */
+    /** The given members answer all heartbeats for this long, or until the leader steps down. */
     private static Rig answered(Rig rig, long forMs, int... ids) {
         for (long passedMs = 0; passedMs < forMs && rig.role() == RoleName.LEADING; passedMs += 100) {
             rig.tickAfter(100);
@@ -195,7 +194,7 @@ class EndOfRoleRulesTest {
         return rig;
     }
 
-    /** Leads five voters; members 2 and 3 promised to its epoch, and 2 is in sync. */
+    /** A leader of five voters. Members 2 and 3 have promised its epoch, and member 2 is in sync. */
     private static Rig established(Rig rig, long epoch, long lastZxidOf3) {
         rig.elect5().tickAfter(10);
         rig.receive(2, new Message.LearnerInfo(epoch - 1)).receive(3, new Message.LearnerInfo(epoch - 1)).saved();
@@ -205,30 +204,30 @@ class EndOfRoleRulesTest {
     }
 
     private static Rig established(long lastZxidOf3) {
-        return established(Rig.founded(5, 1, 1, E1), 2, lastZxidOf3);
+        return established(Rig.bootstrapped(5, 1, 1, E1), 2, lastZxidOf3);
     }
 
     @Test
-    void aLeaderWhoseQuorumAnswersAndDoesNotGetInSyncGivesUp() {
+    void leaderStepsDownIfItsQuorumAnswersButNeverSynchronizes() {
         Rig rig = established(E1);
         assertThat(answered(rig, 19_000, 2, 3).role()).isEqualTo(RoleName.LEADING);
         assertThat(answered(rig, 2000, 2, 3).role()).isEqualTo(RoleName.LOOKING);
-        assertThat(answered(established(rig, 3, E1), 39_000, 2, 3).role()).as("more time for who is merely slow")
+        assertThat(answered(established(rig, 3, E1), 39_000, 2, 3).role()).as("the second attempt gets more time")
                 .isEqualTo(RoleName.LEADING);
         assertThat(answered(rig, 2000, 2, 3).role()).isEqualTo(RoleName.LOOKING);
     }
 
     @Test
-    void aLearnerThatStillGetsItsHistoryIsWaitedFor() {
+    void leaderWaitsForALearnerThatIsStillReceivingItsHistory() {
         Rig rig = established(E1 + 1);
-        assertThat(answered(rig, 100_000, 2, 3).role()).as("it truncates").isEqualTo(RoleName.LEADING);
+        assertThat(answered(rig, 100_000, 2, 3).role()).as("member 3 is truncating").isEqualTo(RoleName.LEADING);
         rig.receive(3, new Message.SyncFrom(2, E1, false));
         assertThat(answered(rig, 19_000, 2, 3).role()).isEqualTo(RoleName.LEADING);
-        assertThat(rig.tickAfter(30_000).role()).as("a pause is nobody's fault").isEqualTo(RoleName.LEADING);
+        assertThat(rig.tickAfter(30_000).role()).as("a pause restarts the timeout").isEqualTo(RoleName.LEADING);
         assertThat(answered(rig, 19_000, 2, 3).receive(3, new Message.AckNewLeader(2, E1)).peer.hasFreshQuorum()).isTrue();
     }
 
-    /** Activated; the disk of member 3 hangs, that of 2 does not. */
+    /** An activated leader. The disk of member 3 is stalled, and that of member 2 is not. */
     private static Rig stuck() {
         Rig rig = answered(established(E1).receive(3, new Message.AckNewLeader(2, E1)), 100, 2, 3);
         return rig.submit(3).appended(FIRST + 2).receive(2, new Message.Ack(2, FIRST + 2));
@@ -242,16 +241,16 @@ class EndOfRoleRulesTest {
     }
 
     @Test
-    void anActivatedLeaderThatGetsNothingCommittedLeavesOnlyToSomebodyWhoCould() {
+    void leaderWithStalledCommitsStepsDownOnlyForAnElectableSuccessor() {
         Rig rig = answered(stuck(), 100_000, 2, 3);
-        assertThat(rig.peer.hasFreshQuorum()).as("nobody else could serve reads either").isTrue();
-        assertThat(electable(rig, 3, 1000).role()).as("nor could who hangs").isEqualTo(RoleName.LEADING);
+        assertThat(rig.peer.hasFreshQuorum()).as("no other leader could serve reads").isTrue();
+        assertThat(electable(rig, 3, 1000).role()).as("the stalled member is no successor").isEqualTo(RoleName.LEADING);
         assertThat(electable(rig, 2, 100).role()).isEqualTo(RoleName.LOOKING);
-        assertThat(electable(stuck(), 2, 19_000).role()).as("it may be slow").isEqualTo(RoleName.LEADING);
+        assertThat(electable(stuck(), 2, 19_000).role()).as("the disk may only be slow").isEqualTo(RoleName.LEADING);
     }
 
     @Test
-    void aLeaderWhoseCommitsMoveStaysHoweverSlowTheyAreAndSoDoesAnIdleOne() {
+    void leaderStaysWhileCommitsProgressSlowlyOrItIsIdle() {
         Rig rig = stuck();
         for (int i = 0; i < 3; i++) {
             electable(rig, 2, 15_000).receive(3, new Message.Ack(2, FIRST + i));
@@ -260,28 +259,28 @@ class EndOfRoleRulesTest {
     }
 
     @Test
-    void aFollowerSaysThatItCouldBeElectedWhileEnoughOthersLookForALeader() {
-        Rig rig = Rig.founded(3, 1, 1, E1).follow(2).linkUp(3).receive(2, new Message.Diff(2, E1));
+    void followerReportsElectableWhileItFormsAQuorumWithLookingVoters() {
+        Rig rig = Rig.bootstrapped(3, 1, 1, E1).follow(2).linkUp(3).receive(2, new Message.Diff(2, E1));
         rig.receive(2, new Message.NewLeader(2, E1)).saved().receive(3,
                 new Message.Ballot(1, E1, false, 0, List.of(2)));
         assertThat(rig.receive(2, new Message.Heartbeat(2, 1)).sentTo(2)).as("3 does not hear it").hasSize(1);
         rig.receive(3, Rig.ballot(1, E1, 0)).receive(2, new Message.Heartbeat(2, 2));
         assertThat(rig.sentTo(2)).containsExactly(new Message.HeartbeatAck(2, 2), new Message.Electable(2));
         rig.pass(600).receive(2, new Message.Heartbeat(2, 3)).pass(600);
-        assertThat(rig.receive(2, new Message.Heartbeat(2, 4)).sentTo(2)).as("3 found one").hasSize(1);
+        assertThat(rig.receive(2, new Message.Heartbeat(2, 4)).sentTo(2)).as("3 stopped looking").hasSize(1);
     }
 
-    /** Who promised to a later epoch before it got its vote does not count, so the leader may not wait for it either. */
+    /** A learner that promised a later epoch before it became a voter does not count, so the leader must not wait. */
     @Test
-    void aLeaderDoesNotHoldOnToAQuorumWhoseWordDoesNotCount() {
+    void leaderStepsDownIfItsOnlyQuorumNeedsAVoterThatDoesNotCount() {
         Rig rig = leader().linkUp(3).receive(3, new Message.LearnerInfo(9));
-        assertThat(rig.role()).as("a voter with a later promise begins a new epoch").isEqualTo(RoleName.LOOKING);
+        assertThat(rig.role()).as("a voter with a later promise causes a new epoch").isEqualTo(RoleName.LOOKING);
         List<ConfigMember> before = List.of(voter(1), voter(2));
         List<ConfigMember> after = List.of(voter(1), voter(2), voter(5));
         Configuration present = Configuration.initial(after).changed(7, 1, before);
         PeerSettings settings = Rig.SETTINGS.withConfigurations(
                 entry -> entry.payload().bytes()[0] == 100 ? present.changed(entry.zxid(), 1, after) : null);
-        Rig wider = new Rig(settings, Rig.founders(2), Rig.recovered(2, 1, 1, E1),
+        Rig wider = new Rig(settings, Rig.configuredMembers(2), Rig.recovered(2, 1, 1, E1),
                 List.of(new ConfigurationAt(Zxid.of(1, 1), present))).activate(2);
         wider.linkUp(5).receive(5, new Message.LearnerInfo(9)).receive(5, new Message.AckEpoch(2, false, 0, E1));
         wider.receive(5, new Message.AckNewLeader(2, E1));
@@ -294,8 +293,8 @@ class EndOfRoleRulesTest {
     }
 
     @Test
-    void changesOfTheRoleAreAnnouncedBeforeActivation() {
-        Rig rig = Rig.founded(1, 0, 0).fenced(Zxid.NONE).saved().saved();
+    void roleChangeIsAnnouncedBeforeActivation() {
+        Rig rig = Rig.bootstrapped(1, 0, 0).fenced(Zxid.NONE).saved().saved();
         assertThat(rig.effects.getLast()).isInstanceOf(Effect.Activated.class);
         assertThat(rig.effects.get(rig.effects.size() - 2)).isInstanceOfSatisfying(Effect.RoleChanged.class, e -> {
             assertThat(e.view().inSync()).isTrue();

@@ -1,41 +1,40 @@
 package dev.quorate.ensemble.zab;
 
 import static org.assertj.core.api.Assertions.assertThat;
-
 import dev.quorate.ensemble.zab.PeerView.RoleName;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** A leader that goes by itself leaves a successor that has everything, and no vote is needed. */
+/** Tests hand-over, in which a leader picks a successor that has its whole history and no election is needed. */
 class HandOverRulesTest {
     private static final long E1 = Zxid.of(1, 5);
     private static final long FIRST = Zxid.of(2, 1);
 
     private static Rig leader() {
-        return Rig.founded(3, 1, 1, E1).activate(2);
+        return Rig.bootstrapped(3, 1, 1, E1).activate(2);
     }
 
-    private static Rig asked(Rig leader) {
+    private static Rig requestHandOver(Rig leader) {
         return leader.step(new Event.HandOver());
     }
 
     @Test
-    void anIdleLeaderHandsOverAtOnce() {
-        Rig rig = asked(leader());
+    void idleLeaderHandsOverImmediately() {
+        Rig rig = requestHandOver(leader());
         assertThat(rig.sentTo(2)).containsExactly(new Message.HandOver(2, 2));
         assertThat(rig.role()).isEqualTo(RoleName.LOOKING);
     }
 
     @Test
-    void nothingIsOrderedWhileTheLeaderHandsOver() {
-        Rig rig = asked(leader().submit(1));
+    void nothingIsProposedDuringAHandOver() {
+        Rig rig = requestHandOver(leader().submit(1));
         assertThat(rig.role()).isEqualTo(RoleName.LEADING);
         assertThat(rig.submit(3).effects).isEmpty();
     }
 
     @Test
-    void theSuccessorHasEverythingAndAllOfItIsCommitted() {
-        Rig rig = asked(leader().submit(2));
+    void handOverWaitsUntilEverythingIsCommittedAndOnTheSuccessor() {
+        Rig rig = requestHandOver(leader().submit(2));
         assertThat(rig.appended(FIRST + 1).role()).as("only the leader has it").isEqualTo(RoleName.LEADING);
         assertThat(rig.receive(2, new Message.Ack(2, FIRST)).role()).isEqualTo(RoleName.LEADING);
         rig.receive(2, new Message.Ack(2, FIRST + 1));
@@ -45,49 +44,49 @@ class HandOverRulesTest {
     }
 
     @Test
-    void theOwnDiskNeedNotHaveIt() {
-        Rig rig = Rig.founded(3, 1, 1, E1).activate(2).join(3, 2).submit(1);
-        asked(rig).receive(3, new Message.Ack(2, FIRST));
+    void handOverDoesNotWaitForTheLeadersOwnDisk() {
+        Rig rig = Rig.bootstrapped(3, 1, 1, E1).activate(2).join(3, 2).submit(1);
+        requestHandOver(rig).receive(3, new Message.Ack(2, FIRST));
         assertThat(rig.role()).isEqualTo(RoleName.LEADING);
         rig.receive(2, new Message.Ack(2, FIRST));
         assertThat(rig.sentTo(3)).contains(new Message.HandOver(2, 3));
     }
 
     @Test
-    void theSuccessorIsTheVoterInSyncThatWasHeardLast() {
-        Rig rig = Rig.founded(3, 1, 1, E1).activate(2).join(3, 2);
+    void successorIsTheMostRecentlyHeardInSyncVoter() {
+        Rig rig = Rig.bootstrapped(3, 1, 1, E1).activate(2).join(3, 2);
         rig.tickAfter(10).answerHeartbeat(3, 2);
-        assertThat(asked(rig).sentTo(2)).containsExactly(new Message.HandOver(2, 3));
+        assertThat(requestHandOver(rig).sentTo(2)).containsExactly(new Message.HandOver(2, 3));
     }
 
     @Test
-    void whoIsNotToLeadIsNoSuccessor() {
-        Rig rig = Rig.founded(3, 1, 1, E1).activate(2).join(3, 2);
+    void exceptedMemberIsNotChosenAsSuccessor() {
+        Rig rig = Rig.bootstrapped(3, 1, 1, E1).activate(2).join(3, 2);
         rig.tickAfter(10).answerHeartbeat(3, 2);
         assertThat(rig.step(new Event.HandOver(List.of(3))).sentTo(2)).containsExactly(new Message.HandOver(2, 2));
     }
 
     @Test
-    void withNobodyWhoMayLeadTheLeaderLeadsOn() {
+    void leaderStaysIfEveryInSyncVoterIsExcepted() {
         assertThat(leader().step(new Event.HandOver(List.of(2))).role()).isEqualTo(RoleName.LEADING);
     }
 
     @Test
-    void anObserverIsNoSuccessor() {
+    void observerIsNotChosenAsSuccessor() {
         Rig rig = leader().join(4, 2).tickAfter(10).answerHeartbeat(4, 2);
-        assertThat(asked(rig).sentTo(4)).containsExactly(new Message.HandOver(2, 2));
+        assertThat(requestHandOver(rig).sentTo(4)).containsExactly(new Message.HandOver(2, 2));
     }
 
     @Test
-    void withoutAVoterInSyncTheLeaderLeadsOn() {
-        Rig rig = asked(Rig.founded(1, 0, 0).fenced(Zxid.NONE).saved().saved());
+    void leaderStaysWithoutAnInSyncVoter() {
+        Rig rig = requestHandOver(Rig.bootstrapped(1, 0, 0).fenced(Zxid.NONE).saved().saved());
         assertThat(rig.role()).isEqualTo(RoleName.LEADING);
         assertThat(rig.submit(1).all(Effect.Append.class)).hasSize(1);
     }
 
     @Test
-    void aLeaderWhoseSuccessorIsNotReadyInTimeLeavesItToAnElection() {
-        Rig rig = asked(leader().submit(1)).pass(500);
+    void overdueHandOverFallsBackToAnElection() {
+        Rig rig = requestHandOver(leader().submit(1)).pass(500);
         assertThat(rig.role()).isEqualTo(RoleName.LEADING);
         rig.tickAfter(10);
         assertThat(rig.role()).isEqualTo(RoleName.LOOKING);
@@ -95,8 +94,8 @@ class HandOverRulesTest {
     }
 
     @Test
-    void theLeaverDoesNotStandForAWhile() {
-        Rig rig = asked(leader().linkUp(3)).fenced(E1);
+    void formerLeaderSuspendsItsCandidacy() {
+        Rig rig = requestHandOver(leader().linkUp(3)).fenced(E1);
         rig.receive(2, Rig.ballot(1, E1, 0)).receive(3, Rig.ballot(1, E1, 1));
         assertThat(rig.receive(2, Rig.ballot(1, E1, 1)).role()).isEqualTo(RoleName.LOOKING);
         assertThat(rig.pass(1990).receive(2, Rig.ballot(1, E1, 1)).role()).isEqualTo(RoleName.LOOKING);
@@ -104,23 +103,23 @@ class HandOverRulesTest {
     }
 
     @Test
-    void aFollowerThatIsAskedNotToLeadDoesNotStandEither() {
-        Rig rig = asked(Rig.founded(3, 1, 1, E1).follow(2));
+    void followerAskedNotToLeadSuspendsItsCandidacy() {
+        Rig rig = requestHandOver(Rig.bootstrapped(3, 1, 1, E1).follow(2));
         assertThat(rig.role()).isEqualTo(RoleName.FOLLOWING);
         rig.receive(2, new Message.Resigned()).fenced(E1);
         rig.receive(2, Rig.ballot(1, E1, 0));
         assertThat(rig.receive(2, Rig.ballot(1, E1, 1)).role()).isEqualTo(RoleName.LOOKING);
     }
 
-    /** A follower of member 2 in epoch 2, in sync; member 3 is linked. */
+    /** An in-sync follower of member 2 in epoch 2, which is also connected to member 3. */
     private static Rig follower() {
-        Rig rig = Rig.founded(3, 1, 1, E1).follow(2).linkUp(3);
+        Rig rig = Rig.bootstrapped(3, 1, 1, E1).follow(2).linkUp(3);
         rig.receive(2, new Message.Diff(2, E1)).receive(2, new Message.NewLeader(2, E1)).saved();
         return rig.receive(2, new Message.UpToDate(2, E1));
     }
 
     @Test
-    void theSuccessorGoesStraightToDiscoveryOnceItsLogIsAtRest() {
+    void successorStartsDiscoveryOnceItsLogIsFlushed() {
         Rig rig = follower().receive(2, new Message.HandOver(2, 1));
         assertThat(rig.role()).isEqualTo(RoleName.LOOKING);
         assertThat(rig.fenced(E1).role()).isEqualTo(RoleName.LEADING);
@@ -129,17 +128,14 @@ class HandOverRulesTest {
 
     @Test
     void aSuccessorThatWasAskedNotToLeadDeclines() {
-        Rig rig = asked(follower()).receive(2, new Message.HandOver(2, 1)).fenced(E1);
+        Rig rig = requestHandOver(follower()).receive(2, new Message.HandOver(2, 1)).fenced(E1);
         assertThat(rig.role()).isEqualTo(RoleName.LOOKING);
     }
 
-    /**
-     * Leaders that go one after the other would else hand over to members that just did, and wait in vain for them to
-     * call.
-     */
+    /** Otherwise consecutive hand-overs would choose members that have just handed over, and wait for them in vain. */
     @Test
-    void aFormerLeaderTakesOverWhenItIsNamed() {
-        Rig rig = asked(leader().linkUp(3)).fenced(E1).receive(2, new Message.Lead(0, false, 2, E1));
+    void formerLeaderAcceptsAHandOver() {
+        Rig rig = requestHandOver(leader().linkUp(3)).fenced(E1).receive(2, new Message.Lead(0, false, 2, E1));
         rig.receive(2, new Message.NewEpoch(3)).saved();
         rig.receive(2, new Message.Diff(3, E1)).receive(2, new Message.NewLeader(3, E1)).saved();
         rig.receive(2, new Message.UpToDate(3, E1)).receive(2, new Message.HandOver(3, 1));
@@ -147,9 +143,9 @@ class HandOverRulesTest {
     }
 
     @Test
-    void theOthersVoteForNobodyAndFollowTheSuccessorWhenItCalls() {
+    void otherMembersDoNotVoteAndFollowTheSuccessor() {
         Rig rig = follower().receive(2, new Message.HandOver(2, 3)).fenced(E1);
-        assertThat(rig.sentTo(3)).as("no vote, but it asks for a call that it may have missed")
+        assertThat(rig.sentTo(3)).as("a ballot without a vote prompts an announcement")
                 .containsExactly(new Message.Ballot(2, E1, false, 0, List.of(2, 3)));
         assertThat(rig.sentTo(2)).isEmpty();
         rig.receive(3, new Message.Lead(0, false, 2, E1));
@@ -158,20 +154,20 @@ class HandOverRulesTest {
     }
 
     @Test
-    void aSuccessorThatDoesNotKnowYetIsWaitedFor() {
+    void memberWaitsForASuccessorThatHasNotReceivedTheHandOver() {
         Rig rig = follower().receive(2, new Message.HandOver(2, 3)).fenced(E1).receive(3, new Message.HasLeader(2, 2));
         assertThat(rig.sentTo(2)).as("no election").isEmpty();
     }
 
     @Test
-    void aCallThatComesBeforeTheLogIsAtRestIsHeardThen() {
+    void announcementIsDeferredUntilTheLogIsFlushed() {
         Rig rig = follower().receive(2, new Message.HandOver(2, 3)).receive(3, new Message.Lead(0, false, 2, E1));
         assertThat(rig.role()).isEqualTo(RoleName.LOOKING);
         assertThat(rig.fenced(E1).role()).isEqualTo(RoleName.FOLLOWING);
     }
 
     @Test
-    void whenTheSuccessorIsGoneOrDeclinesThereIsAnElection() {
+    void electionStartsWhenTheSuccessorFailsOrDeclines() {
         Rig gone = follower().receive(2, new Message.HandOver(2, 3)).fenced(E1).linkDown(3);
         assertThat(gone.sentTo(2)).hasOnlyElementsOfType(Message.Ballot.class).isNotEmpty();
         Rig declines = follower().receive(2, new Message.HandOver(2, 3)).fenced(E1).receive(3, Rig.ballot(2, E1, 0));
@@ -182,9 +178,9 @@ class HandOverRulesTest {
     }
 
     @Test
-    void atTheEndOfTheCounterTheSameLeaderBeginsANewEpochWithoutAVote() {
-        Rig rig = Rig.founded(Rig.SETTINGS.withMaxCounter(3), 3, 1, 1, E1).activate(2).submit(2).submit(2);
-        assertThat(rig.effects).as("neither ordered nor lost: the origins submit it again").isEmpty();
+    void exhaustedCounterStartsANewEpochWithoutAnElection() {
+        Rig rig = Rig.bootstrapped(Rig.SETTINGS.withMaxCounter(3), 3, 1, 1, E1).activate(2).submit(2).submit(2);
+        assertThat(rig.effects).as("not proposed: the origins will resubmit").isEmpty();
         rig.appended(FIRST + 1).receive(2, new Message.Ack(2, FIRST + 1));
         assertThat(rig.sentTo(2)).containsExactly(
                 new Message.Commit(2, FIRST + 1), new Message.HandOver(2, 1));

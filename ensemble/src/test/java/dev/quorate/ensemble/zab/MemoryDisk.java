@@ -9,21 +9,21 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** A disk that carries out one thing after the other; a crash loses what was not carried out. */
+/** An in-memory disk that runs queued operations one at a time. A crash loses the operations that have not run. */
 final class MemoryDisk {
-    private final ArrayDeque<Runnable> asked = new ArrayDeque<>();
+    private final ArrayDeque<Runnable> queued = new ArrayDeque<>();
     private List<Entry> log = new ArrayList<>();
     private @Nullable List<Entry> staged;
     private long stagedFloor = -1;
     private long floorZxid;
     private long acceptedEpoch;
     private long currentEpoch;
-    /** What damage took: entries of these zxids are missing, and were there once. */
+    /** The log entries that were lost to damage, by zxid. */
     private final TreeMap<Long, Entry> missing = new TreeMap<>();
-    private final List<Entry> lent = new ArrayList<>();
-    private List<InitialMember> founding = List.of();
+    private final List<Entry> fetched = new ArrayList<>();
+    private List<InitialMember> initialMembers = List.of();
 
-    /** All entries of the history; those up to the floor stand for a snapshot. */
+    /** Returns the whole history. The log entries up to the floor represent a snapshot. */
     List<Entry> log() {
         return log;
     }
@@ -40,8 +40,8 @@ final class MemoryDisk {
         return entries.isEmpty() ? Zxid.NONE : entries.getLast().zxid();
     }
 
-    void founding(List<InitialMember> members) {
-        founding = members;
+    void initialMembers(List<InitialMember> members) {
+        initialMembers = members;
     }
 
     void purgeTo(long zxid) {
@@ -52,12 +52,12 @@ final class MemoryDisk {
         return log.contains(entry);
     }
 
-    /** Whether an entry was written here and never taken back: damage may have taken it since. */
+    /** Returns whether a log entry was written and never truncated, even if it was lost to damage since. */
     boolean logged(Entry entry) {
         return holds(entry) || entry.equals(missing.get(entry.zxid()));
     }
 
-    /** Makes some entries unreadable. */
+    /** Makes these log entries unreadable. */
     void damage(Collection<Entry> entries) {
         for (Entry entry : entries) {
             if (log.remove(entry)) {
@@ -70,12 +70,12 @@ final class MemoryDisk {
         return !missing.isEmpty();
     }
 
-    /** All that can be read without a hole. */
+    /** Returns the log entries before the first hole. */
     List<Entry> intact() {
         return isDamaged() ? log.stream().filter(entry -> entry.zxid() < missing.firstKey()).toList() : log;
     }
 
-    /** What can be told to a damaged member that needs entries after one that is here. */
+    /** Returns the answer to a peer that fetches this range to repair its log. */
     List<Entry> records(long afterZxid, long toZxid) {
         boolean here = afterZxid == Zxid.NONE || log.stream().anyMatch(entry -> entry.zxid() == afterZxid);
         boolean branch = Zxid.epoch(afterZxid) == Zxid.epoch(toZxid)
@@ -95,8 +95,8 @@ final class MemoryDisk {
         all.sort(null);
         for (long zxid : all) {
             boolean hole = missing.containsKey(zxid);
-            boolean goesOn = !holes.isEmpty() && holes.getLast().toZxid() == before;
-            if (hole && goesOn) {
+            boolean extendsHole = !holes.isEmpty() && holes.getLast().toZxid() == before;
+            if (hole && extendsHole) {
                 holes.set(holes.size() - 1, new Hole(holes.getLast().afterZxid(), zxid));
             } else if (hole) {
                 holes.add(new Hole(before, zxid));
@@ -108,24 +108,24 @@ final class MemoryDisk {
 
     private void fill(Effect.Fill fill, Consumer<Event> done) {
         for (Entry entry : fill.entries()) {
-            Context.check(entry.equals(missing.get(entry.zxid())), "filled with what was not there: " + entry);
+            Invariants.check(entry.equals(missing.get(entry.zxid())), "Filled a log entry that was not missing: " + entry);
         }
-        // All is put in place at once, or nothing is.
-        lent.addAll(fill.entries());
-        if (lent.size() < missing.size()) {
+        // The fetched log entries are installed together, once all have arrived.
+        fetched.addAll(fill.entries());
+        if (fetched.size() < missing.size()) {
             TreeMap<Long, Entry> left = new TreeMap<>(missing);
-            lent.forEach(entry -> left.remove(entry.zxid()));
+            fetched.forEach(entry -> left.remove(entry.zxid()));
             MemoryDisk then = new MemoryDisk();
             then.log = new ArrayList<>(log);
-            then.log.addAll(lent);
+            then.log.addAll(fetched);
             then.missing.putAll(left);
             done.accept(new Event.Filled(fill.generation(), then.holes()));
             return;
         }
-        log.addAll(lent);
+        log.addAll(fetched);
         log.sort(Comparator.comparingLong(Entry::zxid));
         missing.clear();
-        lent.clear();
+        fetched.clear();
         done.accept(new Event.Repaired(fill.generation(), recovered(), List.of()));
     }
 
@@ -144,63 +144,63 @@ final class MemoryDisk {
             }
         }
         long timeMs = log.isEmpty() ? 0 : log.getLast().timeMs();
-        long claimed = holes.isEmpty() ? lastOf(log) : Math.max(lastZxid(), holes.getLast().toZxid());
-        return new Recovered(acceptedEpoch, currentEpoch, claimed, floorZxid, ends, timeMs, founding, holes, null);
+        long reportedZxid = holes.isEmpty() ? lastOf(log) : Math.max(lastZxid(), holes.getLast().toZxid());
+        return new Recovered(acceptedEpoch, currentEpoch, reportedZxid, floorZxid, ends, timeMs, initialMembers, holes, null);
     }
 
-    /** Whether something is still to be carried out. */
+    /** Returns whether an operation is queued. */
     boolean isBusy() {
-        return !asked.isEmpty();
+        return !queued.isEmpty();
     }
 
-    /** Carries out the next thing that was asked. */
-    void carryOutOne() {
-        asked.remove().run();
+    /** Runs the next queued operation. */
+    void runNext() {
+        queued.remove().run();
     }
 
-    /** The process or the machine is gone: what was not carried out never will be. */
+    /** Simulates a crash, which drops all queued operations and staged data. */
     void crash() {
-        asked.clear();
-        lent.clear();
+        queued.clear();
+        fetched.clear();
         staged = null;
     }
 
     void perform(Effect effect, Consumer<Event> done) {
         switch (effect) {
-            case Effect.Append e -> asked.add(() -> {
+            case Effect.Append e -> queued.add(() -> {
                 List<Entry> target = staged != null ? staged : log;
                 for (Entry entry : e.entries()) {
-                    Context.check(Zxid.follows(lastOf(target), entry.zxid()), "a gap on disk");
+                    Invariants.check(Zxid.follows(lastOf(target), entry.zxid()), "Append would leave a gap in the log");
                     target.add(entry);
                 }
                 done.accept(new Event.Appended(e.generation(), lastOf(target)));
             });
-            case Effect.SaveEpochs e -> asked.add(() -> {
+            case Effect.SaveEpochs e -> queued.add(() -> {
                 acceptedEpoch = e.acceptedEpoch();
                 currentEpoch = e.currentEpoch();
                 switchToStaged();
                 done.accept(new Event.EpochsSaved(e.generation()));
             });
-            case Effect.BeginResync e -> asked.add(() -> {
+            case Effect.BeginResync e -> queued.add(() -> {
                 staged = new ArrayList<>(intact());
                 staged.removeIf(entry -> entry.zxid() > e.afterZxid());
                 stagedFloor = floorZxid;
             });
-            case Effect.Fill e -> asked.add(() -> fill(e, done));
-            case Effect.Truncate e -> asked.add(() -> {
+            case Effect.Fill e -> queued.add(() -> fill(e, done));
+            case Effect.Truncate e -> queued.add(() -> {
                 log.removeIf(entry -> entry.zxid() > e.zxid());
                 done.accept(new Event.Truncated(e.generation(), lastZxid()));
             });
-            case Effect.Fence e -> asked.add(() -> {
+            case Effect.Fence e -> queued.add(() -> {
                 staged = null;
-                lent.clear();
+                fetched.clear();
                 done.accept(new Event.Fenced(e.generation(), lastOf(intact())));
             });
-            case Effect.SaveInitialMembers e -> asked.add(() -> {
-                founding = e.members();
+            case Effect.SaveInitialMembers e -> queued.add(() -> {
+                initialMembers = e.members();
                 done.accept(new Event.InitialMembersSaved());
             });
-            default -> throw new IllegalArgumentException("not for the disk: " + effect);
+            default -> throw new IllegalArgumentException("Not a disk effect: " + effect);
         }
     }
 
@@ -214,9 +214,9 @@ final class MemoryDisk {
         }
     }
 
-    /** A whole snapshot came in. */
+    /** Stages a complete snapshot. */
     void stage(long generation, List<Entry> snapshot, Consumer<Event> done) {
-        asked.add(() -> {
+        queued.add(() -> {
             staged = new ArrayList<>(snapshot);
             stagedFloor = lastOf(snapshot);
             long timeMs = snapshot.isEmpty() ? 0 : snapshot.getLast().timeMs();

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
-/** Whole ensembles of peers, from founding to failover. */
+/** Tests whole ensembles of peers, from bootstrap to failover. */
 class PeersTest {
     @Test
-    void threeEmptyDisksFoundAnEnsembleAndElectALeader() {
+    void threeEmptyDisksBootstrapAndElectALeader() {
         TestNetwork network = new TestNetwork(1, 3, 1).startAll();
         network.runUntil(network::isSettled, 500);
         network.submit(network.leader(), 10);
@@ -15,7 +15,7 @@ class PeersTest {
     }
 
     @Test
-    void aSingleVoterLeadsAtOnce() {
+    void singleVoterLeadsImmediately() {
         TestNetwork network = new TestNetwork(1, 1, 0).startAll();
         assertThat(network.runUntil(network::isSettled, 100)).isLessThan(50);
         network.submit(1, 3);
@@ -23,9 +23,9 @@ class PeersTest {
     }
 
     @Test
-    void aNewLeaderIsThereWithin100MsOfACrash() {
+    void newLeaderIsElectedWithin100MsOfACrash() {
         for (int seed = 0; seed < 20; seed++) {
-            TestNetwork network = new TestNetwork(seed, seed % 2 == 0 ? 3 : 5, 0).founded().startAll();
+            TestNetwork network = new TestNetwork(seed, seed % 2 == 0 ? 3 : 5, 0).bootstrapped().startAll();
             network.runUntil(network::isSettled, 500);
             network.submit(network.leader(), 10);
             network.run(20);
@@ -38,7 +38,7 @@ class PeersTest {
     }
 
     private static TestNetwork settled(long seed, int voters, int observers) {
-        TestNetwork network = new TestNetwork(seed, voters, observers).founded().startAll();
+        TestNetwork network = new TestNetwork(seed, voters, observers).bootstrapped().startAll();
         network.runUntil(network::isSettled, 500);
         network.submit(network.leader(), 5);
         network.run(20);
@@ -46,23 +46,23 @@ class PeersTest {
     }
 
     @Test
-    void aNewLeaderIsThereSoonAfterASilentPartition() {
+    void newLeaderIsElectedSoonAfterASilentPartition() {
         TestNetwork network = settled(3, 3, 0);
         int old = network.leader();
         network.cutOff(old);
         assertThat(network.runUntil(() -> newLeader(network, old) != 0, 3000)).isLessThan(1300);
-        assertThat(network.member(old).freshQuorum()).isFalse();
+        assertThat(network.member(old).hasFreshQuorum()).isFalse();
         network.heal();
         network.runUntil(network::isSettled, 1500);
     }
 
     private static int newLeader(TestNetwork network, int old) {
-        return network.members().stream().filter(m -> m.id != old && m.freshQuorum()).mapToInt(m -> m.id).findFirst()
+        return network.members().stream().filter(m -> m.id != old && m.hasFreshQuorum()).mapToInt(m -> m.id).findFirst()
                 .orElse(0);
     }
 
     @Test
-    void aMemberThatHearsButIsNotHeardDoesNotDisturb() {
+    void memberWithOneWayConnectivityDoesNotDisruptTheLeader() {
         for (int seed = 0; seed < 10; seed++) {
             TestNetwork network = settled(seed, 3, 0);
             int leader = network.leader();
@@ -79,14 +79,14 @@ class PeersTest {
     }
 
     @Test
-    void behindABridgeAQuorumFindsALeader() {
+    void quorumElectsALeaderInABridgePartition() {
         for (int seed = 0; seed < 10; seed++) {
             TestNetwork network = settled(seed, 3, 0);
             int leader = network.leader();
             int other = leader % 3 + 1;
             network.cut(leader, other);
             network.run(3000);
-            assertThat(network.leader()).as("the follower in the middle stays loyal").isEqualTo(leader);
+            assertThat(network.leader()).as("the middle follower keeps its leader").isEqualTo(leader);
             int middle = other % 3 + 1;
             network.crash(leader);
             network.member(leader).start();
@@ -98,7 +98,7 @@ class PeersTest {
     }
 
     @Test
-    void inALineOfFiveAQuorumFindsALeader() {
+    void quorumElectsALeaderInAChainOfFive() {
         for (int seed = 0; seed < 10; seed++) {
             TestNetwork network = settled(seed, 5, 0);
             for (int a = 1; a <= 5; a++) {
@@ -111,10 +111,10 @@ class PeersTest {
         }
     }
 
-    /** The end of the line has an entry that nobody else has, so it votes for none of them: 3 is the one that can lead. */
+    /** The last member of the chain has an extra log entry and votes for no other member. Only member 3 can lead. */
     @Test
-    void nobodyVotesForACandidateWhomItsOwnVotersWouldNotFollow() {
-        TestNetwork network = new TestNetwork(0, 5, 0).founded().startAll();
+    void candidateWhoseVotersAreAheadAttractsNoVotes() {
+        TestNetwork network = new TestNetwork(0, 5, 0).bootstrapped().startAll();
         network.runUntil(network::isSettled, 500);
         assertThat(network.leader()).isEqualTo(5);
         network.submit(5, 5);
@@ -135,39 +135,39 @@ class PeersTest {
         assertThat(network.runUntil(() -> network.leader() != 0, 500)).isLessThan(200);
     }
 
-    /** The leader hears one voter whose disk hangs, and one that also hears two others: with those all can go on. */
+    /** The leader reaches one voter with a stalled disk, and one that can form a quorum with the other two. */
     @Test
-    void aLeaderThatGetsNothingCommittedLeavesItToAQuorumThatCan() {
+    void leaderWithStalledCommitsYieldsToAWorkingQuorum() {
         for (int seed = 0; seed < 10; seed++) {
             TestNetwork network = settled(seed, 5, 0);
             int old = network.leader();
             network.cut(old, old % 5 + 1);
             network.cut(old, (old + 1) % 5 + 1);
-            network.member((old + 2) % 5 + 1).diskHangs(true);
+            network.member((old + 2) % 5 + 1).setDiskStalled(true);
             network.submit(old, 1);
             network.run(15_000);
-            assertThat(network.leader()).as("it may only be slow").isEqualTo(old);
+            assertThat(network.leader()).as("the disk may only be slow").isEqualTo(old);
             network.runUntil(() -> newLeader(network, old) != 0 && network.committed().size() == 6, 10_000);
         }
     }
 
     @Test
-    void aLeaderThatGetsNothingCommittedLeadsOnWhileNobodyElseCould() {
+    void leaderWithStalledCommitsStaysIfNoOtherMemberCouldLead() {
         TestNetwork network = settled(0, 3, 0);
         int old = network.leader();
         network.crash(old % 3 + 1);
         TestMember hangs = network.member((old + 1) % 3 + 1);
-        hangs.diskHangs(true);
+        hangs.setDiskStalled(true);
         network.submit(old, 1);
         network.run(60_000);
         assertThat(hangs.view().inSync()).as("reads are served").isTrue();
-        hangs.diskHangs(false);
+        hangs.setDiskStalled(false);
         network.runUntil(() -> network.committed().size() == 6, 100);
         assertThat(network.leader()).isEqualTo(old);
     }
 
     @Test
-    void aHandOverTakesLessThanAnElection() {
+    void handOverIsFasterThanAnElection() {
         for (int seed = 0; seed < 20; seed++) {
             TestNetwork network = settled(seed, seed % 2 == 0 ? 3 : 5, 1);
             int old = network.leader();
@@ -177,16 +177,16 @@ class PeersTest {
             assertThat(network.committed()).hasSize(15);
             network.runUntil(network::isSettled, 100);
             for (TestMember member : network.members()) {
-                assertThat(member.view().elections()).as("nobody looked twice").isLessThanOrEqualTo(2);
+                assertThat(member.view().elections()).as("no second election").isLessThanOrEqualTo(2);
             }
         }
     }
 
-    /** A call that overtakes the hand-over is not heard; the next one would be a heartbeat later, here a second. */
+    /** An announcement that overtakes the hand-over is ignored. The next one comes a heartbeat interval (1 s) later. */
     @Test
-    void nobodyWaitsForTheSecondCallOfASuccessor() {
+    void noMemberWaitsForTheSuccessorsSecondAnnouncement() {
         for (int seed = 0; seed < 20; seed++) {
-            TestNetwork network = new TestNetwork(seed, 3, 0).founded().delays(30, 1)
+            TestNetwork network = new TestNetwork(seed, 3, 0).bootstrapped().delays(30, 1)
                     .settings(PeerSettings.defaults(1, 1).withPeerTimeoutMs(10_000)).startAll();
             network.runUntil(network::isSettled, 5000);
             int old = network.leader();
@@ -198,8 +198,8 @@ class PeersTest {
     }
 
     @Test
-    void theEndOfTheCounterBeginsANewEpoch() {
-        TestNetwork network = new TestNetwork(5, 3, 1).founded()
+    void exhaustedCounterStartsANewEpoch() {
+        TestNetwork network = new TestNetwork(5, 3, 1).bootstrapped()
                 .settings(PeerSettings.defaults(1, 1).withMaxCounter(10)).startAll();
         network.runUntil(network::isSettled, 500);
         for (int i = 0; i < 30; i++) {
@@ -214,7 +214,7 @@ class PeersTest {
 
     @Test
     void aLearnerThatIsFarBehindGetsASnapshot() {
-        TestNetwork network = new TestNetwork(6, 3, 1).founded()
+        TestNetwork network = new TestNetwork(6, 3, 1).bootstrapped()
                 .settings(PeerSettings.defaults(1, 1).withTail(50, 1 << 20)).startAll();
         network.runUntil(network::isSettled, 500);
         int leader = network.leader();
@@ -234,7 +234,7 @@ class PeersTest {
     }
 
     @Test
-    void whatOnlyADeposedLeaderHasIsTruncated() {
+    void uncommittedLogEntriesOfADeposedLeaderAreTruncated() {
         TestNetwork network = settled(7, 3, 0);
         int old = network.leader();
         network.cutOff(old);

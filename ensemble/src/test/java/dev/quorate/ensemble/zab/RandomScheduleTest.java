@@ -7,15 +7,15 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 /**
- * Ensembles under random faults, from a seed. {@link TestNetwork} checks safety at every step; when the faults end a
- * leader must be there within a bounded time and all must be equal. A failure names its seed:
- * {@code -Dquorate.seed=N} runs that one alone.
+ * Runs ensembles under seeded random faults. {@link TestNetwork} checks safety at every step. After the faults, a
+ * leader must be elected within a bounded time and all logs must converge. A failure reports its seed, which {@code
+ * -Dquorate.seed=N} replays.
  */
 class RandomScheduleTest {
     private static final long SETTLE_MS = 6_000;
 
     @Test
-    void nothingCommittedIsLostAndAllSettleAfterTheFaults() {
+    void noCommitIsLostAndAllMembersConvergeAfterTheFaults() {
         String one = System.getProperty("quorate.seed");
         long from = one == null ? 0 : Long.parseLong(one);
         long to = one != null ? from + 1 : Boolean.getBoolean("quorate.full") ? 5_000 : 200;
@@ -38,7 +38,7 @@ class RandomScheduleTest {
         settings = random.nextBoolean() ? settings.withTail(2 + random.nextInt(10), 1 << 20) : settings;
         settings = random.nextInt(4) == 0 ? settings.withMaxCounter(40) : settings;
         network.settings(settings).delays(1 + random.nextInt(20), random.nextInt(20));
-        return random.nextInt(3) == 0 ? network : network.founded();
+        return random.nextInt(3) == 0 ? network : network.bootstrapped();
     }
 
     private static void run(TestNetwork network) {
@@ -64,7 +64,7 @@ class RandomScheduleTest {
         }
     }
 
-    /** A member that is down loses entries of which another voter has a copy; one member at a time. */
+    /** Damages log entries of a stopped member that another voter also has. Only one member is damaged at a time. */
     private static void damage(TestNetwork network, TestMember member) {
         if (member.isUp() || network.members().stream().anyMatch(each -> each.disk.isDamaged())) {
             return;
@@ -100,7 +100,7 @@ class RandomScheduleTest {
             case 12 -> member.handOver();
             case 13 -> damage(network, member);
             default -> {
-                // An old leader may be asked, too: nothing of it may be committed twice or lost.
+                // Deposed leaders get writes too, which must cause no duplicate or lost commit.
                 for (TestMember m : members) {
                     if (m.isUp()) {
                         network.submit(m.id, 1 + random.nextInt(8));

@@ -1,18 +1,17 @@
 package dev.quorate.ensemble.zab;
 
 import static org.assertj.core.api.Assertions.assertThat;
-
 import dev.quorate.ensemble.zab.PeerView.RoleName;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Changes of the members, as far as the protocol is concerned: which configuration rules which decision. */
+/** Tests which configuration governs each decision of the protocol during a reconfiguration. */
 class ReconfigRulesTest {
     private static final long E1 = Zxid.of(1, 5);
     private static final int JOINT = 100;
     private static final int FINAL = 101;
-    /** Voters 1, 2, 3 before, and 1, 4, 5 after the change; incarnations are 100 + id. */
+    /** Voters 1, 2 and 3, which most tests change to 1, 4 and 5. Incarnations are 100 + id. */
     private static final Configuration OLD = Configuration.initial(voters(1, 2, 3, 4, 5)).changed(7, 1,
             voters(1, 2, 3));
 
@@ -32,19 +31,19 @@ class ReconfigRulesTest {
         });
     }
 
-    private static Rig founded(List<ConfigMember> next) {
-        return Rig.founded(settings(next), 3, 1, 1, E1);
+    private static Rig bootstrapped(List<ConfigMember> next) {
+        return Rig.bootstrapped(settings(next), 3, 1, 1, E1);
     }
 
-    private static Rig order(Rig rig, int kind) {
+    private static Rig propose(Rig rig, int kind) {
         return rig.step(new Event.Submitted(List.of(new Payload(new byte[]{(byte) kind})), 5000));
     }
 
-    /** An activated leader of epoch 2 with learners 2, 4 and 5, which has ordered the joint configuration. */
+    /** An activated leader of epoch 2 with learners 2, 4 and 5, which has proposed the joint configuration. */
     private static Rig joint(List<ConfigMember> next) {
-        Rig rig = founded(next).activate(2).join(4, 2).join(5, 2);
+        Rig rig = bootstrapped(next).activate(2).join(4, 2).join(5, 2);
         rig.answerHeartbeat(4, 2).answerHeartbeat(5, 2);
-        return order(rig, JOINT);
+        return propose(rig, JOINT);
     }
 
     private static Rig ack(Rig rig, int id, int counter) {
@@ -56,7 +55,7 @@ class ReconfigRulesTest {
     }
 
     @Test
-    void aConfigurationIsInForceAsSoonAsItIsAppended() {
+    void configurationTakesEffectWhenAppended() {
         Rig rig = joint(voters(1, 4, 5));
         assertThat(rig.peer.view().configuration().isJoint()).isTrue();
         assertThat(rig.all(Effect.ConfigurationChanged.class)).hasSize(1);
@@ -64,22 +63,22 @@ class ReconfigRulesTest {
     }
 
     @Test
-    void aJointEntryNeedsAQuorumOfTheOldAndOneOfTheNext() {
+    void jointLogEntryNeedsOldAndNewMajorities() {
         Rig rig = joint(voters(1, 4, 5)).appended(Zxid.of(2, 1));
         ack(rig, 2, 1);
-        assertThat(committed(rig)).as("old alone").isEqualTo(E1);
+        assertThat(committed(rig)).as("only old members").isEqualTo(E1);
         ack(rig, 4, 1);
         assertThat(committed(rig)).isEqualTo(Zxid.of(2, 1));
         Rig other = joint(voters(1, 4, 5)).appended(Zxid.of(2, 1));
         ack(ack(other, 4, 1), 5, 1);
-        assertThat(committed(other)).as("next alone").isEqualTo(E1);
+        assertThat(committed(other)).as("only new members").isEqualTo(E1);
     }
 
     @Test
-    void afterTheFinalEntryOnlyTheNewMembersCount() {
+    void onlyNewMembersCountAfterTheFinalLogEntry() {
         Rig rig = joint(voters(1, 4, 5)).appended(Zxid.of(2, 1));
         ack(ack(rig, 2, 1), 4, 1);
-        order(rig, FINAL).appended(Zxid.of(2, 2));
+        propose(rig, FINAL).appended(Zxid.of(2, 2));
         ack(rig, 2, 2);
         assertThat(committed(rig)).isEqualTo(Zxid.of(2, 1));
         ack(rig, 5, 2);
@@ -88,7 +87,7 @@ class ReconfigRulesTest {
     }
 
     @Test
-    void aSyncNeedsAQuorumOfTheOldAndOneOfTheNext() {
+    void syncNeedsOldAndNewMajorities() {
         Rig rig = joint(voters(1, 4, 5)).step(new Event.SyncRequested(9));
         rig.answerHeartbeat(2, 2);
         assertThat(rig.has(Effect.SyncReady.class)).isFalse();
@@ -96,11 +95,11 @@ class ReconfigRulesTest {
     }
 
     @Test
-    void aLeaderThatIsNotAmongTheNewMembersDoesNotCountItselfAndHandsOver() {
+    void removedLeaderDoesNotCountItselfAndHandsOver() {
         Rig rig = joint(voters(2, 4, 5)).appended(Zxid.of(2, 1));
         ack(ack(rig, 2, 1), 4, 1);
         assertThat(committed(rig)).isEqualTo(Zxid.of(2, 1));
-        order(rig, FINAL).appended(Zxid.of(2, 2));
+        propose(rig, FINAL).appended(Zxid.of(2, 2));
         ack(rig, 4, 2);
         assertThat(committed(rig)).as("its own disk does not count").isEqualTo(Zxid.of(2, 1));
         ack(rig, 5, 2);
@@ -112,10 +111,10 @@ class ReconfigRulesTest {
     }
 
     @Test
-    void aRetiredLeaderThatNobodyCanSucceedYetIsStillHeard() {
+    void leaderWithoutInSyncVotersKeepsSendingHeartbeats() {
         Rig rig = joint(voters(1, 4, 5)).appended(Zxid.of(2, 1));
         ack(ack(rig, 2, 1), 4, 1);
-        order(rig, FINAL).appended(Zxid.of(2, 2));
+        propose(rig, FINAL).appended(Zxid.of(2, 2));
         ack(ack(rig, 4, 2), 5, 2).linkDown(4).linkDown(5);
         rig.pass(Rig.SETTINGS.heartbeatMs());
         assertThat(rig.role()).isEqualTo(RoleName.LEADING);
@@ -123,24 +122,24 @@ class ReconfigRulesTest {
     }
 
     @Test
-    void aCandidateWithAJointEntryNeedsVotesOfBothAlsoOfThoseWhoHaveNotHeardOfIt() {
+    void candidateWithAJointConfigurationNeedsOldAndNewMajorities() {
         Rig rig = withJointInItsLog().fenced(E1).linkUp(2).linkUp(4);
         rig.receive(2, Rig.ballot(1, E1 - 1, 0)).receive(2, Rig.ballot(1, E1 - 1, 1));
-        assertThat(rig.role()).as("a quorum of the old").isEqualTo(RoleName.LOOKING);
+        assertThat(rig.role()).as("only an old majority").isEqualTo(RoleName.LOOKING);
         rig.receive(4, Rig.ballot(0, 0, 0)).receive(4, Rig.ballot(0, 0, 1));
         assertThat(rig.role()).isEqualTo(RoleName.LEADING);
     }
 
     private static Rig withJointInItsLog() {
         Recovered recovered = Rig.recovered(3, 1, 1, E1);
-        return new Rig(settings(voters(1, 4, 5)), Rig.founders(3), recovered,
+        return new Rig(settings(voters(1, 4, 5)), Rig.configuredMembers(3), recovered,
                 List.of(new ConfigurationAt(Zxid.of(1, 1), OLD), new ConfigurationAt(E1, OLD.joint(voters(1, 4, 5)))));
     }
 
     @Test
-    void aMemberThatMayBeTheOnlyOneToHaveItsOwnRemovalStandsWithoutCountingItself() {
+    void memberWithUncommittedRemovalIsACandidateButDoesNotCountItself() {
         Recovered recovered = Rig.recovered(3, 1, 1, E1);
-        Rig rig = new Rig(settings(voters(2, 3)), Rig.founders(3), recovered,
+        Rig rig = new Rig(settings(voters(2, 3)), Rig.configuredMembers(3), recovered,
                 List.of(new ConfigurationAt(Zxid.of(1, 4), OLD.joint(voters(2))),
                         new ConfigurationAt(E1, OLD.changed(E1, 1, voters(2)))))
                 .fenced(E1).linkUp(2);
@@ -152,13 +151,13 @@ class ReconfigRulesTest {
     }
 
     @Test
-    void anEpochNeedsPromisesOfBothWhileJoint() {
+    void jointDiscoveryNeedsPromisesFromOldAndNewMajorities() {
         Rig rig = withJointInItsLog().fenced(E1).linkUp(2).linkUp(4);
         for (int id : new int[]{2, 4}) {
             rig.receive(id, Rig.ballot(0, 0, 0)).receive(id, Rig.ballot(0, 0, 1));
         }
         rig.receive(2, new Message.LearnerInfo(1));
-        assertThat(rig.has(Effect.SaveEpochs.class)).as("a quorum of the old spoke").isFalse();
+        assertThat(rig.has(Effect.SaveEpochs.class)).as("only an old majority joined").isFalse();
         rig.receive(4, new Message.LearnerInfo(0)).saved();
         rig.receive(2, new Message.AckEpoch(2, true, 1, E1));
         assertThat(rig.has(Effect.SaveEpochs.class)).isFalse();
@@ -166,7 +165,7 @@ class ReconfigRulesTest {
     }
 
     @Test
-    void aTruncatedConfigurationFalls() {
+    void truncatedConfigurationIsReverted() {
         Rig rig = withJointInItsLog().fenced(E1).linkUp(2);
         assertThat(rig.peer.view().configuration().isJoint()).isTrue();
         rig.receive(2, new Message.Lead(2, true, 2, E1)).receive(2, new Message.NewEpoch(2)).saved();
@@ -178,7 +177,7 @@ class ReconfigRulesTest {
 
     @Test
     void aStagedHistoryBeginsWithTheConfigurationOfItsSnapshot() {
-        Rig rig = founded(voters(1, 4, 5)).follow(2).receive(2, new Message.Snap(2));
+        Rig rig = bootstrapped(voters(1, 4, 5)).follow(2).receive(2, new Message.Snap(2));
         Configuration other = OLD.changed(50, 1, voters(1, 2));
         rig.step(new Event.SnapshotStaged(rig.generation(), Zxid.of(1, 50), 7, other));
         assertThat(rig.peer.view().configuration().voters()).as("not installed yet").containsExactly(1, 2, 3);
@@ -188,8 +187,8 @@ class ReconfigRulesTest {
     }
 
     @Test
-    void aStrangerVotesAndPromisesWhenItIsAsked() {
-        Rig rig = new Rig(PeerSettings.defaults(9, 109), Rig.founders(3), Rig.recovered(3, 0, 0)).fenced(0).linkUp(2);
+    void nonMemberVotesAndPromisesWhenAsked() {
+        Rig rig = new Rig(PeerSettings.defaults(9, 109), Rig.configuredMembers(3), Rig.recovered(3, 0, 0)).fenced(0).linkUp(2);
         rig.receive(2, new Message.Ballot(0, 0, true, 2, List.of(9)));
         assertThat(rig.sentTo(2)).anyMatch(m -> m instanceof Message.Ballot b && b.vote() == 2 && !b.viable());
         rig.receive(2, new Message.Lead(0, false, 0, 0)).receive(2, new Message.NewEpoch(4));
@@ -198,8 +197,8 @@ class ReconfigRulesTest {
     }
 
     @Test
-    void aStrangerIsALearnerAndInNoQuorum() {
-        Rig rig = Rig.founded(3, 1, 1, E1).activate(2).join(9, 2).submit(1).appended(Zxid.of(2, 1));
+    void nonMemberLearnerDoesNotCountTowardAQuorum() {
+        Rig rig = Rig.bootstrapped(3, 1, 1, E1).activate(2).join(9, 2).submit(1).appended(Zxid.of(2, 1));
         ack(rig, 9, 1);
         assertThat(committed(rig)).isEqualTo(E1);
         assertThat(rig.peer.view().learners()).anyMatch(learner -> learner.id() == 9 && learner.inSync()
@@ -207,9 +206,9 @@ class ReconfigRulesTest {
     }
 
     @Test
-    void aRemovedMemberDoesNotStandAndSaysWhy() {
+    void removedMemberIsNotACandidateAndReportsWhy() {
         Recovered recovered = Rig.recovered(3, 1, 1, E1);
-        Rig rig = new Rig(settings(voters(2, 3)), Rig.founders(3), recovered,
+        Rig rig = new Rig(settings(voters(2, 3)), Rig.configuredMembers(3), recovered,
                 List.of(new ConfigurationAt(Zxid.of(1, 1), OLD.changed(9, 1, voters(2, 3))))).fenced(E1).linkUp(2);
         rig.receive(2, Rig.ballot(1, E1, 0));
         assertThat(rig.sentTo(2)).noneMatch(m -> m instanceof Message.Ballot b && b.viable());
@@ -218,7 +217,7 @@ class ReconfigRulesTest {
     }
 
     @Test
-    void anotherDiskStaysOutUntilItsReadmissionIsFinal() {
+    void newDiskIsExcludedUntilItsReadmissionIsFinal() {
         List<ConfigMember> formerDisk = voters(2, 3);
         formerDisk.add(new ConfigMember(1, 666, true, "m1"));
         Configuration before = OLD.changed(9, 1, formerDisk);
@@ -230,8 +229,8 @@ class ReconfigRulesTest {
     }
 
     @Test
-    void anotherDiskIsRefilledOnlyByALeaderThatHasAQuorum() {
-        Rig rig = Rig.founded(3, 1, 1, E1).activate(2).linkDown(2).linkUp(2, 666, true)
+    void newDiskIsResynchronizedOnlyByALeaderWithAQuorum() {
+        Rig rig = Rig.bootstrapped(3, 1, 1, E1).activate(2).linkDown(2).linkUp(2, 666, true)
                 .receive(2, new Message.LearnerInfo(0)).receive(2, new Message.AckEpoch(2, true, 0, Zxid.NONE));
         assertThat(rig.sentTo(2)).isEmpty();
         assertThat(rig.tickAfter(10).sentTo(2)).noneMatch(Message.Diff.class::isInstance);
@@ -240,17 +239,17 @@ class ReconfigRulesTest {
     }
 
     @Test
-    void whoBecomesAVoterOrCeasesToBeOneDoesNotStayOut() {
+    void promotionOrDemotionDoesNotExcludeAMember() {
         List<ConfigMember> observing = voters(2, 3, 4);
         observing.add(new ConfigMember(1, 0, false, "m1"));
         assertThat(inSyncUnder(OLD.changed(9, 1, observing).joint(voters(1, 2, 3))).exclusion()).isNull();
         assertThat(inSyncUnder(OLD.joint(observing)).exclusion()).isNull();
     }
 
-    /** Member 1, up to date with leader 2. */
-    private static PeerView inSyncUnder(Configuration inForce) {
-        Rig rig = new Rig(Rig.SETTINGS, Rig.founders(3), Rig.recovered(3, 1, 1, E1),
-                List.of(new ConfigurationAt(Zxid.of(1, 1), inForce))).fenced(E1).linkUp(2);
+    /** Returns the view of member 1 once it is up to date with leader 2. */
+    private static PeerView inSyncUnder(Configuration configuration) {
+        Rig rig = new Rig(Rig.SETTINGS, Rig.configuredMembers(3), Rig.recovered(3, 1, 1, E1),
+                List.of(new ConfigurationAt(Zxid.of(1, 1), configuration))).fenced(E1).linkUp(2);
         return catchUp(rig).peer.view();
     }
 
@@ -261,8 +260,8 @@ class ReconfigRulesTest {
     }
 
     @Test
-    void aStrangersLaterPromiseDoesNotEndAnEpochUnlessItIsToVote() {
-        Rig rig = Rig.founded(3, 1, 1, E1).activate(2).linkUp(9).receive(9, new Message.LearnerInfo(77));
+    void nonMembersLaterPromiseEndsTheEpochOnlyOnRequest() {
+        Rig rig = Rig.bootstrapped(3, 1, 1, E1).activate(2).linkUp(9).receive(9, new Message.LearnerInfo(77));
         assertThat(rig.role()).isEqualTo(RoleName.LEADING);
         rig.receive(9, new Message.AckEpoch(2, false, 0, E1)).receive(9, new Message.AckNewLeader(2, E1));
         assertThat(rig.peer.view().learners()).anyMatch(learner -> learner.id() == 9 && !learner.counts());

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.TreeMap;
 
-/** One peer that is fed by hand. Member 1 unless said otherwise; every peer has the incarnation 100 + id. */
+/** Drives a single {@link Peer} one event at a time. It is member 1 by default, and incarnations are 100 + id. */
 final class Rig {
     static final PeerSettings SETTINGS = PeerSettings.defaults(1, 101);
 
@@ -19,47 +19,47 @@ final class Rig {
     private long generation;
     private long random;
 
-    Rig(PeerSettings settings, List<ConfigMember> founders, Recovered recovered) {
-        this(settings, founders, recovered, List.of());
+    Rig(PeerSettings settings, List<ConfigMember> configuredMembers, Recovered recovered) {
+        this(settings, configuredMembers, recovered, List.of());
     }
 
-    Rig(PeerSettings settings, List<ConfigMember> founders, Recovered recovered, List<ConfigurationAt> configurations) {
-        peer = new Peer(settings, founders, recovered, configurations, () -> random);
-        took(peer.start(nowMs));
+    Rig(PeerSettings settings, List<ConfigMember> configuredMembers, Recovered recovered, List<ConfigurationAt> configurations) {
+        peer = new Peer(settings, configuredMembers, recovered, configurations, () -> random);
+        recordEffects(peer.start(nowMs));
     }
 
-    /** A founded member 1 of so many voters, and one observer with the next id. */
-    static Rig founded(int voters, long acceptedEpoch, long currentEpoch, Long... epochEnds) {
-        return founded(SETTINGS, voters, acceptedEpoch, currentEpoch, epochEnds);
+    /** Creates a bootstrapped member 1 in an ensemble with this many voters and one observer. */
+    static Rig bootstrapped(int voters, long acceptedEpoch, long currentEpoch, Long... epochEnds) {
+        return bootstrapped(SETTINGS, voters, acceptedEpoch, currentEpoch, epochEnds);
     }
 
-    static Rig founded(
+    static Rig bootstrapped(
             PeerSettings settings, int voters, long acceptedEpoch, long currentEpoch, Long... epochEnds) {
-        return new Rig(settings, founders(voters), recovered(voters, acceptedEpoch, currentEpoch, epochEnds));
+        return new Rig(settings, configuredMembers(voters), recovered(voters, acceptedEpoch, currentEpoch, epochEnds));
     }
 
-    /** So many voters and one observer, as a member is told them. */
-    static List<ConfigMember> founders(int voters) {
-        List<ConfigMember> founders = new ArrayList<>();
+    /** Returns a static configuration with this many voters, and one observer with the next id. */
+    static List<ConfigMember> configuredMembers(int voters) {
+        List<ConfigMember> configuredMembers = new ArrayList<>();
         for (int id = 1; id <= voters + 1; id++) {
-            founders.add(new ConfigMember(id, 0, id <= voters, "m" + id));
+            configuredMembers.add(new ConfigMember(id, 0, id <= voters, "m" + id));
         }
-        return founders;
+        return configuredMembers;
     }
 
     static Recovered recovered(int voters, long acceptedEpoch, long currentEpoch, Long... epochEnds) {
         long last = epochEnds.length == 0 ? Zxid.NONE : epochEnds[epochEnds.length - 1];
         return new Recovered(
                 acceptedEpoch, currentEpoch, last, Zxid.NONE, List.of(epochEnds), last == 0 ? 0 : 1000,
-                founding(voters), List.of(), null);
+                initialMembers(voters), List.of(), null);
     }
 
-    static List<InitialMember> founding(int voters) {
-        List<InitialMember> founding = new ArrayList<>();
+    static List<InitialMember> initialMembers(int voters) {
+        List<InitialMember> initialMembers = new ArrayList<>();
         for (int id = 1; id <= voters; id++) {
-            founding.add(new InitialMember(id, 100 + id));
+            initialMembers.add(new InitialMember(id, 100 + id));
         }
-        return founding;
+        return initialMembers;
     }
 
     static List<Entry> entries(long from, long to) {
@@ -75,9 +75,9 @@ final class Rig {
         return this;
     }
 
-    private Rig took(List<Effect> news) {
-        effects = news;
-        for (Effect effect : news) {
+    private Rig recordEffects(List<Effect> emitted) {
+        effects = emitted;
+        for (Effect effect : emitted) {
             switch (effect) {
                 case Effect.Fence e -> generation = e.generation();
                 case Effect.Append e -> generation = e.generation();
@@ -93,7 +93,7 @@ final class Rig {
     }
 
     Rig step(Event event) {
-        return took(peer.step(event, nowMs));
+        return recordEffects(peer.step(event, nowMs));
     }
 
     Rig tickAfter(long ms) {
@@ -101,7 +101,7 @@ final class Rig {
         return step(new Event.Tick());
     }
 
-    /** Lets time pass in small steps; the effects are those of all of them. */
+    /** Advances time in 10 ms ticks and collects the effects of all of them. */
     Rig pass(long ms) {
         List<Effect> all = new ArrayList<>();
         for (long passed = 0; passed < ms; passed += 10) {
@@ -120,9 +120,9 @@ final class Rig {
         return linkUp(id, 100 + id, true);
     }
 
-    Rig linkUp(int id, long incarnation, boolean founded) {
+    Rig linkUp(int id, long incarnation, boolean bootstrapped) {
         links.put(id, ++linkSeq);
-        return step(new Event.LinkUp(id, linkSeq, new PeerInfo(incarnation, 1, founded, 1)));
+        return step(new Event.LinkUp(id, linkSeq, new PeerInfo(incarnation, 1, bootstrapped, 1)));
     }
 
     Rig linkDown(int id) {
@@ -157,7 +157,7 @@ final class Rig {
         return effects.stream().anyMatch(type::isInstance);
     }
 
-    /** What the last step sends to a member. */
+    /** Returns the messages that the last step sent to a member. */
     List<Message> sentTo(int id) {
         return all(Effect.Send.class).stream().filter(e -> e.peer() == id).map(Effect.Send::message).toList();
     }
@@ -171,12 +171,12 @@ final class Rig {
         return peer.view().role();
     }
 
-    /** The ballot of a looking peer that hears member 1 and, perhaps, votes for it. */
+    /** Returns the ballot of a looking peer that hears member 1. */
     static Message.Ballot ballot(long currentEpoch, long lastZxid, int vote) {
         return new Message.Ballot(currentEpoch, lastZxid, false, vote, List.of(1));
     }
 
-    /** Member 2 votes for this one, which begins to lead. */
+    /** Makes this member the leader with the vote of member 2. */
     Rig elect() {
         fenced(peer.view().lastLoggedZxid());
         linkUp(2);
@@ -184,7 +184,7 @@ final class Rig {
         return receive(2, ballot(0, 0, 1));
     }
 
-    /** Elected by members 2 and 3 of five voters. */
+    /** Makes this member the leader of five voters with the votes of members 2 and 3. */
     Rig elect5() {
         fenced(peer.view().lastLoggedZxid());
         linkUp(2).linkUp(3);
@@ -192,13 +192,13 @@ final class Rig {
         return receive(2, ballot(0, 0, 1)).receive(3, ballot(0, 0, 1));
     }
 
-    /** Elected, and a quorum promised to the epoch. Member 2 has an empty history. */
+    /** Elects this member and completes discovery with member 2, whose history is empty. */
     Rig establish(long epoch) {
         elect().receive(2, new Message.LearnerInfo(epoch - 1)).saved();
         return receive(2, new Message.AckEpoch(epoch, true, 0, Zxid.NONE));
     }
 
-    /** An activated leader with member 2, which has all of its history; a quorum is fresh. */
+    /** Makes this member an activated leader with a fresh quorum, and member 2 its in-sync follower. */
     Rig activate(long epoch) {
         elect().receive(2, new Message.LearnerInfo(epoch - 1)).saved();
         long last = peer.view().lastLoggedZxid();
@@ -207,12 +207,12 @@ final class Rig {
         return answerHeartbeat(2, epoch);
     }
 
-    /** A member answers all heartbeats so far. */
+    /** Makes a learner answer all heartbeats sent so far. */
     Rig answerHeartbeat(int id, long epoch) {
         return receive(id, new Message.HeartbeatAck(epoch, Long.MAX_VALUE));
     }
 
-    /** A learner follows the activated leader. */
+    /** Adds an in-sync learner to the activated leader. */
     Rig join(int id, long epoch) {
         linkUp(id).receive(id, new Message.LearnerInfo(epoch - 1));
         long last = peer.view().lastLoggedZxid();
@@ -220,7 +220,7 @@ final class Rig {
         return receive(id, new Message.AckNewLeader(epoch, last));
     }
 
-    /** Follows member 2, whose epoch it has promised to. */
+    /** Makes this member join member 2 and promise its epoch. */
     Rig follow(long epoch) {
         fenced(peer.view().lastLoggedZxid()).linkUp(2);
         receive(2, new Message.Lead(epoch, true, epoch, Zxid.of(epoch, 1)));

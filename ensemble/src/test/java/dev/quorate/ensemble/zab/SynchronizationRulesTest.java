@@ -6,7 +6,7 @@ import dev.quorate.ensemble.zab.PeerView.RoleName;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The rules of synchronization. */
+/** Tests the synchronization phase: DIFF, TRUNC, SNAP and NEWLEADER. */
 class SynchronizationRulesTest {
     private static final long E1 = Zxid.of(1, 5);
 
@@ -20,7 +20,7 @@ class SynchronizationRulesTest {
 
     /** A follower in epoch 2 whose history, up to {@code E1}, is a prefix of the leader's. */
     private static Rig streaming() {
-        return Rig.founded(3, 1, 1, E1).follow(2).receive(2, new Message.Diff(2, E1));
+        return Rig.bootstrapped(3, 1, 1, E1).follow(2).receive(2, new Message.Diff(2, E1));
     }
 
     @Test
@@ -48,11 +48,11 @@ class SynchronizationRulesTest {
     }
 
     @Test
-    void atNewLeaderHistoryIsDurableThenTheEpochThenItAcks() {
+    void newLeaderIsAcknowledgedAfterHistoryAndThenEpochAreDurable() {
         Rig rig = streaming().receive(2, propose(2, E1 + 1, E1 + 2)).receive(2, new Message.NewLeader(2, E1 + 2));
         assertThat(rig.effects).as("history is not durable").isEmpty();
         rig.appended(E1 + 1);
-        assertThat(rig.effects).as("history is not wholly durable").isEmpty();
+        assertThat(rig.effects).as("history is only partly durable").isEmpty();
         rig.appended(E1 + 2);
         assertThat(rig.all(Effect.SaveEpochs.class))
                 .containsExactly(new Effect.SaveEpochs(rig.generation(), 2, 2));
@@ -61,7 +61,7 @@ class SynchronizationRulesTest {
     }
 
     @Test
-    void aFollowerServesOnlyWhenAllThatItsTreeMayHoldIsCommitted() {
+    void followerServesOnlyOnceItsWholeTreeIsCommitted() {
         Rig rig = streaming().receive(2, new Message.NewLeader(2, E1)).saved();
         rig.receive(2, new Message.UpToDate(2, E1 - 1));
         assertThat(rig.peer.view().inSync()).as("recovery applied " + E1 + " too").isFalse();
@@ -71,11 +71,11 @@ class SynchronizationRulesTest {
     }
 
     @Test
-    void aStagedHistoryDoesNotKeepInMemoryWhatIsDurable() {
+    void stagedHistoryEvictsDurableLogEntries() {
         PeerSettings small = Rig.SETTINGS.withTail(2, 1 << 20);
         History staged = History.ofSnapshot(small, E1, 0, null, Zxid.NONE);
         staged.append(Rig.entries(z(2, 1), z(2, 5)));
-        staged.durable(z(2, 5));
+        staged.markDurable(z(2, 5));
         assertThat(staged.tailCovers(z(2, 3))).isTrue();
         assertThat(staged.tailCovers(z(2, 2))).isFalse();
     }
@@ -89,7 +89,7 @@ class SynchronizationRulesTest {
     }
 
     @Test
-    void commitsMayComeAtAnyTimeAndWait() {
+    void earlyCommitWaitsForItsLogEntries() {
         Rig rig = streaming().receive(2, new Message.Commit(2, E1 + 2));
         assertThat(rig.all(Effect.Commit.class)).containsExactly(new Effect.Commit(E1, List.of()));
         rig.receive(2, propose(2, E1 + 1, E1 + 3));
@@ -100,7 +100,7 @@ class SynchronizationRulesTest {
     }
 
     @Test
-    void aGapBreaksTheLink() {
+    void gapInProposalsClosesTheLink() {
         for (Message.Propose gap : List.of(
                 propose(2, E1 + 2, E1 + 2), propose(2, z(2, 2), z(2, 2)), propose(2, E1, E1),
                 new Message.Propose(2, List.of(Rig.entries(E1 + 1, E1 + 1).getFirst(),
@@ -113,31 +113,31 @@ class SynchronizationRulesTest {
     }
 
     @Test
-    void aDiffThatDoesNotBeginAtTheEndOfHistoryBreaksTheLink() {
-        Rig rig = Rig.founded(3, 1, 1, E1).follow(2).receive(2, new Message.Diff(2, E1 - 1));
+    void diffFromTheWrongZxidClosesTheLink() {
+        Rig rig = Rig.bootstrapped(3, 1, 1, E1).follow(2).receive(2, new Message.Diff(2, E1 - 1));
         assertThat(rig.has(Effect.Disconnect.class)).isTrue();
     }
 
     @Test
-    void aNewLeaderThatMissesEntriesBreaksTheLink() {
+    void newLeaderBeyondTheReceivedHistoryClosesTheLink() {
         assertThat(streaming().receive(2, new Message.NewLeader(2, E1 + 1)).has(Effect.Disconnect.class)).isTrue();
     }
 
     @Test
-    void aTruncatedLearnerSaysWhereItIsAndThePlanIsMadeAgain() {
-        Rig rig = Rig.founded(3, 3, 3, z(1, 7), z(3, 2)).follow(4).receive(2, new Message.Trunc(4, z(2, 9)));
+    void truncatedLearnerReportsItsZxidAndTheLeaderPlansAgain() {
+        Rig rig = Rig.bootstrapped(3, 3, 3, z(1, 7), z(3, 2)).follow(4).receive(2, new Message.Trunc(4, z(2, 9)));
         assertThat(rig.effects).containsExactly(new Effect.Truncate(rig.generation(), z(1, 7)));
         rig.step(new Event.Truncated(rig.generation(), z(1, 7)));
         assertThat(rig.sentTo(2)).containsExactly(new Message.SyncFrom(4, z(1, 7), false));
         assertThat(rig.peer.view().lastLoggedZxid()).isEqualTo(z(1, 7));
-        Rig leader = Rig.founded(3, 1, 1, E1).activate(2).linkUp(3).receive(3, new Message.LearnerInfo(1));
+        Rig leader = Rig.bootstrapped(3, 1, 1, E1).activate(2).linkUp(3).receive(3, new Message.LearnerInfo(1));
         leader.receive(3, new Message.AckEpoch(2, true, 1, E1 + 4)).receive(3, new Message.SyncFrom(2, E1, false));
         assertThat(leader.sentTo(3)).contains(new Message.Diff(2, E1), new Message.NewLeader(2, E1));
     }
 
     @Test
     void diffComesFromMemoryOrFromDisk() {
-        Rig rig = Rig.founded(3, 1, 1, E1).activate(2).submit(3).appended(z(2, 3)).linkUp(3);
+        Rig rig = Rig.bootstrapped(3, 1, 1, E1).activate(2).submit(3).appended(z(2, 3)).linkUp(3);
         rig.receive(3, new Message.LearnerInfo(1)).receive(3, new Message.AckEpoch(2, true, 1, E1));
         List<Message> sent = rig.sentTo(3);
         assertThat(sent.get(sent.size() - 2)).isInstanceOfSatisfying(
@@ -160,10 +160,10 @@ class SynchronizationRulesTest {
                 usual.configurations());
     }
 
-    /** With messages of one byte four entries are little; ten more are written while the log is read. */
+    /** With one-byte batches the memory threshold starts at four log entries, and ten more arrive in each round. */
     @Test
-    void catchUpEndsThoughEachRoundLeavesAsMuch() {
-        Rig rig = Rig.founded(messagesOfAByte(), 3, 1, 1, E1).activate(2).submit(10).appended(z(2, 10)).linkUp(3);
+    void catchUpFinishesEvenIfEachRoundLeavesTheSameBacklog() {
+        Rig rig = Rig.bootstrapped(messagesOfAByte(), 3, 1, 1, E1).activate(2).submit(10).appended(z(2, 10)).linkUp(3);
         rig.receive(3, new Message.LearnerInfo(1)).receive(3, new Message.AckEpoch(2, true, 1, E1 - 2));
         int rounds = 0;
         for (long sent = 10; rig.has(Effect.SendHistory.class); sent += 10) {
@@ -175,8 +175,8 @@ class SynchronizationRulesTest {
     }
 
     @Test
-    void aLogThatIsGoneMakesASnapshot() {
-        Rig rig = Rig.founded(3, 1, 1, E1).activate(2).linkUp(3).receive(3, new Message.LearnerInfo(1));
+    void purgedLogCausesASnapshot() {
+        Rig rig = Rig.bootstrapped(3, 1, 1, E1).activate(2).linkUp(3).receive(3, new Message.LearnerInfo(1));
         rig.receive(3, new Message.AckEpoch(2, true, 1, E1 - 2)).step(new Event.HistoryGone(3, rig.link(3), E1 - 2));
         assertThat(rig.sentTo(3)).containsExactly(new Message.Snap(2));
         assertThat(rig.all(Effect.SendSnapshot.class)).hasSize(1);
@@ -185,16 +185,16 @@ class SynchronizationRulesTest {
         assertThat(rig.sentTo(3)).containsExactly(new Message.Snap(2));
     }
 
-    /** With a disk that is short of room the log may be purged up to its end. */
+    /** A member that is low on disk space may purge its whole log. */
     @Test
-    void whatMemoryHoldsNeedsNoSnapshotThoughTheLogIsGone() {
-        Rig rig = Rig.founded(3, 1, 1, E1).activate(2).submit(3).appended(z(2, 3)).step(new Event.FloorRaised(z(2, 3)));
+    void logEntriesInMemoryNeedNoSnapshotAfterAPurge() {
+        Rig rig = Rig.bootstrapped(3, 1, 1, E1).activate(2).submit(3).appended(z(2, 3)).step(new Event.FloorRaised(z(2, 3)));
         rig.linkUp(3).receive(3, new Message.LearnerInfo(1)).receive(3, new Message.AckEpoch(2, true, 1, E1));
         assertThat(rig.sentTo(3)).contains(new Message.Diff(2, E1)).last().isEqualTo(new Message.NewLeader(2, z(2, 3)));
         rig.linkUp(3).receive(3, new Message.LearnerInfo(1)).receive(3, new Message.AckEpoch(2, true, 1, E1 - 1));
         assertThat(rig.sentTo(3)).containsExactly(new Message.Snap(2));
-        // More than is sent from memory at once: it looks for it on disk first, where a part of it may be left.
-        rig = Rig.founded(messagesOfAByte(), 3, 1, 1, E1).activate(2).submit(10).appended(z(2, 10));
+        // The backlog is too large to send from memory at once, so the leader first tries the disk.
+        rig = Rig.bootstrapped(messagesOfAByte(), 3, 1, 1, E1).activate(2).submit(10).appended(z(2, 10));
         rig.linkUp(3).receive(3, new Message.LearnerInfo(1)).receive(3, new Message.AckEpoch(2, true, 1, E1));
         assertThat(rig.all(Effect.SendHistory.class)).hasSize(1);
         rig.step(new Event.HistoryGone(3, rig.link(3), z(2, 2)));
@@ -203,9 +203,9 @@ class SynchronizationRulesTest {
         assertThat(rig.sentTo(3)).last().isEqualTo(new Message.NewLeader(2, z(2, 10)));
     }
 
-    /** A follower that has staged a snapshot at (1, 50) and entries after it. */
+    /** A follower that has staged a snapshot at (1, 50) and one log entry after it. */
     private static Rig staged() {
-        Rig rig = Rig.founded(3, 1, 1, E1).follow(2).receive(2, new Message.Snap(2));
+        Rig rig = Rig.bootstrapped(3, 1, 1, E1).follow(2).receive(2, new Message.Snap(2));
         assertThat(rig.has(Effect.StageSnapshot.class)).isTrue();
         rig.step(new Event.SnapshotStaged(rig.generation(), z(1, 50), 7, null));
         assertThat(rig.sentTo(2)).containsExactly(new Message.SyncFrom(2, z(1, 50), false));
@@ -214,17 +214,17 @@ class SynchronizationRulesTest {
     }
 
     @Test
-    void aLearnerThatHearsNoHeartbeatSaysAllTheSameThatItLives() {
-        Rig rig = Rig.founded(3, 1, 1, E1).follow(2).receive(2, new Message.Snap(2));
+    void learnerSendsHeartbeatAcksEvenWithoutHeartbeats() {
+        Rig rig = Rig.bootstrapped(3, 1, 1, E1).follow(2).receive(2, new Message.Snap(2));
         assertThat(rig.pass(Rig.SETTINGS.peerTimeoutMs() / 4).sentTo(2)).isEmpty();
         assertThat(rig.pass(Rig.SETTINGS.peerTimeoutMs() / 4).sentTo(2))
                 .containsExactly(new Message.HeartbeatAck(2, 0));
     }
 
-    /** On a slow link heartbeats wait behind the pieces, which are not for the protocol. */
+    /** On a slow link, heartbeats queue behind snapshot chunks, which the protocol does not see. */
     @Test
-    void aLeaderThatSendsASnapshotIsNotSilent() {
-        Rig rig = Rig.founded(3, 1, 1, E1).follow(2).receive(2, new Message.Snap(2));
+    void leaderDoesNotTimeOutWhileSendingASnapshot() {
+        Rig rig = Rig.bootstrapped(3, 1, 1, E1).follow(2).receive(2, new Message.Snap(2));
         for (int piece = 0; piece < 100; piece++) {
             rig.tickAfter(Rig.SETTINGS.peerTimeoutMs() / 2);
             rig.peer.recordActivity(2, rig.link(2), rig.nowMs);
@@ -255,7 +255,7 @@ class SynchronizationRulesTest {
     }
 
     @Test
-    void aRoleThatEndsDuringTheSwitchHasTheNewHistory() {
+    void roleThatEndsDuringInstallationKeepsTheNewHistory() {
         Rig rig = staged().receive(2, new Message.NewLeader(2, z(1, 51))).appended(z(1, 51)).linkDown(2);
         rig.fenced(z(1, 51));
         assertThat(rig.all(Effect.Installed.class)).containsExactly(new Effect.Installed(z(1, 50)));
@@ -264,7 +264,7 @@ class SynchronizationRulesTest {
 
     @Test
     void proposalsGoToAllThatAckedTheEpochInOrder() {
-        Rig rig = Rig.founded(3, 1, 1, E1).activate(2).linkUp(3).receive(3, new Message.LearnerInfo(1));
+        Rig rig = Rig.bootstrapped(3, 1, 1, E1).activate(2).linkUp(3).receive(3, new Message.LearnerInfo(1));
         assertThat(rig.submit(1).sentTo(3)).as("it has not acked the epoch").isEmpty();
         rig.receive(3, new Message.AckEpoch(2, true, 1, E1));
         assertThat(rig.sentTo(3)).extracting(m -> (Object) m.getClass()).containsSubsequence(
@@ -274,7 +274,7 @@ class SynchronizationRulesTest {
 
     @Test
     void everythingInTheHistoryOfAnActivatedLeaderIsCommitted() {
-        Rig rig = Rig.founded(3, 1, 1, E1).elect().receive(2, new Message.LearnerInfo(1)).saved();
+        Rig rig = Rig.bootstrapped(3, 1, 1, E1).elect().receive(2, new Message.LearnerInfo(1)).saved();
         rig.receive(2, new Message.AckEpoch(2, true, 1, E1)).saved();
         assertThat(rig.has(Effect.Activated.class)).isFalse();
         rig.receive(2, new Message.AckNewLeader(2, E1));
@@ -285,7 +285,7 @@ class SynchronizationRulesTest {
 
     @Test
     void theLeadersOwnEpochCountsOnlyOnceItIsDurable() {
-        Rig rig = Rig.founded(3, 1, 1, E1).elect().receive(2, new Message.LearnerInfo(1)).saved();
+        Rig rig = Rig.bootstrapped(3, 1, 1, E1).elect().receive(2, new Message.LearnerInfo(1)).saved();
         rig.receive(2, new Message.AckEpoch(2, true, 1, E1)).receive(2, new Message.AckNewLeader(2, E1));
         assertThat(rig.has(Effect.Activated.class)).isFalse();
         assertThat(rig.saved().has(Effect.Activated.class)).isTrue();
@@ -293,14 +293,14 @@ class SynchronizationRulesTest {
 
     @Test
     void upToDateCarriesTheLatestCommit() {
-        Rig rig = Rig.founded(3, 1, 1, E1).activate(2).submit(2).appended(z(2, 2));
+        Rig rig = Rig.bootstrapped(3, 1, 1, E1).activate(2).submit(2).appended(z(2, 2));
         rig.receive(2, new Message.Ack(2, z(2, 2))).join(3, 2);
         assertThat(rig.sentTo(3)).contains(new Message.UpToDate(2, z(2, 2)));
     }
 
     @Test
-    void theFirstLeaderIsToldThatItsHistoryIsEmpty() {
-        Rig rig = Rig.founded(1, 0, 0).fenced(Zxid.NONE).saved().saved();
+    void firstLeaderIsActivatedWithAnEmptyHistory() {
+        Rig rig = Rig.bootstrapped(1, 0, 0).fenced(Zxid.NONE).saved().saved();
         assertThat(rig.all(Effect.Activated.class)).containsExactly(new Effect.Activated(1, true));
     }
 }

@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A member of {@link TestNetwork}: a peer, a disk, and what a shell does with effects. */
+/** A member of a {@link TestNetwork}: a peer, an in-memory disk, and a minimal executor for the peer's effects. */
 final class TestMember {
     private static final int HISTORY_BATCH = 3;
 
@@ -17,13 +17,13 @@ final class TestMember {
     private long boot;
     private boolean diskBusy;
     private boolean diskHangs;
-    /** The history as the peer has it, durable or not. */
+    /** The peer's history, including log entries that are not durable yet. */
     private List<Entry> history = new ArrayList<>();
     private @Nullable List<Entry> staged;
     private boolean switching;
-    private boolean refilling;
+    private boolean resyncing;
     private long staging;
-    /** How many entries of the history the tree has, and how many are known to be committed. */
+    /** The numbers of log entries that are applied to the tree and that are known to be committed. */
     private int applied;
     private int committed;
     long pausedUntilMs;
@@ -51,13 +51,13 @@ final class TestMember {
         return running().view();
     }
 
-    boolean freshQuorum() {
+    boolean hasFreshQuorum() {
         return running().hasFreshQuorum();
     }
 
     private Peer running() {
         if (peer == null) {
-            throw new IllegalStateException("member " + id + " is down");
+            throw new IllegalStateException("Member " + id + " is down");
         }
         return peer;
     }
@@ -73,13 +73,13 @@ final class TestMember {
     void start() {
         boot++;
         history = new ArrayList<>(disk.intact());
-        refilling = false;
+        resyncing = false;
         applied = history.size();
         committed = 0;
         staged = null;
         switching = false;
         Peer started = new Peer(
-                network.settings(id, incarnation()), network.founders(), disk.recovered(), List.of(),
+                network.settings(id, incarnation()), network.configuredMembers(), disk.recovered(), List.of(),
                 network::randomLong);
         peer = started;
         perform(started.start(network.nowMs()));
@@ -103,7 +103,7 @@ final class TestMember {
             return;
         }
         if (!isPaused() || !(event instanceof Event.Tick)) {
-            awake(() -> step(event));
+            runOrQueue(() -> step(event));
         }
     }
 
@@ -113,8 +113,8 @@ final class TestMember {
         }
     }
 
-    /** What reaches a member that is paused waits, in order, until it runs again. */
-    private void awake(Runnable what) {
+    /** Runs an action now, or queues it in order while the member is paused. */
+    private void runOrQueue(Runnable what) {
         if (isPaused()) {
             whilePaused.add(what);
             return;
@@ -140,22 +140,22 @@ final class TestMember {
             }
             case Effect.SaveEpochs e -> {
                 switching = staged != null;
-                boolean refilled = switching && refilling;
+                boolean resynced = switching && resyncing;
                 disk.perform(e, event -> {
-                    if (refilled && staged != null) {
-                        loadAgain(staged);
+                    if (resynced && staged != null) {
+                        reload(staged);
                     }
                     deliver(event);
                 });
             }
             case Effect.BeginResync e -> {
-                refilling = true;
+                resyncing = true;
                 staged = new ArrayList<>(history.subList(0, indexAfter(e.afterZxid())));
                 disk.perform(e, this::deliver);
             }
             case Effect.Fill e -> disk.perform(e, event -> {
                 if (event instanceof Event.Repaired) {
-                    loadAgain(new ArrayList<>(disk.log()));
+                    reload(new ArrayList<>(disk.log()));
                 }
                 deliver(event);
             });
@@ -168,7 +168,7 @@ final class TestMember {
             }
             case Effect.Fence e -> {
                 staged = switching ? staged : null;
-                refilling &= switching;
+                resyncing &= switching;
                 staging = -1;
                 disk.perform(e, this::deliver);
             }
@@ -178,7 +178,7 @@ final class TestMember {
             case Effect.SendSnapshot e -> network.sendSnapshot(id, e.peer(), e.link(), snapshot());
             case Effect.StageSnapshot e -> {
                 staged = null;
-                refilling = false;
+                resyncing = false;
                 staging = e.generation();
             }
             case Effect.Installed e -> install(e.zxid());
@@ -194,24 +194,24 @@ final class TestMember {
         }
     }
 
-    /** The disk holds another history than before. */
-    private void loadAgain(List<Entry> now) {
+    /** Reloads the history after the disk has replaced it. */
+    private void reload(List<Entry> now) {
         history = now;
         applied = disk.log().size();
         staged = null;
         switching = false;
-        refilling = false;
+        resyncing = false;
     }
 
     private void install(long zxid) {
         if (staged == null) {
-            throw new IllegalStateException("nothing is staged");
+            throw new IllegalStateException("Cannot install a snapshot: nothing is staged");
         }
         history = staged;
         staged = null;
         switching = false;
-        Context.check(indexAfter(zxid) > 0 || zxid == Zxid.NONE, "another snapshot was staged");
-        // What follows the snapshot went to the staged tree as it came.
+        Invariants.check(indexAfter(zxid) > 0 || zxid == Zxid.NONE, "A different snapshot was staged");
+        // The log entries after the snapshot were applied to the staged tree on arrival.
         applied = history.size();
     }
 
@@ -225,11 +225,11 @@ final class TestMember {
 
     private void commit(Effect.Commit commit) {
         int to = indexAfter(commit.zxid());
-        Context.check(to > 0 && history.get(to - 1).zxid() == commit.zxid(), "a commit of what is not there");
-        List<Entry> news = to > applied ? history.subList(applied, to) : List.of();
+        Invariants.check(to > 0 && history.get(to - 1).zxid() == commit.zxid(), "Committed a zxid that is not in the history");
+        List<Entry> newEntries = to > applied ? history.subList(applied, to) : List.of();
         long appliedZxid = applied == 0 ? Zxid.NONE : history.get(applied - 1).zxid();
         List<Entry> listed = commit.entries().stream().filter(entry -> entry.zxid() > appliedZxid).toList();
-        Context.check(listed.equals(news), "applied " + listed + " instead of " + news);
+        Invariants.check(listed.equals(newEntries), "Applied " + listed + " instead of " + newEntries);
         applied = Math.max(applied, to);
         committed = to;
         network.committed(this);
@@ -251,15 +251,15 @@ final class TestMember {
         });
     }
 
-    /** What a snapshot holds: all that is committed and durable, and at least what the log does not have. */
+    /** Returns a snapshot: all committed and durable log entries, and at least those that were purged. */
     private List<Entry> snapshot() {
         long zxid = Math.max(disk.floorZxid(), Math.min(view().committedZxid(), disk.lastZxid()));
         return disk.log().stream().filter(entry -> entry.zxid() <= zxid).toList();
     }
 
-    /** A snapshot has come in on the leader's link; the staged history begins with it once the disk has it. */
+    /** Stages a snapshot that has arrived from the leader. */
     void snapshotArrived(List<Entry> snapshot) {
-        awake(() -> stage(snapshot));
+        runOrQueue(() -> stage(snapshot));
     }
 
     private void stage(List<Entry> snapshot) {
@@ -283,8 +283,8 @@ final class TestMember {
         }
     }
 
-    /** While it hangs the disk carries out nothing and reports no error. */
-    void diskHangs(boolean now) {
+    /** A stalled disk runs no operation and reports no error. */
+    void setDiskStalled(boolean now) {
         diskHangs = now;
         runDisk();
     }
@@ -296,7 +296,7 @@ final class TestMember {
             network.later(network.diskMs(), () -> {
                 if (boots == boot && isUp()) {
                     diskBusy = false;
-                    disk.carryOutOne();
+                    disk.runNext();
                     runDisk();
                 }
             });

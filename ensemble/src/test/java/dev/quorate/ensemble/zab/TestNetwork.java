@@ -12,18 +12,19 @@ import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 
 /**
- * Several peers with disks in memory, virtual time and a network with faults, all from one seed. It checks after every
- * step what must always hold: one leader an epoch, committed entries the same everywhere, and on a quorum of disks.
+ * Simulates an ensemble with in-memory disks, virtual time and network faults, all driven by one seed. After every step
+ * it checks that each epoch has one leader, and that committed log entries are identical everywhere and logged by a
+ * quorum.
  */
 final class TestNetwork {
     private static final long TICK_MS = 5;
     private static final long DIAL_MS = 20;
 
     private final Random random;
-    private final List<ConfigMember> founders = new ArrayList<>();
+    private final List<ConfigMember> configuredMembers = new ArrayList<>();
     private final TreeMap<Integer, TestMember> members = new TreeMap<>();
     private final TreeMap<String, Connection> connections = new TreeMap<>();
-    /** Directions "from>to" in which nothing arrives. */
+    /** The blocked directions, as "from>to". */
     private final TreeSet<String> blocked = new TreeSet<>();
     private final PriorityQueue<Task> tasks = new PriorityQueue<>();
     private final Map<Long, Integer> leaders = new HashMap<>();
@@ -43,10 +44,10 @@ final class TestNetwork {
         }
     }
 
-    /** One link; each direction keeps its order. */
+    /** One link, which preserves order in each direction. */
     private static final class Connection {
         final long link;
-        final TreeMap<String, ArrayDeque<Runnable>> underWay = new TreeMap<>();
+        final TreeMap<String, ArrayDeque<Runnable>> inTransit = new TreeMap<>();
         final TreeMap<String, Long> lastMs = new TreeMap<>();
 
         Connection(long link) {
@@ -59,7 +60,7 @@ final class TestNetwork {
         for (int id = 1; id <= voters + observers; id++) {
             TestMember member = new TestMember(id, this);
             members.put(id, member);
-            founders.add(new ConfigMember(id, member.incarnation(), id <= voters, "m" + id));
+            configuredMembers.add(new ConfigMember(id, member.incarnation(), id <= voters, "m" + id));
         }
         later(0, this::tick);
         later(0, this::dial);
@@ -76,15 +77,15 @@ final class TestNetwork {
         return this;
     }
 
-    /** All disks belong to a founded ensemble. */
-    TestNetwork founded() {
-        List<InitialMember> founding = new ArrayList<>();
-        for (ConfigMember founder : founders) {
-            if (founder.voter()) {
-                founding.add(new InitialMember(founder.id(), founder.incarnation()));
+    /** Marks all disks as bootstrapped. */
+    TestNetwork bootstrapped() {
+        List<InitialMember> initialMembers = new ArrayList<>();
+        for (ConfigMember configured : configuredMembers) {
+            if (configured.voter()) {
+                initialMembers.add(new InitialMember(configured.id(), configured.incarnation()));
             }
         }
-        members.values().forEach(member -> member.disk.founding(founding));
+        members.values().forEach(member -> member.disk.initialMembers(initialMembers));
         return this;
     }
 
@@ -96,21 +97,21 @@ final class TestNetwork {
     TestMember member(int id) {
         TestMember member = members.get(id);
         if (member == null) {
-            throw new IllegalArgumentException("no member " + id);
+            throw new IllegalArgumentException("Unknown member " + id);
         }
         return member;
     }
 
     boolean isVoter(int id) {
-        return founders.stream().anyMatch(founder -> founder.id() == id && founder.voter());
+        return configuredMembers.stream().anyMatch(configured -> configured.id() == id && configured.voter());
     }
 
     List<TestMember> members() {
         return List.copyOf(members.values());
     }
 
-    List<ConfigMember> founders() {
-        return founders;
+    List<ConfigMember> configuredMembers() {
+        return configuredMembers;
     }
 
     PeerSettings settings(int id, long incarnation) {
@@ -152,7 +153,7 @@ final class TestNetwork {
         return String.join("\n", trace);
     }
 
-    /** Lets time pass. */
+    /** Advances virtual time. */
     void run(long forMs) {
         long untilMs = nowMs + forMs;
         while (tasks.element().atMs() <= untilMs) {
@@ -163,12 +164,12 @@ final class TestNetwork {
         nowMs = untilMs;
     }
 
-    /** Lets time pass until something holds; tells how long it took. */
+    /** Advances virtual time until a condition holds, and returns the elapsed milliseconds. */
     long runUntil(BooleanSupplier holds, long limitMs) {
         long startMs = nowMs;
         while (!holds.getAsBoolean()) {
             if (nowMs - startMs > limitMs) {
-                throw new AssertionError("not within " + limitMs + " ms: " + describe() + "\n" + traceText());
+                throw new AssertionError("Condition not met within " + limitMs + " ms: " + describe() + "\n" + traceText());
             }
             run(1);
         }
@@ -220,10 +221,10 @@ final class TestNetwork {
         arrive(connection, a.id, b.id, () -> b.deliver(new Event.LinkUp(a.id, connection.link, infoOfA)));
     }
 
-    /** Something goes one way on a connection, after all that went before. */
+    /** Schedules a delivery on a connection, after all earlier deliveries in that direction. */
     private void arrive(Connection connection, int from, int to, Runnable what) {
         String way = way(from, to);
-        connection.underWay.computeIfAbsent(way, w -> new ArrayDeque<>()).add(what);
+        connection.inTransit.computeIfAbsent(way, w -> new ArrayDeque<>()).add(what);
         long atMs = Math.max(
                 nowMs + 1 + random.nextInt(maxDelayMs),
                 connection.lastMs.getOrDefault(way, 0L));
@@ -232,7 +233,7 @@ final class TestNetwork {
     }
 
     private void pass(Connection connection, int from, int to) {
-        ArrayDeque<Runnable> queue = connection.underWay.get(way(from, to));
+        ArrayDeque<Runnable> queue = connection.inTransit.get(way(from, to));
         boolean stuck = blocked.contains(way(from, to));
         if (connections.get(key(from, to)) == connection && queue != null && !stuck && !queue.isEmpty()) {
             queue.remove().run();
@@ -266,7 +267,7 @@ final class TestNetwork {
         }
     }
 
-    /** Breaks the connection of two members; what is under way is lost. */
+    /** Closes the connection between two members and drops the messages in transit. */
     void reset(int a, int b) {
         Connection connection = connections.remove(key(a, b));
         if (connection != null) {
@@ -285,7 +286,7 @@ final class TestNetwork {
         });
     }
 
-    /** From now on nothing arrives this way; connections stay up. */
+    /** Blocks delivery in one direction without closing connections. */
     void block(int from, int to) {
         blocked.add(way(from, to));
     }
@@ -299,7 +300,7 @@ final class TestNetwork {
         members.keySet().stream().filter(other -> other != id).forEach(other -> cut(id, other));
     }
 
-    /** Everything arrives again; what was held back is lost with its connection. */
+    /** Unblocks all directions and resets their connections, which drops the blocked messages. */
     void heal() {
         for (String way : blocked) {
             int at = way.indexOf('>');
@@ -317,24 +318,25 @@ final class TestNetwork {
     void activated(int id, long epoch) {
         Integer other = leaders.putIfAbsent(epoch, id);
         if (other != null && other != id) {
-            throw new AssertionError("members " + other + " and " + id + " lead epoch " + epoch);
+            throw new AssertionError("Members " + other + " and " + id + " lead epoch " + epoch);
         }
     }
 
     /**
-     * Committed histories are prefixes of one, and each entry was logged by a quorum when it is first committed. Damage
-     * may come between a member's ack and the commit: a paused leader finds the ack when it wakes.
+     * Checks that all committed histories are prefixes of one history, and that a quorum had logged each log entry when
+     * it was first committed. A log entry may be damaged between its ack and its commit, because a paused leader
+     * handles the ack only when it resumes.
      */
     void committed(TestMember member) {
         List<Entry> theirs = member.committedEntries();
         int common = Math.min(theirs.size(), committed.size());
         if (!theirs.subList(0, common).equals(committed.subList(0, common))) {
-            throw new AssertionError("member " + member.id + " committed another history");
+            throw new AssertionError("Member " + member.id + " committed a different history");
         }
-        Configuration configuration = Configuration.initial(founders);
+        Configuration configuration = Configuration.initial(configuredMembers);
         for (Entry entry : theirs.subList(common, theirs.size())) {
             if (!configuration.isQuorum((id, incarnation) -> member(id).disk.logged(entry))) {
-                throw new AssertionError("committed, but not on a quorum: " + entry);
+                throw new AssertionError("Committed without a quorum: " + entry);
             }
             committed.add(entry);
         }
@@ -344,10 +346,10 @@ final class TestNetwork {
         return committed;
     }
 
-    /** The activated leader with a fresh quorum, 0 when there is none. */
+    /** Returns the id of the activated leader with a fresh quorum, or 0. */
     int leader() {
         for (TestMember member : members.values()) {
-            if (member.isUp() && !member.isPaused() && member.freshQuorum()) {
+            if (member.isUp() && !member.isPaused() && member.hasFreshQuorum()) {
                 return member.id;
             }
         }
@@ -364,7 +366,7 @@ final class TestNetwork {
         member(id).deliver(new Event.Submitted(payloads, nowMs));
     }
 
-    /** Whether all members that run are part of one quorum and have committed all there is. */
+    /** Returns whether all running members are in sync with one leader and have every commit. */
     boolean isSettled() {
         int leader = leader();
         if (leader == 0) {

@@ -1,0 +1,58 @@
+package dev.quorate.ensemble.zab;
+
+/** Decides whether this member is currently willing and fit to become the leader, and counts its failed attempts. */
+final class Candidacy {
+    private final long suspensionMs;
+    private final StepTime time;
+    private final LogState log;
+    private final EpochState epochs;
+    private int failedAttempts;
+    private long candidateFromMs = Long.MIN_VALUE;
+    private long successorFromMs = Long.MIN_VALUE;
+
+    Candidacy(PeerSettings settings, StepTime time, LogState log, EpochState epochs) {
+        this.suspensionMs = 2 * settings.peerTimeoutMs();
+        this.time = time;
+        this.log = log;
+        this.epochs = epochs;
+    }
+
+    /** Returns how many times in a row this member was elected but could not activate its epoch. */
+    int failedAttempts() {
+        return failedAttempts;
+    }
+
+    void onFailedToLead() {
+        failedAttempts++;
+    }
+
+    /** This member has become part of an activated epoch, as leader or as learner. */
+    void onJoinedQuorum() {
+        failedAttempts = 0;
+    }
+
+    /** Leaves elections to other members for two peer timeouts. This member still accepts a hand-over. */
+    void suspend() {
+        candidateFromMs = time.nowMs() + suspensionMs;
+    }
+
+    /** Like {@link #suspend}, but this member also refuses hand-overs for that time. */
+    void declineLeadership() {
+        suspend();
+        successorFromMs = candidateFromMs;
+    }
+
+    /** Returns whether this member may be a candidate. The caller checks membership and connectivity. */
+    boolean mayBeCandidate() {
+        return time.nowMs() >= candidateFromMs && hasUsableHistory();
+    }
+
+    /** Returns whether this member takes over when a leader hands over to it. The caller checks that it is a voter. */
+    boolean acceptsHandOver() {
+        return time.nowMs() >= successorFromMs && hasUsableHistory();
+    }
+
+    private boolean hasUsableHistory() {
+        return !log.history().isDamaged() && !epochs.isSuperseded();
+    }
+}

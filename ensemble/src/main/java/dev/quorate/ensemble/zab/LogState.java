@@ -1,0 +1,73 @@
+package dev.quorate.ensemble.zab;
+
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Holds the member's current {@link History}, commits in it, and replaces it after a resynchronization or a repair. */
+final class LogState {
+    private final PeerSettings settings;
+    private final Effects effects;
+    private History history;
+    /** The staged history that a pending {@link Effect.SaveEpochs} installs on disk, even if its role ends first. */
+    private @Nullable History installing;
+    private long committedEpoch;
+
+    LogState(PeerSettings settings, Effects effects, History history) {
+        this.settings = settings;
+        this.effects = effects;
+        this.history = history;
+    }
+
+    History history() {
+        return history;
+    }
+
+    /** Returns the latest epoch whose leader has advanced the commit point since this process started. */
+    long committedEpoch() {
+        return committedEpoch;
+    }
+
+    /** Commits up to {@code zxid} on behalf of the leader of {@code epoch}. Returns false if nothing is new. */
+    boolean commit(long epoch, long zxid) {
+        if (zxid <= history.committedZxid()) {
+            return false;
+        }
+        committedEpoch = Math.max(committedEpoch, epoch);
+        effects.emit(new Effect.Commit(zxid, history.commit(zxid)));
+        return true;
+    }
+
+    /** Records that the {@link Effect.SaveEpochs} just emitted will install this staged history. */
+    void beginInstall(History staged) {
+        installing = staged;
+    }
+
+    /** Makes the history from {@link #beginInstall}, if any, the current one. */
+    void completeInstall() {
+        if (installing != null) {
+            history = installing;
+            installing = null;
+            boolean beginsWithSnapshot = history.markInstalled();
+            if (beginsWithSnapshot) {
+                effects.emit(new Effect.Installed(history.floorZxid()));
+            }
+        }
+    }
+
+    /** Aligns the history with the disk after a fence: no write is pending, and the log ends at {@code zxid}. */
+    void onFenced(long zxid) {
+        completeInstall();
+        if (zxid < history.lastZxid()) {
+            history.truncate(zxid);
+        }
+        history.markDurable(zxid);
+    }
+
+    /** Replaces the damaged history once all of its holes are filled. */
+    void onRepaired(Recovered repaired, List<ConfigurationAt> configurations) {
+        Invariants.check(
+                repaired.lastZxid() == history.reportedZxid(),
+                "The repaired history does not end at the same zxid as the damaged one");
+        history = History.of(settings, repaired, configurations);
+    }
+}
