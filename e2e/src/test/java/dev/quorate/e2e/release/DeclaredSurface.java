@@ -1,0 +1,191 @@
+package dev.quorate.e2e.release;
+
+import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.databind.JavaType;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
+import dev.quorate.admin.ErrorResponse;
+import dev.quorate.admin.HandOverResponse;
+import dev.quorate.admin.LevelRequest;
+import dev.quorate.admin.MemberStatus;
+import dev.quorate.admin.ReconfigRequest;
+import dev.quorate.admin.ReconfigResponse;
+import dev.quorate.admin.RecoverRequest;
+import dev.quorate.admin.RecoverResponse;
+import dev.quorate.admin.Routes;
+import dev.quorate.crds.Ensemble;
+import dev.quorate.ensemble.settings.Settings;
+import dev.quorate.ensemble.member.ExclusionReason;
+import dev.quorate.operator.desired.Labels;
+import dev.quorate.operator.plan.state.Problem;
+import dev.quorate.operator.plan.step.StepReason;
+import java.io.IOException;
+import java.lang.reflect.Field;
+import java.lang.reflect.Member;
+import java.lang.reflect.Modifier;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** Collects the public names that schemas, classes and scripts declare, as lines of {@code public-surface.txt}. */
+final class DeclaredSurface {
+    private static final Path ROOT = Path.of("..");
+    private static final Path CHART = ROOT.resolve("charts/quorate-operator");
+    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final ObjectMapper YAML = new YAMLMapper();
+
+    private final List<String> lines = new ArrayList<>();
+
+    private DeclaredSurface() {}
+
+    static List<String> collect() throws IOException, ReflectiveOperationException {
+        var surface = new DeclaredSurface();
+        surface.addCustomResource();
+        surface.addChart();
+        surface.addServer();
+        surface.addAdminApi();
+        surface.addOperator();
+        surface.addCommandLines();
+        return surface.lines;
+    }
+
+    private void addCustomResource() throws IOException, ClassNotFoundException {
+        JsonNode spec = YAML.readTree(Ensemble.definitionYaml()).required("spec");
+        spec.at("/names/shortNames").forEach(name -> add("crd-short-name", name.asText()));
+        for (JsonNode version : spec.required("versions")) {
+            addSchema("crd-field", version.required("name").asText(), version.at("/schema/openAPIV3Schema"));
+        }
+        for (Path source : files("crds/src/main/java/dev/quorate/crds")) {
+            String name = source.getFileName().toString().replace(".java", "");
+            if (!name.equals("package-info")) {
+                addPublicClass(Class.forName(Ensemble.class.getPackageName() + "." + name));
+            }
+        }
+    }
+
+    private void addChart() throws IOException {
+        addSchema("chart-value", "values", JSON.readTree(CHART.resolve("values.schema.json").toFile()));
+        addMatches("alert", "alert: (\\w+)", "charts/quorate-operator/files/alerts.yaml");
+    }
+
+    private void addServer() throws IOException, ReflectiveOperationException {
+        Settings.all().forEach(setting -> add("config-key", setting.key()));
+        addMatches("server-environment", "\"(QUORATE_[A-Z_]+)\"", "ensemble/src/main/java");
+        addMatches("server-property", "System\\.getProperty\\(\"(quorate\\.[^\"]+)\"", "ensemble/src/main/java");
+        addMatches("server-exit-code", "\\b([A-Z_]+\\(\\d+\\))",
+                "ensemble/src/main/java/dev/quorate/ensemble/ExitCode.java");
+    }
+
+    private void addAdminApi() throws ReflectiveOperationException {
+        constants(Routes.class).forEach(route -> add("admin-route", route));
+        Arrays.stream(ExclusionReason.Code.values()).forEach(code -> add("admin-stay-out-code", code.value()));
+        addJson("/v1/status response ", MemberStatus.class);
+        addJson("/v1/reconfig request ", ReconfigRequest.class);
+        addJson("/v1/reconfig response ", ReconfigResponse.class);
+        addJson("/v1/level request ", LevelRequest.class);
+        addJson("/v1/recover request ", RecoverRequest.class);
+        addJson("/v1/recover response ", RecoverResponse.Recovered.class);
+        addJson("/v1/recover response ", RecoverResponse.Restarting.class);
+        addJson("/v1/handover response ", HandOverResponse.class);
+        addJson("error response ", ErrorResponse.class);
+        for (Field role : MemberStatus.Role.class.getFields()) {
+            if (role.get(null) != MemberStatus.Role.UNKNOWN) {
+                add("admin-role", role.getAnnotation(JsonProperty.class).value());
+            }
+        }
+    }
+
+    private void addOperator() throws IOException, ReflectiveOperationException {
+        for (Class<?> reasons : List.of(Problem.Reason.class, StepReason.class,
+                Class.forName("dev.quorate.operator.reconcile.StatusReason"))) {
+            Arrays.stream(reasons.getEnumConstants()).forEach(reason -> add("condition-reason", reason.toString()));
+        }
+        constants(Labels.class).forEach(name -> add(name.contains("/") ? "label-or-annotation" : "label-value", name));
+        addMatches("planner-rule", "(?:[rR]ule|Blocker|Decision)\\(\"([a-z-]+)\"", "operator/src/main/java");
+        addMatches("operator-environment", "\"(QUORATE_[A-Z_]+)\"", "operator/src/main/java");
+        addMatches("operator-exit-code", "int (EXIT_\\w+ = \\d+)", "operator/src/main/java");
+    }
+
+    private void addCommandLines() throws IOException {
+        files("bin").stream().filter(file -> file.getParent().endsWith("bin"))
+                .forEach(script -> add("command", script.getFileName().toString()));
+        addMatches("command-environment", "\\$\\{(QUORATE_[A-Z_]+)", "bin");
+        String option = "@Option\\(names = \"([^\"]+)\"";
+        addMatches("benchmark-flag", option, "bench/src/main/java");
+        addMatches("quickstart-flag", option, "localcluster/src/main/java");
+        addMatches("simulate-flag", option, "sim/src/main/java");
+    }
+
+    /** Adds every property of a JSON schema, with its type and its allowed values. */
+    private void addSchema(String kind, String path, JsonNode schema) {
+        for (var property : schema.path("properties").properties()) {
+            String name = path + "." + property.getKey();
+            JsonNode value = property.getValue();
+            add(kind, (name + " " + value.path("type").asText()).strip());
+            value.path("enum").forEach(allowed -> add(kind, name + " = " + allowed));
+            addSchema(kind, name, value);
+            addSchema(kind, name + "[]", value.path("items"));
+        }
+    }
+
+    /** Adds the fields of a record under the names that Jackson gives them. */
+    private void addJson(String prefix, Class<?> record) {
+        for (var property : JSON.getDeserializationConfig().introspect(JSON.constructType(record)).findProperties()) {
+            if (!property.hasConstructorParameter()) {
+                continue;
+            }
+            add("admin-field", prefix + property.getName());
+            JavaType type = property.getPrimaryType();
+            Class<?> element = (type.isContainerType() ? type.getContentType() : type).getRawClass();
+            if (element.isRecord()) {
+                addJson(prefix + property.getName() + ".", element);
+            }
+        }
+    }
+
+    private void addPublicClass(Class<?> type) {
+        if (!Modifier.isPublic(type.getModifiers())) {
+            return;
+        }
+        add("crds-jar", type.getName());
+        Stream.<Member[]>of(type.getDeclaredConstructors(), type.getDeclaredMethods(), type.getDeclaredFields())
+                .flatMap(Arrays::stream).filter(member -> Modifier.isPublic(member.getModifiers()))
+                .filter(member -> !member.isSynthetic() && !member.getName().matches("equals|hashCode|toString"))
+                .forEach(member -> add("crds-jar", member.toString().replaceAll("public |final |\\b([a-z0-9]+\\.)+", "")));
+        Arrays.stream(type.getDeclaredClasses()).forEach(this::addPublicClass);
+    }
+
+    /** Adds the first group of every match in the files at or below {@code path}. */
+    private void addMatches(String kind, String regex, String path) throws IOException {
+        Pattern pattern = Pattern.compile(regex);
+        for (Path file : files(path)) {
+            pattern.matcher(Files.readString(file)).results().forEach(match -> add(kind, match.group(1)));
+        }
+    }
+
+    private static List<String> constants(Class<?> type) throws IllegalAccessException {
+        List<String> values = new ArrayList<>();
+        for (Field field : type.getDeclaredFields()) {
+            if (field.getType() == String.class) {
+                field.setAccessible(true);
+                values.add(String.valueOf(field.get(null)));
+            }
+        }
+        return values;
+    }
+
+    private static List<Path> files(String path) throws IOException {
+        try (var files = Files.walk(ROOT.resolve(path))) {
+            return files.filter(Files::isRegularFile).toList();
+        }
+    }
+
+    private void add(String kind, String name) {
+        lines.add(kind + " " + name);
+    }
+}
