@@ -9,7 +9,7 @@ import dev.quorate.ensemble.storage.FileStorage;
 import dev.quorate.ensemble.storage.io.NioDisk;
 import dev.quorate.ensemble.storage.io.StorageSettings;
 import dev.quorate.ensemble.zab.Entry;
-import dev.quorate.ensemble.zab.Recovered;
+import dev.quorate.ensemble.zab.RecoveredState;
 import dev.quorate.ensemble.zab.Zxid;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
@@ -54,7 +54,7 @@ final class CommittedLog {
                 // Every task has run.
             }
         }, Runnable::run, settings);
-        Recovered recovered = storage.identity().recovered();
+        RecoveredState recovered = storage.identity().recovered();
         if (!recovered.holes().isEmpty()) {
             throw new IllegalStateException(data + " lacks " + recovered.holes());
         }
@@ -85,7 +85,7 @@ final class CommittedLog {
     }
 
     @SuppressWarnings("unchecked") // The listener's only generic argument is a list of entries.
-    private static List<Entry> entries(FileStorage storage, Recovered recovered) {
+    private static List<Entry> entries(FileStorage storage, RecoveredState recovered) {
         List<Entry> read = new ArrayList<>();
         storage.setListener((Storage.Listener) Proxy.newProxyInstance(Storage.Listener.class.getClassLoader(),
                 new Class<?>[]{Storage.Listener.class}, (proxy, method, arguments) -> {

@@ -93,7 +93,7 @@ final class PeerMessageHandler implements Transport.Listener {
             }
             case Message.Forward forward -> roles.duties().onForward(peer, forward);
             case Message.Touch touch -> {
-                diskPressure.onLearnerReport(peer, touch.diskShort());
+                diskPressure.onLearnerReport(peer, touch.lowOnDiskSpace());
                 roles.duties().onTouch(peer, link, touch);
             }
             case Message.TouchAck ack -> {

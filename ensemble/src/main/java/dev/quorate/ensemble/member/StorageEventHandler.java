@@ -12,7 +12,7 @@ import dev.quorate.ensemble.zab.Entry;
 import dev.quorate.ensemble.zab.Event;
 import dev.quorate.ensemble.zab.Hole;
 import dev.quorate.ensemble.zab.Payload;
-import dev.quorate.ensemble.zab.Recovered;
+import dev.quorate.ensemble.zab.RecoveredState;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -89,7 +89,7 @@ final class StorageEventHandler implements Storage.Listener {
     }
 
     @Override
-    public void onHoleFilled(long generation, List<Hole> holes, @Nullable Recovered repaired) {
+    public void onHoleFilled(long generation, List<Hole> holes, @Nullable RecoveredState repaired) {
         if (repaired == null) {
             driver.step(new Event.Filled(generation, holes));
         } else {

@@ -12,7 +12,7 @@ import dev.quorate.ensemble.zab.Entry;
 import dev.quorate.ensemble.zab.Hole;
 import dev.quorate.ensemble.zab.InitialMember;
 import dev.quorate.ensemble.zab.Payload;
-import dev.quorate.ensemble.zab.Recovered;
+import dev.quorate.ensemble.zab.RecoveredState;
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
@@ -246,7 +246,7 @@ public final class FileStorage implements Storage {
     public void fillHole(long generation, List<Entry> entries) {
         submit("repair the log", () -> {
             List<Hole> holes = store().fill(entries);
-            Recovered whole = holes.isEmpty() ? store().recovered() : null;
+            RecoveredState whole = holes.isEmpty() ? store().recovered() : null;
             notifyListener(to -> to.onHoleFilled(generation, holes, whole));
         });
     }

@@ -16,7 +16,7 @@ import dev.quorate.ensemble.zab.Entry;
 import dev.quorate.ensemble.zab.Hole;
 import dev.quorate.ensemble.zab.InitialMember;
 import dev.quorate.ensemble.zab.Payload;
-import dev.quorate.ensemble.zab.Recovered;
+import dev.quorate.ensemble.zab.RecoveredState;
 import dev.quorate.ensemble.zab.Zxid;
 import java.io.Closeable;
 import java.io.IOException;
@@ -77,10 +77,10 @@ final class HistoryStore implements Closeable {
     }
 
     /** Describes the stored state for the protocol. */
-    Recovered recovered() {
+    RecoveredState recovered() {
         LogPoint end = current.log().end();
         List<Hole> holes = recoveredLog.holesAfter(end.zxid());
-        return new Recovered(state.acceptedEpoch(), state.currentEpoch(), holes.isEmpty()
+        return new RecoveredState(state.acceptedEpoch(), state.currentEpoch(), holes.isEmpty()
                 ? end.zxid()
                 : recoveredLog.reachedZxid(), current.log().floor().zxid(), List.copyOf(recoveredLog.intact().epochEnds()),
                 end.timeMs(), state.owner().initialMembers(), holes, state.owner().lossReason());

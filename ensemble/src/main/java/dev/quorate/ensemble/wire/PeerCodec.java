@@ -140,7 +140,7 @@ public final class PeerCodec {
                 }
             }
             case Message.Touch m -> {
-                begin(Kind.TOUCH, out).writeLong(m.round()).writeBoolean(m.diskShort()).writeInt(m.sessions().length);
+                begin(Kind.TOUCH, out).writeLong(m.round()).writeBoolean(m.lowOnDiskSpace()).writeInt(m.sessions().length);
                 for (long session : m.sessions()) {
                     out.writeLong(session);
                 }

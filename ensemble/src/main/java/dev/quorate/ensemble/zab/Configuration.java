@@ -101,7 +101,8 @@ public record Configuration(
 
     /** Returns whether the old or the new members list this id as a voter with a different disk. */
     public boolean hasOtherIncarnation(int id, long incarnation) {
-        return hasOtherIncarnation(members, id, incarnation) || (next != null && hasOtherIncarnation(next, id, incarnation));
+        return hasOtherIncarnation(members, id, incarnation)
+                || (next != null && hasOtherIncarnation(next, id, incarnation));
     }
 
     private static boolean hasOtherIncarnation(List<ConfigMember> among, int id, long incarnation) {

@@ -18,7 +18,7 @@ final class Context {
     private final MembershipState membership;
     private final Candidacy candidacy;
 
-    Context(PeerSettings settings, List<ConfigMember> configuredMembers, Recovered recovered,
+    Context(PeerSettings settings, List<ConfigMember> configuredMembers, RecoveredState recovered,
             List<ConfigurationAt> configurations, LongSupplier random) {
         this.settings = settings;
         this.random = random;

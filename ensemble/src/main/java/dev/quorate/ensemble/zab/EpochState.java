@@ -17,7 +17,7 @@ final class EpochState {
     private long heardEpoch;
     private long heardGeneration;
 
-    EpochState(int memberId, Recovered recovered, LogState log, Effects effects) {
+    EpochState(int memberId, RecoveredState recovered, LogState log, Effects effects) {
         this.memberId = memberId;
         this.log = log;
         this.effects = effects;

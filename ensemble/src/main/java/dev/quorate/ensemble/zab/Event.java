@@ -39,7 +39,7 @@ public sealed interface Event {
      *
      * @param configurations the configurations in the history, ascending, starting with the snapshot's if there is one
      */
-    record Repaired(long generation, Recovered whole,
+    record Repaired(long generation, RecoveredState whole,
             List<ConfigurationAt> configurations) implements Event {}
 
     /** Everything appended up to {@code zxid} is durable on this member's disk. Cumulative. */

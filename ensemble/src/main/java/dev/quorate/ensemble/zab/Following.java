@@ -166,12 +166,17 @@ final class Following implements Role {
             case Message.Diff m -> expectsSyncMessage(m.epoch()) ? onDiff(m.afterZxid()) : rejectUnexpected("Diff");
             case Message.Trunc m -> expectsSyncMessage(m.epoch()) ? onTrunc(m.zxid()) : rejectUnexpected("Trunc");
             case Message.Snap m -> expectsSyncMessage(m.epoch()) ? onSnap() : rejectUnexpected("Snap");
-            case Message.Propose m -> expectsBroadcastMessage(m.epoch()) ? onPropose(m.entries()) : rejectUnexpected("Propose");
-            case Message.NewLeader m -> expectsSyncMessage(m.epoch()) ? onNewLeader(m.zxid()) : rejectUnexpected("NewLeader");
-            case Message.UpToDate m -> expectsBroadcastMessage(m.epoch()) ? onUpToDate(m.committedZxid()) : rejectUnexpected("UpToDate");
+            case Message.Propose m -> expectsBroadcastMessage(m.epoch())
+                ? onPropose(m.entries()) : rejectUnexpected("Propose");
+            case Message.NewLeader m -> expectsSyncMessage(m.epoch())
+                ? onNewLeader(m.zxid()) : rejectUnexpected("NewLeader");
+            case Message.UpToDate m -> expectsBroadcastMessage(m.epoch())
+                ? onUpToDate(m.committedZxid()) : rejectUnexpected("UpToDate");
             case Message.HandOver m ->
-                expectsBroadcastMessage(m.epoch()) ? Next.Look.handedOverTo(m.successor()) : rejectUnexpected("HandOver");
-            case Message.Commit m -> expectsBroadcastMessage(m.epoch()) ? onCommit(m.zxid()) : rejectUnexpected("Commit");
+                expectsBroadcastMessage(m.epoch())
+                        ? Next.Look.handedOverTo(m.successor()) : rejectUnexpected("HandOver");
+            case Message.Commit m -> expectsBroadcastMessage(m.epoch())
+                ? onCommit(m.zxid()) : rejectUnexpected("Commit");
         };
     }
 
@@ -229,7 +234,8 @@ final class Following implements Role {
         epoch = newEpoch;
         History history = context.history();
         syncFromZxid = history.lastZxid();
-        context.send(leader, new Message.AckEpoch(newEpoch, promised, context.epochs().current(), history.reportedZxid(),
+        context.send(leader, new Message.AckEpoch(newEpoch, promised, context.epochs()
+                .current(), history.reportedZxid(),
                 history.lastZxid()));
         return Next.STAY;
     }
@@ -287,7 +293,8 @@ final class Following implements Role {
             // Do not truncate yet. If this leader fails, the readable log entries after the damage are still needed.
             return requestSyncFrom(end);
         }
-        Invariants.check(end >= context.history().committedZxid(), "The leader requested the truncation of committed log entries");
+        Invariants.check(end >= context.history()
+                .committedZxid(), "The leader requested the truncation of committed log entries");
         phase = Phase.TRUNCATING;
         context.emit(new Effect.Truncate(context.generation(), end));
         return Next.STAY;

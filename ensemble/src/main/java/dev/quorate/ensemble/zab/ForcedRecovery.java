@@ -121,15 +121,16 @@ final class ForcedRecovery {
     }
 
     private ForcedRecoveryResult compareHistories(List<ConfigMember> survivors) {
+        Vote own = context.epochs().ownVote();
         for (ConfigMember member : survivors) {
             Message.Ballot ballot = ballots.get(member.id());
             if (ballot == null || ballot.viable()) {
                 return new ForcedRecoveryResult.Undecided(); // That member may have a leader, or become one.
             }
-            if (context.epochs().ownVote().compareTo(new Vote(ballot.currentEpoch(), ballot.lastZxid(), member.id())) < 0) {
+            if (own.compareTo(new Vote(ballot.currentEpoch(), ballot.lastZxid(), member.id())) < 0) {
                 return refused(Reason.MEMBER_NEWER, "Member " + member.id() + " has data up to "
                         + Zxid.text(ballot.lastZxid()) + ", and this member up to "
-                        + Zxid.text(context.epochs().ownVote().lastZxid()) + ". Recovery uses the newest data, and the highest"
+                        + Zxid.text(own.lastZxid()) + ". Recovery uses the newest data, and the highest"
                         + " id breaks a tie. Send the request to that member. If it cannot recover, stop it and"
                         + " declare it lost");
             }

@@ -52,7 +52,7 @@ final class History {
     }
 
     /** Creates the history that was recovered from disk. */
-    static History of(PeerSettings settings, Recovered recovered, List<ConfigurationAt> configurations) {
+    static History of(PeerSettings settings, RecoveredState recovered, List<ConfigurationAt> configurations) {
         History history = new History(
                 settings, recovered.floorZxid(), recovered.epochEnds(), recovered.intactZxid(), recovered.lastTimeMs());
         history.configurations.addAll(configurations);
@@ -297,7 +297,8 @@ final class History {
 
     private void check(boolean condition, String violation, long zxid) {
         if (!condition) {
-            throw new IllegalStateException("Log invariant violated: " + violation + " (zxid " + Zxid.text(zxid) + ", last "
+            throw new IllegalStateException("Log invariant violated: " + violation + " (zxid " + Zxid.text(zxid)
+                    + ", last "
                     + Zxid.text(lastZxid) + ", durable " + Zxid.text(durableZxid) + ", committed "
                     + Zxid.text(committedZxid) + ")");
         }

@@ -72,7 +72,8 @@ final class LearnerSync {
         boolean fitsInMemory = history.tailCovers(sent)
                 && (history.tailBytesAfter(sent) <= memoryLimitBytes || history.durableZxid() <= sent);
         if (!fitsInMemory) {
-            Invariants.check(history.durableZxid() > sent, "Log entries were evicted from memory before they were durable");
+            Invariants.check(history.durableZxid() > sent,
+                    "Log entries were evicted from memory before they were durable");
             learner.beginDiskRound();
             context.emit(
                     new Effect.SendHistory(learner.id(), learner.link().id(), epoch, sent, history.durableZxid()));

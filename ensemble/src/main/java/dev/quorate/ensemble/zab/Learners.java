@@ -132,7 +132,8 @@ final class Learners {
             PeerInfo info = learner.link().info();
             views.add(
                     new PeerView.LearnerView(
-                            learner.id(), info.incarnation(), info.level(), context.membership().isVoter(learner.link()),
+                            learner.id(), info.incarnation(), info.level(), context.membership()
+                                    .isVoter(learner.link()),
                             learner.isSynced(), learner.countsIn(epoch), learner.ackedZxid()));
         }
         return views;

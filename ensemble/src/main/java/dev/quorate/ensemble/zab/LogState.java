@@ -64,7 +64,7 @@ final class LogState {
     }
 
     /** Replaces the damaged history once all of its holes are filled. */
-    void onRepaired(Recovered repaired, List<ConfigurationAt> configurations) {
+    void onRepaired(RecoveredState repaired, List<ConfigurationAt> configurations) {
         Invariants.check(
                 repaired.lastZxid() == history.reportedZxid(),
                 "The repaired history does not end at the same zxid as the damaged one");

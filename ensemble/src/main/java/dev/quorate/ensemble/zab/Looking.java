@@ -138,7 +138,8 @@ final class Looking implements Role {
         if (repair != null) {
             return repair.exclusion();
         }
-        return context.epochs().isSuperseded() && context.history().lastZxid() != Zxid.NONE ? new Exclusion.Superseded() : null;
+        return context.epochs().isSuperseded() && context.history()
+                .lastZxid() != Zxid.NONE ? new Exclusion.Superseded() : null;
     }
 
     @Override
@@ -158,7 +159,8 @@ final class Looking implements Role {
 
     @Override
     public ForcedRecoveryResult evaluateRestore() {
-        return hasWaitedForLeader() ? ForcedRecovery.decideRestore(context, ballots) : new ForcedRecoveryResult.Undecided();
+        return hasWaitedForLeader() ? ForcedRecovery.decideRestore(context,
+                ballots) : new ForcedRecoveryResult.Undecided();
     }
 
     /** Appends the recovery log entry. The next fence makes it durable, and this member is then a quorum by itself. */
@@ -307,7 +309,8 @@ final class Looking implements Role {
         NavigableMap<Integer, Message.Ballot> mutual = mutual(heard);
         int me = context.id();
         boolean quorum = context.membership().mayLead() && isQuorum(id -> mayFollow(mutual.get(id)));
-        ownBallot = updateBallot(heard, quorum && context.candidacy().mayBeCandidate() && context.nowMs() >= viableFromMs);
+        ownBallot = updateBallot(heard, quorum && context.candidacy()
+                .mayBeCandidate() && context.nowMs() >= viableFromMs);
         IntPredicate supports = id -> votesFor(me, mutual.get(id));
         if (ownBallot.vote() != me || !isQuorum(supports)) {
             agreedSinceMs = NEVER;
@@ -346,7 +349,8 @@ final class Looking implements Role {
 
     /** A peer with a newer history never votes for this member. Counting on it would block other candidates. */
     private boolean mayFollow(Message.@Nullable Ballot ballot) {
-        return ballot != null && context.epochs().ownVote().compareRecency(ballot.currentEpoch(), ballot.lastZxid()) >= 0;
+        return ballot != null && context.epochs().ownVote()
+                .compareRecency(ballot.currentEpoch(), ballot.lastZxid()) >= 0;
     }
 
     private static boolean votesFor(int candidate, Message.@Nullable Ballot ballot) {

@@ -150,9 +150,9 @@ public sealed interface Message {
     /**
      * Learner to leader: sessions whose clients were heard since the last report. Answered by {@link TouchAck}.
      *
-     * @param diskShort whether the learner is short of room on its disk
+     * @param lowOnDiskSpace whether the learner is short of room on its disk
      */
-    record Touch(long round, boolean diskShort, long[] sessions) implements Shell {
+    record Touch(long round, boolean lowOnDiskSpace, long[] sessions) implements Shell {
         @Override
         public String toString() {
             return "Touch[" + round + ", " + sessions.length + " sessions]";

@@ -37,7 +37,7 @@ public final class Peer {
      *     there is one
      * @param random the source of randomness, for election backoff and for the first epoch after a forced recovery
      */
-    public Peer(PeerSettings settings, List<ConfigMember> configuredMembers, Recovered recovered,
+    public Peer(PeerSettings settings, List<ConfigMember> configuredMembers, RecoveredState recovered,
             List<ConfigurationAt> configurations, LongSupplier random) {
         this.context = new Context(settings, configuredMembers, recovered, configurations, random);
         this.dataLoss = recovered.dataLoss();
@@ -103,7 +103,8 @@ public final class Peer {
         if (view == null) {
             view = new PeerView(
                     role.name(), context.epochs().current(), role.leader(), role.leaderLink(), isServing(),
-                    context.history().reportedZxid(), context.history().committedZxid(), context.history().durableZxid(),
+                    context.history().reportedZxid(), context.history().committedZxid(), context.history()
+                    .durableZxid(),
                     role.learners(), elections, context.configuration(), exclusion());
             cachedView = view;
         }
@@ -174,7 +175,8 @@ public final class Peer {
             return evaluateRestore();
         }
         ForcedRecoveryResult result = evaluateForcedRecovery(lost);
-        List<Integer> voters = context.links().all().stream().filter(context.membership()::isVoter).map(Link::peer).toList();
+        List<Integer> voters = context.links().all().stream().filter(context.membership()::isVoter).map(Link::peer)
+                .toList();
         return result instanceof ForcedRecoveryResult.Possible && !voters.isEmpty()
                 ? new ForcedRecoveryResult.Refused(ForcedRecoveryResult.Reason.MEMBER_ALIVE, "Members " + voters
                         + " have their own data, and this member has only quarantined data. Send the request to one"
@@ -361,7 +363,8 @@ public final class Peer {
     }
 
     private Next onElectionMessage(Link link, Message.Electing message) {
-        if (message instanceof Message.Lead && RecoveryGeneration.of(latestEpoch(message)) < context.epochs().latestGeneration()) {
+        if (message instanceof Message.Lead && RecoveryGeneration.of(latestEpoch(message)) < context.epochs()
+                .latestGeneration()) {
             return Next.STAY; // That leader will learn of the current recovery generation and step down.
         }
         return switch (message) {

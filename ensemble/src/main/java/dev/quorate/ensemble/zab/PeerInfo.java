@@ -5,7 +5,7 @@ package dev.quorate.ensemble.zab;
  *
  * @param incarnation the random id of its disk, which changes when the disk is emptied
  * @param boot the number of starts on this disk, from 1
- * @param bootstrapped whether it durably holds the initial members (see {@link Recovered})
+ * @param bootstrapped whether it durably holds the initial members (see {@link RecoveredState})
  * @param level the highest feature level that its build supports
  */
 public record PeerInfo(long incarnation, long boot, boolean bootstrapped, int level) {}

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.ensemble.zab.Entry;
 import dev.quorate.ensemble.zab.Hole;
-import dev.quorate.ensemble.zab.Recovered;
+import dev.quorate.ensemble.zab.RecoveredState;
 import dev.quorate.ensemble.zab.Zxid;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -75,7 +75,7 @@ class DamageTest {
             holes = rig.holes;
         }
         assertThat(rig.load().loaded).as(what).isEqualTo(WRITTEN);
-        Recovered whole = rig.whole;
+        RecoveredState whole = rig.whole;
         assertThat(whole).as(what).isNotNull();
         assertThat(rig.loadedZxid).as(what).isEqualTo(whole.lastZxid());
         disk.restart();
@@ -231,7 +231,7 @@ class DamageTest {
             flipped[512 + 40] ^= 1;
             disk.damage(path, flipped);
             StorageRig rig = StorageRig.open(disk);
-            Recovered damaged = rig.recovered();
+            RecoveredState damaged = rig.recovered();
             long from = damaged.intactZxid();
             rig.storage.beginLogResync(1, from);
             // What follows may be another branch of the history than the one that was here.

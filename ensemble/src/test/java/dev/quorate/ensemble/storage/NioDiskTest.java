@@ -13,7 +13,7 @@ import dev.quorate.ensemble.member.port.Storage;
 import dev.quorate.ensemble.zab.Entry;
 import dev.quorate.ensemble.zab.Hole;
 import dev.quorate.ensemble.zab.Payload;
-import dev.quorate.ensemble.zab.Recovered;
+import dev.quorate.ensemble.zab.RecoveredState;
 import dev.quorate.ensemble.zab.Zxid;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -105,7 +105,7 @@ class NioDiskTest {
         public void onInitialMembersSaved() {}
 
         @Override
-        public void onHoleFilled(long generation, List<Hole> holes, @Nullable Recovered whole) {}
+        public void onHoleFilled(long generation, List<Hole> holes, @Nullable RecoveredState whole) {}
 
         @Override
         public void onRecordsRead(long token, List<Entry> entries) {}

@@ -8,7 +8,7 @@ import dev.quorate.ensemble.member.port.Storage;
 import dev.quorate.ensemble.zab.Entry;
 import dev.quorate.ensemble.zab.Hole;
 import dev.quorate.ensemble.zab.Payload;
-import dev.quorate.ensemble.zab.Recovered;
+import dev.quorate.ensemble.zab.RecoveredState;
 import dev.quorate.ensemble.zab.Zxid;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -35,7 +35,7 @@ final class StorageRig implements Storage.Listener {
     final List<String> callbacks = new ArrayList<>();
     List<Hole> holes = List.of();
     @Nullable
-    Recovered whole;
+    RecoveredState whole;
     long loadedZxid = -1;
     long appendedZxid;
     long fencedZxid = -1;
@@ -81,7 +81,7 @@ final class StorageRig implements Storage.Listener {
         return entries;
     }
 
-    Recovered recovered() {
+    RecoveredState recovered() {
         return storage.identity().recovered();
     }
 
@@ -243,7 +243,7 @@ final class StorageRig implements Storage.Listener {
     }
 
     @Override
-    public void onHoleFilled(long generation, List<Hole> left, @Nullable Recovered repaired) {
+    public void onHoleFilled(long generation, List<Hole> left, @Nullable RecoveredState repaired) {
         holes = left;
         whole = repaired;
     }

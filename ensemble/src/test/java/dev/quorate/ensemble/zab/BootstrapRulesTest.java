@@ -7,7 +7,8 @@ import org.junit.jupiter.api.Test;
 
 /** Tests that bootstrap is unanimous, and that no member votes before the initial members are durable. */
 class BootstrapRulesTest {
-    private static final Recovered EMPTY = new Recovered(0, 0, 0, 0, List.of(), 0, List.of(), List.of(), null);
+    private static final RecoveredState EMPTY = new RecoveredState(0, 0, 0, 0, List.of(), 0, List.of(), List.of(),
+            null);
 
     private static Rig bootstrapping(int voters) {
         return new Rig(Rig.SETTINGS, Rig.configuredMembers(voters), EMPTY);
@@ -35,7 +36,8 @@ class BootstrapRulesTest {
         rig.receive(3, new Message.BootstrapProposal(other));
         assertThat(rig.has(Effect.SaveInitialMembers.class)).isFalse();
         rig.receive(3, new Message.BootstrapProposal(Rig.initialMembers(3)));
-        assertThat(rig.all(Effect.SaveInitialMembers.class)).containsExactly(new Effect.SaveInitialMembers(Rig.initialMembers(3)));
+        assertThat(rig.all(Effect.SaveInitialMembers.class))
+                .containsExactly(new Effect.SaveInitialMembers(Rig.initialMembers(3)));
     }
 
     @Test
@@ -76,7 +78,8 @@ class BootstrapRulesTest {
     @Test
     void bootstrappingVoterAdoptsInitialMembersThatIncludeItsDisk() {
         Rig rig = bootstrapping(3).linkUp(2).receive(2, new Message.InitialMembers(Rig.initialMembers(3)));
-        assertThat(rig.all(Effect.SaveInitialMembers.class)).containsExactly(new Effect.SaveInitialMembers(Rig.initialMembers(3)));
+        assertThat(rig.all(Effect.SaveInitialMembers.class))
+                .containsExactly(new Effect.SaveInitialMembers(Rig.initialMembers(3)));
     }
 
     @Test
@@ -101,7 +104,8 @@ class BootstrapRulesTest {
     @Test
     void memberMissingFromTheServerLinesDoesNotBootstrap() {
         Rig rig = new Rig(PeerSettings.defaults(7, 107), Rig.configuredMembers(2), EMPTY);
-        rig.linkUp(1, 101, false).linkUp(2, 102, false).receive(1, new Message.BootstrapProposal(Rig.initialMembers(2)));
+        rig.linkUp(1, 101, false).linkUp(2, 102, false)
+                .receive(1, new Message.BootstrapProposal(Rig.initialMembers(2)));
         assertThat(rig.effects).isEmpty();
         assertThat(rig.role()).isEqualTo(RoleName.BOOTSTRAPPING);
     }
@@ -117,7 +121,8 @@ class BootstrapRulesTest {
     @Test
     void singleVoterBootstrapsImmediately() {
         Rig rig = bootstrapping(1);
-        assertThat(rig.all(Effect.SaveInitialMembers.class)).containsExactly(new Effect.SaveInitialMembers(Rig.initialMembers(1)));
+        assertThat(rig.all(Effect.SaveInitialMembers.class))
+                .containsExactly(new Effect.SaveInitialMembers(Rig.initialMembers(1)));
     }
 
     @Test

@@ -103,7 +103,8 @@ class BroadcastRulesTest {
 
     @Test
     void evictedLogEntriesAreSentFromDisk() {
-        Rig rig = Rig.bootstrapped(Rig.SETTINGS.withTail(2, 1000), 3, 1, 1, E1).activate(2).submit(6).appended(FIRST + 5);
+        Rig rig = Rig.bootstrapped(Rig.SETTINGS.withTail(2, 1000), 3, 1, 1, E1).activate(2).submit(6)
+                .appended(FIRST + 5);
         rig.receive(2, new Message.Ack(2, FIRST + 5)).linkUp(3).receive(3, new Message.LearnerInfo(1));
         rig.receive(3, new Message.AckEpoch(2, true, 1, FIRST + 3));
         assertThat(rig.sentTo(3)).contains(new Message.NewLeader(2, FIRST + 5));

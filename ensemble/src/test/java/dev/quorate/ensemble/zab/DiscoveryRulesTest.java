@@ -250,7 +250,8 @@ class DiscoveryRulesTest {
 
     @Test
     void anObserversHigherAcceptedEpochChangesNothing() {
-        Rig rig = Rig.bootstrapped(3, 1, 1, E1).activate(2).linkUp(4, 9999, true).receive(4, new Message.LearnerInfo(7));
+        Rig rig = Rig.bootstrapped(3, 1, 1, E1).activate(2).linkUp(4, 9999, true)
+                .receive(4, new Message.LearnerInfo(7));
         assertThat(rig.role()).isEqualTo(RoleName.LEADING);
         assertThat(rig.sentTo(4)).containsExactly(new Message.NewEpoch(2));
     }

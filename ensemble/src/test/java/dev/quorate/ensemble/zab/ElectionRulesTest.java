@@ -158,8 +158,10 @@ class ElectionRulesTest {
         assertThat(rig.role()).isEqualTo(RoleName.LOOKING);
         assertThat(rig.sentTo(2)).hasOnlyElementsOfTypes(Message.Ballot.class);
         assertThat(rig.receive(2, new Message.Lead(1, true, 1, E1)).role()).isEqualTo(RoleName.FOLLOWING);
-        Rig otherHasLeader = Rig.bootstrapped(1, 1, 1, E1).fenced(E1).linkUp(2).receive(2, new Message.Lead(1, true, 1, E1));
-        assertThat(otherHasLeader.fenced(E1).receive(2, new Message.HasLeader(3, 1)).role()).isEqualTo(RoleName.LEADING);
+        Rig otherHasLeader = Rig.bootstrapped(1, 1, 1, E1).fenced(E1).linkUp(2)
+                .receive(2, new Message.Lead(1, true, 1, E1));
+        assertThat(otherHasLeader.fenced(E1).receive(2, new Message.HasLeader(3, 1)).role())
+                .isEqualTo(RoleName.LEADING);
         Rig silent = Rig.bootstrapped(1, 1, 1, E1).fenced(E1).linkUp(2).receive(2, new Message.Lead(1, true, 1, E1));
         assertThat(silent.fenced(E1).pass(260).role()).isEqualTo(RoleName.LEADING);
     }

@@ -224,7 +224,8 @@ class EndOfRoleRulesTest {
         rig.receive(3, new Message.SyncFrom(2, E1, false));
         assertThat(answered(rig, 19_000, 2, 3).role()).isEqualTo(RoleName.LEADING);
         assertThat(rig.tickAfter(30_000).role()).as("a pause restarts the timeout").isEqualTo(RoleName.LEADING);
-        assertThat(answered(rig, 19_000, 2, 3).receive(3, new Message.AckNewLeader(2, E1)).peer.hasFreshQuorum()).isTrue();
+        assertThat(answered(rig, 19_000, 2, 3).receive(3, new Message.AckNewLeader(2, E1)).peer.hasFreshQuorum())
+                .isTrue();
     }
 
     /** An activated leader. The disk of member 3 is stalled, and that of member 2 is not. */

@@ -108,7 +108,8 @@ final class MemoryDisk {
 
     private void fill(Effect.Fill fill, Consumer<Event> done) {
         for (Entry entry : fill.entries()) {
-            Invariants.check(entry.equals(missing.get(entry.zxid())), "Filled a log entry that was not missing: " + entry);
+            Invariants.check(entry.equals(missing.get(entry.zxid())),
+                    "Filled a log entry that was not missing: " + entry);
         }
         // The fetched log entries are installed together, once all have arrived.
         fetched.addAll(fill.entries());
@@ -129,7 +130,7 @@ final class MemoryDisk {
         done.accept(new Event.Repaired(fill.generation(), recovered(), List.of()));
     }
 
-    Recovered recovered() {
+    RecoveredState recovered() {
         List<Hole> holes = holes();
         List<Entry> log = intact();
         List<Long> ends = new ArrayList<>();
@@ -145,7 +146,8 @@ final class MemoryDisk {
         }
         long timeMs = log.isEmpty() ? 0 : log.getLast().timeMs();
         long reportedZxid = holes.isEmpty() ? lastOf(log) : Math.max(lastZxid(), holes.getLast().toZxid());
-        return new Recovered(acceptedEpoch, currentEpoch, reportedZxid, floorZxid, ends, timeMs, initialMembers, holes, null);
+        return new RecoveredState(acceptedEpoch, currentEpoch, reportedZxid, floorZxid, ends, timeMs, initialMembers,
+                holes, null);
     }
 
     /** Returns whether an operation is queued. */

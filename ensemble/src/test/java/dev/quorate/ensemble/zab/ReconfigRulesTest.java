@@ -131,14 +131,14 @@ class ReconfigRulesTest {
     }
 
     private static Rig withJointInItsLog() {
-        Recovered recovered = Rig.recovered(3, 1, 1, E1);
+        RecoveredState recovered = Rig.recovered(3, 1, 1, E1);
         return new Rig(settings(voters(1, 4, 5)), Rig.configuredMembers(3), recovered,
                 List.of(new ConfigurationAt(Zxid.of(1, 1), OLD), new ConfigurationAt(E1, OLD.joint(voters(1, 4, 5)))));
     }
 
     @Test
     void memberWithUncommittedRemovalIsACandidateButDoesNotCountItself() {
-        Recovered recovered = Rig.recovered(3, 1, 1, E1);
+        RecoveredState recovered = Rig.recovered(3, 1, 1, E1);
         Rig rig = new Rig(settings(voters(2, 3)), Rig.configuredMembers(3), recovered,
                 List.of(new ConfigurationAt(Zxid.of(1, 4), OLD.joint(voters(2))),
                         new ConfigurationAt(E1, OLD.changed(E1, 1, voters(2)))))
@@ -188,7 +188,8 @@ class ReconfigRulesTest {
 
     @Test
     void nonMemberVotesAndPromisesWhenAsked() {
-        Rig rig = new Rig(PeerSettings.defaults(9, 109), Rig.configuredMembers(3), Rig.recovered(3, 0, 0)).fenced(0).linkUp(2);
+        Rig rig = new Rig(PeerSettings.defaults(9, 109), Rig.configuredMembers(3), Rig.recovered(3, 0, 0)).fenced(0)
+                .linkUp(2);
         rig.receive(2, new Message.Ballot(0, 0, true, 2, List.of(9)));
         assertThat(rig.sentTo(2)).anyMatch(m -> m instanceof Message.Ballot b && b.vote() == 2 && !b.viable());
         rig.receive(2, new Message.Lead(0, false, 0, 0)).receive(2, new Message.NewEpoch(4));
@@ -207,7 +208,7 @@ class ReconfigRulesTest {
 
     @Test
     void removedMemberIsNotACandidateAndReportsWhy() {
-        Recovered recovered = Rig.recovered(3, 1, 1, E1);
+        RecoveredState recovered = Rig.recovered(3, 1, 1, E1);
         Rig rig = new Rig(settings(voters(2, 3)), Rig.configuredMembers(3), recovered,
                 List.of(new ConfigurationAt(Zxid.of(1, 1), OLD.changed(9, 1, voters(2, 3))))).fenced(E1).linkUp(2);
         rig.receive(2, Rig.ballot(1, E1, 0));

@@ -56,7 +56,8 @@ class RecoveryRulesTest {
     }
 
     private static void assertRefused(Rig rig, Reason reason, String message, Integer... lost) {
-        assertThat(rig.peer.evaluateForcedRecovery(List.of(lost))).isInstanceOfSatisfying(ForcedRecoveryResult.Refused.class,
+        assertThat(rig.peer.evaluateForcedRecovery(List.of(lost)))
+                .isInstanceOfSatisfying(ForcedRecoveryResult.Refused.class,
                 refused -> {
                     assertThat(refused.reason()).isEqualTo(reason);
                     assertThat(refused.error()).contains(message);
@@ -135,7 +136,8 @@ class RecoveryRulesTest {
         Rig other = new Rig(four, Rig.configuredMembers(3), Rig.recovered(3, 1, 1, E1),
                 List.of(new ConfigurationAt(Zxid.of(1, 1), present))).fenced(E1).pass(2100);
         other.linkUp(1).receive(1, new Message.Ballot(1, E1, false, 0, List.of(4)));
-        assertThat(other.peer.evaluateForcedRecovery(List.of(2, 3, 5))).isInstanceOf(ForcedRecoveryResult.Possible.class);
+        assertThat(other.peer.evaluateForcedRecovery(List.of(2, 3, 5)))
+                .isInstanceOf(ForcedRecoveryResult.Possible.class);
     }
 
     @Test
@@ -154,9 +156,10 @@ class RecoveryRulesTest {
         assertRefused(leaderless(without), Reason.NOT_A_MEMBER, "to one of [2, 3]", 2, 3);
         assertRefused(new Rig(Rig.SETTINGS, Rig.configuredMembers(3), Rig.recovered(3, 1, 1)).fenced(0).pass(2100),
                 Reason.DAMAGED, "has no data", 2, 3);
-        Recovered damaged = new Recovered(1, 1, E1, Zxid.NONE, List.of(E1 - 3), 1000, Rig.initialMembers(3),
+        RecoveredState damaged = new RecoveredState(1, 1, E1, Zxid.NONE, List.of(E1 - 3), 1000, Rig.initialMembers(3),
                 List.of(new Hole(E1 - 3, E1 - 1)), null);
-        assertRefused(new Rig(Rig.SETTINGS, Rig.configuredMembers(3), damaged).fenced(E1 - 3).pass(2100), Reason.DAMAGED,
+        assertRefused(new Rig(Rig.SETTINGS, Rig.configuredMembers(3), damaged).fenced(E1 - 3)
+                .pass(2100), Reason.DAMAGED,
                 "The log of this member is damaged", 2, 3);
     }
 

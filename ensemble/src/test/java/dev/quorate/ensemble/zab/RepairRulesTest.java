@@ -12,8 +12,9 @@ class RepairRulesTest {
     private static final Hole SECOND = new Hole(Zxid.of(1, 7), Zxid.of(1, 8));
 
     /** The disk of member 1 of three, which had nine log entries and lost those in the given holes. */
-    private static Recovered damaged(Hole... holes) {
-        return new Recovered(1, 1, FORMER_LAST, Zxid.NONE, List.of(holes[0].afterZxid()), 1000, Rig.initialMembers(3),
+    private static RecoveredState damaged(Hole... holes) {
+        return new RecoveredState(1, 1, FORMER_LAST, Zxid.NONE, List.of(holes[0].afterZxid()), 1000,
+                Rig.initialMembers(3),
                 List.of(holes), null);
     }
 
@@ -94,11 +95,13 @@ class RepairRulesTest {
     @Test
     void announcementIsDeferredWhileFetchedLogEntriesAreWritten() {
         Message.Lead announcement = new Message.Lead(2, true, 2, Zxid.of(2, 1));
-        Rig rig = rig().linkUp(2).receive(2, records(HOLE.afterZxid(), Zxid.of(1, 4), Zxid.of(1, 6))).receive(2, announcement);
+        Rig rig = rig().linkUp(2).receive(2, records(HOLE.afterZxid(), Zxid.of(1, 4), Zxid.of(1, 6)))
+                .receive(2, announcement);
         assertThat(rig.role()).isEqualTo(RoleName.LOOKING);
         rig.step(new Event.Filled(rig.generation(), List.of(SECOND)));
         assertThat(rig.role()).isEqualTo(RoleName.FOLLOWING);
-        assertThat(rig().linkUp(2).receive(2, announcement).role()).as("no write is pending").isEqualTo(RoleName.FOLLOWING);
+        assertThat(rig().linkUp(2).receive(2, announcement).role()).as("no write is pending")
+                .isEqualTo(RoleName.FOLLOWING);
     }
 
     @Test
@@ -137,7 +140,8 @@ class RepairRulesTest {
         assertThat(rig.has(Effect.Truncate.class)).isFalse();
         assertThat(rig.sentTo(2)).containsExactly(new Message.SyncFrom(2, Zxid.of(1, 2), false));
         rig.receive(2, new Message.Diff(2, Zxid.of(1, 2)));
-        assertThat(rig.all(Effect.BeginResync.class)).containsExactly(new Effect.BeginResync(rig.generation(), Zxid.of(1, 2)));
+        assertThat(rig.all(Effect.BeginResync.class))
+                .containsExactly(new Effect.BeginResync(rig.generation(), Zxid.of(1, 2)));
     }
 
     @Test
@@ -171,16 +175,19 @@ class RepairRulesTest {
         assertThat(Rig.exclusionMessage(rig.peer.view())).contains("0x100000003").contains("0x100000006")
                 .contains("0x100000008").contains("Connected members: [2]")
                 .contains("Unreachable voters: [3]");
-        Recovered alone = new Recovered(1, 1, FORMER_LAST, Zxid.NONE, List.of(HOLE.afterZxid()), 1000, Rig.initialMembers(1),
+        RecoveredState alone = new RecoveredState(1, 1, FORMER_LAST, Zxid.NONE, List.of(HOLE.afterZxid()), 1000,
+                Rig.initialMembers(1),
                 List.of(HOLE), null);
         Rig single = new Rig(Rig.SETTINGS, Rig.configuredMembers(1), alone).fenced(HOLE.afterZxid());
-        assertThat(Rig.exclusionMessage(single.peer.view())).contains("no other member").contains("Restore an intact copy");
+        assertThat(Rig.exclusionMessage(single.peer.view())).contains("no other member")
+                .contains("Restore an intact copy");
         assertThat(single.pass(5000).role()).isEqualTo(RoleName.LOOKING);
     }
 
     @Test
     void memberThatLostItsDataDoesNotBootstrapAndReportsWhy() {
-        Recovered lost = new Recovered(0, 0, 0, 0, List.of(), 0, List.of(), List.of(), "the epoch file is lost");
+        RecoveredState lost = new RecoveredState(0, 0, 0, 0, List.of(), 0, List.of(), List.of(),
+                "the epoch file is lost");
         Rig rig = new Rig(Rig.SETTINGS, Rig.configuredMembers(3), lost).linkUp(2, 102, false).linkUp(3, 103, false)
                 .receive(2, new Message.BootstrapProposal(Rig.initialMembers(3)))
                 .receive(3, new Message.BootstrapProposal(Rig.initialMembers(3)));
@@ -197,12 +204,14 @@ class RepairRulesTest {
         assertThat(Rig.exclusionMessage(rig.peer.view())).contains("readmits");
         Rig single = new Rig(Rig.SETTINGS, Rig.configuredMembers(1), lost);
         assertThat(single.has(Effect.SaveInitialMembers.class)).isFalse();
-        assertThat(Rig.exclusionMessage(single.peer.view())).contains("no other voter").contains("Restore an intact copy");
+        assertThat(Rig.exclusionMessage(single.peer.view())).contains("no other voter")
+                .contains("Restore an intact copy");
     }
 
     @Test
     void resynchronizedObserverIsNotExcludedWhenItsLeaderFails() {
-        Recovered lost = new Recovered(0, 0, 0, 0, List.of(), 0, List.of(), List.of(), "the epoch file is lost");
+        RecoveredState lost = new RecoveredState(0, 0, 0, 0, List.of(), 0, List.of(), List.of(),
+                "the epoch file is lost");
         List<ConfigMember> members = List.of(new ConfigMember(1, 0, false, "m1"), new ConfigMember(2, 102, true, "m2"));
         Rig rig = new Rig(Rig.SETTINGS, members, lost).linkUp(2, 102, true)
                 .receive(2, new Message.InitialMembers(List.of(new InitialMember(2, 102))))

@@ -7,7 +7,8 @@ import org.junit.jupiter.api.Test;
 
 /** Tests that quarantined data is restored only if no connected peer has data, and yields to any voter's own data. */
 class RestorationRulesTest {
-    private static final Recovered QUARANTINED = new Recovered(0, 0, 0, 0, List.of(), 0, List.of(), List.of(), "it is a copy");
+    private static final RecoveredState QUARANTINED = new RecoveredState(0, 0, 0, 0, List.of(), 0, List.of(),
+            List.of(), "it is a copy");
     private static final long E1 = Zxid.of(1, 5);
 
     /** Member 1 of three, whose data is quarantined. */
@@ -17,7 +18,8 @@ class RestorationRulesTest {
 
     /** The same member, after a bootstrapped peer has sent it the initial members. */
     private static Rig withInitialMembers() {
-        return quarantined().linkUp(2).receive(2, new Message.InitialMembers(Rig.initialMembers(3))).step(new Event.InitialMembersSaved())
+        return quarantined().linkUp(2).receive(2, new Message.InitialMembers(Rig.initialMembers(3)))
+                .step(new Event.InitialMembersSaved())
                 .fenced(0);
     }
 
@@ -28,13 +30,15 @@ class RestorationRulesTest {
                 .isEqualTo(new ForcedRecoveryResult.Undecided());
         assertThat(rig.pass(2100).peer.evaluateRestore()).isEqualTo(new ForcedRecoveryResult.Restorable());
         rig.linkDown(3).linkUp(3);
-        assertThat(rig.peer.evaluateRestore()).as("a bootstrapped peer").isEqualTo(new ForcedRecoveryResult.Undecided());
+        assertThat(rig.peer.evaluateRestore()).as("a bootstrapped peer")
+                .isEqualTo(new ForcedRecoveryResult.Undecided());
     }
 
     @Test
     void peerWithDataTakesPrecedence() {
         Rig rig = withInitialMembers().pass(2100);
-        assertThat(rig.peer.evaluateRestore()).as("it may follow a leader").isEqualTo(new ForcedRecoveryResult.Undecided());
+        assertThat(rig.peer.evaluateRestore()).as("it may follow a leader")
+                .isEqualTo(new ForcedRecoveryResult.Undecided());
         rig.receive(2, Rig.ballot(1, E1, 0));
         assertThat(rig.peer.evaluateRestore()).isInstanceOfSatisfying(ForcedRecoveryResult.Refused.class, refused -> {
             assertThat(refused.reason()).isEqualTo(Reason.MEMBER_NEWER);
@@ -50,9 +54,11 @@ class RestorationRulesTest {
 
     @Test
     void ownInterruptedResynchronizationDoesNotBlockARestore() {
-        Rig rig = new Rig(PeerSettings.defaults(1, 900), Rig.configuredMembers(3), Rig.recovered(3, 1, 0, E1)).fenced(E1)
+        Rig rig = new Rig(PeerSettings.defaults(1, 900), Rig.configuredMembers(3), Rig.recovered(3, 1, 0, E1))
+                .fenced(E1)
                 .pass(2100);
-        assertThat(rig.peer.evaluateRecoveryFromQuarantine(List.of(2, 3, 4))).isEqualTo(new ForcedRecoveryResult.Restorable());
+        assertThat(rig.peer.evaluateRecoveryFromQuarantine(List.of(2, 3, 4)))
+                .isEqualTo(new ForcedRecoveryResult.Restorable());
     }
 
     @Test
@@ -72,9 +78,11 @@ class RestorationRulesTest {
      */
     @Test
     void restoredDataYieldsToAnyVotersOwnData() {
-        Rig rig = new Rig(PeerSettings.defaults(1, 900), Rig.configuredMembers(3), Rig.recovered(3, 1, 1, E1)).fenced(E1)
+        Rig rig = new Rig(PeerSettings.defaults(1, 900), Rig.configuredMembers(3), Rig.recovered(3, 1, 1, E1))
+                .fenced(E1)
                 .pass(2100).linkUp(2, 902, true).receive(2, Rig.ballot(0, 0, 0));
-        assertThat(rig.peer.evaluateRecoveryFromQuarantine(List.of(3, 4))).isInstanceOf(ForcedRecoveryResult.Possible.class);
+        assertThat(rig.peer.evaluateRecoveryFromQuarantine(List.of(3, 4)))
+                .isInstanceOf(ForcedRecoveryResult.Possible.class);
         rig.linkDown(2).linkUp(2).receive(2, Rig.ballot(1, E1 - 1, 0));
         assertThat(rig.peer.evaluateForcedRecovery(List.of(3, 4))).isInstanceOf(ForcedRecoveryResult.Possible.class);
         assertThat(rig.peer.evaluateRecoveryFromQuarantine(List.of(3, 4))).isInstanceOfSatisfying(

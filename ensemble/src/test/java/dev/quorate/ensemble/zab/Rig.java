@@ -19,11 +19,12 @@ final class Rig {
     private long generation;
     private long random;
 
-    Rig(PeerSettings settings, List<ConfigMember> configuredMembers, Recovered recovered) {
+    Rig(PeerSettings settings, List<ConfigMember> configuredMembers, RecoveredState recovered) {
         this(settings, configuredMembers, recovered, List.of());
     }
 
-    Rig(PeerSettings settings, List<ConfigMember> configuredMembers, Recovered recovered, List<ConfigurationAt> configurations) {
+    Rig(PeerSettings settings, List<ConfigMember> configuredMembers, RecoveredState recovered,
+            List<ConfigurationAt> configurations) {
         peer = new Peer(settings, configuredMembers, recovered, configurations, () -> random);
         recordEffects(peer.start(nowMs));
     }
@@ -47,9 +48,9 @@ final class Rig {
         return configuredMembers;
     }
 
-    static Recovered recovered(int voters, long acceptedEpoch, long currentEpoch, Long... epochEnds) {
+    static RecoveredState recovered(int voters, long acceptedEpoch, long currentEpoch, Long... epochEnds) {
         long last = epochEnds.length == 0 ? Zxid.NONE : epochEnds[epochEnds.length - 1];
-        return new Recovered(
+        return new RecoveredState(
                 acceptedEpoch, currentEpoch, last, Zxid.NONE, List.of(epochEnds), last == 0 ? 0 : 1000,
                 initialMembers(voters), List.of(), null);
     }

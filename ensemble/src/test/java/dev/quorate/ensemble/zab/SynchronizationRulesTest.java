@@ -25,7 +25,7 @@ class SynchronizationRulesTest {
 
     @Test
     void thePlanIsAFunctionOfTheLearnersLastZxidAndTheHistory() {
-        Recovered whole = Rig.recovered(3, 4, 4, z(1, 5), z(2, 3), z(4, 7));
+        RecoveredState whole = Rig.recovered(3, 4, 4, z(1, 5), z(2, 3), z(4, 7));
         History history = History.of(Rig.SETTINGS, whole, List.of());
         assertThat(SyncPlan.of(z(4, 7), history)).isEqualTo(new SyncPlan.Diff(z(4, 7)));
         assertThat(SyncPlan.of(z(2, 3), history)).isEqualTo(new SyncPlan.Diff(z(2, 3)));
@@ -36,7 +36,7 @@ class SynchronizationRulesTest {
         assertThat(SyncPlan.of(z(4, 8), history)).isEqualTo(new SyncPlan.Trunc(z(4, 7)));
         History purged = History.of(
                 Rig.SETTINGS,
-                new Recovered(4, 4, z(4, 7), z(2, 2), List.of(z(2, 2), z(2, 3), z(4, 7)), 9, List.of(), List.of(),
+                new RecoveredState(4, 4, z(4, 7), z(2, 2), List.of(z(2, 2), z(2, 3), z(4, 7)), 9, List.of(), List.of(),
                         null),
                 List.of());
         assertThat(SyncPlan.of(z(2, 2), purged)).isEqualTo(new SyncPlan.Diff(z(2, 2)));
@@ -188,7 +188,8 @@ class SynchronizationRulesTest {
     /** A member that is low on disk space may purge its whole log. */
     @Test
     void logEntriesInMemoryNeedNoSnapshotAfterAPurge() {
-        Rig rig = Rig.bootstrapped(3, 1, 1, E1).activate(2).submit(3).appended(z(2, 3)).step(new Event.FloorRaised(z(2, 3)));
+        Rig rig = Rig.bootstrapped(3, 1, 1, E1).activate(2).submit(3).appended(z(2, 3))
+                .step(new Event.FloorRaised(z(2, 3)));
         rig.linkUp(3).receive(3, new Message.LearnerInfo(1)).receive(3, new Message.AckEpoch(2, true, 1, E1));
         assertThat(rig.sentTo(3)).contains(new Message.Diff(2, E1)).last().isEqualTo(new Message.NewLeader(2, z(2, 3)));
         rig.linkUp(3).receive(3, new Message.LearnerInfo(1)).receive(3, new Message.AckEpoch(2, true, 1, E1 - 1));

@@ -225,7 +225,8 @@ final class TestMember {
 
     private void commit(Effect.Commit commit) {
         int to = indexAfter(commit.zxid());
-        Invariants.check(to > 0 && history.get(to - 1).zxid() == commit.zxid(), "Committed a zxid that is not in the history");
+        Invariants.check(to > 0 && history.get(to - 1)
+                .zxid() == commit.zxid(), "Committed a zxid that is not in the history");
         List<Entry> newEntries = to > applied ? history.subList(applied, to) : List.of();
         long appliedZxid = applied == 0 ? Zxid.NONE : history.get(applied - 1).zxid();
         List<Entry> listed = commit.entries().stream().filter(entry -> entry.zxid() > appliedZxid).toList();

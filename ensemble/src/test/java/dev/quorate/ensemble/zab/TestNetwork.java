@@ -169,7 +169,8 @@ final class TestNetwork {
         long startMs = nowMs;
         while (!holds.getAsBoolean()) {
             if (nowMs - startMs > limitMs) {
-                throw new AssertionError("Condition not met within " + limitMs + " ms: " + describe() + "\n" + traceText());
+                throw new AssertionError("Condition not met within " + limitMs + " ms: " + describe() + "\n"
+                        + traceText());
             }
             run(1);
         }

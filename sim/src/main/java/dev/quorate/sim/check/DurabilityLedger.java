@@ -2,7 +2,7 @@ package dev.quorate.sim.check;
 
 import dev.quorate.ensemble.zab.Entry;
 import dev.quorate.ensemble.zab.Message;
-import dev.quorate.ensemble.zab.Recovered;
+import dev.quorate.ensemble.zab.RecoveredState;
 import dev.quorate.ensemble.zab.Zxid;
 import java.util.ArrayList;
 import java.util.List;
@@ -91,7 +91,7 @@ public final class DurabilityLedger {
     }
 
     /** Checks the result of recovery, which is not durable yet. */
-    public void recovered(Recovered found) {
+    public void recovered(RecoveredState found) {
         boolean nothing = found.acceptedEpoch() == 0 && found.currentEpoch() == 0 && found.lastZxid() == Zxid.NONE;
         // A member that loses power before saving anything, while the others bootstrap, reports its data as lost.
         if ((damaged || isBlank()) && found.dataLoss() != null && nothing) {
@@ -115,7 +115,7 @@ public final class DurabilityLedger {
     }
 
     /** Records that the result of recovery is durable. */
-    public void opened(Recovered found) {
+    public void opened(RecoveredState found) {
         acceptedEpoch = found.acceptedEpoch();
         currentEpoch = found.currentEpoch();
         durableEnd = found.intactZxid();

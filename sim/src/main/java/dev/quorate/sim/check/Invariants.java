@@ -7,7 +7,7 @@ import dev.quorate.ensemble.zab.Configuration;
 import dev.quorate.ensemble.zab.ConfigurationAt;
 import dev.quorate.ensemble.zab.Entry;
 import dev.quorate.ensemble.zab.PeerView;
-import dev.quorate.ensemble.zab.Recovered;
+import dev.quorate.ensemble.zab.RecoveredState;
 import dev.quorate.ensemble.zab.Zxid;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -79,7 +79,7 @@ public final class Invariants {
      * Checks the disk that a starting process has recovered. A member in an epoch must have the history with which that
      * epoch began, and its disk must not look rolled back.
      */
-    public void onStart(int member, long incarnation, long boot, Recovered found) {
+    public void onStart(int member, long incarnation, long boot, RecoveredState found) {
         DiskWatermark start = new DiskWatermark(member, incarnation, boot, ++starts, found.lastZxid());
         processes[member] = new ProcessState();
         processes[member].incarnation = incarnation;

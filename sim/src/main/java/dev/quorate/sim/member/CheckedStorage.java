@@ -5,7 +5,7 @@ import dev.quorate.ensemble.zab.Entry;
 import dev.quorate.ensemble.zab.Hole;
 import dev.quorate.ensemble.zab.InitialMember;
 import dev.quorate.ensemble.zab.Payload;
-import dev.quorate.ensemble.zab.Recovered;
+import dev.quorate.ensemble.zab.RecoveredState;
 import dev.quorate.sim.check.DurabilityLedger;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -219,7 +219,7 @@ final class CheckedStorage implements Storage {
         }
 
         @Override
-        public void onHoleFilled(long generation, List<Hole> holes, @Nullable Recovered whole) {
+        public void onHoleFilled(long generation, List<Hole> holes, @Nullable RecoveredState whole) {
             member.onHoleFilled(generation, holes, whole);
         }
 

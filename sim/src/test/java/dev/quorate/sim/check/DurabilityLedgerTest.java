@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.ensemble.zab.Entry;
 import dev.quorate.ensemble.zab.Payload;
-import dev.quorate.ensemble.zab.Recovered;
+import dev.quorate.ensemble.zab.RecoveredState;
 import dev.quorate.ensemble.zab.Zxid;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -56,11 +56,11 @@ class DurabilityLedgerTest {
         ledger.opened(found(1, zxid));
     }
 
-    private static Recovered found(long epoch, long lastZxid) {
-        return new Recovered(epoch, epoch, lastZxid, Zxid.NONE, List.of(lastZxid), 0, List.of(), List.of(), null);
+    private static RecoveredState found(long epoch, long lastZxid) {
+        return new RecoveredState(epoch, epoch, lastZxid, Zxid.NONE, List.of(lastZxid), 0, List.of(), List.of(), null);
     }
 
-    private static Recovered emptied() {
-        return new Recovered(0, 0, Zxid.NONE, Zxid.NONE, List.of(), 0, List.of(), List.of(), "the disk is empty");
+    private static RecoveredState emptied() {
+        return new RecoveredState(0, 0, Zxid.NONE, Zxid.NONE, List.of(), 0, List.of(), List.of(), "the disk is empty");
     }
 }

@@ -4,7 +4,7 @@ import dev.quorate.ensemble.zab.Entry;
 import dev.quorate.ensemble.zab.Hole;
 import dev.quorate.ensemble.zab.InitialMember;
 import dev.quorate.ensemble.zab.Payload;
-import dev.quorate.ensemble.zab.Recovered;
+import dev.quorate.ensemble.zab.RecoveredState;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -130,7 +130,7 @@ public interface Storage {
      * @param boot number of this start, from 1
      * @param recovered epochs, the log's bounds, the founding set
      */
-    record DiskIdentity(String clusterId, long incarnation, long boot, Recovered recovered) {}
+    record DiskIdentity(String clusterId, long incarnation, long boot, RecoveredState recovered) {}
 
     /** Called on the loop. */
     interface Listener {
@@ -157,7 +157,7 @@ public interface Storage {
          * @param holes what is missing now
          * @param repaired what the disk holds once nothing is missing any more; null before that
          */
-        void onHoleFilled(long generation, List<Hole> holes, @Nullable Recovered repaired);
+        void onHoleFilled(long generation, List<Hole> holes, @Nullable RecoveredState repaired);
 
         /** An empty list: these records are not here, or it is not certain that they are the right ones. */
         void onRecordsRead(long token, List<Entry> entries);

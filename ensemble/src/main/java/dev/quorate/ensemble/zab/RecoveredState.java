@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param dataLoss if the member lost its promises or its log and took a new incarnation, the reason as stored on disk;
  *     otherwise null. Opaque to the protocol
  */
-public record Recovered(
+public record RecoveredState(
         long acceptedEpoch,
         long currentEpoch,
         long lastZxid,
