@@ -35,20 +35,20 @@ class ListeningPortTest {
     }
 
     @AfterEach
-    void end() {
+    void close() {
         port.close();
         loop.shutdown();
         network.close();
     }
 
     @Test
-    void listensEverywhereWhereTheSamePortOfOneAddressWasListenedOnBefore() {
+    void movesFromOneAddressToTheWildcardOnTheSamePort() {
         loop.execute(() -> port.moveTo(new InetSocketAddress(number)));
         await().ignoreExceptions().until(() -> isReached("127.0.0.2", number));
     }
 
     @Test
-    void listensOnAnotherPort() throws IOException {
+    void movesToAnotherPort() throws IOException {
         int other = TestPeer.addresses(1).getFirst().getPort();
         loop.execute(() -> port.moveTo(other));
         await().ignoreExceptions().until(() -> isReached("127.0.0.1", other));

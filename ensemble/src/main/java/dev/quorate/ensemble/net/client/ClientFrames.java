@@ -8,12 +8,12 @@ import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Cuts a client's bytes into packets. The first four bytes may be a four-letter word instead of a length: no packet is
- * long enough to look like one. Until the connect request is through, no longer packet than that is waited for.
+ * Splits a client's byte stream into packets. The first four bytes may be a four-letter word instead of a length, and
+ * no valid length looks like one. The first packet is the connect request and must be short.
  */
 final class ClientFrames extends LengthFieldBasedFrameDecoder {
     private static final int LENGTH_BYTES = 4;
-    private static final int MAX_CONNECT_BYTES = 1024;
+    static final int MAX_CONNECT_BYTES = 1024;
 
     private boolean first = true;
 
@@ -21,7 +21,7 @@ final class ClientFrames extends LengthFieldBasedFrameDecoder {
         super(Math.max(maxPacketBytes, MAX_CONNECT_BYTES) + LENGTH_BYTES, 0, LENGTH_BYTES, 0, LENGTH_BYTES);
     }
 
-    /** A {@code String} is a word, a {@code ByteBuf} a packet without its length. */
+    /** Returns a {@code String} for a four-letter word, or a {@code ByteBuf} with a packet without its length. */
     @Override
     protected @Nullable Object decode(ChannelHandlerContext context, ByteBuf in) throws Exception {
         if (!first) {
@@ -37,7 +37,7 @@ final class ClientFrames extends LengthFieldBasedFrameDecoder {
         }
         int length = in.getInt(in.readerIndex());
         if (length > MAX_CONNECT_BYTES) {
-            throw new TooLongFrameException("connect request of " + length + " bytes");
+            throw new TooLongFrameException("Connect request of " + length + " bytes");
         }
         var connect = super.decode(context, in);
         first = connect == null;

@@ -1,6 +1,8 @@
 package dev.quorate.ensemble.net.client;
 
+import dev.quorate.ensemble.logging.LogText;
 import dev.quorate.ensemble.member.port.ClientListener.ClientRequest;
+import dev.quorate.ensemble.net.client.ClientPortLog.Cause;
 import dev.quorate.ensemble.tree.model.Bytes;
 import dev.quorate.ensemble.wire.ClientCodec;
 import dev.quorate.ensemble.wire.ConnectResponse;
@@ -19,25 +21,31 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The network's end of a client connection. Requests of one read go to the loop as one batch; output is encoded only as
- * fast as the client reads, so a client that does not read costs references to values, not copies of them. All methods
- * run on the channel's own thread, save {@link #deliver} and {@link #resumeLater}.
+ * The netty handler of one client connection. It decodes requests, encodes replies and applies flow control.
+ *
+ * <p>The requests from one socket read go to the loop as one batch. Output is encoded only as fast as the client reads
+ * it, so a slow reader costs references to values and not copies. Methods run on the channel's thread unless their
+ * comment names another.
  */
-@SuppressWarnings("FutureReturnValueIgnored") // a write that fails closes the channel, which is told as such
+@SuppressWarnings("FutureReturnValueIgnored") // a failed write closes the channel, and the close is reported
 final class ClientHandler extends ChannelInboundHandlerAdapter {
     private static final int CHUNK_BYTES = 64 << 10;
     private static final int LOOK_MS = 1_000;
     private static final int UNHEARD_MS = 2_000;
 
-    /** Where a connection is in its life; a packet means something else in each. */
+    /** The state of the connection, which determines how a packet is interpreted. */
     private enum Phase {
         NEW,
-        /** A four-letter word is being answered; then it ends, even if the client has sent its last byte. */
+        /**
+         * A four-letter word is being answered. The connection stays open for that even if the client half-closes it.
+         */
         ANSWERING,
         CONNECTING,
         CONNECTED,
@@ -61,6 +69,10 @@ final class ClientHandler extends ChannelInboundHandlerAdapter {
     private boolean watching;
     private long stuckMs;
     private long sentBytes;
+    /** 0 until the session is established. */
+    private volatile long sessionId;
+    /** A busy client is throttled very often, so each cause is reported once per connection. */
+    private final Set<Cause> reportedThrottling = EnumSet.noneOf(Cause.class);
 
     ClientHandler(ClientServer server, Channel channel, String remoteAddress) {
         this.server = server;
@@ -68,15 +80,17 @@ final class ClientHandler extends ChannelInboundHandlerAdapter {
         this.connection = new LoopConnection(this, server.unread(), remoteAddress);
     }
 
-    /** The connection is open: it has to say soon what it wants. */
+    /** Registers the new connection and starts the handshake timeout. */
     void opened() {
         server.unread().entered(connection);
         channel.closeFuture().addListener(closed -> connection.closed());
+        int timeoutMs = server.limits().connections().handshakeTimeoutMs();
         channel.eventLoop().schedule(() -> {
             if (phase == Phase.NEW) {
+                warn(Cause.HANDSHAKE_TIMEOUT, "it sent no connect request within " + timeoutMs + " ms");
                 channel.close();
             }
-        }, server.limits().connections().handshakeTimeoutMs(), TimeUnit.MILLISECONDS);
+        }, timeoutMs, TimeUnit.MILLISECONDS);
     }
 
     @Override
@@ -117,7 +131,7 @@ final class ClientHandler extends ChannelInboundHandlerAdapter {
         regulate();
     }
 
-    /** Clients of words may close their side as soon as they have asked; from any other that is the end. */
+    /** Closes a half-closed connection, unless the client is waiting for the answer to a four-letter word. */
     @Override
     public void userEventTriggered(ChannelHandlerContext context, Object event) {
         if (event instanceof ChannelInputShutdownEvent && phase != Phase.ANSWERING) {
@@ -141,36 +155,51 @@ final class ClientHandler extends ChannelInboundHandlerAdapter {
                 ? cause.getCause()
                 : cause;
         switch (reason) {
-            case TooLongFrameException tooLong -> server.refused(server.traffic().tooLarge, connection,
-                    "sent a packet that is longer than jute.maxbuffer allows: " + tooLong.getMessage());
-            case CorruptedFrameException bad -> server.refused(server.traffic().malformed, connection,
-                    "sent bytes that are no packet: " + bad.getMessage());
-            case MalformedPacketException bad -> server.refused(server.traffic().malformed, connection,
-                    "sent a malformed packet: " + bad.getMessage());
-            case IOException broken -> server.broken(connection, broken);
-            default -> server.failed(connection, reason);
+            case TooLongFrameException tooLong -> onOversizedPacket();
+            case CorruptedFrameException malformed -> onMalformedPacket(malformed);
+            case MalformedPacketException malformed -> onMalformedPacket(malformed);
+            case IOException e -> server.log().onConnectionLost(connection.remoteAddress(), e);
+            default -> server.log().onInternalError(connection.remoteAddress(), reason);
         }
         phase = Phase.CLOSING;
         channel.close();
     }
 
-    /** A client that missed an answer must not wait for it, nor get the ones behind it. */
+    private void onOversizedPacket() {
+        server.traffic().tooLarge.increment();
+        if (knownToLoop) {
+            warn(Cause.REQUEST_SIZE, "a request exceeds " + server.limits().requests().maxPacketBytes() + " bytes");
+        } else {
+            warn(Cause.CONNECT_REQUEST_SIZE, "its connect request exceeds " + ClientFrames.MAX_CONNECT_BYTES + " bytes");
+        }
+    }
+
+    private void onMalformedPacket(Exception cause) {
+        server.traffic().malformed.increment();
+        warn(Cause.MALFORMED_PACKET, "it sent a malformed packet: " + LogText.quote(cause.getMessage()));
+    }
+
+    private void warn(Cause cause, String reason) {
+        server.log().warn(cause, connection.remoteAddress(), sessionId, reason);
+    }
+
+    /** Closes the connection, because a client that missed a reply must neither wait for it nor receive later ones. */
     private void failed(Throwable cause) {
-        server.failed(connection, cause);
+        server.log().onInternalError(connection.remoteAddress(), cause);
         phase = Phase.CLOSING;
         channel.close();
     }
 
-    /** From the loop: what a batch has for this client. */
+    /** Passes the output of one batch to the channel's thread. Runs on the loop. */
     void deliver(Outgoing.Batch output) {
         try {
             channel.eventLoop().execute(() -> acceptOrClose(output));
-        } catch (RejectedExecutionException ended) {
-            server.broken(connection, ended); // the network has ended before the loop has
+        } catch (RejectedExecutionException e) {
+            server.log().onConnectionLost(connection.remoteAddress(), e); // the network stopped before the loop
         }
     }
 
-    /** From any thread: there is room for requests again. */
+    /** Resumes reading after {@link ConnectionAdmission#await}. Any thread may call this. */
     void resumeLater() {
         channel.eventLoop().execute(() -> {
             awaitingAdmission = false;
@@ -178,14 +207,25 @@ final class ClientHandler extends ChannelInboundHandlerAdapter {
         });
     }
 
-    /** How long replies may be that wait for this client, before its reads do. */
+    /** Returns the size of unread output above which this client's reads wait. Any thread may call this. */
     long maxUnreadBytes() {
         return server.limits().connections().maxUnreadBytes();
     }
 
-    /** The client has read so much that its reads are answered again. */
+    /** Tells the loop that the client has consumed enough output for its reads to resume. */
     void drained() {
         server.loop().execute(() -> server.clients().onDrained(connection));
+    }
+
+    /** Reports that the loop delays this client's reads because of unread output. Runs on the loop. */
+    void onReadsDelayed(boolean sharedLimit) {
+        var limits = server.limits().connections();
+        if (sharedLimit) {
+            warn(Cause.GLOBAL_UNREAD_BYTES,
+                    "the unread output of all clients exceeds " + limits.maxUnreadInAllBytes() + " bytes");
+        } else {
+            warn(Cause.CONNECTION_UNREAD_BYTES, "its unread output exceeds " + limits.maxUnreadBytes() + " bytes");
+        }
     }
 
     private void connect(ByteBuf packet) throws MalformedPacketException {
@@ -203,7 +243,7 @@ final class ClientHandler extends ChannelInboundHandlerAdapter {
         batch.add(new ClientRequest(decoded.xid(), decoded.request()));
     }
 
-    /** Hands the requests to the loop, unless the session is not established yet: then they wait. */
+    /** Passes the decoded requests to the loop. They wait here until the session is established. */
     private void submit() {
         if (batch.isEmpty() || phase != Phase.CONNECTED) {
             return;
@@ -222,7 +262,7 @@ final class ClientHandler extends ChannelInboundHandlerAdapter {
     private void acceptOrClose(Outgoing.Batch output) {
         try {
             accept(output);
-        } catch (Throwable failed) { // want of memory included: it is this client's answer that asked for it
+        } catch (Throwable failed) { // includes OutOfMemoryError, which this client's reply caused
             failed(failed);
         }
     }
@@ -235,7 +275,8 @@ final class ClientHandler extends ChannelInboundHandlerAdapter {
         outgoing.addAll(output.items());
         drain();
         if (outgoing.size() > server.limits().connections().maxQueued()) {
-            cutOff(outgoing.size() + " replies and events wait for it and it does not read");
+            cutOff(Cause.QUEUED_OUTPUT, outgoing.size() + " replies and events are queued for it, more than "
+                    + server.limits().connections().maxQueued());
         }
         regulate();
     }
@@ -250,7 +291,7 @@ final class ClientHandler extends ChannelInboundHandlerAdapter {
         server.admission().give(requests, bytes);
     }
 
-    /** Encodes what waits, a chunk at a time, for as long as the socket takes it. */
+    /** Encodes and writes queued output in chunks while the channel is writable. */
     private void drain() {
         while (!outgoing.isEmpty() && channel.isWritable() && phase != Phase.CLOSING) {
             ByteBuf out = channel.alloc().ioBuffer(Math.min(CHUNK_BYTES, outgoing.size() * 128));
@@ -261,7 +302,7 @@ final class ClientHandler extends ChannelInboundHandlerAdapter {
                 out.release();
                 throw failed;
             }
-            // Asked before the write, in which the socket may take all of it and this method may be called again.
+            // Read the phase first: the write may complete at once and reenter this method.
             boolean last = phase == Phase.CLOSING;
             int size = out.readableBytes();
             var written = channel.writeAndFlush(out).addListener(done -> {
@@ -274,7 +315,7 @@ final class ClientHandler extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /** About how much of what waited is in it. */
+    /** Returns the estimated size of the items that were encoded. */
     private long encodeChunk(ByteBuf out) {
         long nowNs = System.nanoTime();
         long bytes = 0;
@@ -293,6 +334,7 @@ final class ClientHandler extends ChannelInboundHandlerAdapter {
                         new Bytes(connected.password()), withReadOnly), out);
                 if (connected.timeoutMs() > 0) {
                     phase = Phase.CONNECTED;
+                    sessionId = connected.sessionId();
                     submit();
                 }
             }
@@ -309,15 +351,19 @@ final class ClientHandler extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /** Reads on, or stops reading, as the limits say. */
+    /** Starts or stops reading from the socket according to the limits. */
     private void regulate() {
-        boolean room = outstanding < server.limits().requests().perConnection() && outgoing.isEmpty()
-                && channel.isWritable() && phase != Phase.CONNECTING;
+        boolean atOwnLimit = outstanding >= server.limits().requests().perConnection();
+        if (atOwnLimit && reportedThrottling.add(Cause.CONNECTION_OUTSTANDING)) {
+            warn(Cause.CONNECTION_OUTSTANDING, "it has " + outstanding + " outstanding requests");
+        }
+        boolean room = !atOwnLimit && outgoing.isEmpty() && channel.isWritable() && phase != Phase.CONNECTING;
         if (room && phase == Phase.CONNECTED && server.admission().isFullFor(outstanding)) {
             room = false;
             if (!awaitingAdmission) {
                 awaitingAdmission = true;
                 admissionsAwaited++;
+                reportSharedRequestLimit();
                 server.admission().await(this, outstanding);
                 if (outstanding == 0) {
                     watchAdmission();
@@ -329,9 +375,22 @@ final class ClientHandler extends ChannelInboundHandlerAdapter {
         }
     }
 
+    private void reportSharedRequestLimit() {
+        var limits = server.limits().requests();
+        if (server.admission().isAtByteLimit()) {
+            if (reportedThrottling.add(Cause.GLOBAL_OUTSTANDING_BYTES)) {
+                warn(Cause.GLOBAL_OUTSTANDING_BYTES,
+                        "the outstanding requests of all clients have reached " + limits.totalBytes() + " bytes");
+            }
+        } else if (reportedThrottling.add(Cause.GLOBAL_OUTSTANDING)) {
+            warn(Cause.GLOBAL_OUTSTANDING, "all clients together have reached " + limits.total()
+                    + " outstanding requests");
+        }
+    }
+
     /**
-     * At twice the limit nobody is heard, not even with a ping. That passes as soon as requests are answered; where it
-     * does not, those who have most of them keep all others from being heard.
+     * At twice the shared limit no connection is read, not even for pings. If that lasts, this disconnects the client
+     * with the most outstanding requests, so that the other sessions do not expire.
      */
     private void watchAdmission() {
         int awaited = admissionsAwaited;
@@ -343,15 +402,15 @@ final class ClientHandler extends ChannelInboundHandlerAdapter {
         }, UNHEARD_MS, TimeUnit.MILLISECONDS);
     }
 
-    /** As another thread sees it: about. */
+    /** Any thread may call this. The value may be stale. */
     int outstanding() {
         return outstanding;
     }
 
     /**
-     * The socket's buffer is full. While some of it goes the client lives, though nothing is read that it sends; when
-     * none has gone for the limit it is cut off, and sooner when its requests are among those that keep all others
-     * waiting.
+     * Monitors a client whose socket buffer is full. Progress counts as session activity, because the client's pings
+     * are not read meanwhile. A client without progress is disconnected after the timeout, or sooner if its requests
+     * help to block all other clients.
      */
     private void watchProgress() {
         if (watching) {
@@ -370,27 +429,31 @@ final class ClientHandler extends ChannelInboundHandlerAdapter {
             }
             if (!channel.isActive() || channel.isWritable()) {
                 stuckMs = 0;
-            } else if (stuckMs >= limitMs || (!takes && outstanding > 0 && server.admission().isFullFor(0))) {
-                cutOff("it has not read anything for " + stuckMs + " ms");
+            } else if (stuckMs >= limitMs) {
+                cutOff(Cause.SLOW_READER, "it has read nothing for " + stuckMs + " ms");
+            } else if (!takes && outstanding > 0 && server.admission().isFullFor(0)) {
+                cutOff(Cause.BLOCKS_OTHER_CLIENTS,
+                        "it has read nothing for " + stuckMs + " ms, and outstanding requests block all clients");
             } else {
                 watchProgress();
             }
         }, lookMs, TimeUnit.MILLISECONDS);
     }
 
-    /** How much the socket has taken. */
+    /** Returns the total number of bytes that the socket has accepted. */
     private long takenBytes() {
         var buffer = channel.unsafe().outboundBuffer();
         return sentBytes + (buffer == null ? 0 : buffer.currentProgress());
     }
 
-    /** From any thread. */
-    void cutOffLater(String why) {
-        channel.eventLoop().execute(() -> cutOff(why));
+    /** Any thread may call this. */
+    void cutOffLater(Cause cause, String reason) {
+        channel.eventLoop().execute(() -> cutOff(cause, reason));
     }
 
-    private void cutOff(String why) {
-        server.refused(server.traffic().slowClosed, connection, "is cut off: " + why);
+    private void cutOff(Cause cause, String reason) {
+        server.traffic().slowClosed.increment();
+        warn(cause, reason);
         phase = Phase.CLOSING;
         channel.close();
     }

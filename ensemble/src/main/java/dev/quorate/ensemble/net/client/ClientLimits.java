@@ -1,36 +1,32 @@
 package dev.quorate.ensemble.net.client;
 
-/**
- * What clients may use of a member. Every limit is checked before anything is parsed or kept.
- *
- * @param connections how many may connect
- * @param requests how much they may ask at once
- */
+/** The limits that the client port enforces before it parses or buffers a request. */
 public record ClientLimits(Connections connections, Requests requests) {
 
     /**
-     * Limits on connections.
+     * Limits on connections and their output.
      *
-     * @param perAddress from one IP address, until that is changed; 0 for no limit
-     * @param total at all; 0 for no limit
-     * @param handshakeTimeoutMs how long a connection may stay without having sent its connect request or word
-     * @param slowTimeoutMs how long a client may leave its socket's buffer full before it is cut off
-     * @param maxQueued replies and events that may wait for a client that does not read
-     * @param maxUnreadBytes how much may wait for it; above, its reads wait
-     * @param maxUnreadInAllBytes how much may wait for all; above, the reads wait of everyone for whom something waits,
-     *     and above twice as much the one is cut off for whom most waits
+     * @param perAddress the initial limit on connections from one IP address; 0 for no limit
+     * @param total the limit on all connections; 0 for no limit
+     * @param handshakeTimeoutMs the time within which a connection must send its connect request or four-letter word
+     * @param slowTimeoutMs how long a client may leave its socket buffer full without progress before it is
+     *     disconnected
+     * @param maxQueued the number of queued replies and events above which a client is disconnected
+     * @param maxUnreadBytes the size of unread output above which a client's reads wait
+     * @param maxUnreadInAllBytes the size of all clients' unread output above which every client with unread output has
+     *     its reads delayed; above twice this size, the client with the most is disconnected
      */
     public record Connections(int perAddress, int total, int handshakeTimeoutMs, int slowTimeoutMs, int maxQueued,
             long maxUnreadBytes, long maxUnreadInAllBytes) {}
 
     /**
-     * Limits on requests. A connection over its own limit is not read; nor is one that has a part in a common limit
-     * while that is used up; at twice a common limit none is.
+     * Limits on requests. A connection at its own limit is not read. At a shared limit, no connection with outstanding
+     * requests is read. At twice a shared limit, no connection is read.
      *
-     * @param maxPacketBytes the longest request; longer ones close the connection
-     * @param perConnection requests of one connection that are not answered yet
-     * @param total requests of all connections that are not answered yet
-     * @param totalBytes what those of all connections may take
+     * @param maxPacketBytes the maximum size of a request; a larger one closes the connection
+     * @param perConnection the limit on outstanding requests of one connection
+     * @param total the shared limit on outstanding requests
+     * @param totalBytes the shared limit on the size of outstanding requests
      */
     public record Requests(int maxPacketBytes, int perConnection, int total, long totalBytes) {}
 }

@@ -3,7 +3,7 @@ package dev.quorate.ensemble.net.client;
 import dev.quorate.ensemble.member.port.ClientListener;
 import dev.quorate.ensemble.net.ListeningPort;
 import dev.quorate.ensemble.net.Network;
-import dev.quorate.ensemble.net.RateLimitedLog;
+import dev.quorate.ensemble.net.client.ClientPortLog.Cause;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
@@ -15,18 +15,15 @@ import java.net.InetSocketAddress;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The client port. It counts connections before it reads a byte of them, and whatever one of them sends concerns that
- * one alone.
+ * Accepts client connections. It enforces the connection limits before reading any byte, and bad input from a client
+ * affects only that client's connection.
  */
 public final class ClientServer implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(ClientServer.class);
     private static final int BACKLOG = 1024;
     private static final WriteBufferWaterMark WATER_MARKS = new WriteBufferWaterMark(32 << 10, 64 << 10);
 
@@ -37,22 +34,27 @@ public final class ClientServer implements AutoCloseable {
     private final Traffic traffic = new Traffic();
     private final ConnectionAdmission admission;
     private final OutboundBufferBudget unread;
-    private final RateLimitedLog strangers = new RateLimitedLog(LOG, 100);
+    private final ClientPortLog log;
     private final Map<InetAddress, Integer> perAddress = new ConcurrentHashMap<>();
     private volatile int connectionsPerAddress;
     private final ListeningPort port;
 
     /** Answers four-letter words. */
     public interface Words {
-        /** @param reply takes the whole answer, from any thread; the connection is closed after it */
+        /** @param reply receives the complete answer, on any thread; the connection is then closed */
         void answer(String word, Consumer<String> reply);
     }
 
     /**
-     * @param loop runs on the loop what is handed to it, in order
-     * @param clients told, on the loop, what clients do
+     * @param loop runs tasks on the member's loop, in order
+     * @param clients receives client events on the loop
      */
     public ClientServer(Network network, ClientLimits limits, Executor loop, ClientListener clients, Words words) {
+        this(network, limits, loop, clients, words, LoggerFactory.getLogger(ClientServer.class));
+    }
+
+    ClientServer(Network network, ClientLimits limits, Executor loop, ClientListener clients, Words words, Logger log) {
+        this.log = new ClientPortLog(log);
         this.limits = limits;
         this.connectionsPerAddress = limits.connections().perAddress();
         this.loop = loop;
@@ -70,46 +72,45 @@ public final class ClientServer implements AutoCloseable {
     }
 
     /**
-     * Listens from now on.
+     * Binds the client port.
      *
-     * @param address port 0 takes a free one
-     * @return the address that is listened on
-     * @throws IOException when the address is taken or is not one of this machine
+     * @param address port 0 selects a free port
+     * @return the bound address
+     * @throws IOException if the address is in use or is not local
      */
     public InetSocketAddress listen(InetSocketAddress address) throws IOException {
         return port.listen(address);
     }
 
-    /** The port on which clients reach this member now. */
+    /** Returns the current port number. */
     public int port() {
         return port.number();
     }
 
-    /** On the loop: listens on this port of the same address from now on; open connections stay. */
+    /** Moves to another port of the same address. Open connections stay open. Runs on the loop. */
     public void follow(int number) {
         port.moveTo(number);
     }
 
     /**
-     * Changes the limit for connections that come from now on; those that are open stay.
+     * Changes the limit for new connections. Open connections stay open.
      *
-     * @param limit how many one address may have; 0 for no limit
+     * @param limit the maximum number of connections from one address; 0 for no limit
      */
     public void connectionsPerAddress(int limit) {
         connectionsPerAddress = limit;
     }
 
-    /** What the port has seen. */
     public Traffic traffic() {
         return traffic;
     }
 
-    /** Requests that are not answered yet. */
+    /** Returns the number of unanswered requests. */
     public int outstanding() {
         return admission.outstanding();
     }
 
-    /** Accepts nobody any more; open connections stay. */
+    /** Stops accepting connections. Open connections stay open. */
     @Override
     public void close() {
         port.close();
@@ -139,30 +140,18 @@ public final class ClientServer implements AutoCloseable {
         return unread;
     }
 
-    /** A client did what it must not, and is closed. */
-    void refused(LongAdder counter, LoopConnection connection, String why) {
-        counter.increment();
-        strangers.warn("client " + connection.remoteAddress() + " " + why);
+    ClientPortLog log() {
+        return log;
     }
 
-    void broken(LoopConnection connection, Exception cause) {
-        LOG.debug("connection of client {} broke: {}", connection.remoteAddress(), cause.getMessage());
-    }
-
-    void failed(LoopConnection connection, Throwable cause) {
-        LOG.error("connection of client {} is closed because of an internal error", connection.remoteAddress(), cause);
-    }
-
-    /** Lets a connection in, or closes it at once. */
-    @SuppressWarnings("FutureReturnValueIgnored") // nothing depends on when a channel is closed
+    /** Sets up an accepted connection, or closes it if a connection limit is reached. */
+    @SuppressWarnings("FutureReturnValueIgnored") // nothing waits for the close to complete
     private final class Acceptor extends ChannelInitializer<SocketChannel> {
         @Override
         protected void initChannel(SocketChannel channel) {
             var from = channel.remoteAddress().getAddress();
-            var why = enter(from);
-            if (why != null) {
+            if (!tryAdmit(from)) {
                 traffic.rejected.increment();
-                strangers.warn("client " + from.getHostAddress() + " is refused: " + why);
                 channel.close();
                 return;
             }
@@ -172,18 +161,22 @@ public final class ClientServer implements AutoCloseable {
             handler.opened();
         }
 
-        private @Nullable String enter(InetAddress from) {
+        private boolean tryAdmit(InetAddress from) {
             var connections = limits.connections();
             if (traffic.connections.incrementAndGet() > connections.total() && connections.total() > 0) {
                 traffic.connections.decrementAndGet();
-                return "there are " + connections.total() + " connections already (maxCnxns)";
+                log.warn(Cause.TOTAL_CONNECTIONS, withoutZone(from), 0,
+                        "the limit of " + connections.total() + " connections is reached");
+                return false;
             }
             int limit = connectionsPerAddress;
             if (perAddress.merge(from, 1, Integer::sum) > limit && limit > 0) {
                 leave(from);
-                return "there are " + limit + " from its address already (maxClientCnxns)";
+                log.warn(Cause.CONNECTIONS_PER_ADDRESS, withoutZone(from), 0,
+                        "the limit of " + limit + " connections from one address is reached");
+                return false;
             }
-            return null;
+            return true;
         }
 
         private void leave(InetAddress from) {

@@ -6,18 +6,20 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * The requests of all clients that are not answered yet, and their limit. A connection that finds it used up, and has
- * requests of its own among them, stops reading and waits here; so a client that asks for little is heard however much
- * others ask. At twice the limit every connection waits. When some were answered, all that wait are woken. Requests
- * that were read already are always let in, so the limit may be passed by what fits into one read of each connection.
+ * Limits the outstanding requests of all clients together. Thread-safe.
+ *
+ * <p>At the limit, connections that have outstanding requests stop reading and wait here, so a quiet client is still
+ * served while others flood the member. At twice the limit, every connection waits. Requests that were already read are
+ * always admitted, so each connection can exceed the limit by one socket read.
  */
 final class ConnectionAdmission {
     private final int maxRequests;
     private final long maxBytes;
     private final AtomicInteger requests = new AtomicInteger();
     private final AtomicLong bytes = new AtomicLong();
-    /** Those with a part in it, and those without one, who go on as soon as it is below twice the limit. */
+    /** Waiting connections that have outstanding requests. They resume below the limit. */
     private final Queue<ClientHandler> waiting = new ConcurrentLinkedQueue<>();
+    /** Waiting connections without outstanding requests. They resume below twice the limit. */
     private final Queue<ClientHandler> waitingWithout = new ConcurrentLinkedQueue<>();
 
     ConnectionAdmission(ClientLimits.Requests limits) {
@@ -40,19 +42,23 @@ final class ConnectionAdmission {
         wake();
     }
 
-    /** @param ownRequests those of the connection that asks */
+    /** @param ownRequests the outstanding requests of the calling connection */
     boolean isFullFor(int ownRequests) {
         return isFull(ownRequests > 0 ? 1 : 2);
+    }
+
+    boolean isAtByteLimit() {
+        return bytes.get() >= maxBytes;
     }
 
     private boolean isFull(int times) {
         return requests.get() >= times * (long) maxRequests || bytes.get() >= times * maxBytes;
     }
 
-    /** The handler stopped reading because {@link #isFullFor} it; it is resumed on its own thread. */
+    /** Registers a handler that stopped reading because of {@link #isFullFor}. It is resumed on its own thread. */
     void await(ClientHandler handler, int ownRequests) {
         (ownRequests > 0 ? waiting : waitingWithout).add(handler);
-        wake(); // all may have been answered between the look and the entry; nobody else would come by
+        wake(); // all requests may have been answered since the check, and then no other call would wake it
     }
 
     private void wake() {

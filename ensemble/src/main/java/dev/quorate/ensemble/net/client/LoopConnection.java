@@ -7,7 +7,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** The loop's end of a client connection: gathers a batch's output and hands it to the network's thread at once. */
+/**
+ * The loop's view of a client connection. It collects the output of a batch and passes it to the channel's thread in
+ * one step.
+ */
 final class LoopConnection implements ClientConnection {
     private static final long EVENT_BYTES = 64;
     private static final Outgoing CLOSE = new Outgoing.Close();
@@ -17,8 +20,11 @@ final class LoopConnection implements ClientConnection {
     private List<Outgoing> queued = new ArrayList<>();
     private long queuedBytes;
     private int credit;
+    /** Delayed reads are reported once per connection. */
+    private boolean delayReported;
     private final OutboundBufferBudget all;
     private final AtomicLong unreadBytes = new AtomicLong();
+    /** Whether the loop waits to be notified that the output has drained. */
     private volatile boolean awaited;
     private volatile boolean cut;
     private volatile boolean gone;
@@ -52,7 +58,11 @@ final class LoopConnection implements ClientConnection {
             return false;
         }
         awaited = true;
-        return holdsTooMuch(); // it may have been read in between
+        if (!delayReported) {
+            delayReported = true;
+            handler.onReadsDelayed(all.isOver());
+        }
+        return holdsTooMuch(); // the client may have read its output in the meantime
     }
 
     private boolean holdsTooMuch() {
@@ -60,17 +70,17 @@ final class LoopConnection implements ClientConnection {
         return bytes > (all.isOver() ? 0 : handler.maxUnreadBytes());
     }
 
-    /** What waits for this client, but for the batch that the loop is at. */
+    /** Returns the size of the output that the client has not read, excluding the loop's current batch. */
     long unreadBytes() {
         return unreadBytes.get();
     }
 
-    /** About how many requests of it are not answered yet; from any thread. */
+    /** Returns the approximate number of unanswered requests. Any thread may call this. */
     int outstanding() {
         return handler.outstanding();
     }
 
-    /** From the network's thread: the socket took so much. */
+    /** Records that the socket accepted this much output. Runs on the channel's thread. */
     void sent(long bytes) {
         if (gone) {
             return;
@@ -83,16 +93,16 @@ final class LoopConnection implements ClientConnection {
         }
     }
 
-    /** From the network's thread: the connection is closed. */
+    /** Runs on the channel's thread. */
     void closed() {
         gone = true;
         all.left(this, unreadBytes.getAndSet(0));
     }
 
-    /** From any thread: too much waits for this client. */
-    void cutOff(String why) {
+    /** Disconnects the client because of a shared limit. Any thread may call this. */
+    void cutOff(ClientPortLog.Cause cause, String reason) {
         cut = true;
-        handler.cutOffLater(why);
+        handler.cutOffLater(cause, reason);
     }
 
     boolean isCut() {
@@ -120,7 +130,7 @@ final class LoopConnection implements ClientConnection {
         handler.deliver(batch);
     }
 
-    /** Takes effect with the next {@link #flush}, like everything else. */
+    /** Takes effect at the next {@link #flush}. */
     @Override
     public void close() {
         queued.add(CLOSE);

@@ -1,5 +1,6 @@
 package dev.quorate.ensemble.net.client;
 
+import dev.quorate.ensemble.net.client.ClientPortLog.Cause;
 import java.util.Comparator;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -7,9 +8,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * What waits for all clients of a member together. Above the limit a client that has something waiting gets no more
- * reads answered; above twice the limit the one for which most waits is cut off, then the next one, until there is
- * room.
+ * Limits the unread output of all clients together. Above the limit, a client with unread output gets no more reads
+ * answered. Above twice the limit, the clients with the most unread output are disconnected one at a time. Thread-safe.
  */
 final class OutboundBufferBudget {
     private static final long BETWEEN_CUTS_NS = 1_000_000_000;
@@ -32,7 +32,7 @@ final class OutboundBufferBudget {
         connections.add(connection);
     }
 
-    /** A connection is gone, and with it {@code freed} bytes. */
+    /** Removes a closed connection and its unread output. */
     void left(LoopConnection connection, long freed) {
         connections.remove(connection);
         if (connection.isCut()) {
@@ -41,7 +41,7 @@ final class OutboundBufferBudget {
         add(-freed);
     }
 
-    /** So much more waits, or less. */
+    /** Adjusts the total by a positive or negative number of bytes. */
     void add(long more) {
         if (bytes.addAndGet(more) > 2 * maxBytes && cutting.compareAndSet(false, true)) {
             connections.stream().max(Comparator.comparingLong(LoopConnection::unreadBytes))
@@ -50,13 +50,14 @@ final class OutboundBufferBudget {
     }
 
     private void cutOff(LoopConnection worst) {
-        worst.cutOff("of " + bytes + " bytes that wait for all clients " + worst.unreadBytes() + " wait for it");
+        worst.cutOff(Cause.MOST_UNREAD_BYTES, "it has " + worst.unreadBytes() + " of the " + bytes
+                + " unread bytes of all clients, which exceed twice the limit of " + maxBytes);
         if (!connections.contains(worst)) {
-            cutting.set(false); // it has left by itself, maybe before it was cut off
+            cutting.set(false); // it has closed already, possibly before it was marked as evicted
         }
     }
 
-    /** Gives all others a chance: the client goes that has most requests waiting. One a second, whoever asks for it. */
+    /** Disconnects the client with the most outstanding requests, at most once per second. */
     void cutOffBusiest() {
         long nowNs = System.nanoTime();
         long lastNs = cutNs.get();
@@ -64,7 +65,8 @@ final class OutboundBufferBudget {
             return;
         }
         connections.stream().max(Comparator.comparingInt(LoopConnection::outstanding)).ifPresent(busiest -> busiest
-                .cutOff(busiest.outstanding() + " requests of it wait, and nobody else has been heard for long"));
+                .cutOff(Cause.BLOCKS_OTHER_CLIENTS,
+                        "its " + busiest.outstanding() + " outstanding requests are the most, and all clients are blocked"));
     }
 
     boolean isOver() {

@@ -4,9 +4,9 @@ import dev.quorate.ensemble.tree.model.Response;
 import dev.quorate.ensemble.tree.model.WatchEvent;
 import java.util.List;
 
-/** What the loop has for a client; encoded on the network's thread when the socket can take it. */
+/** An item of output for a client. The channel's thread encodes it when the socket is writable. */
 sealed interface Outgoing {
-    /** About what it takes until the client has read it. */
+    /** Returns the approximate memory that the item holds until the client has read it. */
     default long bytes() {
         return 0;
     }
@@ -20,9 +20,9 @@ sealed interface Outgoing {
     record Close() implements Outgoing {}
 
     /**
-     * What one batch of the loop has for one client.
+     * The output of one batch of the loop for one client.
      *
-     * @param credit units of admission that come back
+     * @param credit the number of requests that are no longer outstanding
      */
     record Batch(List<Outgoing> items, int credit) {}
 }

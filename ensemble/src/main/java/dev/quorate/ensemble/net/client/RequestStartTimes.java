@@ -3,8 +3,8 @@ package dev.quorate.ensemble.net.client;
 import java.util.ArrayDeque;
 
 /**
- * When the requests came that are not answered yet. Replies come in the order of requests, so the oldest arrival is
- * always next.
+ * The arrival times of a connection's unanswered requests, for the latency metric. Each reply is matched with the
+ * oldest arrival.
  */
 final class RequestStartTimes {
     private final ArrayDeque<Batch> batches = new ArrayDeque<>();
@@ -23,7 +23,7 @@ final class RequestStartTimes {
         batches.add(new Batch(atNs, requests));
     }
 
-    /** When the request came that is answered now; {@code nowNs} when there is none. */
+    /** Removes and returns the oldest arrival time, or returns {@code nowNs} if there is none. */
     long next(long nowNs) {
         var oldest = batches.peek();
         if (oldest == null) {

@@ -4,7 +4,7 @@ import dev.quorate.ensemble.metrics.Histogram;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
 
-/** What the client port counts, for metrics and four-letter words. Any thread may read. */
+/** The counters of the client port, for metrics and four-letter words. Any thread may read them. */
 public final class Traffic {
     final AtomicInteger connections = new AtomicInteger();
     final LongAdder packetsReceived = new LongAdder();
@@ -15,7 +15,7 @@ public final class Traffic {
     final LongAdder slowClosed = new LongAdder();
     private final Histogram latencyNs = new Histogram();
 
-    /** Open client connections, those without a session included. */
+    /** Open client connections, including those without a session. */
     public int connections() {
         return connections.get();
     }
@@ -35,7 +35,7 @@ public final class Traffic {
         return rejected.sum();
     }
 
-    /** Connections closed because of bytes that are no request. */
+    /** Connections closed because of a malformed packet. */
     public long malformed() {
         return malformed.sum();
     }
@@ -50,7 +50,7 @@ public final class Traffic {
         return slowClosed.sum();
     }
 
-    /** From the arrival of a request until its reply is encoded, in nanoseconds. */
+    /** The time from the arrival of a request until its reply is encoded, in nanoseconds. */
     public Histogram latencyNs() {
         return latencyNs;
     }

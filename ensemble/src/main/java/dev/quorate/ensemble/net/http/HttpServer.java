@@ -1,5 +1,6 @@
 package dev.quorate.ensemble.net.http;
 
+import dev.quorate.ensemble.logging.RateLimitedLog;
 import dev.quorate.ensemble.net.EvictingConnectionLimit;
 import dev.quorate.ensemble.net.Network;
 import io.netty.bootstrap.ServerBootstrap;
@@ -10,18 +11,23 @@ import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
+import io.netty.channel.ChannelPipeline;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
 import io.netty.handler.codec.http.FullHttpRequest;
 import io.netty.handler.codec.http.HttpDecoderConfig;
 import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpMessage;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpObjectAggregator;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpServerCodec;
 import io.netty.handler.codec.http.HttpServerKeepAliveHandler;
 import io.netty.handler.codec.http.HttpVersion;
+import io.netty.handler.codec.http.TooLongHttpHeaderException;
+import io.netty.handler.codec.http.TooLongHttpLineException;
 import io.netty.handler.flow.FlowControlHandler;
+import io.netty.handler.timeout.ReadTimeoutException;
 import io.netty.handler.timeout.ReadTimeoutHandler;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -33,11 +39,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A small HTTP port that answers GET, HEAD and POST. What it answers with comes from {@link Pages}, to each connection
- * one request at a time.
+ * A small HTTP server that passes GET, HEAD and POST requests to a {@link Handler}, one at a time per connection.
  *
- * <p>A member is killed when its liveness is not answered, so a new connection is always let in: when there are too
- * many, the one that has asked nothing for longest makes room.
+ * <p>It never refuses a new connection, because an unanswered liveness probe gets the member killed. At the connection
+ * limit it closes the connection that has been idle longest.
  */
 public final class HttpServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(HttpServer.class);
@@ -49,59 +54,76 @@ public final class HttpServer implements AutoCloseable {
     private static final String BEARER = "Bearer ";
     private static final String TEXT = "text/plain; charset=utf-8";
 
+    /** The fixed limits of the port. Warnings are rate-limited for each. */
+    private enum Limit {
+        CONNECTIONS("it was idle longest among more than " + MAX_CONNECTIONS + " connections"),
+        REQUEST_LINE("its request line exceeds " + MAX_LINE_BYTES + " bytes"),
+        HEADERS("its headers exceed " + MAX_HEADER_BYTES + " bytes"),
+        BODY("its request body exceeds " + MAX_BODY_BYTES + " bytes"),
+        FIRST_REQUEST("it sent no complete request and was idle for " + IDLE_MS + " ms");
+
+        private final String reason;
+
+        Limit(String reason) {
+            this.reason = reason;
+        }
+    }
+
+    private final RateLimitedLog warnings;
     private final Network network;
     private final Pages pages;
     private final EvictingConnectionLimit connections = new EvictingConnectionLimit(MAX_CONNECTIONS);
     private @Nullable Channel listening;
 
-    /** What is served. */
+    /** Produces the responses. */
     public interface Pages {
         /**
-         * Answers a GET or HEAD, now or later, from any thread.
+         * Handles a GET or HEAD request.
          *
-         * @param path without the query
-         * @param answer takes exactly one answer
+         * @param path the request path without the query
+         * @param answer must be called exactly once, at any time and on any thread
          */
         void get(String path, Consumer<Answer> answer);
 
         /**
-         * Answers a POST in the same way.
+         * Handles a POST request. See {@link #get}.
          *
-         * @param bearer the token of the header {@code Authorization: Bearer TOKEN}; empty without one
+         * @param bearer the token from the header {@code Authorization: Bearer TOKEN}, or empty if there is none
          */
         void post(String path, String bearer, String body, Consumer<Answer> answer);
     }
 
-    /**
-     * One answer.
-     *
-     * @param status the HTTP status
-     */
+    /** An HTTP response. */
     public record Answer(int status, String contentType, String body) {
-        /** A line of plain text. */
+        /** Returns a response with one line of plain text. */
         public static Answer line(int status, String line) {
             return new Answer(status, TEXT, line + "\n");
         }
     }
 
     public HttpServer(Network network, Pages pages) {
+        this(network, pages, LOG);
+    }
+
+    HttpServer(Network network, Pages pages, Logger log) {
+        this.warnings = new RateLimitedLog(log);
         this.network = network;
         this.pages = pages;
     }
 
     /**
-     * Listens from now on.
+     * Binds the port.
      *
-     * @param address port 0 takes a free one
-     * @return the address that is listened on
-     * @throws IOException when the address is taken or is not one of this machine
+     * @param address port 0 selects a free port
+     * @return the bound address
+     * @throws IOException if the address is in use or is not local
      */
     public InetSocketAddress listen(InetSocketAddress address) throws IOException {
         var bound = new ServerBootstrap().group(network.clients()).channel(network.serverChannel())
                 .option(ChannelOption.SO_REUSEADDR, true).childHandler(new Accepting()).bind(address)
                 .awaitUninterruptibly();
         if (!bound.isSuccess()) {
-            throw new IOException("can't listen for HTTP on " + address + ": " + bound.cause().getMessage(),
+            throw new IOException("Cannot listen for HTTP on " + address + ": " + bound.cause().getMessage(),
                     bound.cause());
         }
         listening = bound.channel();
@@ -115,27 +137,66 @@ public final class HttpServer implements AutoCloseable {
         }
     }
 
+    private void warn(Limit limit, Object client) {
+        warnings.warn(System.nanoTime() / 1_000_000, limit, "Refused admin client {}: {} (fixed limit)", client,
+                limit.reason);
+    }
+
+    /** Collects the request body, and logs when it refuses one that is too large. */
+    private final class BodyAggregator extends HttpObjectAggregator {
+        BodyAggregator() {
+            super(MAX_BODY_BYTES);
+        }
+
+        @Override
+        protected void handleOversizedMessage(ChannelHandlerContext context, HttpMessage message) throws Exception {
+            warn(Limit.BODY, context.channel().remoteAddress());
+            super.handleOversizedMessage(context, message);
+        }
+
+        /** A request with {@code Expect: 100-continue} is refused here, before its body is sent. */
+        @Override
+        protected Object newContinueResponse(HttpMessage start, int maxBytes, ChannelPipeline pipeline) {
+            Object response = super.newContinueResponse(start, maxBytes, pipeline);
+            if (response != null && isContentLengthInvalid(start, maxBytes)) {
+                warn(Limit.BODY, pipeline.channel().remoteAddress());
+            }
+            return response;
+        }
+    }
+
     private final class Accepting extends ChannelInitializer<Channel> {
         @Override
         protected void initChannel(Channel channel) {
-            connections.add(channel);
+            var evicted = connections.add(channel);
+            if (evicted != null) {
+                warn(Limit.CONNECTIONS, evicted);
+            }
             var limits = new HttpDecoderConfig().setMaxInitialLineLength(MAX_LINE_BYTES)
                     .setMaxHeaderSize(MAX_HEADER_BYTES);
             channel.pipeline().addLast(new ReadTimeoutHandler(IDLE_MS, TimeUnit.MILLISECONDS),
                     new HttpServerCodec(limits), new HttpServerKeepAliveHandler(),
-                    new HttpObjectAggregator(MAX_BODY_BYTES), new FlowControlHandler(), new Requests());
+                    new BodyAggregator(), new FlowControlHandler(), new Requests());
         }
     }
 
-    @SuppressWarnings("FutureReturnValueIgnored") // a write that fails closes the channel
+    @SuppressWarnings("FutureReturnValueIgnored") // a failed write closes the channel
     private final class Requests extends SimpleChannelInboundHandler<FullHttpRequest> {
+        private boolean receivedRequest;
+
         @Override
         protected void channelRead0(ChannelHandlerContext context, FullHttpRequest request) {
+            receivedRequest = true;
             connections.markActive(context.channel());
-            context.channel().config().setAutoRead(false); // until this request's answer is on its way
+            context.channel().config().setAutoRead(false); // until the response is written
             boolean head = request.method().equals(HttpMethod.HEAD);
             if (request.decoderResult().isFailure()) {
-                write(context, Answer.line(400, "this is not HTTP"), false)
+                if (request.decoderResult().cause() instanceof TooLongHttpLineException) {
+                    warn(Limit.REQUEST_LINE, context.channel().remoteAddress());
+                } else if (request.decoderResult().cause() instanceof TooLongHttpHeaderException) {
+                    warn(Limit.HEADERS, context.channel().remoteAddress());
+                }
+                write(context, Answer.line(400, "Malformed or oversized HTTP request"), false)
                         .addListener(ChannelFutureListener.CLOSE);
                 return;
             }
@@ -146,7 +207,7 @@ public final class HttpServer implements AutoCloseable {
             } else if (request.method().equals(HttpMethod.POST)) {
                 pages.post(path, bearer(request), request.content().toString(StandardCharsets.UTF_8), answer);
             } else {
-                write(context, Answer.line(405, "only GET, HEAD and POST are answered here"), false);
+                write(context, Answer.line(405, "Only GET, HEAD and POST are supported"), false);
             }
         }
 
@@ -159,7 +220,11 @@ public final class HttpServer implements AutoCloseable {
 
         @Override
         public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-            LOG.debug("HTTP connection is closed: {}", cause.getMessage());
+            // Closing an idle keep-alive connection is routine and refuses no request.
+            if (cause instanceof ReadTimeoutException && !receivedRequest) {
+                warn(Limit.FIRST_REQUEST, context.channel().remoteAddress());
+            }
+            LOG.debug("Closing an HTTP connection: {}", cause.getMessage());
             context.close();
         }
 

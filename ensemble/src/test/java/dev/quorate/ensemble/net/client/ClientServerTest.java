@@ -3,6 +3,7 @@ package dev.quorate.ensemble.net.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.quorate.ensemble.logging.RecordingLogger;
 import dev.quorate.ensemble.member.port.ClientConnection;
 import dev.quorate.ensemble.net.Network;
 import dev.quorate.ensemble.tree.model.Bytes;
@@ -37,6 +38,7 @@ class ClientServerTest {
     private static final Response MEGABYTE = new Response.Data(new Bytes(new byte[1 << 20]),
             new Stat(0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0));
 
+    private final RecordingLogger log = new RecordingLogger();
     private final Network network = new Network(1);
     private final ExecutorService loop = Executors.newSingleThreadExecutor();
     private final FakeClients clients = new FakeClients();
@@ -59,7 +61,7 @@ class ClientServerTest {
     }
 
     @Test
-    void requestsAreAnsweredInTheirOrder() throws IOException {
+    void requestsAreAnsweredInOrder() throws IOException {
         listen(100, 100);
         var client = session();
         for (int xid = 1; xid <= 200; xid++) {
@@ -90,7 +92,7 @@ class ClientServerTest {
     }
 
     @Test
-    void aRefusedSessionIsToldAndTheConnectionClosed() throws IOException {
+    void refusedSessionGetsAResponseBeforeTheClose() throws IOException {
         clients.refuseSessions = true;
         listen(100, 100);
         var client = client();
@@ -99,7 +101,7 @@ class ClientServerTest {
     }
 
     @Test
-    void oneAddressMayHaveOnlyAsManyConnections() throws IOException {
+    void connectionsPerAddressAreLimited() throws IOException {
         listen(3, 100);
         var first = session();
         session();
@@ -108,25 +110,28 @@ class ClientServerTest {
         assertThat(traffic().rejected()).isEqualTo(1);
         first.close();
         await().untilAsserted(() -> assertThat(client().handshake()).isPositive());
+        assertWarned("Refused a connection from client 127.0.0.1: ", "maxClientCnxns");
     }
 
     @Test
-    void thereMayBeOnlyAsManyConnectionsInAll() throws IOException {
+    void totalConnectionsAreLimited() throws IOException {
         listen(100, 2);
         session();
         session();
         assertThat(client().receive()).isNull();
         assertThat(traffic().connections()).isEqualTo(2);
+        assertWarned("Refused a connection from client 127.0.0.1: ", "maxCnxns");
     }
 
     @Test
-    void aConnectionThatSaysNothingIsClosed() throws IOException {
+    void silentConnectionIsClosedAfterTheHandshakeTimeout() throws IOException {
         listen(100, 100);
         assertThat(client().receive()).isNull();
+        assertWarned("Disconnected client 127.0.0.1: ", "quorate.handshakeTimeoutMs");
     }
 
     @Test
-    void aPacketThatIsTooLongClosesItsConnectionAlone() throws IOException {
+    void oversizedPacketClosesOnlyItsConnection() throws IOException {
         listen(100, 100);
         var other = session();
         var client = session();
@@ -136,10 +141,11 @@ class ClientServerTest {
         await().untilAsserted(() -> assertThat(clients.disconnected).hasValue(1));
         other.send(RawClient.request(1, EXISTS));
         assertThat(replyOf(other).xid()).isEqualTo(1);
+        assertWarned("Disconnected client 127.0.0.1 (session 0x2): ", "jute.maxbuffer");
     }
 
     @Test
-    void aConnectionIsNotReadBeyondItsOutstandingRequests() throws Exception {
+    void readingPausesAtTheConnectionsOutstandingLimit() throws Exception {
         clients.hold = true;
         listen(100, 100);
         var client = session();
@@ -153,10 +159,11 @@ class ClientServerTest {
         for (int xid = 1; xid <= 50; xid++) {
             assertThat(replyOf(client).xid()).isEqualTo(xid);
         }
+        assertWarned("Throttling client 127.0.0.1 (session 0x", "quorate.connectionOutstandingLimit");
     }
 
     @Test
-    void noConnectionIsReadBeyondTheOutstandingRequestsOfAll() throws Exception {
+    void readingPausesAtTheGlobalOutstandingLimit() throws Exception {
         clients.hold = true;
         listen(100, 100);
         var full = IntStream.range(0, 4).mapToObj(i -> session()).toList();
@@ -165,7 +172,7 @@ class ClientServerTest {
             int expected = (i + 1) * 9;
             await().untilAsserted(() -> assertThat(clients.xids).hasSize(expected));
         }
-        send(full.get(3), 1, 5); // the read that finds the limit passed is the last one of its connection
+        send(full.get(3), 1, 5); // the read that exceeds the limit is the connection's last
         await().untilAsserted(() -> assertThat(clients.xids).hasSize(32));
         send(full.get(3), 6, 5);
         assertOthersAreRead();
@@ -177,14 +184,15 @@ class ClientServerTest {
             assertThat(replyOf(full.get(3)).xid()).isEqualTo(xid);
         }
         await().untilAsserted(() -> assertThat(server().outstanding()).isZero());
+        assertWarned("Throttling client 127.0.0.1 (session 0x", "globalOutstandingLimit");
     }
 
     @Test
-    void aClientThatAsksForLittleIsHeardHoweverMuchOthersAskUpToTwiceTheLimit() throws Exception {
+    void quietClientIsReadUpToTwiceTheGlobalLimit() throws Exception {
         clients.hold = true;
         listen(100, 100);
         for (int i = 0; i < 3; i++) {
-            send(session(), 1, 9); // past the limit, since what is read at once is let in
+            send(session(), 1, 9); // exceeds the limit, because one socket read is always admitted whole
             int expected = (i + 1) * 9;
             await().untilAsserted(() -> assertThat(clients.xids).hasSize(expected));
         }
@@ -197,7 +205,7 @@ class ClientServerTest {
         await().untilAsserted(() -> assertThat(clients.xids).hasSize(46));
         send(session(), 1, 4);
         await().untilAsserted(() -> assertThat(clients.xids).hasSize(50));
-        send(session(), 1, 1); // at twice the limit nobody is heard
+        send(session(), 1, 1); // at twice the limit no connection is read
         assertOthersAreRead();
         assertThat(clients.xids).hasSize(50);
         clients.hold = false;
@@ -206,9 +214,9 @@ class ClientServerTest {
         assertThat(replyOf(modest).xid()).isEqualTo(2);
     }
 
-    /** Pings are not read then, so all others would lose their sessions. */
+    /** Pings are not read at twice the limit, so all other clients would lose their sessions. */
     @Test
-    void whoKeepsAllOthersFromBeingHeardIsCutOff() throws IOException {
+    void busiestClientIsDisconnectedWhenItBlocksAllOthers() throws IOException {
         clients.hold = true;
         listen(100, 100);
         for (int i = 0; i < 6; i++) {
@@ -220,10 +228,11 @@ class ClientServerTest {
         send(modest, 1000, 1);
         await().untilAsserted(() -> assertThat(clients.xids).contains(1000));
         assertThat(clients.disconnected).hasValue(1);
+        assertWarned("Disconnected client 127.0.0.1 (session 0x", "globalOutstandingLimit or quorate.outstandingBytesLimit");
     }
 
     @Test
-    void aClientThatDoesNotReadIsCutOffAndOthersAreServed() throws IOException {
+    void clientThatDoesNotReadIsDisconnectedAndOthersAreServed() throws IOException {
         clients.response = new Response.Created("/" + "x".repeat(500_000));
         listen(100, 100);
         var slow = open(new RawClient(address, 4096));
@@ -235,10 +244,11 @@ class ClientServerTest {
         await().untilAsserted(() -> assertThat(traffic().slowClosed()).isEqualTo(1));
         await().untilAsserted(() -> assertThat(clients.disconnected).hasPositiveValue());
         assertThat(server().outstanding()).isZero();
+        assertWarned("Disconnected client 127.0.0.1 (session 0x", "quorate.slowClientTimeoutMs");
     }
 
     @Test
-    void aSlowReaderThatGoesOnReadingGetsAll() throws IOException {
+    void clientThatKeepsReadingReceivesAllReplies() throws IOException {
         clients.response = new Response.Created("/" + "x".repeat(500_000));
         listen(100, 100);
         var client = session();
@@ -248,9 +258,9 @@ class ClientServerTest {
         }
     }
 
-    /** A download that lasts several times as long as a client may stand still, and is one reply. */
+    /** Reading this one reply takes several times the slow-client timeout. */
     @Test
-    void aClientThatTakesALongReplySlowlyIsAliveAndGetsAll() throws Exception {
+    void slowReadOfALargeReplyCountsAsActivity() throws Exception {
         listen(100, 100);
         var client = open(new RawClient(address, 64 << 10));
         assertThat(client.handshake()).isPositive();
@@ -262,7 +272,7 @@ class ClientServerTest {
     }
 
     @Test
-    void whatIsSentBeforeACloseArrives() throws Exception {
+    void outputQueuedBeforeACloseIsDelivered() throws Exception {
         listen(100, 100);
         var client = session();
         var connection = clients.connections.getFirst();
@@ -278,7 +288,7 @@ class ClientServerTest {
     }
 
     @Test
-    void whoDoesNotReadDoesNotKeepTheOthersWaiting() throws Exception {
+    void stalledClientsAreDisconnectedEarlyWhenTheyBlockOthers() throws Exception {
         listen(100, 100, 60_000);
         clients.hold = true;
         for (int i = 1; i <= 2 * IN_ALL / PER_CONNECTION; i++) {
@@ -294,9 +304,9 @@ class ClientServerTest {
         assertThat(traffic().slowClosed()).isPositive();
     }
 
-    /** What the sockets' buffers take, a few million bytes each, waits no more. */
+    /** Bytes in the socket buffers, a few megabytes per connection, do not count as unread. */
     @Test
-    void whatWaitsForAllClientsHasALimitAndTheWorstIsCutOff() throws Exception {
+    void clientWithTheMostUnreadOutputIsDisconnectedAtTheSharedLimit() throws Exception {
         listen(100, 100, 60_000);
         session();
         var worst = open(new RawClient(address, 4096));
@@ -307,19 +317,21 @@ class ClientServerTest {
         loop.submit(() -> {
             reply(connections.get(1), 40);
             reply(connections.get(2), 8);
-            assertThat(connections.get(2).isFull()).as("more than the limit waits").isTrue();
-            assertThat(connections.get(0).isFull()).as("nothing waits for it").isFalse();
+            assertThat(connections.get(2).isFull()).as("client with unread output above the shared limit").isTrue();
+            assertThat(connections.get(0).isFull()).as("client without unread output").isFalse();
             reply(connections.get(1), 40);
         }).get();
         await().untilAsserted(() -> assertThat(traffic().slowClosed()).isEqualTo(1));
         await().untilAsserted(() -> assertThat(clients.disconnected).hasValue(1));
-        assertThat(loop.submit(() -> connections.get(2).isFull()).get()).as("less than its own limit").isFalse();
+        assertThat(loop.submit(() -> connections.get(2).isFull()).get()).as("client below its own limit").isFalse();
         for (int xid = 1; xid <= 8; xid++) {
             assertThat(replyOf(other).xid()).isEqualTo(xid);
         }
         await().untilAsserted(() -> assertThat(server().unread().bytes()).isZero());
         await().untilAsserted(() -> assertThat(clients.drained).hasPositiveValue());
         assertThat(traffic().slowClosed()).isEqualTo(1);
+        assertWarned("Disconnected client 127.0.0.1 (session 0x", "quorate.unreadBytesLimit");
+        assertWarned("Throttling client 127.0.0.1 (session 0x", "quorate.unreadBytesLimit");
     }
 
     private static void reply(ClientConnection connection, int megabytes) {
@@ -330,7 +342,7 @@ class ClientServerTest {
     }
 
     @Test
-    void eventsForAClientThatDoesNotReadHaveALimit() throws Exception {
+    void queuedEventsAreLimited() throws Exception {
         listen(100, 100);
         var client = open(new RawClient(address, 4096));
         assertThat(client.handshake()).isPositive();
@@ -342,10 +354,11 @@ class ClientServerTest {
             clients.connections.getFirst().flush();
         }).get();
         await().untilAsserted(() -> assertThat(traffic().slowClosed()).isEqualTo(1));
+        assertWarned("Disconnected client 127.0.0.1 (session 0x", "quorate.clientQueueLimit");
     }
 
     @Test
-    void wordsAreAnsweredAndTheConnectionClosed() throws IOException {
+    void fourLetterWordIsAnsweredAndTheConnectionClosed() throws IOException {
         listen(100, 100);
         var client = client();
         client.sendBytes("ruok".getBytes(StandardCharsets.US_ASCII));
@@ -353,34 +366,34 @@ class ClientServerTest {
     }
 
     @Test
-    void wordsAreAnsweredToAClientThatHasClosedItsSide() throws IOException {
+    void fourLetterWordIsAnsweredAfterAHalfClose() throws IOException {
         holdWords = true;
         listen(100, 100);
         var client = client();
         client.sendBytes("mntr\n".getBytes(StandardCharsets.US_ASCII));
         client.endOutput();
-        session(); // by the time that this one is served, the end has been seen
+        session(); // once this handshake completes, the server has seen the half-close
         await().untilAsserted(() -> assertThat(heldWords).hasSize(1));
         heldWords.getFirst().accept("late answer");
         assertThat(client.text()).isEqualTo("late answer");
     }
 
     @Test
-    void aSessionWhoseClientClosedItsSideIsDisconnected() throws IOException {
+    void halfClosedSessionIsDisconnected() throws IOException {
         listen(100, 100);
         session().endOutput();
         await().untilAsserted(() -> assertThat(clients.disconnected).hasValue(1));
     }
 
     @Test
-    void aReplyThatCannotBeEncodedClosesItsConnectionAlone() throws IOException {
+    void unencodableReplyClosesOnlyItsConnection() throws IOException {
         clients.response = new Response.Ephemerals(new AbstractList<>() {
             private int asked;
 
             @Override
             public String get(int index) {
-                if (asked++ > 0) { // the first time it is only measured
-                    throw new OutOfMemoryError("no room for this reply");
+                if (asked++ > 0) { // the first call only estimates the size
+                    throw new OutOfMemoryError("Simulated failure to encode the reply");
                 }
                 return "/a";
             }
@@ -400,14 +413,63 @@ class ClientServerTest {
     }
 
     @Test
-    void aClientThatLeavesIsReported() throws IOException {
+    void disconnectIsReported() throws IOException {
         listen(100, 100);
         session().close();
         await().untilAsserted(() -> assertThat(clients.disconnected).hasValue(1));
         await().untilAsserted(() -> assertThat(traffic().connections()).isZero());
     }
 
-    /** Another connection's requests go through; whatever was sent before it would have been read by then. */
+    @Test
+    void oversizedConnectRequestIsLogged() throws IOException {
+        listen(100, 100);
+        client().sendBytes(ByteBuffer.allocate(4).putInt(2000).array());
+        assertWarned("Disconnected client 127.0.0.1: ", "fixed limit");
+    }
+
+    @Test
+    void malformedPacketsAreLoggedOncePerInterval() throws IOException {
+        listen(100, 100);
+        for (int i = 0; i < 3; i++) {
+            var client = client();
+            client.send(new byte[3]);
+            assertThat(client.receive()).isNull();
+        }
+        assertWarned("Disconnected client 127.0.0.1: ", "protocol error");
+        assertThat(log.lines()).hasSize(1);
+    }
+
+    @Test
+    void throttlingByOutstandingBytesIsLogged() throws IOException {
+        clients.hold = true;
+        listen(100, 100);
+        var client = session();
+        for (int xid = 1; xid <= 2; xid++) {
+            client.send(ByteBuffer.allocate(600_000).put(RawClient.request(xid, EXISTS)).array());
+        }
+        assertWarned("Throttling client 127.0.0.1 (session 0x1): ", "quorate.outstandingBytesLimit");
+    }
+
+    @Test
+    void throttlingByUnreadOutputIsLogged() throws Exception {
+        listen(100, 100);
+        session();
+        var connection = clients.connections.getFirst();
+        assertThat(loop.submit(() -> {
+            for (int xid = 1; xid <= 17; xid++) {
+                connection.reply(xid, 1, MEGABYTE);
+            }
+            return connection.isFull();
+        }).get()).isTrue();
+        assertWarned("Throttling client 127.0.0.1 (session 0x1): ", "quorate.clientQueueBytesLimit");
+    }
+
+    private void assertWarned(String start, String setting) {
+        await().untilAsserted(() -> assertThat(log.lines())
+                .anyMatch(line -> line.startsWith("WARN " + start) && line.endsWith("(" + setting + ")")));
+    }
+
+    /** Serves another connection. By then the server has read everything that it was going to read. */
     private void assertOthersAreRead() throws IOException {
         boolean held = clients.hold;
         clients.hold = false;
@@ -429,7 +491,7 @@ class ClientServerTest {
         var limits = new ClientLimits(
                 new ClientLimits.Connections(perAddress, total, 300, slowTimeoutMs, 2000, 16 << 20, ALL_UNREAD_BYTES),
                 new ClientLimits.Requests(1_048_575, PER_CONNECTION, IN_ALL, 1 << 20));
-        server = new ClientServer(network, limits, loop, clients, this::answerWord);
+        server = new ClientServer(network, limits, loop, clients, this::answerWord, log);
         address = server.listen(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
     }
 
@@ -471,14 +533,14 @@ class ClientServerTest {
     private static RawClient.Reply replyOf(RawClient client) throws IOException {
         var reply = client.reply();
         if (reply == null) {
-            throw new AssertionError("the connection was closed");
+            throw new AssertionError("The connection was closed");
         }
         return reply;
     }
 
     private ClientServer server() {
         if (server == null) {
-            throw new IllegalStateException("not listening yet");
+            throw new IllegalStateException("The server is not listening yet");
         }
         return server;
     }

@@ -8,7 +8,9 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Gives everybody a session and answers every request, at once or when told. Runs on a test's loop. */
+/**
+ * A client listener that grants every session and answers every request, at once or on demand. Runs on the test's loop.
+ */
 final class FakeClients implements ClientListener {
     final List<ClientConnection> connections = new CopyOnWriteArrayList<>();
     final List<Integer> xids = new CopyOnWriteArrayList<>();

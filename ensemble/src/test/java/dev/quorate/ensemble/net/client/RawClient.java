@@ -12,7 +12,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/** A client that sends whatever bytes a test wants. */
+/** A blocking test client that sends arbitrary bytes to the client port. */
 public final class RawClient implements AutoCloseable {
     public static final int PING_XID = -2;
 
@@ -26,61 +26,61 @@ public final class RawClient implements AutoCloseable {
         this(server, 0);
     }
 
-    /** @param receiveBufferBytes a small one makes a client that does not read noticed early; 0 for the usual */
+    /** @param receiveBufferBytes 0 for the default; a small buffer lets the server detect a slow reader early */
     RawClient(InetSocketAddress server, int receiveBufferBytes) throws IOException {
         if (receiveBufferBytes > 0) {
             socket.setReceiveBufferSize(receiveBufferBytes);
         }
         socket.setTcpNoDelay(true);
-        socket.setSoLinger(true, 0); // many connections in a row would use up the ports
+        socket.setSoLinger(true, 0); // sockets in TIME_WAIT would use up the ephemeral ports
         socket.connect(server, TIMEOUT_MS);
         socket.setSoTimeout(TIMEOUT_MS);
         in = new DataInputStream(socket.getInputStream());
     }
 
-    /** A reply's head; {@code body} is what follows. */
+    /** A reply header and the bytes that follow it. */
     public record Reply(int xid, long zxid, int error, byte[] body) {}
 
-    /** Asks for a new session; gives its id, 0 when the server refused. */
+    /** Requests a new session and returns its id, or 0 if the server refused. */
     public long handshake() throws IOException {
         send(connectRequest());
         var answer = receive();
         return answer == null ? 0 : ByteBuffer.wrap(answer).getLong(8);
     }
 
-    /** The packet that asks for a new session. */
+    /** Returns the connect request for a new session. */
     public static byte[] connectRequest() {
         return ByteBuffer.allocate(45).putInt(0).putLong(0).putInt(10_000).putLong(0).putInt(16).put(new byte[17])
                 .array();
     }
 
-    /** A request without a body. */
+    /** Returns a request without a body. */
     static byte[] request(int xid, int opcode) {
         return ByteBuffer.allocate(8).putInt(xid).putInt(opcode).array();
     }
 
-    /** Sends a packet with its length before it. */
+    /** Sends a packet with its length prefix. */
     public void send(byte[] packet) throws IOException {
         sendBytes(ByteBuffer.allocate(4 + packet.length).putInt(packet.length).put(packet).array());
     }
 
-    /** Sends bytes as they are. */
+    /** Sends bytes without a length prefix. */
     public void sendBytes(byte[] bytes) throws IOException {
         socket.getOutputStream().write(bytes);
     }
 
-    /** Says that nothing more comes; answers can still be received. */
+    /** Half-closes the connection. Replies can still be received. */
     void endOutput() throws IOException {
         socket.shutdownOutput();
     }
 
-    /** Says that nothing more comes, and reads until the server closes the connection. */
+    /** Half-closes the connection and reads until the server closes it. */
     public void awaitClose() throws IOException {
         try {
             endOutput();
             in.transferTo(OutputStream.nullOutputStream());
         } catch (SocketException closed) {
-            // by a reset, since it had not read everything
+            // The server resets the connection if it has unread input.
         }
     }
 
@@ -88,7 +88,7 @@ public final class RawClient implements AutoCloseable {
         send(request(PING_XID, PING));
     }
 
-    /** The next packet without its length; null when the server closed the connection. */
+    /** Returns the next packet without its length, or null if the server closed the connection. */
     public byte @Nullable [] receive() throws IOException {
         try {
             byte[] packet = new byte[in.readInt()];
@@ -99,7 +99,7 @@ public final class RawClient implements AutoCloseable {
         }
     }
 
-    /** The length of the next packet, of which it takes so much at a time, and rests in between. */
+    /** Reads the next packet in pieces, pausing after each, and returns its length. */
     int receiveSlowly(int pieceBytes, Duration rest) throws IOException, InterruptedException {
         int length = in.readInt();
         for (int left = length; left > 0; left -= Math.min(left, pieceBytes)) {
@@ -109,7 +109,7 @@ public final class RawClient implements AutoCloseable {
         return length;
     }
 
-    /** The next reply or event; null when the server closed the connection. */
+    /** Returns the next reply or event, or null if the server closed the connection. */
     public @Nullable Reply reply() throws IOException {
         var packet = receive();
         if (packet == null) {
@@ -124,7 +124,7 @@ public final class RawClient implements AutoCloseable {
         return new Reply(xid, zxid, error, body);
     }
 
-    /** All that the server sends until it closes the connection. */
+    /** Returns everything that the server sends until it closes the connection. */
     String text() throws IOException {
         return new String(in.readAllBytes(), StandardCharsets.UTF_8);
     }

@@ -3,6 +3,7 @@ package dev.quorate.ensemble.net.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.quorate.ensemble.logging.RecordingLogger;
 import dev.quorate.ensemble.net.Network;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -26,8 +27,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class HttpServerTest {
+    private final RecordingLogger log = new RecordingLogger();
     private final Network network = new Network(1);
-    private final HttpServer server = new HttpServer(network, new TestPages());
+    private final HttpServer server = new HttpServer(network, new TestPages(), log);
     private final List<Consumer<HttpServer.Answer>> held = new CopyOnWriteArrayList<>();
     private final HttpClient client = HttpClient.newHttpClient();
     private InetSocketAddress address = new InetSocketAddress(0);
@@ -45,7 +47,7 @@ class HttpServerTest {
     }
 
     @Test
-    void pagesAreAnsweredOnConnectionsThatStayOpen() throws Exception {
+    void requestsAreAnsweredOnPersistentConnections() throws Exception {
         for (int i = 0; i < 5; i++) {
             var answer = send("GET", "/livez?verbose");
             assertThat(answer.statusCode()).isEqualTo(200);
@@ -68,11 +70,11 @@ class HttpServerTest {
         var answer = send("DELETE", "/livez");
         assertThat(answer.statusCode()).isEqualTo(405);
         assertThat(answer.headers().firstValue("allow")).hasValue("GET, HEAD, POST");
-        assertThat(answer.body()).isEqualTo("only GET, HEAD and POST are answered here\n");
+        assertThat(answer.body()).isEqualTo("Only GET, HEAD and POST are supported\n");
     }
 
     @Test
-    void aPostBringsItsTokenAndItsBody() throws Exception {
+    void postPassesTheBearerTokenAndTheBody() throws Exception {
         var uri = URI.create("http://127.0.0.1:" + address.getPort() + "/v1/do?it");
         var request = HttpRequest.newBuilder(uri).POST(BodyPublishers.ofString("now"));
         assertThat(client.send(request.build(), BodyHandlers.ofString()).body()).isEqualTo("/v1/do  now\n");
@@ -81,7 +83,7 @@ class HttpServerTest {
     }
 
     @Test
-    void whatIsNotHttpIsRefusedAndOthersAreServed() throws Exception {
+    void malformedRequestsAreRefusedAndOthersAreServed() throws Exception {
         for (var junk : new String[]{"hello\r\n\r\n", "GET /" + "x".repeat(5000) + " HTTP/1.1\r\n\r\n",
                 "GET / HTTP/1.1\r\nA: " + "x".repeat(20_000) + "\r\n\r\n",
                 "POST / HTTP/1.1\r\nContent-Length: 99999999\r\n\r\n"}) {
@@ -92,10 +94,13 @@ class HttpServerTest {
             }
         }
         assertThat(send("GET", "/livez").statusCode()).isEqualTo(200);
+        assertWarned("request line exceeds 2048 bytes");
+        assertWarned("headers exceed 8192 bytes");
+        assertWarned("body exceeds 65536 bytes");
     }
 
     @Test
-    void whoSaysNothingMakesRoomForOthers() throws Exception {
+    void idleConnectionsAreEvictedAtTheLimit() throws Exception {
         List<Socket> strangers = new ArrayList<>();
         try (var used = new Socket(address.getAddress(), address.getPort())) {
             for (int i = 0; i < 3; i++) {
@@ -114,10 +119,11 @@ class HttpServerTest {
                 stranger.close();
             }
         }
+        assertWarned("100 connections");
     }
 
     @Test
-    void requestsOfOneConnectionAreAnsweredOneAfterTheOther() throws Exception {
+    void requestsOfOneConnectionAreHandledSequentially() throws Exception {
         try (var socket = new Socket(address.getAddress(), address.getPort())) {
             socket.setSoTimeout(10_000);
             var request = "GET /held HTTP/1.1\r\nHost: a\r\n\r\n";
@@ -133,6 +139,20 @@ class HttpServerTest {
                     "HTTP/1.1 200 OK",
                     "HTTP/1.1 404 Not Found");
         }
+    }
+
+    @Test
+    void oversizedBodyAnnouncedWithExpectContinueIsLogged() throws Exception {
+        try (var socket = new Socket(address.getAddress(), address.getPort())) {
+            socket.getOutputStream().write("POST / HTTP/1.1\r\nExpect: 100-continue\r\nContent-Length: 99999\r\n\r\n"
+                    .getBytes(StandardCharsets.US_ASCII));
+            assertWarned("body exceeds 65536 bytes");
+        }
+    }
+
+    private void assertWarned(String reason) {
+        await().untilAsserted(() -> assertThat(log.lines()).anyMatch(line -> line.endsWith(reason + " (fixed limit)")
+                && line.startsWith("WARN Refused admin client /127.0.0.1:")));
     }
 
     private final class TestPages implements HttpServer.Pages {
@@ -151,7 +171,7 @@ class HttpServerTest {
         }
     }
 
-    /** Asks on a connection that stays open; what follows the first line of the answer is left out of account. */
+    /** Sends a GET on an open connection and returns the status line of the response. */
     private static String firstLine(Socket socket, String path) throws IOException {
         socket.setSoTimeout(10_000);
         var request = "GET " + path + " HTTP/1.1\r\nHost: a\r\n\r\n";

@@ -19,7 +19,7 @@ class PeerDirectoryTest {
             List.of(new PeerAddress(1, "zk-1.example", 2888), new PeerAddress(70_000, "fe80::1", 65_535)));
 
     @Test
-    void aDirectoryComesBackAsItWas() throws UnknownHostException {
+    void directorySurvivesARoundTrip() throws UnknownHostException {
         var seen = Map.of(1, InetAddress.getByName("10.1.2.3"), 70_000, InetAddress.getByName("fd00::7"));
         for (var directory : List.of(new PeerDirectory(DIRECTORY, seen),
                 new PeerDirectory(Directory.EMPTY, Map.of()))) {
@@ -28,7 +28,7 @@ class PeerDirectoryTest {
     }
 
     @Test
-    void whatAnOlderBuildSendsEndsAfterTheMembers() {
+    void observedAddressesAreOptional() {
         var directory = new PeerDirectory(DIRECTORY, Map.of());
         byte[] bytes = directory.encode();
         assertThat(PeerDirectory.decode(Unpooled.wrappedBuffer(bytes, 0, bytes.length - Short.BYTES)))
@@ -36,18 +36,18 @@ class PeerDirectoryTest {
     }
 
     @Test
-    void anAddressThatIsNoneIsRefused() {
+    void invalidAddressIsRejected() {
         var broken = Unpooled.buffer().writeLong(1).writeShort(0).writeShort(1).writeInt(3).writeShort(5).writeZero(5);
         assertThatThrownBy(() -> PeerDirectory.decode(broken)).hasMessageContaining("Invalid IP address");
     }
 
     @Test
-    void everyCutIsRefused() {
+    void truncatedDirectoryIsRejected() {
         byte[] bytes = new PeerDirectory(DIRECTORY, Map.of(7, InetAddress.getLoopbackAddress())).encode();
         int seenBytes = Short.BYTES + Integer.BYTES + Short.BYTES + 4;
         for (int length = 0; length < bytes.length; length++) {
             if (length == bytes.length - seenBytes) {
-                continue; // all that an older build sends
+                continue; // a valid directory without the optional field
             }
             var cut = Unpooled.wrappedBuffer(Arrays.copyOf(bytes, length));
             assertThatThrownBy(() -> PeerDirectory.decode(cut)).isInstanceOf(CorruptedFrameException.class);
@@ -55,7 +55,7 @@ class PeerDirectoryTest {
     }
 
     @Test
-    void aDirectoryThatIsTooLongIsRefusedBeforeItIsRead() {
+    void oversizedDirectoryIsRejectedBeforeItIsRead() {
         var bytes = Unpooled.buffer().writeLong(1).writeShort(60_000);
         assertThatThrownBy(() -> PeerDirectory.decode(bytes)).hasMessageContaining("60000 members");
     }

@@ -12,9 +12,9 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class PeerFramesTest {
-    /** An entry that fits into no frame would never be committed, nor anything behind it. */
+    /** A transaction too large for a frame could never be committed, and neither could any later one. */
     @Test
-    void theLongestEntryFitsIntoAFrame() {
+    void largestTransactionFitsIntoAFrame() {
         var longest = new Message.Propose(1, List.of(new Entry(1, 1, new Payload(new byte[TxnCodec.MAX_BYTES]))));
         var out = Unpooled.buffer(PeerCodec.sizeHint(longest) + 64);
         int start = PeerFrames.begin(PeerFrames.Kind.MESSAGE, out);

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Semaphore;
 
-/** A way to a port on which what goes there can be held up in the middle. */
+/** A TCP relay that can pause the traffic toward its target in the middle of a message. */
 final class SlowRelay implements AutoCloseable {
     private static final int PIECE_BYTES = 4096;
 
@@ -27,12 +27,12 @@ final class SlowRelay implements AutoCloseable {
         return (InetSocketAddress) port.getLocalSocketAddress();
     }
 
-    /** From now on nothing goes there by itself. */
+    /** Stops forwarding toward the target. */
     void hold() {
         pieces.drainPermits();
     }
 
-    /** So many pieces of 4 KiB go there. */
+    /** Forwards this many further pieces of up to 4 KiB. */
     void passOn(int count) {
         pieces.release(count);
     }
@@ -47,7 +47,7 @@ final class SlowRelay implements AutoCloseable {
                 Thread.ofVirtual().start(() -> pass(far, near, new Semaphore(Integer.MAX_VALUE)));
             }
         } catch (IOException closed) {
-            // The test is over, or who called finds out by itself.
+            // The test has ended, or the target is down, which the dialer detects itself.
         }
     }
 
@@ -59,7 +59,7 @@ final class SlowRelay implements AutoCloseable {
                 to.getOutputStream().write(piece, 0, read);
             }
         } catch (IOException closed) {
-            // Both ends are closed.
+            // Both sockets are closed.
         }
     }
 
