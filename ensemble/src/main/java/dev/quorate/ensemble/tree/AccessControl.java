@@ -8,12 +8,12 @@ import java.util.HashSet;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The rules of access lists: who may do what, and which lists a znode may be given. */
+/** Evaluates ZooKeeper ACLs: which permissions a client has, and which ACLs are valid for a znode. */
 final class AccessControl {
-    /** The longest list, counted before and after {@code auth} was replaced. */
+    /** The maximum number of entries in an ACL, both before and after {@code auth} is expanded. */
     static final int MAX_ENTRIES = 250;
 
-    /** With more pairs than this to compare, identities are looked up in a table. */
+    /** Above this number of (entry, identity) pairs, identities are looked up in a hash set. */
     private static final int MAX_LINEAR_SEARCH_PAIRS = 200;
 
     private static final String DIGEST = "digest";
@@ -22,12 +22,12 @@ final class AccessControl {
 
     private AccessControl() {}
 
-    /** @param perms any of these will do */
+    /** Returns true if the ACL grants at least one of {@code perms}. */
     static boolean isAllowed(List<Acl> acl, int perms, List<AuthIdentity> identities) {
         return (granted(acl, identities) & perms) != 0;
     }
 
-    /** All that somebody may do. */
+    /** Returns all permission bits that the ACL grants to these identities. */
     static int granted(List<Acl> acl, List<AuthIdentity> identities) {
         if (acl.isEmpty()) {
             return Acl.ALL;
@@ -51,9 +51,9 @@ final class AccessControl {
     }
 
     /**
-     * The list that a znode gets when a client asks for one: without repetitions, {@code auth} replaced by what the
-     * client proved to be. Null when it is not a valid list, or too long a one: it would take the time of every request
-     * that meets it.
+     * Returns the ACL to store for a requested one: duplicates are removed, and {@code auth} is expanded to the
+     * client's digest identities. Returns null if the ACL is invalid or too long. A long ACL would slow down every
+     * request that checks it.
      */
     static @Nullable List<Acl> resolve(List<Acl> requested, List<AuthIdentity> identities) {
         if (requested.size() == 1 && requested.getFirst().equals(Acl.OPEN.getFirst())) {
@@ -81,7 +81,7 @@ final class AccessControl {
         return resolved.isEmpty() || resolved.size() > MAX_ENTRIES ? null : resolved;
     }
 
-    /** The list as somebody may see it who may not change it: the hashes of digests are hidden. */
+    /** Returns the ACL with digest hashes hidden, for a client without the ADMIN permission. */
     static List<Acl> masked(List<Acl> acl) {
         List<Acl> masked = new ArrayList<>(acl.size());
         for (Acl entry : acl) {
@@ -114,7 +114,7 @@ final class AccessControl {
         };
     }
 
-    /** @param known the same identities, to look them up */
+    /** @param known the same identities, possibly as a set for faster lookup */
     private static boolean matches(AuthIdentity wanted, List<AuthIdentity> identities, Collection<AuthIdentity> known) {
         return switch (wanted.scheme()) {
             case "world" -> wanted.equals(AuthIdentity.ANYONE);

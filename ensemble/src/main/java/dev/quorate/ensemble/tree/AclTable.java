@@ -1,8 +1,8 @@
 package dev.quorate.ensemble.tree;
 
 import dev.quorate.ensemble.tree.model.Acl;
-import dev.quorate.ensemble.tree.model.Hash;
 import dev.quorate.ensemble.tree.model.AuthIdentity;
+import dev.quorate.ensemble.tree.model.Hash;
 import dev.quorate.ensemble.tree.model.Response;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -12,17 +12,17 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The access lists in use, each once; znodes name them by number. A list goes when no znode has it any more. Numbers
+ * Interns the ACLs in use, so that a znode stores only a number. ACLs are reference-counted. The numbers are local and
  * may differ between members.
  */
 final class AclTable {
-    /** The number of the list that lets everybody do everything; it never goes. */
+    /** The number of {@link Acl#OPEN}, which is never dropped. */
     static final int OPEN = 0;
 
     private static final Comparator<Acl> BY_CONTENT = Comparator.comparingInt(Acl::perms)
             .thenComparing(aclEntry -> aclEntry.identity().scheme()).thenComparing(aclEntry -> aclEntry.identity().id());
 
-    /** No hashes: clients choose the lists, and could choose thousands that collide. */
+    /** Sorted rather than hashed, because clients could choose thousands of ACLs with the same hash code. */
     private final Map<List<Acl>, Integer> numbers = new TreeMap<>(AclTable::compare);
     private final List<Entry> entries = new ArrayList<>();
     private final List<Integer> unused = new ArrayList<>();
@@ -65,7 +65,7 @@ final class AclTable {
         return order;
     }
 
-    /** The number of a list, which stays only if {@link #retain} is called before the next {@link #dropUnused}. */
+    /** Returns the number of an ACL. A new ACL is kept only if {@link #retain} is called before {@link #dropUnused}. */
     int intern(List<Acl> acl) {
         if (acl.equals(Acl.OPEN)) {
             return OPEN;
@@ -90,14 +90,14 @@ final class AclTable {
         return entries.get(number).acl;
     }
 
-    /** About how many bytes the list takes in an answer. */
+    /** Returns the approximate size of the ACL in a reply. */
     long bytes(int number) {
         return entries.get(number).bytes;
     }
 
     /**
-     * Whether a list lets somebody do something. One multi may ask that of the same long list thousands of times, so
-     * the last answer is kept.
+     * Returns true if the ACL grants one of the permissions. The last result is cached, because a single multi can
+     * check the same long ACL thousands of times.
      */
     boolean allows(int number, int perm, List<AuthIdentity> identities) {
         if (number == OPEN) {
@@ -119,14 +119,14 @@ final class AclTable {
         entries.get(number).references++;
     }
 
-    /** The list stays until the next {@link #dropUnused}, so that an undone removal finds it again. */
+    /** Drops a reference. The ACL stays until {@link #dropUnused}, so that a rollback can still find it. */
     void release(int number) {
         if (--entries.get(number).references == 0 && number != OPEN) {
             idle.add(number);
         }
     }
 
-    /** Drops the lists that nobody uses any more. */
+    /** Removes the ACLs without references. */
     void dropUnused() {
         for (int i = 0; i < idle.size(); i++) {
             int number = idle.get(i);

@@ -18,7 +18,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The replicated tree with its sessions, and this member's watches on it. Not thread-safe: the loop owns it. */
+/**
+ * The replicated state machine: the znodes and sessions, plus this member's local watches. Not thread-safe; confined to
+ * the event loop.
+ */
 public final class DataTree {
     private final TreeState state;
     private final FeatureLevels levels;
@@ -27,7 +30,7 @@ public final class DataTree {
     private final ReadProcessor reads;
     private @Nullable RuntimeException fault;
 
-    /** An empty tree, before the founding entry. */
+    /** Creates a tree that has only the system znodes and awaits the bootstrap transaction. */
     public DataTree(WatchSink watchSink, FeatureLevels levels) {
         this(new TreeState(), watchSink, levels);
         TxnApplier.createSystemZnodes(state);
@@ -42,17 +45,17 @@ public final class DataTree {
     }
 
     /**
-     * Applies a committed entry. Total: whatever it is, it has an outcome, and a failed one changes nothing but the
-     * table of origins. Events it fires reach the sink before this returns.
+     * Applies a committed transaction. Every transaction has an outcome, and a failed one changes only the origin
+     * table. Watch events reach the sink before this method returns.
      *
-     * @param zxid greater than {@link #lastZxid()}
-     * @param timeMs the entry's time, not less than the one before
-     * @throws IllegalStateException when the zxid is not greater
-     * @throws UnknownLevel when the entry sets a level that is not known here
+     * @param zxid must be greater than {@link #lastZxid()}
+     * @param timeMs the transaction's time, not less than the previous one's
+     * @throws IllegalStateException if the zxid does not increase
+     * @throws UnknownFeatureLevelException if the transaction sets a feature level that this build does not support
      */
     public Outcome apply(long zxid, long timeMs, Txn txn) {
         if (zxid <= state.lastZxid) {
-            throw new IllegalStateException("entry 0x" + Long.toHexString(zxid) + " behind 0x"
+            throw new IllegalStateException("Transaction 0x" + Long.toHexString(zxid) + " is not after the last applied 0x"
                     + Long.toHexString(state.lastZxid));
         }
         levels.check(txn.command());
@@ -84,7 +87,7 @@ public final class DataTree {
         }
     }
 
-    /** The exception behind the last SYSTEM_ERROR that {@link #apply} decided, once: for the log of the shell. */
+    /** Returns and clears the exception that last made {@link #apply} return SYSTEM_ERROR, so that it can be logged. */
     public @Nullable RuntimeException takeFault() {
         RuntimeException taken = fault;
         fault = null;
@@ -92,41 +95,42 @@ public final class DataTree {
     }
 
     /**
-     * Answers from the tree as it stands; events that a SetWatches finds missed reach the sink before this returns.
+     * Answers a read from the current state. Events that a SetWatches has missed reach the sink before this method
+     * returns.
      *
-     * @param limits what is longer fails with {@link ErrorCode#MARSHALLING_ERROR}, and a watch too many with
-     *     {@link ErrorCode#SYSTEM_ERROR}; after that a SetWatches has been carried out in part
+     * @param limits an oversized reply fails with {@link ErrorCode#MARSHALLING_ERROR}, and too many watches fail with
+     *     {@link ErrorCode#SYSTEM_ERROR}; a failed SetWatches may have been partly executed
      */
     public Response read(Request.Read request, Caller caller, ReadLimits limits) {
         return reads.answer(request, caller, limits);
     }
 
-    /** About how many bytes the answer would take if it were given now. */
+    /** Returns the approximate size that the reply would have now. */
     public long estimateReplyBytes(Request.Read request, Caller caller) {
         return reads.estimate(request, caller);
     }
 
-    /** Whether this can't be the password of the session, if there is such a one; told without any entry. */
+    /** Returns true if the password cannot belong to this session id. This works without knowing the session. */
     public boolean isWrongPassword(long sessionId, Bytes password) {
         return level() > 0 && !state.sessions.isValidPassword(sessionId, password);
     }
 
-    /** A session proved to be more than it was: its armed watches are delivered by what it is now. */
+    /** Updates a session's identities after it has authenticated. They decide which watch events it may receive. */
     public void updateIdentities(Caller caller) {
         watches.updateIdentities(caller);
     }
 
-    /** The session's connection here ended: its watches go. */
+    /** Removes the watches of a session whose connection to this member has closed. */
     public void removeWatches(long sessionId) {
         watches.removeSession(sessionId);
     }
 
-    /** Clears away up to so many watches of each kind that clients left behind. */
+    /** Frees up to {@code atMost} data watches and as many child watches of removed sessions. */
     public void purgeRemovedWatches(int atMost) {
         watches.purgeRemoved(atMost);
     }
 
-    /** The last entry applied; what replies name as the server's zxid. */
+    /** Returns the last applied zxid, which replies report as the server's zxid. */
     public long lastZxid() {
         return state.lastZxid;
     }
@@ -135,32 +139,32 @@ public final class DataTree {
         return state.lastTimeMs;
     }
 
-    /** The rules in force; 0 before the founding entry. */
+    /** Returns the current feature level; 0 before bootstrap. */
     public int level() {
         return state.level();
     }
 
-    /** Empty before the founding entry. */
+    /** Returns the cluster id; empty before bootstrap. */
     public String clusterId() {
         return state.clusterId;
     }
 
-    /** The zxid of the entry that set {@code /zookeeper/config}. */
+    /** Returns the zxid of the transaction that last set {@code /zookeeper/config}. */
     public long configVersion() {
         return state.configVersion();
     }
 
-    /** The members after the last entry applied; null before the founding entry. */
+    /** Returns the membership as of the last applied transaction; null before bootstrap. */
     public @Nullable Membership membership() {
         return state.membership;
     }
 
-    /** The configuration in force after the last entry applied; null before the founding entry. */
+    /** Returns the configuration as of the last applied transaction; null before bootstrap. */
     public @Nullable Configuration configuration() {
         return state.membership == null ? null : state.membership.configuration();
     }
 
-    /** Equal on all members at the same zxid. */
+    /** Returns a hash of the replicated state. It is equal on all members at the same zxid. */
     public long digest() {
         return state.digest();
     }
@@ -177,7 +181,7 @@ public final class DataTree {
         return watches.size();
     }
 
-    /** Bytes of names and data. */
+    /** Returns the total bytes of znode names and data. */
     public long approximateDataSize() {
         return state.contentBytes();
     }
@@ -190,17 +194,17 @@ public final class DataTree {
         return state.sessions.get(sessionId);
     }
 
-    /** All sessions, by id. */
+    /** Returns all sessions, sorted by id. */
     public List<Session> sessions() {
         return state.sessions.all();
     }
 
-    /** Last seq applied of a member, or null when it never submitted anything. */
+    /** Returns the last applied sequence number of a member, or null if it has never submitted a transaction. */
     public @Nullable OriginSeq origin(int memberId) {
         return state.origins.get(memberId);
     }
 
-    /** Paths of containers that had children and have none now; at most {@code limit}. */
+    /** Returns the paths of up to {@code limit} containers that have had children and are now empty. */
     public List<String> emptyContainers(int limit) {
         List<String> paths = new ArrayList<>();
         for (int id : state.containers) {
@@ -216,25 +220,25 @@ public final class DataTree {
     }
 
     /**
-     * Begins a snapshot of the tree as it stands: {@link #continueSnapshot} emits it in slices; between them entries may be
-     * applied, which emit what they are about to change first.
+     * Starts a snapshot of the current state. {@link #continueSnapshot} emits it in slices. Transactions may be applied
+     * between slices; they first emit the znodes that they are about to change.
      */
     public void startSnapshot(SnapshotSink sink) {
         if (state.snapshot != null) {
-            throw new IllegalStateException("a snapshot is being taken already");
+            throw new IllegalStateException("A snapshot is already in progress");
         }
         state.snapshot = new SnapshotWalk(state, sink);
     }
 
     /**
-     * Visits about {@code budget} znodes.
+     * Emits about {@code budget} records of the snapshot.
      *
-     * @return whether the snapshot is complete
+     * @return true if the snapshot is complete
      */
     public boolean continueSnapshot(int budget) {
         SnapshotWalk snapshot = state.snapshot;
         if (snapshot == null) {
-            throw new IllegalStateException("no snapshot is being taken");
+            throw new IllegalStateException("No snapshot is in progress");
         }
         boolean complete = snapshot.walk(budget);
         if (complete) {
@@ -243,7 +247,7 @@ public final class DataTree {
         return complete;
     }
 
-    /** Drops the snapshot that is being taken, if any. */
+    /** Abandons the snapshot in progress, if any. */
     public void abandonSnapshot() {
         state.snapshot = null;
     }

@@ -3,29 +3,30 @@ package dev.quorate.ensemble.tree;
 import dev.quorate.ensemble.tree.model.Command;
 import dev.quorate.ensemble.tree.model.Txn;
 import dev.quorate.ensemble.tree.model.UnknownFeatureLevelException;
+
 /**
- * The levels of rules and formats that a build knows. What an entry does follows the level in force where it stands in
- * the log, never the build; so members of neighbouring builds stay equal, and what is older can always be replayed.
+ * The feature levels that a build supports. A feature level fixes the semantics and formats of transactions. A
+ * transaction is applied under the feature level in effect at its position in the log, whatever the build. So members
+ * on adjacent versions stay identical, and old logs can always be replayed.
  *
- * @param highest the highest level, from 1
- * @param rewriter what the rules take a transaction for
+ * @param highest the highest supported feature level, at least 1
  */
 public record FeatureLevels(int highest, TxnRewriter rewriter) {
-    /** What this build knows: level 1, at which every transaction is what it says. */
+    /** This build supports feature level 1, which applies every transaction unchanged. */
     public static final FeatureLevels SUPPORTED = new FeatureLevels(1, (level, txn) -> txn);
 
-    /** Where a level differs from the ones before. */
+    /** Implements the differences between feature levels by rewriting transactions. */
     public interface TxnRewriter {
         /**
-         * @param level the one in force, 0 before the founding entry
-         * @return what is to be carried out
+         * @param level the current feature level; 0 before bootstrap
+         * @return the transaction to execute
          */
         Txn rewrite(int level, Txn txn);
     }
 
     /**
-     * At which level a new ensemble begins: the one before the highest, since a founder may still be of the build
-     * before.
+     * Returns the feature level of a new ensemble. It is one below the highest, because an initial member may still run
+     * the previous version.
      */
     public int bootstrapLevel() {
         return Math.max(1, highest - 1);
@@ -35,19 +36,19 @@ public record FeatureLevels(int highest, TxnRewriter rewriter) {
         return rewriter.rewrite(level, txn);
     }
 
-    /** @throws UnknownFeatureLevelException when from this command on there are rules that are not known here */
+    /** @throws UnknownFeatureLevelException if the command sets an unsupported feature level */
     void check(Command command) {
         switch (command) {
             case Command.Bootstrap bootstrap -> check(bootstrap.level());
             case Command.Final done -> check(done.level());
             case Command.Recover recover -> check(recover.level());
             default -> {
-                // Nothing else sets a level.
+                // No other command sets a feature level.
             }
         }
     }
 
-    /** @throws UnknownFeatureLevelException when it is above the highest */
+    /** @throws UnknownFeatureLevelException if {@code level} is above the highest supported one */
     void check(int level) {
         if (level > highest) {
             throw new UnknownFeatureLevelException(level, highest);

@@ -3,7 +3,7 @@ package dev.quorate.ensemble.tree;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** The scheme {@code ip}: an address, IPv4 or IPv6, or a network as {@code address/bits}. */
+/** Parses and matches the ids of the {@code ip} ACL scheme: an IPv4 or IPv6 address, or {@code address/bits}. */
 final class IpScheme {
     private static final int V6_GROUPS = 8;
 
@@ -14,7 +14,7 @@ final class IpScheme {
         return network != null && bits(expression, network.length * 8) >= 0;
     }
 
-    /** Whether an address lies in the network that an access list names. */
+    /** Returns true if the address is in the network that {@code expression} describes. */
     static boolean matches(String address, String expression) {
         byte[] network = address(addressPart(expression));
         byte[] remote = address(address);
@@ -39,7 +39,7 @@ final class IpScheme {
         return slash < 0 ? expression : expression.substring(0, slash);
     }
 
-    /** The bits that count; −1 when they are not a number from 0 to {@code all}. */
+    /** Returns the prefix length, or -1 if it is not a number from 0 to {@code all}. */
     private static int bits(String expression, int all) {
         int slash = expression.indexOf('/');
         if (slash < 0) {

@@ -1,11 +1,11 @@
 package dev.quorate.ensemble.tree;
 
 import dev.quorate.ensemble.tree.model.Acl;
-import dev.quorate.ensemble.tree.model.InvalidServerLineException;
 import dev.quorate.ensemble.tree.model.Bytes;
 import dev.quorate.ensemble.tree.model.Command;
 import dev.quorate.ensemble.tree.model.ConfigText;
 import dev.quorate.ensemble.tree.model.ErrorCode;
+import dev.quorate.ensemble.tree.model.InvalidServerLineException;
 import dev.quorate.ensemble.tree.model.Membership;
 import dev.quorate.ensemble.tree.model.Outcome;
 import dev.quorate.ensemble.tree.model.PendingChange;
@@ -20,10 +20,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How the members change. A request is accepted or refused when it is applied, against what is committed then. Once it
- * is accepted, the leader either orders the joint configuration and, when that is committed, the final one, or abandons
- * the change. What the leader orders is in force on every member as soon as it is in the log; so it is never refused
- * here.
+ * Applies the transactions that change the membership or the feature level.
+ *
+ * <p>A request is accepted or rejected when it is applied, against the committed configuration. For an accepted
+ * request, the leader either proposes the joint configuration and, once that commits, the final one, or abandons the
+ * change. A proposed configuration takes effect on a member as soon as it is in the log, so it is never rejected here.
  */
 final class MembershipRules {
     private static final int MAX_IDS_SKIPPED = 1_000_000;
@@ -46,7 +47,7 @@ final class MembershipRules {
         return new Outcome.Bootstrapped();
     }
 
-    /** ZooKeeper looks at what is under way first, then at the version, then at the servers. */
+    /** Checks in ZooKeeper's order: a change in progress, the version, then the server lines. */
     Outcome reconfig(Command.Reconfig reconfig, Txn txn) {
         Membership current = current();
         if (current.isChanging()) {
@@ -67,7 +68,7 @@ final class MembershipRules {
         return accept(txn, configuration.level(), requested);
     }
 
-    /** A level is raised by one, and never goes down again. */
+    /** The feature level rises by one at a time and never falls. */
     Outcome raiseLevel(Command.RaiseLevel raise, Txn txn) {
         Membership current = current();
         if (!txn.caller().isSuper()) {
@@ -88,12 +89,14 @@ final class MembershipRules {
         return new Outcome.ChangeAccepted();
     }
 
-    /** Ids are used up by what is above them, so a mistyped one must not use up all. */
+    /** A new id makes all lower ids unusable, so the gap is limited to keep a typo from exhausting them. */
     private static boolean isNew(int id, int highestId) {
         return id > highestId && id - highestId <= MAX_IDS_SKIPPED;
     }
 
-    /** The members that are asked for; null when that can't be. A new one has an id above all that were ever given. */
+    /**
+     * Returns the requested members, or null if the request is invalid. A new id must exceed every id ever assigned.
+     */
     private static @Nullable List<ConfigMember> requested(Command.Reconfig reconfig, Configuration configuration) {
         List<ConfigMember> requested = new ArrayList<>();
         try {
@@ -149,7 +152,7 @@ final class MembershipRules {
         return new Outcome.ChangeDone(change.origin(), change.seq(), fail(abandon.error()));
     }
 
-    /** A change that was under way may name members that are lost: it is made by nobody any more. */
+    /** Applies a forced recovery. A pending change fails, because it may involve the lost members. */
     Outcome recover(Command.Recover recover) {
         PendingChange change = current().pending();
         install(recover.configuration(state.lastZxid));
@@ -161,12 +164,12 @@ final class MembershipRules {
     private Membership current() {
         Membership current = state.membership;
         if (current == null) {
-            throw new IllegalStateException("nothing is applied before the founding entry");
+            throw new IllegalStateException("The ensemble is not bootstrapped");
         }
         return current;
     }
 
-    /** Puts a configuration in force, and to where clients read it. */
+    /** Makes a configuration current and publishes it in {@code /zookeeper/config}. */
     private void install(Configuration configuration) {
         state.membership = new Membership(configuration, 0, null);
         int id = configZnode();

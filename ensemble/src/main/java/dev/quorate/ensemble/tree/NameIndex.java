@@ -4,14 +4,14 @@ import dev.quorate.ensemble.tree.model.Hash;
 import java.util.Arrays;
 
 /**
- * Finds znodes by the hash of their parent and name. It is cut into many small open-addressed tables that grow one by
- * one, each by half, so no growth ever takes long. A slot holds 32 bits of the hash and the znode's number plus one; an
- * empty one is 0.
+ * A hash index from (parent id, name) to znode id. It is sharded into many small open-addressed tables that each grow
+ * by half on their own, so no resize takes long. A slot holds 32 bits of the hash and the znode id plus one; 0 marks an
+ * empty slot.
  */
 final class NameIndex {
     private static final int SHARDS = 1024;
     private static final int INITIAL_CAPACITY = 8;
-    /** What all shards share until something is in them: most trees are small. */
+    /** Shared by all empty shards, because most trees are small. */
     private static final long[] EMPTY = new long[1];
 
     private final long[][] tables = new long[SHARDS][];
@@ -21,12 +21,12 @@ final class NameIndex {
         Arrays.fill(tables, EMPTY);
     }
 
-    /** The key of a znode, by its parent's number and its name. */
+    /** Returns the hash key for a parent id and a name. */
     static long key(int parent, byte[] bytes, int from, int to) {
         return Hash.strong(parent, bytes, from, to);
     }
 
-    /** Where a search for a key begins; go on with {@link #next}. */
+    /** Returns the first slot to probe for a key. Continue with {@link #next}. */
     static int first(long[] table, long key) {
         return home(table, (int) (key >>> 32));
     }
@@ -35,7 +35,7 @@ final class NameIndex {
         return slot + 1 == table.length ? 0 : slot + 1;
     }
 
-    /** The znode in a slot whose hash fits the key; −1 when the hash differs, −2 when the slot is empty. */
+    /** Returns the znode id in the slot if its hash matches the key, -1 if it differs, and -2 if the slot is empty. */
     static int candidate(long[] table, int slot, long key) {
         long entry = table[slot];
         if (entry == 0) {
@@ -66,7 +66,7 @@ final class NameIndex {
         int slot = first(table, key);
         while (table[slot] != entry) {
             if (table[slot] == 0) {
-                throw new IllegalStateException("znode " + id + " is not in the index");
+                throw new IllegalStateException("Znode " + id + " is not in the index");
             }
             slot = next(table, slot);
         }
@@ -74,7 +74,7 @@ final class NameIndex {
         sizes[shard]--;
     }
 
-    /** Empties a slot and moves back what was pushed behind it. */
+    /** Empties a slot and shifts back the entries that were displaced past it. */
     private static void deleteSlot(long[] table, int emptied) {
         int hole = emptied;
         int slot = next(table, hole);

@@ -8,15 +8,17 @@ import java.util.List;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** The last transaction of every origin: what makes a write happen once, however often it was forwarded. */
+/**
+ * Records the last applied transaction of each member, so that a write that is forwarded twice is applied only once.
+ */
 final class OriginTable {
     private final TreeMap<Integer, OriginSeq> rows = new TreeMap<>();
     private long digest;
 
     /**
-     * Whether a transaction is new; if so it is the origin's last from now on. An older start of the same disk has
-     * nothing to say any more; another disk under the same id begins anew. Member id 0 is the leader itself: it submits
-     * nothing twice, and has no row.
+     * Returns true, and records the transaction, if it has not been applied yet. Transactions from an earlier boot of
+     * the same disk are rejected. A new incarnation starts a new sequence. Member id 0 stands for the leader's own
+     * transactions, which are never resubmitted and have no row.
      */
     boolean admit(Origin origin, long seq) {
         if (origin.id() == 0) {

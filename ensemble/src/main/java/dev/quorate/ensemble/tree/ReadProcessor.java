@@ -1,10 +1,10 @@
 package dev.quorate.ensemble.tree;
 
-import dev.quorate.ensemble.tree.model.ChildNames;
 import dev.quorate.ensemble.tree.model.Acl;
 import dev.quorate.ensemble.tree.model.AddWatchMode;
 import dev.quorate.ensemble.tree.model.Bytes;
 import dev.quorate.ensemble.tree.model.Caller;
+import dev.quorate.ensemble.tree.model.ChildNames;
 import dev.quorate.ensemble.tree.model.ErrorCode;
 import dev.quorate.ensemble.tree.model.EventType;
 import dev.quorate.ensemble.tree.model.ReadLimits;
@@ -16,7 +16,7 @@ import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** How requests are answered that change nothing but watches: ZooKeeper 3.9's rules. */
+/** Answers read and watch requests from the local state, with the semantics of ZooKeeper 3.9. */
 final class ReadProcessor {
     private static final Response NO_NODE = new Response.Failed(ErrorCode.NO_NODE);
     private static final Response NO_AUTH = new Response.Failed(ErrorCode.NO_AUTH);
@@ -26,16 +26,16 @@ final class ReadProcessor {
     private static final Response TOO_MANY_WATCHES = new Response.Failed(ErrorCode.SYSTEM_ERROR);
     private static final Response TOO_LARGE = new Response.Failed(ErrorCode.MARSHALLING_ERROR);
 
-    /** What a part of a multiRead's answer takes at most beside its content: a header, a length and a Stat. */
+    /** The maximum overhead of one multiRead result: a header, a length and a Stat. */
     private static final int PART_BYTES = 9 + 4 + 68;
 
-    /** What a name takes in a list of children, about. */
+    /** The estimated size of one name in a list of children. */
     private static final int NAME_BYTES = 24;
 
-    /** What a path takes in a list of ephemerals, about. */
+    /** The estimated size of one path in a list of ephemerals. */
     private static final int PATH_BYTES = 64;
 
-    /** A list of at least so many children is kept until the next one is asked for. */
+    /** The most recent list with at least this many children is cached. */
     private static final int MIN_CACHED_CHILDREN = 1000;
 
     private final TreeState state;
@@ -137,7 +137,8 @@ final class ReadProcessor {
     }
 
     /**
-     * The names of a node's children; null when they are longer than that. Long lists are made once for each change.
+     * Returns the names of a znode's children, or null if they exceed {@code maxBytes}. A long list is cached until the
+     * children change.
      */
     private @Nullable ChildNames childNames(int id, int maxBytes) {
         byte[] parent = state.znodes.node(id);
@@ -180,8 +181,8 @@ final class ReadProcessor {
     }
 
     /**
-     * About how many bytes the answer to a request would take now; for one that only counts znodes, how many it visits.
-     * That must cost little however long the answer is: nobody has to wait for a turn to be estimated.
+     * Estimates the reply size in bytes; for getAllChildrenNumber, the number of znodes visited. This must be cheap
+     * however large the reply is, because it runs before the read is scheduled.
      */
     long estimate(Request.Read request, Caller caller) {
         return switch (request) {
@@ -273,14 +274,14 @@ final class ReadProcessor {
         }
     }
 
-    /** A short request can name the same large znode many times, so what comes together is counted as it comes. */
+    /** Checks the reply size after each operation, because a short request can name one large znode many times. */
     private Response multiRead(Request.MultiRead multi, Caller caller, ReadLimits limits) {
         List<Response.Part> parts = new ArrayList<>(multi.ops().size());
         long bytes = 0;
         for (Request.ReadOp op : multi.ops()) {
             Response response = readOp(op, caller, limits);
             bytes += PART_BYTES + contentBytes(response);
-            // A list that alone is too long took its time, and might be asked for again and again.
+            // Stop at an oversized list: it was expensive to build, and the request may repeat it many times.
             if (TOO_LARGE.equals(response) || (bytes > limits.maxReplyBytes() && !parts.isEmpty())) {
                 return TOO_LARGE;
             }
@@ -312,7 +313,10 @@ final class ReadProcessor {
         return new Response.WatchAdded();
     }
 
-    /** A client never hears that some of its watches were not set again: the caller of this has to let it go. */
+    /**
+     * Restores watches after a reconnect. Clients ignore an error in the reply, so on failure the caller must close the
+     * connection.
+     */
     private Response setWatches(Request.SetWatches set, Caller caller, ReadLimits limits) {
         long session = caller.sessionId();
         for (String path : set.data()) {

@@ -16,9 +16,9 @@ import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
 
-/** The sessions and the ephemerals of each. */
+/** The replicated sessions, their passwords and the ephemeral znodes that each one owns. */
 final class SessionTable {
-    /** Of one session. */
+    /** The limit per session. */
     static final int MAX_EPHEMERALS = 100_000;
     private static final int PASSWORD_BYTES = 16;
 
@@ -29,14 +29,14 @@ final class SessionTable {
     private int ephemeralCount;
     private long digest;
 
-    /** Sets the secret from which passwords come. */
+    /** Sets the secret from which session passwords are derived. */
     void setClusterKey(Bytes key) {
         clusterKey = key;
         try {
             mac = Mac.getInstance("HmacSHA256");
             mac.init(new SecretKeySpec(key.toArray(), "HmacSHA256"));
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("every Java has HmacSHA256", e);
+            throw new IllegalStateException("HmacSHA256 is not available", e);
         }
     }
 
@@ -75,10 +75,10 @@ final class SessionTable {
         digest -= before == null ? 0 : hash(before);
     }
 
-    /** The password that belongs to a session id. */
+    /** Returns a session's password: the first 16 bytes of the HMAC-SHA256 of its big-endian id. */
     Bytes password(long id) {
         if (mac == null) {
-            throw new IllegalStateException("there are no sessions before the founding entry");
+            throw new IllegalStateException("Session passwords are not available before bootstrap");
         }
         byte[] message = new byte[8];
         for (int i = 0; i < 8; i++) {
@@ -91,12 +91,12 @@ final class SessionTable {
         return MessageDigest.isEqual(password(id).array(), password.toArray());
     }
 
-    /** Whether a session may have one more ephemeral: all of them go in one entry, for which everybody waits. */
+    /** The number is limited because one transaction deletes all of them and blocks all other requests meanwhile. */
     boolean canAddEphemeral(long id) {
         return ephemerals(id).size() < MAX_EPHEMERALS;
     }
 
-    /** The paths of a session's ephemerals, in order; the set changes with them. */
+    /** Returns the sorted paths of a session's ephemerals. The set is a live view, not a copy. */
     SortedSet<String> ephemerals(long id) {
         TreeSet<String> paths = ephemerals.get(id);
         return paths == null ? Collections.emptySortedSet() : paths;
@@ -110,7 +110,7 @@ final class SessionTable {
     void removeEphemeral(long id, String path) {
         TreeSet<String> paths = ephemerals.get(id);
         if (paths == null || !paths.remove(path)) {
-            throw new IllegalStateException(path + " is no ephemeral of session 0x" + Long.toHexString(id));
+            throw new IllegalStateException("Znode " + path + " is not an ephemeral of session 0x" + Long.toHexString(id));
         }
         ephemeralCount--;
         if (paths.isEmpty()) {

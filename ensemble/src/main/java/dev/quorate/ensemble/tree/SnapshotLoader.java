@@ -7,9 +7,9 @@ import java.util.Arrays;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Builds a tree from the records of a snapshot, as they come. */
+/** Builds a {@link DataTree} incrementally from the records of a snapshot, and verifies its digest. */
 public final class SnapshotLoader {
-    /** Numbers of znodes above this are taken for damage. */
+    /** A higher znode id is treated as corruption. */
     private static final int MAX_ID = 1 << 30;
 
     private final WatchSink watchSink;
@@ -25,11 +25,13 @@ public final class SnapshotLoader {
     }
 
     /**
-     * @throws IllegalArgumentException when the record can't belong to a snapshot, or not here
-     * @throws UnknownLevel when the snapshot is of a level that is not known here
+     * Adds the next record.
+     *
+     * @throws IllegalArgumentException if the record is invalid or out of order
+     * @throws UnknownFeatureLevelException if this build does not support the snapshot's feature level
      */
     public void load(SnapshotRecord record) {
-        require(!ended, "a record behind the end");
+        require(!ended, "a record follows the end record");
         require((header == null) == (record instanceof SnapshotRecord.Header), "the header is not the first record");
         switch (record) {
             case SnapshotRecord.Header first -> begin(first);
@@ -38,28 +40,27 @@ public final class SnapshotLoader {
             case SnapshotRecord.Znode row -> place(row);
             case SnapshotRecord.End end -> {
                 require(end.znodes() == state.znodes.count(), "the snapshot has " + state.znodes.count()
-                        + " znodes and says " + end.znodes());
+                        + " znodes but declares " + end.znodes());
                 require(end.sessions() == state.sessions.size(), "the snapshot has " + state.sessions.size()
-                        + " sessions and says " + end.sessions());
+                        + " sessions but declares " + end.sessions());
                 ended = true;
             }
         }
     }
 
     /**
-     * After the last record the znodes become a tree, one after the other. Who has other things to do asks for some at
-     * a time, as often as it takes.
+     * Links up to {@code atMost} znodes into the tree after the last record. Call it repeatedly to spread the work.
      *
-     * @return whether that is done, so that {@link #finish} takes no time
-     * @throws IllegalArgumentException when the records are not a whole snapshot
+     * @return true if all znodes are linked, so that {@link #finish} returns quickly
+     * @throws IllegalArgumentException if the snapshot is incomplete
      */
     public boolean link(int atMost) {
-        require(header != null && ended, "it has no end");
-        require(state.znodes.exists(ZnodeTable.ROOT), "it has no root");
+        require(header != null && ended, "the end record is missing");
+        require(state.znodes.exists(ZnodeTable.ROOT), "the root znode is missing");
         return linker.advance(atMost);
     }
 
-    /** @throws IllegalArgumentException when the records are not a whole snapshot, or its digest is another */
+    /** @throws IllegalArgumentException if the snapshot is incomplete or its digest does not match */
     public DataTree finish() {
         link(Integer.MAX_VALUE);
         SnapshotRecord.Header first = Objects.requireNonNull(header);
@@ -68,7 +69,7 @@ public final class SnapshotLoader {
         state.znodes.releaseUnused();
         state.commit();
         require(state.digest() == first.digest(), "the digest of the snapshot is 0x" + Long.toHexString(first.digest())
-                + " and that of its records 0x" + Long.toHexString(state.digest()));
+                + " but its records have 0x" + Long.toHexString(state.digest()));
         return new DataTree(state, watchSink, levels);
     }
 
@@ -86,7 +87,7 @@ public final class SnapshotLoader {
 
     private void place(SnapshotRecord.Znode row) {
         ZnodeTable znodes = state.znodes;
-        require(row.id() >= 0 && row.id() <= MAX_ID && !znodes.exists(row.id()), "znode " + row.id() + " again");
+        require(row.id() >= 0 && row.id() <= MAX_ID && !znodes.exists(row.id()), "znode " + row.id() + " is duplicated or has an invalid id");
         boolean root = row.id() == ZnodeTable.ROOT;
         require(root == (row.parent() == ZnodeTable.NONE) && row.parent() <= MAX_ID && row.parent() >= ZnodeTable.NONE,
                 "znode " + row.id() + " has parent " + row.parent());
@@ -94,14 +95,14 @@ public final class SnapshotLoader {
         znodes.place(row.id(), row.parent(), Znode.load(row, acl));
     }
 
-    /** Goes through the tree from the root and counts every znode in, and every parent's children. */
+    /** Walks the tree depth-first, registering each znode with the state and counting its children. */
     private final class Linker {
         private long[] hashes = {Hash.ROOT};
         private int depth;
         private int id = ZnodeTable.ROOT;
         private long linked;
 
-        /** Whether all are entered. */
+        /** Returns true once all znodes are linked. */
         boolean advance(int atMost) {
             for (int i = 0; i < atMost && id != ZnodeTable.NONE; i++) {
                 link(id, hashes[depth]);
@@ -138,7 +139,7 @@ public final class SnapshotLoader {
         ZnodeTable znodes = state.znodes;
         int children = 0;
         for (int child = znodes.firstChild(id); child != ZnodeTable.NONE; child = znodes.nextSibling(child)) {
-            require(znodes.exists(child), "znode " + child + " is named and missing");
+            require(znodes.exists(child), "znode " + child + " is referenced but missing");
             children++;
         }
         byte[] node = znodes.node(id);
@@ -154,7 +155,7 @@ public final class SnapshotLoader {
 
     private static void require(boolean condition, String message) {
         if (!condition) {
-            throw new IllegalArgumentException("damaged snapshot: " + message);
+            throw new IllegalArgumentException("Damaged snapshot: " + message);
         }
     }
 }

@@ -7,8 +7,8 @@ import dev.quorate.ensemble.tree.model.SnapshotSink;
 import java.util.List;
 
 /**
- * Writes the tree as it stood at one zxid while it goes on changing: it visits znodes by number; one that is about to
- * change before its turn is written first, one that is younger is passed over.
+ * Emits a consistent snapshot at one zxid while the tree keeps changing. It visits znodes in id order. A znode that is
+ * about to change before its turn is emitted first, and a znode created after the snapshot's zxid is skipped.
  */
 final class SnapshotWalk {
     private final TreeState state;
@@ -35,7 +35,7 @@ final class SnapshotWalk {
                 state.sessions.clusterKey(), state.membership));
     }
 
-    /** Visits about {@code budget} rows; whether the snapshot is complete. */
+    /** Visits up to {@code budget} rows, and returns true if the snapshot is complete. */
     boolean walk(int budget) {
         int left = budget;
         for (; left > 0 && originCursor < origins.size(); left--) {
@@ -57,7 +57,7 @@ final class SnapshotWalk {
         return true;
     }
 
-    /** This znode is about to change or to go. */
+    /** Must be called before a znode is changed or deleted. */
     void beforeChange(int id) {
         if (id >= cursor && id < limit && !isDone(id)) {
             emit(id);
@@ -65,7 +65,7 @@ final class SnapshotWalk {
         }
     }
 
-    /** This znode is younger than the snapshot. */
+    /** Excludes a newly created znode from the snapshot. */
     void onAdded(int id) {
         if (id < limit) {
             setDone(id);

@@ -9,8 +9,8 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The replicated state and its few primitive changes. Each of them keeps the digest, the indexes and the snapshot that
- * is being taken in step, and can be undone until the entry is done.
+ * The replicated state and its primitive mutations. Each mutation updates the digest, the indexes and any snapshot in
+ * progress, and can be undone until {@link #commit}.
  */
 final class TreeState {
     final ZnodeTable znodes = new ZnodeTable();
@@ -20,7 +20,7 @@ final class TreeState {
     final TreeSet<Integer> containers = new TreeSet<>();
 
     String clusterId = "";
-    /** Null before the founding entry. */
+    /** Null before bootstrap. */
     @Nullable
     Membership membership;
     long lastZxid;
@@ -34,7 +34,7 @@ final class TreeState {
     private long znodeDigest;
     private long contentBytes;
 
-    /** How to take back one primitive change. */
+    /** An undo record for one primitive mutation. */
     private sealed interface Undo {
         record Added(int id, long pathHash) implements Undo {}
 
@@ -45,7 +45,7 @@ final class TreeState {
         record ChildrenCounted(int id, int created, int count, long pzxid, long pathHash) implements Undo {}
     }
 
-    /** Covers znodes, sessions, origins and what founding set. */
+    /** Returns a hash of the znodes, sessions, origins and membership. */
     long digest() {
         Membership present = membership;
         if (!Objects.equals(present, digested)) {
@@ -55,12 +55,12 @@ final class TreeState {
         return Hash.mix(znodeDigest + sessions.digest() + origins.digest(), membershipDigest);
     }
 
-    /** The zxid of the entry that set the members; 0 before the founding entry. */
+    /** Returns the zxid of the transaction that set the configuration; 0 before bootstrap. */
     long configVersion() {
         return membership == null ? 0 : membership.configuration().version();
     }
 
-    /** The rules in force; 0 before the founding entry. */
+    /** Returns the current feature level; 0 before bootstrap. */
     int level() {
         return membership == null ? 0 : membership.configuration().level();
     }
@@ -69,13 +69,13 @@ final class TreeState {
         return contentBytes;
     }
 
-    /** The entry is done: its changes stay. */
+    /** Makes the current transaction's changes permanent. */
     void commit() {
         journal.clear();
         acls.dropUnused();
     }
 
-    /** Takes back all changes to znodes since the last {@link #commit}. */
+    /** Rolls back all znode changes since the last {@link #commit}. */
     void undo() {
         List<Undo> undone = new ArrayList<>(journal);
         for (int i = undone.size() - 1; i >= 0; i--) {
@@ -93,7 +93,7 @@ final class TreeState {
         commit();
     }
 
-    /** Adds a znode; the parent's counters are the caller's to change. */
+    /** Adds a znode. The caller must update the parent's counters. */
     void add(int parent, byte[] node, long pathHash) {
         int id = znodes.add(parent, node);
         register(id, node, pathHash);
@@ -103,13 +103,13 @@ final class TreeState {
         }
     }
 
-    /** Puts a znode under a number of its own. */
+    /** Inserts a znode under a given id. */
     private void place(int id, int parent, byte[] node, long pathHash) {
         znodes.place(id, parent, node);
         register(id, node, pathHash);
     }
 
-    /** A znode of a snapshot was placed and is reachable: counts it in. */
+    /** Adds an inserted znode to the digest, the size, the ACL references and the ephemeral and container indexes. */
     void register(int id, byte[] node, long pathHash) {
         int acl = Znode.acl(node);
         acls.retain(acl);
@@ -140,7 +140,7 @@ final class TreeState {
         znodes.remove(id);
     }
 
-    /** Gives a znode other data or another access list. */
+    /** Replaces a znode with a copy that has different data or a different ACL. */
     void replace(int id, byte[] node, long pathHash) {
         beforeChange(id);
         byte[] before = znodes.node(id);
@@ -153,7 +153,7 @@ final class TreeState {
         znodes.set(id, node);
     }
 
-    /** Sets what a znode knows of its children. */
+    /** Sets a znode's child counters and pzxid. */
     void setChildren(int id, int created, int count, long pzxid, long pathHash) {
         beforeChange(id);
         byte[] node = znodes.node(id);

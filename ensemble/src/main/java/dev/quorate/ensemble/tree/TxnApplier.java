@@ -18,8 +18,8 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a transaction's outcome is decided: ZooKeeper 3.9's rules and the order in which it checks them. Every
- * operation first checks all, then changes; so only a multi ever has something to undo.
+ * Executes a transaction and determines its outcome, with the checks of ZooKeeper 3.9 in the same order. Each operation
+ * validates before it mutates, so only a multi has anything to roll back.
  */
 final class TxnApplier {
     private final TreeState state;
@@ -33,7 +33,7 @@ final class TxnApplier {
         this.membership = new MembershipRules(state, watches);
     }
 
-    /** The znodes that every tree begins with. */
+    /** Creates the znodes that every tree starts with. */
     static void createSystemZnodes(TreeState state) {
         Bytes empty = Bytes.EMPTY;
         state.add(ZnodeTable.NONE, Znode.create(0, 0, empty, empty, AclTable.OPEN, 0, false), Hash.ROOT);
@@ -79,7 +79,7 @@ final class TxnApplier {
                 isLeader(txn) ? membership.recover(recover) : fail(ErrorCode.BAD_ARGUMENTS);
             case Command.Check check -> fail(ErrorCode.UNIMPLEMENTED);
             case Command.Create create -> {
-                // ZooKeeper looks at the kind of znode before it looks at the session.
+                // ZooKeeper checks the create mode before the session.
                 ErrorCode error = create.mode().hasTtl() ? ErrorCode.UNIMPLEMENTED : sessionError(txn.origin());
                 yield error != null ? fail(error) : create(create);
             }
@@ -98,7 +98,7 @@ final class TxnApplier {
         };
     }
 
-    /** Whether the leader itself ordered it: nothing that it orders is forwarded. */
+    /** Returns true if the leader itself generated the transaction. Such a transaction is never forwarded. */
     private static boolean isLeader(Txn txn) {
         return txn.origin().id() == 0;
     }
@@ -137,7 +137,7 @@ final class TxnApplier {
             int slash = path.lastIndexOf('/');
             Target target = target(bytes);
             if (target == null || target.id() == ZnodeTable.NONE) {
-                throw new IllegalStateException("the ephemeral " + path + " is missing");
+                throw new IllegalStateException("Ephemeral znode " + path + " is missing");
             }
             remove(path, slash, target);
         }
@@ -337,10 +337,10 @@ final class TxnApplier {
         return new Outcome.Checked();
     }
 
-    /** A znode and its parent; the znode may be missing. */
+    /** A resolved path. The parent exists; {@code id} is {@link ZnodeTable#NONE} if the znode does not. */
     private record Target(int parent, long parentHash, int id, long pathHash) {}
 
-    /** Null when the parent is missing. */
+    /** Resolves a path, or returns null if the parent does not exist. */
     private @Nullable Target target(byte[] bytes) {
         int nameAt = lastSlash(bytes) + 1;
         int parent = state.znodes.find(bytes, nameAt - 1);
@@ -349,7 +349,7 @@ final class TxnApplier {
         }
         long parentHash = state.znodes.foundHash();
         long nameHash = Hash.name(bytes, nameAt, bytes.length);
-        // The parent of "//a" reads as the root, and yet it is no path of a znode.
+        // The parent of "//a" resolves to the root, but no znode has such a path.
         boolean emptyName = nameAt == 2;
         int id = emptyName ? ZnodeTable.NONE : state.znodes.child(parent, bytes, nameAt, bytes.length);
         return new Target(parent, parentHash, id, Hash.mix(parentHash, nameHash));
@@ -376,7 +376,7 @@ final class TxnApplier {
         return state.acls.allows(Znode.acl(node), perm, caller.identities());
     }
 
-    /** Null when the session may write: it lives, and its client is connected to the origin. */
+    /** Returns null if the session may write: it exists, and the submitting member owns it. */
     private @Nullable ErrorCode sessionError(Origin origin) {
         if (caller.sessionId() == 0 && caller.isSuper()) {
             return null;
@@ -388,7 +388,7 @@ final class TxnApplier {
         return session.owner() == origin.id() ? null : ErrorCode.SESSION_MOVED;
     }
 
-    /** The suffix of a sequential name, as {@code %010d} prints it. */
+    /** Returns the suffix of a sequential znode, formatted as {@code %010d}. */
     private static String sequence(int number) {
         if (number < 0) {
             return String.format(Locale.ENGLISH, "%010d", number);

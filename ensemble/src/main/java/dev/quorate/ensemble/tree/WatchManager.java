@@ -2,9 +2,9 @@ package dev.quorate.ensemble.tree;
 
 import dev.quorate.ensemble.tree.model.Acl;
 import dev.quorate.ensemble.tree.model.AddWatchMode;
+import dev.quorate.ensemble.tree.model.AuthIdentity;
 import dev.quorate.ensemble.tree.model.Caller;
 import dev.quorate.ensemble.tree.model.EventType;
-import dev.quorate.ensemble.tree.model.AuthIdentity;
 import dev.quorate.ensemble.tree.model.ReadLimits;
 import dev.quorate.ensemble.tree.model.WatchEvent;
 import dev.quorate.ensemble.tree.model.WatchSink;
@@ -15,8 +15,9 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * This member's watches, ZooKeeper's kinds: those on data (and existence), those on children; a persistent one is in
- * both, a recursive one among those on data. What an entry changes is noted, and fires when the entry is done.
+ * Manages this member's watches and fires their events. Data and existence watches are in one table, and child watches
+ * in another. A persistent watch is in both, and a recursive watch in the data table. A transaction's changes are
+ * collected and fire only once it has succeeded.
  */
 final class WatchManager {
     private final WatchSink sink;
@@ -25,7 +26,7 @@ final class WatchManager {
     private final TreeMap<Long, List<AuthIdentity>> identities = new TreeMap<>();
     private final List<Change> changes = new ArrayList<>();
 
-    /** A change that watches may see; {@code parent} counts for creation and deletion. */
+    /** A change that may trigger watches. The parent is set only for creation and deletion. */
     private record Change(EventType type, String path, List<Acl> acl, String parent, List<Acl> parentAcl) {}
 
     WatchManager(WatchSink sink) {
@@ -36,7 +37,7 @@ final class WatchManager {
         return data.size() + child.size();
     }
 
-    /** Whether changes need to be noted at all. */
+    /** If this is false, changes need not be reported. */
     boolean hasWatches() {
         return data.size() + child.size() > 0;
     }
@@ -53,12 +54,12 @@ final class WatchManager {
         changes.add(new Change(EventType.DATA_CHANGED, path, acl, "", List.of()));
     }
 
-    /** The entry was undone. */
+    /** Called when the transaction is rolled back. */
     void discardChanges() {
         changes.clear();
     }
 
-    /** The entry is done: fires what its changes concern, in their order. */
+    /** Fires the watches for the changes of a successful transaction, in order. */
     void fireChanges(long zxid) {
         for (int i = 0; i < changes.size(); i++) {
             Change change = changes.get(i);
@@ -75,20 +76,21 @@ final class WatchManager {
         changes.clear();
     }
 
-    /** Fires one event for one session; −1 as its zxid, as ZooKeeper does for what was missed. */
+    /** Fires an event that a session missed while it was disconnected. Its zxid is -1, as in ZooKeeper. */
     void fireMissed(long session, EventType type, String path) {
         sink.onEvent(new WatchEvent(session, type, path, -1));
     }
 
-    /** Whether a session may watch one more path; a path that it watches already takes nothing more. */
+    /** Returns true if the session's limit allows a watch on this path. A path that it already watches is free. */
     boolean canAdd(long session, String path, long maxBytes) {
         return data.bytes(session) + child.bytes(session) + ReadLimits.BYTES_PER_WATCH + path.length() <= maxBytes
                 || contains(session, path, WatcherType.ANY);
     }
 
     /**
-     * Whether a session may hold what it set again after a reconnect. A path that is watched for its data and for its
-     * children counts twice here, and was let in as one: who was at the limit before must be let in again.
+     * Returns true if the watches restored after a reconnect are within the limit. The limit is doubled here: a path
+     * with a data and a child watch was admitted once but counts twice, and a session at the limit must be able to
+     * reconnect.
      */
     boolean isWithinRestoreLimit(long session, long maxBytes) {
         return data.bytes(session) + child.bytes(session) <= 2 * maxBytes;
@@ -122,7 +124,7 @@ final class WatchManager {
         };
     }
 
-    /** Whether there was such a watch. */
+    /** Returns true if such a watch existed. */
     boolean remove(long session, String path, WatcherType type) {
         return switch (type) {
             case CHILDREN -> child.remove(session, path, WatchTable.ONE_SHOT);
@@ -139,13 +141,13 @@ final class WatchManager {
         identities.remove(session);
     }
 
-    /** Clears away some of what sessions that were removed have left; it does not count any more. */
+    /** Frees some of the inactive watches of removed sessions. */
     void purgeRemoved(int atMost) {
         data.purgeRemoved(atMost);
         child.purgeRemoved(atMost);
     }
 
-    /** What a session proved to be by now; noted only for sessions that watch something. */
+    /** Updates a session's identities. They are tracked only for sessions that have set a watch. */
     void updateIdentities(Caller caller) {
         if (identities.containsKey(caller.sessionId())) {
             identities.put(caller.sessionId(), caller.identities());

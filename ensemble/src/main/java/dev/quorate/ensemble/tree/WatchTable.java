@@ -12,12 +12,11 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Watches by path and by session. A session may watch a path in several modes at once; one-shot ones go when they fire.
- * The table of paths is cut into many small ones, so that none takes long to grow; and what a session leaves behind is
- * cleared away in parts.
+ * Indexes one kind of watch by path and by session. A session may watch a path in several modes at once. To avoid long
+ * pauses, the path index is sharded and the watches of a removed session are freed incrementally.
  */
 final class WatchTable {
-    /** Fires once. */
+    /** Removed when it fires. */
     static final int ONE_SHOT = 1;
     static final int PERSISTENT = 2;
     static final int RECURSIVE = 4;
@@ -27,13 +26,13 @@ final class WatchTable {
 
     private final List<Map<String, Map<Watcher, Integer>>> byPath = new ArrayList<>(SHARDS);
     private final TreeMap<Long, Watcher> bySession = new TreeMap<>();
-    /** Those whose watches are still in the table of paths, and count no more. */
+    /** Removed watchers whose inactive watches are still in the path index. */
     private final ArrayDeque<Watcher> removed = new ArrayDeque<>();
-    /** The hashes of paths that somebody watches recursively, and how often. */
+    /** The number of recursive watches for each path hash code. */
     private final Map<Integer, Integer> recursive = new HashMap<>();
     private int size;
 
-    /** What one session watches as long as its connection here lasts, and about how many bytes that takes. */
+    /** The watches of one session on its current connection, and their approximate size. */
     private static final class Watcher {
         final long session;
         final TreeMap<String, Integer> paths = new TreeMap<>();
@@ -51,7 +50,7 @@ final class WatchTable {
         }
     }
 
-    /** Pairs of session and path. */
+    /** Returns the number of (session, path) pairs. */
     int size() {
         return size;
     }
@@ -67,7 +66,7 @@ final class WatchTable {
         return watcher != null && (watcher.paths.getOrDefault(path, 0) & modes) != 0;
     }
 
-    /** Whether there was one of those. */
+    /** Removes the given modes, and returns true if any of them was set. */
     boolean remove(long session, String path, int modes) {
         Watcher watcher = bySession.get(session);
         int before = watcher == null ? 0 : watcher.paths.getOrDefault(path, 0);
@@ -77,7 +76,7 @@ final class WatchTable {
         return (before & modes) != 0;
     }
 
-    /** About how many bytes the watches of a session take. */
+    /** Returns the approximate size of a session's watches. */
     long bytes(long session) {
         Watcher watcher = bySession.get(session);
         return watcher == null ? 0 : watcher.bytes;
@@ -87,7 +86,7 @@ final class WatchTable {
         return ReadLimits.BYTES_PER_WATCH + path.length();
     }
 
-    /** From now on none of its watches counts; {@link #purgeRemoved} takes them away. */
+    /** Deactivates all watches of a session. {@link #purgeRemoved} frees them later. */
     void removeSession(long session) {
         Watcher watcher = bySession.remove(session);
         if (watcher != null) {
@@ -97,7 +96,7 @@ final class WatchTable {
         }
     }
 
-    /** Clears away up to so many watches of sessions that were removed: a session may have a hundred thousand. */
+    /** Frees up to {@code atMost} watches of removed sessions. One session may have 100,000 of them. */
     void purgeRemoved(int atMost) {
         for (int left = atMost; left > 0 && !removed.isEmpty(); left--) {
             Watcher watcher = removed.getFirst();
@@ -112,7 +111,8 @@ final class WatchTable {
     }
 
     /**
-     * The sessions that an event at a path concerns, in the order in which they began to watch; their one-shot ones go.
+     * Returns the sessions to notify of an event at {@code path}, in registration order, and removes their one-shot
+     * watches.
      */
     Set<Long> fire(String path) {
         if (size == 0) {
@@ -137,7 +137,10 @@ final class WatchTable {
         return fired;
     }
 
-    /** Adds who watches an ancestor recursively. A path may be long and deep: only where its hash is known one is cut. */
+    /**
+     * Adds the sessions that watch an ancestor recursively. Paths can be long and deep, so a prefix is allocated only
+     * if its hash code is known.
+     */
     private void addRecursive(String path, Set<Long> fired) {
         addRecursiveAt(ZnodePaths.ROOT, fired);
         int hash = '/';
@@ -146,7 +149,7 @@ final class WatchTable {
             if (c == '/' && recursive.containsKey(hash)) {
                 addRecursiveAt(path.substring(0, i), fired);
             }
-            hash = 31 * hash + c; // as String.hashCode() does
+            hash = 31 * hash + c; // the same as String.hashCode()
         }
     }
 

@@ -10,24 +10,24 @@ import java.nio.ByteOrder;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The packed form of a znode: one byte array that holds its facts, its name and its data. Facts that most znodes do not
- * have take no room: a flag says whether their block is there. Layout: flags (1 byte), czxid (8), ctime (8), then the
- * blocks in the order of their flags, the length of the name (1 to 3 bytes), the name, the data up to the end.
+ * Accessors for the in-memory form of a znode: a single byte array with its metadata, name and data. Metadata that most
+ * znodes lack is in optional blocks, each announced by a flag. The layout is flags (1 byte), czxid (8), ctime (8), the
+ * blocks in flag order, the name length (a varint of 1 to 3 bytes), the name, and the data.
  *
- * <p>Only the block of children is ever changed in place; everything else makes a new array, so that names and data may
- * be handed out without a copy.
+ * <p>Only the children block is modified in place. Every other change creates a new array, so names and data can be
+ * shared without copying.
  */
 final class Znode {
-    /** Children ever created (int), children there (int), pzxid (long). Without it: none, none, czxid. */
+    /** Block: children ever created (int), current children (int), pzxid (long). Defaults: 0, 0, czxid. */
     private static final int CHILDREN = 1;
 
-    /** mzxid (long), mtime (long), version (int). Without it: czxid, ctime, 0. */
+    /** Block: mzxid (long), mtime (long), version (int). Defaults: czxid, ctime, 0. */
     private static final int CHANGED = 2;
 
-    /** Number of the access list (int), aversion (int). Without it: 0, 0. */
+    /** Block: number in the {@link AclTable} (int), aversion (int). Defaults: 0, 0. */
     private static final int ACCESS = 4;
 
-    /** Session (long). */
+    /** Block: id of the owning session (long). */
     private static final int EPHEMERAL = 8;
 
     private static final int CONTAINER = 16;
@@ -47,7 +47,7 @@ final class Znode {
 
     private Znode() {}
 
-    /** A znode that was just created. */
+    /** Encodes a newly created znode. */
     static byte[] create(long zxid, long timeMs, Bytes name, @Nullable Bytes data, int acl, long owner,
             boolean container) {
         int flags = (acl == AclTable.OPEN ? 0 : ACCESS) | (owner == 0 ? 0 : EPHEMERAL) | (container ? CONTAINER : 0);
@@ -63,7 +63,7 @@ final class Znode {
         return node;
     }
 
-    /** A znode as a snapshot has it; its children are counted when they are loaded. */
+    /** Encodes a znode from a snapshot. Its child count is set later, when the tree is linked. */
     static byte[] load(SnapshotRecord.Znode row, int acl) {
         boolean children = row.createdChildren() != 0 || row.pzxid() != row.czxid();
         boolean changed = row.mzxid() != row.czxid() || row.mtimeMs() != row.ctimeMs() || row.version() != 0;
@@ -88,21 +88,21 @@ final class Znode {
         return node;
     }
 
-    /** The same znode with other data. */
+    /** Returns a copy with new data. */
     static byte[] withData(byte[] node, @Nullable Bytes data, long zxid, long timeMs, int version) {
         byte[] copy = rebuild(node, CHANGED, data);
         setChanged(copy, zxid, timeMs, version);
         return copy;
     }
 
-    /** The same znode with another access list. */
+    /** Returns a copy with a new ACL. */
     static byte[] withAcl(byte[] node, int acl, int aversion) {
         byte[] copy = rebuild(node, ACCESS, data(node));
         setAccess(copy, acl, aversion);
         return copy;
     }
 
-    /** The same znode with room for the block of children. */
+    /** Returns a copy that has a children block. */
     static byte[] withChildren(byte[] node) {
         byte[] copy = rebuild(node, CHILDREN, data(node));
         setChildren(copy, createdChildren(node), children(node), pzxid(node));
@@ -113,7 +113,7 @@ final class Znode {
         return (node[0] & CHILDREN) != 0;
     }
 
-    /** Changes the block of children in place; it must be there. */
+    /** Updates the children block in place. The block must exist. */
     static void setChildren(byte[] node, int created, int count, long pzxid) {
         int at = BLOCKS_AT;
         INT.set(node, at, created);
@@ -174,7 +174,7 @@ final class Znode {
         return (node[0] & ACCESS) == 0 ? 0 : (int) INT.get(node, at(node, ACCESS) + 4);
     }
 
-    /** The session it goes with; 0 when it is not ephemeral. */
+    /** Returns the owning session's id, or 0 if the znode is not ephemeral. */
     static long owner(byte[] node) {
         return (node[0] & EPHEMERAL) == 0 ? 0 : (long) LONG.get(node, at(node, EPHEMERAL));
     }
@@ -231,7 +231,7 @@ final class Znode {
         return new Bytes(node, at, node.length - at);
     }
 
-    /** Bytes of name and data. */
+    /** Returns the size of the name plus the data. */
     static int contentBytes(byte[] node) {
         return node.length - nameAt(node);
     }
@@ -243,7 +243,7 @@ final class Znode {
                 pzxid(node));
     }
 
-    /** All that the digest covers but the block of children. */
+    /** Returns the znode's contribution to the digest, excluding the children block. */
     static long hash(byte[] node, long pathHash, long aclHash) {
         long hash = Hash.mix(pathHash, czxid(node));
         hash = Hash.mix(hash, ctimeMs(node));
@@ -257,7 +257,7 @@ final class Znode {
         return Hash.mix(hash + kind, Hash.bytes(node, dataAt(node), node.length));
     }
 
-    /** The digest's share of the block of children. */
+    /** Returns the children block's contribution to the digest. */
     static long childrenHash(byte[] node, long pathHash) {
         int created = createdChildren(node);
         long pzxid = pzxid(node);
@@ -284,7 +284,7 @@ final class Znode {
         return node;
     }
 
-    /** A copy with one more block, its content still to be set, and the given data. */
+    /** Returns a copy with the given data that includes {@code block}. The caller fills in that block. */
     private static byte[] rebuild(byte[] node, int block, @Nullable Bytes data) {
         int flags = (node[0] & ~NULL_DATA) | block;
         byte[] copy = allocate(flags, name(node), data);
@@ -302,7 +302,7 @@ final class Znode {
         }
     }
 
-    /** Where a block begins: behind those of the lower flags. */
+    /** Returns the offset of a block, which follows the blocks with lower flags. */
     private static int at(byte[] node, int block) {
         return blocksEnd(node[0] & (block - 1));
     }

@@ -1,11 +1,11 @@
 package dev.quorate.ensemble.tree;
 
-/** The rules for paths of znodes: ZooKeeper's, and bounds on length and depth. */
+/** Validates znode paths by ZooKeeper's rules, with additional limits on length and depth. */
 public final class ZnodePaths {
-    /** Longest path, in chars. */
+    /** The maximum path length in chars. */
     public static final int MAX_LENGTH = 65_535;
 
-    /** Most names in a path. */
+    /** The maximum number of path segments. */
     public static final int MAX_DEPTH = 500;
 
     static final String ROOT = "/";
@@ -17,7 +17,6 @@ public final class ZnodePaths {
 
     private ZnodePaths() {}
 
-    /** Whether a znode may have this path. */
     public static boolean isValid(String path) {
         int length = path.length();
         if (length == 0 || length > MAX_LENGTH || path.charAt(0) != '/') {
@@ -41,17 +40,17 @@ public final class ZnodePaths {
         return true;
     }
 
-    /** Whether the tree itself needs this znode; nobody may delete it. */
+    /** Returns true for the system znodes, which cannot be deleted. */
     static boolean isSystemPath(String path) {
         return path.equals(ROOT) || path.equals(ZOOKEEPER) || path.equals(CONFIG) || path.equals(QUOTA);
     }
 
-    /** Whether a znode there would set a quota, which nothing would count. */
+    /** Returns true if a znode at this path would define a quota. Quotas are not supported. */
     static boolean isQuotaPath(String path) {
         return path.startsWith(QUOTAS);
     }
 
-    /** The parent of a path other than the root's; {@code lastSlash} is where its last name begins, less one. */
+    /** Returns the parent of a non-root path, given the index of its last slash. */
     static String parent(String path, int lastSlash) {
         return lastSlash == 0 ? ROOT : path.substring(0, lastSlash);
     }

@@ -7,8 +7,8 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * All znodes by number: their packed forms, who is whose parent, and the index of names. Numbers of removed znodes are
- * used again. Everything grows in pieces of fixed size.
+ * Stores all znodes by integer id, with their parent and sibling links and the name index. The ids of deleted znodes
+ * are reused. The arrays grow in fixed-size pages.
  */
 final class ZnodeTable {
     static final int NONE = -1;
@@ -35,13 +35,13 @@ final class ZnodeTable {
         return count;
     }
 
-    /** Numbers are below this. */
+    /** Returns an exclusive upper bound on the ids in use. */
     int limit() {
         return limit;
     }
 
-    /** The packed form, or null when there is no such znode (any more). */
-    @SuppressWarnings("NullAway") // an empty cell of the piece is null: callers that may meet one check
+    /** Returns the packed znode, or null if the id is unused. */
+    @SuppressWarnings("NullAway") // an unused slot is null; callers that can encounter one check first
     byte[] node(int id) {
         return nodes[id >>> PAGE_BITS][id & (PAGE_SIZE - 1)];
     }
@@ -52,7 +52,7 @@ final class ZnodeTable {
         return page != null && page[id & (PAGE_SIZE - 1)] != null;
     }
 
-    /** Replaces the packed form; the name stays. */
+    /** Replaces the packed znode. The name must not change. */
     void set(int id, byte[] node) {
         nodes[id >>> PAGE_BITS][id & (PAGE_SIZE - 1)] = node;
     }
@@ -70,9 +70,9 @@ final class ZnodeTable {
     }
 
     /**
-     * The znode at a path, or {@link #NONE}. An empty path means the root, as in ZooKeeper.
+     * Returns the id of the znode at a path, or {@link #NONE}. An empty path means the root, as in ZooKeeper.
      *
-     * @param end the path is the bytes before this
+     * @param end the length of the path in bytes
      */
     int find(byte[] path, int end) {
         foundHash = Hash.ROOT;
@@ -100,12 +100,12 @@ final class ZnodeTable {
         return id;
     }
 
-    /** The hash of the path that {@link #find} found last. */
+    /** Returns the hash of the path that {@link #find} last resolved. */
     long foundHash() {
         return foundHash;
     }
 
-    /** The child of that name, or {@link #NONE}. */
+    /** Returns the id of the named child, or {@link #NONE}. */
     int child(int parent, byte[] path, int from, int to) {
         long key = NameIndex.key(parent, path, from, to);
         long[] table = index.table(key);
@@ -122,7 +122,7 @@ final class ZnodeTable {
         }
     }
 
-    /** Adds a znode under its parent (the root's is {@link #NONE}); its number. */
+    /** Adds a znode and returns its id. The root's parent is {@link #NONE}. */
     int add(int parent, byte[] node) {
         if (free == NONE && !unallocatedPages.isEmpty()) {
             releasePage(unallocatedPages.removeLast());
@@ -138,7 +138,7 @@ final class ZnodeTable {
         return id;
     }
 
-    /** Puts a znode where a snapshot, or an undone removal, has it; the number must be unused. */
+    /** Inserts a znode under a given unused id, when a snapshot is loaded or a deletion is rolled back. */
     void place(int id, int parent, byte[] node) {
         reserve(id);
         set(id, node);
@@ -164,7 +164,7 @@ final class ZnodeTable {
         return NameIndex.key(parent, node, at, at + Znode.nameLength(node));
     }
 
-    /** Removes a znode without children. */
+    /** Removes a znode, which must have no children. */
     void remove(int id) {
         byte[] node = node(id);
         int parent = link(id, PARENT);
@@ -184,17 +184,17 @@ final class ZnodeTable {
         release(id);
     }
 
-    /** Takes back the number of a znode that was removed last of all, so that it can be placed again. */
+    /** Takes the most recently freed id off the free list, so that its znode can be placed again. */
     void reclaim(int id) {
         if (free != id) {
-            throw new IllegalStateException("znode " + id + " was not the last to go");
+            throw new IllegalStateException("Znode " + id + " was not the last one removed");
         }
         free = link(id, NEXT);
     }
 
     /**
-     * Makes every unused number below the limit available, after the last {@link #place} of a snapshot. Whole pieces
-     * without a znode cost nothing until they are needed.
+     * Rebuilds the free list after the last {@link #place} of a snapshot. Empty pages are not allocated until they are
+     * needed.
      */
     void releaseUnused() {
         free = NONE;
@@ -218,7 +218,6 @@ final class ZnodeTable {
         }
     }
 
-    /** The path of a znode. */
     String path(int id) {
         if (id == ROOT) {
             return ZnodePaths.ROOT;

@@ -1,8 +1,8 @@
 /**
- * The replicated tree: {@code DataTree.apply(zxid, timeMs, Txn)} decides the outcome of a committed entry, alone and
- * alike on every member; {@code DataTree.read} answers from it. Znodes, sessions, the table of origins and the level
- * are replicated state; watches are this member's own. Pure: no thread, clock, file, socket, randomness or logger, and
- * nothing is iterated whose order is not defined. Semantics are those of ZooKeeper 3.9.
+ * The replicated state machine, with the semantics of ZooKeeper 3.9. {@code DataTree.apply} determines the outcome of a
+ * committed transaction, identically on every member, and {@code DataTree.read} answers reads. Znodes, sessions,
+ * origins, the membership and the feature level are replicated; watches are local. The package is deterministic: it
+ * uses no thread, clock, file, socket, randomness or logger, and never iterates in an undefined order.
  */
 @org.jspecify.annotations.NullMarked
 package dev.quorate.ensemble.tree;

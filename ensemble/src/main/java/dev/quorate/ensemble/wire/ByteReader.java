@@ -1,8 +1,8 @@
 package dev.quorate.ensemble.wire;
 
 import dev.quorate.ensemble.tree.model.Acl;
-import dev.quorate.ensemble.tree.model.Bytes;
 import dev.quorate.ensemble.tree.model.AuthIdentity;
+import dev.quorate.ensemble.tree.model.Bytes;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
@@ -11,7 +11,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Reads what {@link ByteWriter} wrote; never beyond the end, never allocating more than is there. */
+/**
+ * Reads jute's primitive types from an array: client requests, and what {@link ByteWriter} wrote. It checks every
+ * length against the remaining bytes before it reads or allocates.
+ */
 final class ByteReader {
     private static final VarHandle INT = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
     private static final VarHandle LONG = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
@@ -35,7 +38,7 @@ final class ByteReader {
         return array[at++];
     }
 
-    /** Anything but 0 is true, as in jute. */
+    /** Any non-zero byte is true, as in jute. */
     boolean readBoolean() throws MalformedPacketException {
         return readByte() != 0;
     }
@@ -54,7 +57,7 @@ final class ByteReader {
         return value;
     }
 
-    /** The bytes stay in this array: whoever keeps them keeps the array. */
+    /** Returns a view, not a copy: holding it keeps the whole array alive. */
     @Nullable
     Bytes readNullableBytes() throws MalformedPacketException {
         int length = readInt();
@@ -66,25 +69,25 @@ final class ByteReader {
     }
 
     private Bytes slice(int length) throws MalformedPacketException {
-        require(length, "bytes");
+        require(length, "a buffer");
         at += length;
         return new Bytes(array, at - length, length);
     }
 
     String readString() throws MalformedPacketException {
         int length = readInt();
-        require(length, "a text");
+        require(length, "a string");
         at += length;
         return new String(array, at - length, length, StandardCharsets.UTF_8);
     }
 
-    /** A text that may be missing: then it is empty. */
+    /** Reads a string, mapping null to the empty string. */
     String readNullableString() throws MalformedPacketException {
         Bytes bytes = readNullableBytes();
         return bytes == null ? "" : bytes.text();
     }
 
-    /** A list of texts; a missing one is empty. */
+    /** Reads a list of strings, mapping null to the empty list. */
     List<String> readStrings() throws MalformedPacketException {
         int count = readCountOrNone(4);
         List<String> strings = new ArrayList<>(count);
@@ -94,21 +97,17 @@ final class ByteReader {
         return strings;
     }
 
-    /** ZooKeeper takes {@code auth} without an id: it means whoever asks, so none is looked at. */
+    /** ZooKeeper accepts a null id for the {@code auth} scheme, which stands for the caller and ignores the id. */
     AuthIdentity readIdentity() throws MalformedPacketException {
         String scheme = readString();
         return new AuthIdentity(scheme, scheme.equals("auth") ? readNullableString() : readString());
     }
 
-    /**
-     * The number of elements of a list.
-     *
-     * @param minElementBytes what each of them takes at least
-     */
+    /** Reads the element count of a list and checks that so many elements can follow. */
     int readCount(int minElementBytes) throws MalformedPacketException {
         int count = readInt();
         if (count < 0 || count > remaining() / minElementBytes) {
-            throw new MalformedPacketException(count + " elements can't be in the " + remaining() + " bytes left");
+            throw new MalformedPacketException(count + "A list of " + count + " elements does not fit into the remaining " + remaining() + " bytes");
         }
         return count;
     }
@@ -117,7 +116,7 @@ final class ByteReader {
         return readAcl(readCount(12));
     }
 
-    /** An access list; a missing one is empty. */
+    /** Reads an ACL, mapping null to the empty list. */
     List<Acl> readNullableAcl() throws MalformedPacketException {
         return readAcl(readCountOrNone(12));
     }
@@ -140,7 +139,7 @@ final class ByteReader {
 
     private void require(int length, String what) throws MalformedPacketException {
         if (length < 0 || length > end - at) {
-            throw new MalformedPacketException(what + " of " + length + " bytes at byte " + at + " of " + end);
+            throw new MalformedPacketException("Cannot read " + what + " of " + length + " bytes at byte " + at + " of " + end);
         }
     }
 }

@@ -11,7 +11,19 @@ import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Writes our own formats (log and snapshot) into an array that grows. */
+/**
+ * Writes the primitive types of the transaction and snapshot formats into a growing array. They are encoded as in jute:
+ * numbers are big-endian, and sizes are in bytes.
+ *
+ * <pre>
+ * bool     = 1 byte, 0 or 1
+ * bytes    = length 4 (-1 for null), content
+ * string   = length 4, UTF-8 bytes
+ * list     = count 4, elements
+ * identity = scheme string, id string
+ * acl      = list of (perms 4, identity)
+ * </pre>
+ */
 final class ByteWriter {
     private static final VarHandle INT = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
     private static final VarHandle LONG = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
@@ -31,7 +43,7 @@ final class ByteWriter {
         size = 0;
     }
 
-    /** What was written, in an array of exactly that length; the writer is done with it. */
+    /** Returns the written bytes in an array of exact length. It may be the internal one, so stop using the writer. */
     byte[] toArray() {
         return size == array.length ? array : Arrays.copyOf(array, size);
     }
@@ -57,12 +69,12 @@ final class ByteWriter {
         size += 8;
     }
 
-    /** Puts an int where one was written before. */
+    /** Overwrites an int that was written earlier. */
     void setInt(int at, int value) {
         INT.set(array, at, value);
     }
 
-    /** A null is written as length −1. */
+    /** Writes null as length -1. */
     void writeBytes(@Nullable Bytes bytes) {
         if (bytes == null) {
             writeInt(-1);

@@ -6,9 +6,13 @@ import dev.quorate.ensemble.tree.model.Response;
 import dev.quorate.ensemble.tree.model.WatchEvent;
 import io.netty.buffer.ByteBuf;
 
-/** ZooKeeper's client protocol (jute). Encoders write a whole packet, its length included. */
+/**
+ * Encodes and decodes ZooKeeper's client protocol. Each packet is a 4-byte big-endian length followed by jute records,
+ * as defined in ZooKeeper's {@code zookeeper.jute}. A request is xid (4 bytes), {@link OpCode} (4) and a body. A reply
+ * is xid (4), zxid (8), error code (4) and a body. Encoders write the length; decoders expect it to be stripped.
+ */
 public final class ClientCodec {
-    /** The number of packets that nobody asked for. */
+    /** The xid of watch events, which answer no request. */
     public static final int EVENT_XID = -1;
     public static final int PING_XID = -2;
     public static final int AUTH_XID = -4;
@@ -18,13 +22,13 @@ public final class ClientCodec {
 
     private ClientCodec() {}
 
-    /** A request with the client's number for it, which the reply repeats. */
+    /** A request and its client-assigned xid, which the reply echoes. */
     public record Packet(int xid, Request request) {}
 
     /**
-     * Reads the first packet of a connection.
+     * Decodes the first packet of a connection.
      *
-     * @param packet the packet without its length; read to its end
+     * @param packet the packet without its length; fully consumed
      */
     public static ConnectRequest decodeConnect(ByteBuf packet) throws MalformedPacketException {
         ByteReader in = reader(packet);
@@ -52,10 +56,11 @@ public final class ClientCodec {
     }
 
     /**
-     * Reads a request. A body that can't be read makes a {@link Request.Malformed}, so that it is answered in its turn.
+     * Decodes a request. An invalid body yields a {@link Request.Malformed}, so that its error reply keeps its place in
+     * the order.
      *
-     * @param packet the packet without its length; nothing of the request refers to it afterwards
-     * @throws MalformedPacketException when not even xid and opcode are there
+     * @param packet the packet without its length; the request keeps no reference to it
+     * @throws MalformedPacketException if the packet is too short for the xid and the opcode
      */
     public static Packet decodeRequest(ByteBuf packet) throws MalformedPacketException {
         ByteReader in = reader(packet);
@@ -89,7 +94,7 @@ public final class ClientCodec {
         end(start, out);
     }
 
-    /** One copy of the whole packet: what is decoded from it shares that array. */
+    /** Copies the packet once. All decoded buffers share that copy. */
     private static ByteReader reader(ByteBuf packet) {
         byte[] bytes = new byte[packet.readableBytes()];
         packet.readBytes(bytes);

@@ -9,7 +9,17 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Configurations and their members as bytes, in entries and snapshots. */
+/**
+ * Encodes configurations and the membership state inside transactions and snapshots. Sizes are in bytes, and
+ * {@link ByteWriter} defines the primitive types.
+ *
+ * <pre>
+ * members       = list of (id 4, incarnation 8, voter bool, address string)
+ * configuration = version 8, feature level 4, highestId 4, members, joint bool, next members if joint
+ * membership    = present bool; if present: configuration, jointFor 8, hasPending bool, pending if hasPending
+ * pending       = zxid 8, origin id 4, incarnation 8, boot 8, seq 8, feature level 4, members
+ * </pre>
+ */
 final class ConfigurationCodec {
     private static final int SMALLEST_MEMBER_BYTES = 17;
 
@@ -36,7 +46,7 @@ final class ConfigurationCodec {
         try {
             return new Configuration(version, level, highestId, members, next);
         } catch (IllegalArgumentException e) {
-            throw new MalformedPacketException("not a configuration: " + e.getMessage());
+            throw new MalformedPacketException("Invalid configuration: " + e.getMessage());
         }
     }
 

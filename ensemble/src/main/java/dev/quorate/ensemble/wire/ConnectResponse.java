@@ -3,13 +3,13 @@ package dev.quorate.ensemble.wire;
 import dev.quorate.ensemble.tree.model.Bytes;
 
 /**
- * The answer to a {@link ConnectRequest}.
+ * The reply to a {@link ConnectRequest}.
  *
- * @param timeoutMs the negotiated timeout; 0 tells the client that its session is gone
- * @param withReadOnly whether the last byte is sent: only to clients that sent theirs
+ * @param timeoutMs the negotiated timeout; 0 means that the session has expired
+ * @param withReadOnly true to append the read-only byte, which only clients that sent it expect
  */
 public record ConnectResponse(int timeoutMs, long sessionId, Bytes password, boolean withReadOnly) {
-    /** The session is gone, or the password was not its. */
+    /** Returns the reply for an unknown or expired session, or a wrong password. */
     public static ConnectResponse expired(boolean withReadOnly) {
         return new ConnectResponse(0, 0, new Bytes(new byte[16]), withReadOnly);
     }

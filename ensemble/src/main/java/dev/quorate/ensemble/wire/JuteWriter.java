@@ -9,7 +9,7 @@ import io.netty.buffer.ByteBufUtil;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Jute's types, written straight into the outgoing buffer. */
+/** Writes jute's types directly into an outgoing Netty buffer. */
 final class JuteWriter {
     private JuteWriter() {}
 
@@ -19,7 +19,7 @@ final class JuteWriter {
         out.setInt(at, ByteBufUtil.writeUtf8(out, text));
     }
 
-    /** A null is written as length −1. */
+    /** Writes null as length -1. */
     static void bytes(@Nullable Bytes bytes, ByteBuf out) {
         if (bytes == null) {
             out.writeInt(-1);

@@ -1,6 +1,6 @@
 package dev.quorate.ensemble.wire;
 
-/** The numbers of operations in ZooKeeper's client protocol. */
+/** The opcodes of ZooKeeper's client protocol. */
 final class OpCode {
     static final int ERROR = -1;
     static final int CREATE = 1;

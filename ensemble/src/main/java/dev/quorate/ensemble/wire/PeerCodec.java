@@ -9,20 +9,59 @@ import java.util.List;
 import java.util.function.ToIntFunction;
 
 /**
- * The messages between members as bytes: one byte of {@link Kind}, then the fields in the order of the record. Numbers
- * are big-endian; a list is its length (4 bytes) and its elements; payloads are their length (4 bytes) and their bytes.
- * Length and checksum of a frame belong to the transport.
+ * Encodes and decodes the messages between members. The transport adds the frame's length and checksum.
+ *
+ * <p>A message is a type byte followed by its fields. Numbers are big-endian. Fields are 8 bytes unless a size is given,
+ * and a 1-byte field is a boolean, 0 or 1.
+ *
+ * <pre>
+ *  0 BOOTSTRAP_PROPOSAL  list of (id 4, incarnation)
+ *  1 INITIAL_MEMBERS     list of (id 4, incarnation)
+ *  2 BALLOT              currentEpoch, lastZxid, viable 1, vote 4, list of reachable member ids 4
+ *  3 HAS_LEADER          leader 4, epoch
+ *  4 LEAD                epoch, active 1, currentEpoch, lastZxid
+ *  5 RESIGNED
+ *  6 LEARNER_INFO        acceptedEpoch
+ *  7 NEW_EPOCH           epoch
+ *  8 ACK_EPOCH           epoch, promised 1, currentEpoch, lastZxid, intactZxid
+ *  9 DIFF                epoch, afterZxid
+ * 10 TRUNC               epoch, zxid
+ * 11 SNAP                epoch
+ * 12 SYNC_FROM           epoch, lastZxid, snapshotNeeded 1
+ * 13 PROPOSE             epoch, list of entries
+ * 14 NEW_LEADER          epoch, zxid
+ * 15 ACK_NEW_LEADER      epoch, zxid
+ * 16 UP_TO_DATE          epoch, committedZxid
+ * 17 ACK                 epoch, zxid
+ * 18 COMMIT              epoch, zxid
+ * 19 HEARTBEAT           epoch, round
+ * 20 HEARTBEAT_ACK       epoch, round
+ * 21 FORWARD             firstSeq, list of payloads
+ * 22 TOUCH               round, low on disk space 1, list of session ids
+ * 23 TOUCH_ACK           round, rejecting writes 1
+ * 24 SYNC_REQUEST        token
+ * 25 SYNC_REPLY          token, zxid
+ * 26 SNAPSHOT_CHUNK      zxid, offset, last 1, payload
+ * 27 HAND_OVER           epoch, successor 4
+ * 28 FETCH               afterZxid, toZxid
+ * 29 RECORDS             afterZxid, list of entries
+ * 30 ELECTABLE           epoch
+ *
+ * list    = count 4, elements
+ * entry   = zxid, timeMs, payload
+ * payload = length 4, bytes: a part of a {@link SnapshotCodec} stream in SNAPSHOT_CHUNK, else see {@link TxnCodec}
+ * </pre>
  */
 public final class PeerCodec {
     private static final int INITIAL_MEMBER_BYTES = 12;
     private static final int ENTRY_HEADER_BYTES = 20;
 
-    /** What a message is; the code, which is also its place here, is its first byte. */
+    /** The message types. The code is a message's first byte and must equal the ordinal. */
     private enum Kind {
         BOOTSTRAP_PROPOSAL(0),
         INITIAL_MEMBERS(1),
         BALLOT(2),
-        LOYAL(3),
+        HAS_LEADER(3),
         LEAD(4),
         RESIGNED(5),
         LEARNER_INFO(6),
@@ -70,9 +109,7 @@ public final class PeerCodec {
         }
     }
 
-    /**
-     * How many bytes {@link #encode} will about write, never fewer: so that a buffer is made once in the right size.
-     */
+    /** Returns an upper bound on the encoded size, so that the buffer is allocated only once. */
     public static int sizeHint(Message message) {
         return switch (message) {
             case Message.Propose m -> 16 + sum(m.entries(), e -> ENTRY_HEADER_BYTES + e.payload().size());
@@ -101,7 +138,7 @@ public final class PeerCodec {
             case Message.BootstrapProposal m -> writeMembers(Kind.BOOTSTRAP_PROPOSAL, m.members(), out);
             case Message.InitialMembers m -> writeMembers(Kind.INITIAL_MEMBERS, m.members(), out);
             case Message.Ballot m -> writeBallot(m, out);
-            case Message.HasLeader m -> begin(Kind.LOYAL, out).writeInt(m.leader()).writeLong(m.epoch());
+            case Message.HasLeader m -> begin(Kind.HAS_LEADER, out).writeInt(m.leader()).writeLong(m.epoch());
             case Message.Lead m ->
                 begin(Kind.LEAD, out).writeLong(m.epoch()).writeBoolean(m.active()).writeLong(m.currentEpoch())
                         .writeLong(m.lastZxid());
@@ -199,7 +236,7 @@ public final class PeerCodec {
         PeerReader reader = new PeerReader(in);
         int kind = reader.u8();
         if (kind >= Kind.ALL.size()) {
-            throw new MalformedPacketException("a peer sent a message of the unknown kind " + kind);
+            throw new MalformedPacketException("Unknown peer message type " + kind);
         }
         Message message = decode(Kind.ALL.get(kind), reader);
         reader.end();
@@ -212,7 +249,7 @@ public final class PeerCodec {
             case INITIAL_MEMBERS -> new Message.InitialMembers(members(in));
             case BALLOT ->
                 new Message.Ballot(in.i64(), in.i64(), in.bool(), in.i32(), in.list(Integer.BYTES, PeerReader::i32));
-            case LOYAL -> new Message.HasLeader(in.i32(), in.i64());
+            case HAS_LEADER -> new Message.HasLeader(in.i32(), in.i64());
             case LEAD -> new Message.Lead(in.i64(), in.bool(), in.i64(), in.i64());
             case RESIGNED -> new Message.Resigned();
             case LEARNER_INFO -> new Message.LearnerInfo(in.i64());

@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 
-/** Reads the fields of a message between members; every length is checked before anything is allocated. */
+/** Reads the fields of a peer message. Every length is checked before anything is allocated. */
 final class PeerReader {
     private final ByteBuf in;
 
@@ -27,7 +27,7 @@ final class PeerReader {
     boolean bool() throws MalformedPacketException {
         int value = u8();
         if (value > 1) {
-            throw new MalformedPacketException("a peer's message has " + value + " where 0 or 1 must be");
+            throw new MalformedPacketException("Invalid boolean " + value + " in a peer message");
         }
         return value == 1;
     }
@@ -67,15 +67,15 @@ final class PeerReader {
 
     void end() throws MalformedPacketException {
         if (in.isReadable()) {
-            throw new MalformedPacketException("a peer's message has " + in.readableBytes() + " bytes too many");
+            throw new MalformedPacketException("A peer message has " + in.readableBytes() + " bytes too many");
         }
     }
 
-    /** A count of elements that can be there at all: each takes up at least so many of the bytes left. */
+    /** Reads an element count and checks that so many elements fit into the remaining bytes. */
     private int count(int minElementBytes) throws MalformedPacketException {
         int count = i32();
         if (count < 0 || count > in.readableBytes() / minElementBytes) {
-            throw new MalformedPacketException("a peer's message names " + count + " elements, but only " + in.readableBytes()
+            throw new MalformedPacketException("A peer message declares " + count + " elements, but only " + in.readableBytes()
                     + " bytes are left");
         }
         return count;
@@ -83,8 +83,8 @@ final class PeerReader {
 
     private void require(int bytes) throws MalformedPacketException {
         if (in.readableBytes() < bytes) {
-            throw new MalformedPacketException("a peer's message ends too early: " + bytes + " more bytes were expected, "
-                    + in.readableBytes() + " are there");
+            throw new MalformedPacketException("Truncated peer message: " + bytes + " more bytes were expected, "
+                    + in.readableBytes() + " remain");
         }
     }
 }

@@ -6,14 +6,14 @@ import dev.quorate.ensemble.tree.model.Bytes;
 import dev.quorate.ensemble.tree.model.Command;
 import dev.quorate.ensemble.tree.model.CreateMode;
 import dev.quorate.ensemble.tree.model.ErrorCode;
-import dev.quorate.ensemble.tree.model.Request;
 import dev.quorate.ensemble.tree.model.Request.ReplyShape;
+import dev.quorate.ensemble.tree.model.Request;
 import dev.quorate.ensemble.tree.model.WatcherType;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The bodies of requests. Bytes behind a body are ignored, as ZooKeeper does. */
+/** Decodes the bodies of client requests. Trailing bytes are ignored, as in ZooKeeper. */
 final class RequestReader {
     private RequestReader() {}
 
@@ -21,7 +21,7 @@ final class RequestReader {
         try {
             return body(opcode, in);
         } catch (MalformedPacketException e) {
-            return new Request.Malformed(ErrorCode.MARSHALLING_ERROR, "opcode " + opcode + ": " + e.getMessage());
+            return new Request.Malformed(ErrorCode.MARSHALLING_ERROR, "Opcode " + opcode + ": " + e.getMessage());
         }
     }
 
@@ -30,7 +30,7 @@ final class RequestReader {
             case OpCode.CREATE, OpCode.CREATE2, OpCode.CREATE_CONTAINER, OpCode.CREATE_TTL -> {
                 Command.Create create = create(opcode, in);
                 yield create == null
-                        ? new Request.Malformed(ErrorCode.BAD_ARGUMENTS, "no such create mode")
+                        ? new Request.Malformed(ErrorCode.BAD_ARGUMENTS, "Unknown create mode")
                         : new Request.Write(create, shape(opcode));
             }
             case OpCode.DELETE, OpCode.SET_DATA -> new Request.Write(op(opcode, in), ReplyShape.PLAIN);
@@ -85,19 +85,19 @@ final class RequestReader {
             ops.add(switch (opcode) {
                 case OpCode.GET_DATA -> new Request.GetData(path, false);
                 case OpCode.GET_CHILDREN -> new Request.GetChildren(path, false, false);
-                default -> throw new MalformedPacketException("opcode " + opcode + " in a multiRead");
+                default -> throw new MalformedPacketException("Opcode " + opcode + " is not allowed in a multiRead");
             });
         }
         return new Request.MultiRead(ops);
     }
 
-    /** The opcode of the operation that follows; ERROR behind the last one. */
+    /** Reads a multi header. Returns the next operation's opcode, or ERROR after the last operation. */
     private static int multiHeader(ByteReader in) throws MalformedPacketException {
         int opcode = in.readInt();
         boolean done = in.readBoolean();
         in.readInt();
         if (!done && opcode == OpCode.ERROR) {
-            throw new MalformedPacketException("an operation of a multi without opcode");
+            throw new MalformedPacketException("An operation in a multi has no opcode");
         }
         return done ? OpCode.ERROR : opcode;
     }
@@ -107,18 +107,18 @@ final class RequestReader {
             case OpCode.CREATE, OpCode.CREATE2, OpCode.CREATE_CONTAINER, OpCode.CREATE_TTL -> {
                 Command.Create create = create(opcode, in);
                 if (create == null) {
-                    throw new MalformedPacketException("no such create mode in a multi");
+                    throw new MalformedPacketException("Unknown create mode in a multi");
                 }
                 yield create;
             }
             case OpCode.DELETE -> new Command.Delete(in.readString(), in.readInt());
             case OpCode.SET_DATA -> new Command.SetData(in.readString(), in.readNullableBytes(), in.readInt());
             case OpCode.CHECK -> new Command.Check(in.readString(), in.readInt());
-            default -> throw new MalformedPacketException("opcode " + opcode + " in a multi");
+            default -> throw new MalformedPacketException("Opcode " + opcode + " is not allowed in a multi");
         };
     }
 
-    /** Null when there is no mode of that flag. */
+    /** Returns null if the create mode is unknown. */
     private static Command.@Nullable Create create(int opcode, ByteReader in) throws MalformedPacketException {
         String path = in.readString();
         Bytes data = in.readNullableBytes();
@@ -142,7 +142,7 @@ final class RequestReader {
         return switch (mode) {
             case 0 -> AddWatchMode.PERSISTENT;
             case 1 -> AddWatchMode.PERSISTENT_RECURSIVE;
-            default -> throw new MalformedPacketException("addWatch has no mode " + mode);
+            default -> throw new MalformedPacketException("Unknown addWatch mode " + mode);
         };
     }
 
@@ -150,7 +150,7 @@ final class RequestReader {
         int code = in.readInt();
         WatcherType type = WatcherType.of(code);
         if (type == null) {
-            throw new MalformedPacketException("no watches have type " + code);
+            throw new MalformedPacketException("Unknown watcher type " + code);
         }
         return type;
     }

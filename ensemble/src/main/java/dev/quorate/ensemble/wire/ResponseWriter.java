@@ -4,7 +4,7 @@ import dev.quorate.ensemble.tree.model.AuthIdentity;
 import dev.quorate.ensemble.tree.model.Response;
 import io.netty.buffer.ByteBuf;
 
-/** The bodies of replies. */
+/** Encodes the bodies of replies to clients. */
 final class ResponseWriter {
     private ResponseWriter() {}
 
@@ -14,7 +14,7 @@ final class ResponseWriter {
                 // An empty body.
             }
             case Response.Failed failed -> {
-                // The header says it all.
+                // The error code is in the header, and there is no body.
             }
             case Response.Created created -> JuteWriter.string(created.path(), out);
             case Response.CreatedWithStat created -> {
@@ -76,7 +76,7 @@ final class ResponseWriter {
         };
     }
 
-    /** Only the user of a digest is shown, never the hash. */
+    /** Writes only the user name of a digest identity, never the hash. */
     private static void whoAmI(Response.WhoAmI who, ByteBuf out) {
         int countAt = out.writerIndex();
         out.writeInt(0);

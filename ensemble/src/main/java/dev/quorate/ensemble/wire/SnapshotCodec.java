@@ -15,14 +15,30 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Snapshots as bytes: record after record, each with its length (4 bytes) and its type (1 byte). The stream may be cut
- * into pieces anywhere; whoever stores the pieces guards them with checksums.
+ * Encodes the content of a snapshot as a stream of records. The stream may be split into chunks at any byte, and has no
+ * checksums of its own. Sizes are in bytes; see {@link ByteWriter} and {@link ConfigurationCodec} for the other types.
+ *
+ * <pre>
+ * record = length 4 (of type and fields), type 1, fields
+ *
+ * 1 HEADER   format 4 (1), zxid 8, timeMs 8, digest 8, clusterId string, clusterKey bytes, membership
+ * 2 ORIGIN   member id 4, incarnation 8, boot 8, seq 8
+ * 3 SESSION  id 8, timeoutMs 4, owner 4
+ * 4 ZNODE    id 4, parent id 4, name bytes, czxid 8, mzxid 8, pzxid 8, ctimeMs 8, mtimeMs 8, version 4,
+ *            createdChildren 4, aversion 4, ephemeralOwner 8, container bool, openAcl bool, acl unless openAcl,
+ *            data bytes
+ * 5 END      znode count 8, session count 8
+ * </pre>
+ *
+ * <p>HEADER is first and END is last. The other records come in any order, so a child may precede its parent. The root
+ * has id 0 and parent -1. A name is the last path segment in UTF-8. The open ACL is {@code world:anyone} with all
+ * permissions.
  */
 public final class SnapshotCodec {
     private static final int FORMAT = 1;
-    private static final int FIRST_CAPACITY = 8 * 1024;
+    private static final int INITIAL_CAPACITY = 8 * 1024;
 
-    /** No record is longer than the largest data that a client may send, by far. */
+    /** Far above the largest data that a client can send. */
     private static final int MAX_RECORD_BYTES = 256 * 1024 * 1024;
 
     private static final int HEADER = 1;
@@ -33,9 +49,9 @@ public final class SnapshotCodec {
 
     private SnapshotCodec() {}
 
-    /** Turns the records of a walk into bytes, to be taken whenever enough have gathered. */
+    /** Encodes snapshot records into a buffer, which the caller drains with {@link #take}. */
     public static final class Writer implements SnapshotSink {
-        private ByteWriter out = new ByteWriter(FIRST_CAPACITY);
+        private ByteWriter out = new ByteWriter(INITIAL_CAPACITY);
 
         @Override
         public void record(SnapshotRecord record) {
@@ -45,12 +61,12 @@ public final class SnapshotCodec {
             out.setInt(start, out.size() - start - 4);
         }
 
-        /** Bytes that were not taken yet. */
+        /** Returns the number of buffered bytes. */
         public int size() {
             return out.size();
         }
 
-        /** What was written since the last call. */
+        /** Returns and removes the buffered bytes. */
         public byte[] take() {
             byte[] bytes = out.toArray();
             out = new ByteWriter(bytes.length);
@@ -58,7 +74,7 @@ public final class SnapshotCodec {
         }
     }
 
-    /** Builds a tree from the bytes of a snapshot, piece by piece. */
+    /** Decodes a snapshot chunk by chunk and builds its tree. */
     public static final class Reader {
         private final SnapshotLoader loader;
         private byte[] partialRecord = new byte[0];
@@ -67,18 +83,18 @@ public final class SnapshotCodec {
             loader = new SnapshotLoader(watchSink, levels);
         }
 
-        /** @throws MalformedPacketException when the bytes are not a snapshot's */
-        public void accept(byte[] piece) throws MalformedPacketException {
-            byte[] bytes = piece;
+        /** @throws MalformedPacketException if the bytes are not a valid part of a snapshot */
+        public void accept(byte[] chunk) throws MalformedPacketException {
+            byte[] bytes = chunk;
             if (partialRecord.length > 0) {
-                bytes = Arrays.copyOf(partialRecord, partialRecord.length + piece.length);
-                System.arraycopy(piece, 0, bytes, partialRecord.length, piece.length);
+                bytes = Arrays.copyOf(partialRecord, partialRecord.length + chunk.length);
+                System.arraycopy(chunk, 0, bytes, partialRecord.length, chunk.length);
             }
             int at = 0;
             while (bytes.length - at >= 4) {
                 int length = new ByteReader(bytes, at, bytes.length).readInt();
                 if (length < 1 || length > MAX_RECORD_BYTES) {
-                    throw new MalformedPacketException("a record of " + length + " bytes in a snapshot");
+                    throw new MalformedPacketException("Invalid snapshot record length of " + length + " bytes");
                 }
                 if (bytes.length - at - 4 < length) {
                     break;
@@ -90,9 +106,9 @@ public final class SnapshotCodec {
         }
 
         /**
-         * Makes a part of the tree after the last piece; see {@link SnapshotLoader#link}.
+         * Links a part of the tree after the last chunk; see {@link SnapshotLoader#link}.
          *
-         * @throws MalformedPacketException when the snapshot is not whole
+         * @throws MalformedPacketException if the snapshot is incomplete
          */
         public boolean link(int atMost) throws MalformedPacketException {
             try {
@@ -102,10 +118,10 @@ public final class SnapshotCodec {
             }
         }
 
-        /** @throws MalformedPacketException when the snapshot is not whole, or not the tree that its digest says */
+        /** @throws MalformedPacketException if the snapshot is incomplete or its digest does not match */
         public DataTree finish() throws MalformedPacketException {
             if (partialRecord.length > 0) {
-                throw new MalformedPacketException("the snapshot ends within a record");
+                throw new MalformedPacketException("The snapshot ends in the middle of a record");
             }
             try {
                 return loader.finish();
@@ -117,7 +133,7 @@ public final class SnapshotCodec {
         private void load(ByteReader in) throws MalformedPacketException {
             SnapshotRecord record = read(in);
             if (in.remaining() > 0) {
-                throw new MalformedPacketException(in.remaining() + " bytes behind a record of a snapshot");
+                throw new MalformedPacketException("A snapshot record has " + in.remaining() + " trailing bytes");
             }
             try {
                 loader.load(record);
@@ -190,7 +206,7 @@ public final class SnapshotCodec {
             case HEADER -> {
                 int format = in.readInt();
                 if (format != FORMAT) {
-                    throw new MalformedPacketException("a snapshot of format " + format + "; this build knows " + FORMAT);
+                    throw new MalformedPacketException("Unsupported snapshot format " + format + "; this build supports " + FORMAT);
                 }
                 yield new SnapshotRecord.Header(in.readLong(), in.readLong(), in.readLong(),
                         in.readString(), new Bytes(in.readBytes().toArray()),
@@ -201,7 +217,7 @@ public final class SnapshotCodec {
             case SESSION -> new SnapshotRecord.SessionRow(new Session(in.readLong(), in.readInt(), in.readInt()));
             case ZNODE -> readZnode(in);
             case END -> new SnapshotRecord.End(in.readLong(), in.readLong());
-            default -> throw new MalformedPacketException("a record of type " + type + " in a snapshot");
+            default -> throw new MalformedPacketException("Unknown snapshot record type " + type);
         };
     }
 

@@ -1,12 +1,12 @@
 package dev.quorate.ensemble.wire;
 
 import dev.quorate.ensemble.tree.model.Acl;
+import dev.quorate.ensemble.tree.model.AuthIdentity;
 import dev.quorate.ensemble.tree.model.Bytes;
 import dev.quorate.ensemble.tree.model.Caller;
 import dev.quorate.ensemble.tree.model.Command;
 import dev.quorate.ensemble.tree.model.CreateMode;
 import dev.quorate.ensemble.tree.model.ErrorCode;
-import dev.quorate.ensemble.tree.model.AuthIdentity;
 import dev.quorate.ensemble.tree.model.Origin;
 import dev.quorate.ensemble.tree.model.Txn;
 import dev.quorate.ensemble.zab.Configuration;
@@ -20,15 +20,37 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Transactions as the bytes that are logged and sent between members: format (1 byte), origin id (4), incarnation (8),
- * boot (8), seq (8), session (8), then the caller's identities and the command. What decoding yields may share the
- * payload's array.
+ * Encodes transactions as the payloads that are logged and sent between members. A decoded transaction may share the
+ * payload's array. Sizes are in bytes; see {@link ByteWriter} and {@link ConfigurationCodec} for the other types.
+ *
+ * <pre>
+ * txn     = format 1 (1), origin id 4, incarnation 8, boot 8, seq 8, session id 8, list of identities, command
+ * command = type 1, fields
+ *
+ *  1 BOOTSTRAP         feature level 4, clusterId string, clusterKey bytes, members
+ *  2 CREATE            path string, data bytes, acl, {@link CreateMode} flag 1
+ *  3 DELETE            path string, version 4
+ *  4 SET_DATA          path string, data bytes, version 4
+ *  5 SET_ACL           path string, acl, version 4
+ *  6 CHECK             path string, version 4
+ *  7 MULTI             list of commands of type 2, 3, 4 or 6
+ *  8 CREATE_SESSION    timeoutMs 4
+ *  9 ATTACH_SESSION    session id 8, password bytes
+ * 10 CLOSE_SESSION     session id 8, expired bool
+ * 11 DELETE_CONTAINER  path string
+ * 12 RECONFIG          joining string, leaving string, hasNewMembers bool, newMembers string, fromVersion 8
+ * 13 RAISE_LEVEL       feature level 4
+ * 14 JOINT             change zxid 8, configuration
+ * 15 FINAL             change zxid 8, feature level 4, highestId 4, members
+ * 16 ABANDON           change zxid 8, {@link ErrorCode} 4
+ * 17 RECOVER           feature level 4, highestId 4, members
+ * </pre>
  */
 public final class TxnCodec {
     /**
-     * The longest transaction that may be handed on: it has to fit into one message between members. The longest request
-     * that {@code jute.maxbuffer} can allow, 64 MiB, fits with what stands around it; one whose texts are no UTF-8 may
-     * not, for they grow when they are written again.
+     * The maximum size of a forwarded transaction, which must fit into one peer message. The largest request that
+     * {@code jute.maxbuffer} can allow, 64 MiB, fits with its overhead. A request with invalid UTF-8 may not, because
+     * its strings grow when they are re-encoded.
      */
     public static final int MAX_BYTES = 72 << 20;
 
@@ -80,12 +102,12 @@ public final class TxnCodec {
         return new Payload(out.toArray());
     }
 
-    /** @throws MalformedPacketException when the bytes are not a transaction */
+    /** @throws MalformedPacketException if the payload is not a valid transaction */
     public static Txn decode(Payload payload) throws MalformedPacketException {
         ByteReader in = new ByteReader(payload.bytes(), 0, payload.size());
         byte format = in.readByte();
         if (format != FORMAT) {
-            throw new MalformedPacketException("a transaction of format " + format + "; this build knows " + FORMAT);
+            throw new MalformedPacketException("Unsupported transaction format " + format + "; this build supports " + FORMAT);
         }
         Origin origin = new Origin(in.readInt(), in.readLong(), in.readLong());
         long seq = in.readLong();
@@ -97,32 +119,33 @@ public final class TxnCodec {
         }
         Txn txn = new Txn(origin, seq, new Caller(sessionId, identities), readCommand(in));
         if (in.remaining() != 0) {
-            throw new MalformedPacketException(in.remaining() + " bytes behind the end of a transaction");
+            throw new MalformedPacketException("A transaction has " + in.remaining() + " trailing bytes");
         }
         return txn;
     }
 
-    /** The origin alone, without decoding the rest; the payload must be one that {@link #encode} made. */
+    /** Decodes only the origin. The payload must come from {@link #encode}. */
     public static Origin origin(Payload payload) {
         byte[] bytes = payload.bytes();
         return new Origin((int) INT.get(bytes, ID_AT), (long) LONG.get(bytes, INCARNATION_AT),
                 (long) LONG.get(bytes, BOOT_AT));
     }
 
-    /** The origin's member id, without decoding the rest. */
+    /** Decodes only the origin's member id. */
     public static int originId(Payload payload) {
         return (int) INT.get(payload.bytes(), ID_AT);
     }
 
-    /** The origin's number of the transaction, without decoding the rest. */
+    /** Decodes only the origin's sequence number. */
     public static long seq(Payload payload) {
         return (long) LONG.get(payload.bytes(), SEQ_AT);
     }
 
     /**
-     * What an entry says of the members, without decoding the others: only the leader itself, origin 0, speaks of them.
+     * Returns the configuration that a log entry sets, or null. Only the leader's own transactions (origin 0) can set
+     * one, so no others are decoded.
      *
-     * @throws IllegalStateException when the entry can't be read
+     * @throws IllegalStateException if the entry cannot be decoded
      */
     public static @Nullable Configuration configuration(Entry entry) {
         if (originId(entry.payload()) != 0) {
@@ -137,13 +160,13 @@ public final class TxnCodec {
                 default -> null;
             };
         } catch (MalformedPacketException e) {
-            throw new IllegalStateException("an entry with a good checksum can't be read", e);
+            throw new IllegalStateException("Cannot decode a log entry with a valid checksum", e);
         }
     }
 
-    /** The session whose client comes to another member with this transaction; 0 when it is about something else. */
+    /** Returns the id of the session that this transaction attaches, or 0 for any other transaction. */
     public static long attachedSession(Payload payload) {
-        // Who connects has no session yet; most transactions need no further look.
+        // A connecting client has no session yet, which rules out most transactions cheaply.
         if ((long) LONG.get(payload.bytes(), SESSION_AT) != 0) {
             return 0;
         }
@@ -154,7 +177,7 @@ public final class TxnCodec {
             }
             return in.readByte() == ATTACH_SESSION ? in.readLong() : 0;
         } catch (MalformedPacketException e) {
-            throw new IllegalArgumentException("not a transaction", e);
+            throw new IllegalArgumentException("The payload is not a transaction", e);
         }
     }
 
@@ -314,7 +337,7 @@ public final class TxnCodec {
     private static ErrorCode error(int code) throws MalformedPacketException {
         ErrorCode error = ErrorCode.of(code);
         if (error == null) {
-            throw new MalformedPacketException("no error has code " + code);
+            throw new MalformedPacketException("Unknown error code " + code);
         }
         return error;
     }
@@ -332,14 +355,14 @@ public final class TxnCodec {
                 byte flag = in.readByte();
                 CreateMode mode = CreateMode.ofFlag(flag);
                 if (mode == null) {
-                    throw new MalformedPacketException("no create mode has flag " + flag);
+                    throw new MalformedPacketException("Unknown create mode " + flag);
                 }
                 yield new Command.Create(path, data, acl, mode);
             }
             case DELETE -> new Command.Delete(in.readString(), in.readInt());
             case SET_DATA -> new Command.SetData(in.readString(), in.readNullableBytes(), in.readInt());
             case CHECK -> new Command.Check(in.readString(), in.readInt());
-            default -> throw new MalformedPacketException("no command has type " + type);
+            default -> throw new MalformedPacketException("Unknown command type " + type);
         };
     }
 }

@@ -1,21 +1,20 @@
 package dev.quorate.ensemble.storage;
 
-import dev.quorate.ensemble.storage.io.StorageSettings;
 import static dev.quorate.ensemble.storage.StorageRig.entries;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-
+import dev.quorate.ensemble.storage.io.StorageSettings;
 import dev.quorate.ensemble.zab.Entry;
 import dev.quorate.ensemble.zab.Zxid;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Sectors that can't be read any more: a member starts, and has everything again, as after any other damage. */
+/** Tests that unreadable sectors are handled like any other damage: the member starts and can be repaired. */
 class BadSectorTest {
     private static final List<Entry> WRITTEN = entries(1, 1, 60);
     private static final String LARGE = "x".repeat(10_000);
 
-    /** With segments of several pages. */
+    /** Settings with segments that span several pages. */
     private static final StorageSettings SETTINGS = StorageRig.settings("cluster", "", false,
             new StorageSettings.Limits(16_384, 2048, 512, 64 << 10, 2, 0, 0));
 
@@ -31,7 +30,7 @@ class BadSectorTest {
     }
 
     @Test
-    void inTheLogTheyAreHolesThatOthersFill() {
+    void badSectorInTheLogIsARepairableHole() {
         open(disk).appendEach(WRITTEN).idle();
         List<String> segments = files("/log-0");
         assertThat(segments).hasSizeGreaterThan(1);
@@ -49,9 +48,9 @@ class BadSectorTest {
         }
     }
 
-    /** Where the disk is to blame nothing of a file can be read. */
+    /** The disk as a whole counts as failed only if no part of a file is readable. */
     @Test
-    void theFirstAndTheLastPageOfAFileAreNotTheWholeDisk() {
+    void badFirstAndLastPageAreNotADiskFailure() {
         open(disk).appendEach(WRITTEN).idle();
         String path = files("/log-0").getFirst();
         disk.makeUnreadable(path, 0);
@@ -62,14 +61,14 @@ class BadSectorTest {
     }
 
     @Test
-    void atTheEndOfTheLogSomethingAcknowledgedMayBeThere() {
+    void badSectorAtTheEndOfTheLogFailsRecovery() {
         open(disk).appendEach(WRITTEN).idle();
         disk.makeUnreadable(files("/log-0").getLast(), 600);
         assertThatThrownBy(() -> open(disk)).hasMessageContaining("Input/output error");
     }
 
     @Test
-    void behindTheEndOfTheLogNothingWas() {
+    void badSectorInPreallocatedSpaceIsIgnored() {
         var largeSegments = StorageRig.settings("cluster", "", false,
                 new StorageSettings.Limits(1 << 20, 1 << 18, 4096, 64 << 10, 3, 0, 0));
         new StorageRig(disk, largeSegments).appendEach(WRITTEN).idle();
@@ -80,7 +79,7 @@ class BadSectorTest {
     }
 
     @Test
-    void anOlderSnapshotTakesThePlaceOfOneThatIsNothingButABadPage() {
+    void olderSnapshotReplacesACompletelyUnreadableOne() {
         open(disk).appendEach(WRITTEN).takeSnapshot(Zxid.of(1, 10), "first").takeSnapshot(Zxid.of(1, 30), "second")
                 .idle();
         List<String> snapshots = files("/snapshot-");
@@ -90,12 +89,12 @@ class BadSectorTest {
         assertThat(again.loadedZxid).isEqualTo(Zxid.of(1, 60));
         disk.restart();
         disk.makeUnreadable(snapshots.getFirst(), 0);
-        assertThatThrownBy(() -> open(disk)).as("the disk may be well again later")
+        assertThatThrownBy(() -> open(disk)).as("the disk failure may be temporary")
                 .hasMessageContaining("Input/output error");
     }
 
     @Test
-    void anOlderSnapshotTakesThePlaceOfABadOne() {
+    void olderSnapshotReplacesOneWithABadSector() {
         open(disk).appendEach(WRITTEN).takeSnapshot(Zxid.of(1, 10), "first" + LARGE)
                 .takeSnapshot(Zxid.of(1, 30), "second" + LARGE).idle();
         disk.makeUnreadable(files("/snapshot-").getLast(), 5000);
@@ -106,7 +105,7 @@ class BadSectorTest {
     }
 
     @Test
-    void eitherCopyOfTheEpochFileIsEnoughAndTheOtherIsWrittenAgain() {
+    void unreadableEpochFileCopyIsRewrittenFromTheOther() {
         open(disk).appendEach(WRITTEN).idle();
         for (String path : files("data/epoch")) {
             FakeDisk bad = disk.copy();
@@ -116,7 +115,7 @@ class BadSectorTest {
                 bad.restart();
             }
             files("data/epoch").forEach(each -> bad.makeUnreadable(each, 0));
-            assertThatThrownBy(() -> open(bad)).as("the disk may be well again later")
+            assertThatThrownBy(() -> open(bad)).as("the disk failure may be temporary")
                     .hasMessageContaining("Input/output error");
         }
     }

@@ -2,7 +2,6 @@ package dev.quorate.ensemble.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-
 import dev.quorate.ensemble.zab.Entry;
 import dev.quorate.ensemble.zab.Hole;
 import dev.quorate.ensemble.zab.RecoveredState;
@@ -14,14 +13,14 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 /**
- * A log that is flipped, cut or lost, byte by byte: never a wrong record, and never less than was acknowledged in
- * silence.
+ * Tests recovery from bit flips, truncation and lost files. Recovery must never return a wrong record or silently lose
+ * an acknowledged one.
  */
 class DamageTest {
     private static final boolean FULL = Boolean.getBoolean("quorate.full");
     static final int ENTRIES = 20;
 
-    /** Entries in batches of 1 and 2, over several segments, the last batch marked. */
+    /** Writes batches of one or two entries over several segments, and marks the last batch. */
     private static FakeDisk written() {
         FakeDisk disk = new FakeDisk();
         StorageRig rig = StorageRig.open(disk);
@@ -41,7 +40,7 @@ class DamageTest {
         return disk.files().stream().filter(each -> each.startsWith("log/history-1/log-")).toList();
     }
 
-    /** How a member came out of a damaged disk. */
+    /** The result of recovering a damaged disk. */
     private enum Outcome {
         INTACT,
         REPAIRED,
@@ -51,8 +50,8 @@ class DamageTest {
     static final List<Entry> WRITTEN = StorageRig.entries(1, 1, ENTRIES);
 
     /**
-     * Opens and loads; what is loaded is the beginning of what was written, and what is not is known to be missing.
-     * Then others give what is missing, and after that nothing is, at the next start neither.
+     * Opens and loads the disk, and checks that the result is a prefix of what was written and that the rest is
+     * reported missing. Then repairs the holes and checks that the log is complete, also after a restart.
      */
     private static Outcome recovered(FakeDisk disk, String what) {
         StorageRig rig = StorageRig.open(disk).load();
@@ -95,7 +94,7 @@ class DamageTest {
     }
 
     @Test
-    void everyFlippedBitIsHarmlessOrLeavesAHoleThatOthersCanFill() {
+    void everyBitFlipIsHarmlessOrLeavesARepairableHole() {
         FakeDisk disk = written();
         assertThat(segments(disk)).hasSizeGreaterThan(2);
         int repaired = 0;
@@ -107,7 +106,7 @@ class DamageTest {
                 flipped[bit / 8] ^= (byte) (1 << bit % 8);
                 damaged.damage(path, flipped);
                 Outcome outcome = recovered(damaged, path + " flipped at bit " + bit);
-                // Who still has the rest of the log, and the epoch file, keeps its vote.
+                // A member that still has the rest of its log and its epoch file keeps its vote.
                 assertThat(outcome).as(path + " flipped at bit " + bit).isIn(Outcome.INTACT, Outcome.REPAIRED);
                 repaired += outcome == Outcome.REPAIRED ? 1 : 0;
             }
@@ -116,7 +115,7 @@ class DamageTest {
     }
 
     @Test
-    void everyCutIsHarmlessOrNoticed() {
+    void everyFileTruncationIsHarmlessOrDetected() {
         FakeDisk disk = written();
         for (String path : segments(disk)) {
             boolean newest = path.equals(segments(disk).getLast());
@@ -127,7 +126,7 @@ class DamageTest {
                     byte[] cut = Arrays.copyOf(bytes, length);
                     damaged.damage(path, zeros ? Arrays.copyOf(cut, bytes.length) : cut);
                     Outcome outcome = recovered(damaged, path + " cut at " + length);
-                    // A tail that goes together with the marks in it leaves no proof in its segment.
+                    // A tail that is lost together with its marks leaves no proof in its segment.
                     assertThat(newest || outcome != Outcome.LOST).as(path + " cut at " + length).isTrue();
                 }
             }
@@ -135,7 +134,7 @@ class DamageTest {
     }
 
     @Test
-    void aLostSegmentIsAHoleAndAMemberWithoutItsNewestOneBeginsAnew() {
+    void lostSegmentIsAHoleAndLostNewestSegmentResetsTheDisk() {
         FakeDisk disk = written();
         for (String path : segments(disk)) {
             FakeDisk damaged = disk.copy();
@@ -146,7 +145,7 @@ class DamageTest {
     }
 
     @Test
-    void whatWasCutOffStaysSoWhenTheSegmentThatCutItIsLostOrHasABadHeader() {
+    void truncationSurvivesLossOrHeaderDamageOfTheTruncatingSegment() {
         FakeDisk disk = new FakeDisk();
         StorageRig rig = StorageRig.open(disk).appendEach(StorageRig.entries(1, 1, 6));
         rig.storage.truncate(1, Zxid.of(1, 5));
@@ -168,7 +167,7 @@ class DamageTest {
     }
 
     @Test
-    void aSegmentInThePlaceOfAnotherIsAHole() {
+    void segmentOverwrittenByAnotherIsAHole() {
         FakeDisk disk = written();
         List<String> segments = segments(disk);
         for (String path : segments) {
@@ -183,7 +182,7 @@ class DamageTest {
     }
 
     @Test
-    void whatIsReadableOnBothSidesOfTheDamageIsLentToOthers() {
+    void recordsOnBothSidesOfDamageAreServedForRepairs() {
         FakeDisk disk = written();
         String path = segments(disk).get(1);
         byte[] flipped = disk.bytes(path).clone();
@@ -198,7 +197,7 @@ class DamageTest {
                 .isEqualTo(between(hole.toZxid(), Zxid.of(1, ENTRIES)));
         assertThat(rig.readRecords(3, hole.afterZxid(), hole.toZxid())).isEmpty();
         assertThat(rig.readRecords(4, Zxid.of(1, 7), Zxid.of(2, 1))).as("maybe another branch").isEmpty();
-        // Until it is refilled the damaged log stays as it is.
+        // The damaged log is not modified until it is repaired.
         disk.restart();
         assertThat(disk.files()).isEqualTo(before);
         assertThat(disk.bytes(path)).isEqualTo(flipped);
@@ -206,7 +205,7 @@ class DamageTest {
     }
 
     @Test
-    void whatDoesNotFitTheRestOfTheLogIsNotTaken() {
+    void repairThatBreaksTheChecksumChainIsRejected() {
         FakeDisk disk = written();
         String path = segments(disk).get(1);
         byte[] flipped = disk.bytes(path).clone();
@@ -223,7 +222,7 @@ class DamageTest {
     }
 
     @Test
-    void aLearnersRefillTakesItsPlaceWithTheEpochsAndNotBefore() {
+    void resyncTakesEffectOnlyWhenTheEpochsAreSaved() {
         for (boolean saved : new boolean[]{true, false}) {
             FakeDisk disk = written();
             String path = segments(disk).get(1);
@@ -234,7 +233,7 @@ class DamageTest {
             RecoveredState damaged = rig.recovered();
             long from = damaged.intactZxid();
             rig.storage.beginLogResync(1, from);
-            // What follows may be another branch of the history than the one that was here.
+            // The new entries may belong to a different branch of the history.
             Entry next = new Entry(Zxid.of(2, 1), 5, StorageRig.payload("another epoch"));
             rig.append(List.of(next));
             if (saved) {
@@ -259,7 +258,7 @@ class DamageTest {
     }
 
     @Test
-    void crashesWhileARefillIsMadeLeaveTheDamagedLogOrTheWholeOne() {
+    void crashDuringRepairLeavesTheDamagedOrTheRepairedLog() {
         Random random = new Random(11);
         boolean crashed = true;
         for (long crashAt = 0; crashed; crashAt++) {
@@ -284,9 +283,9 @@ class DamageTest {
         }
     }
 
-    /** Else each attempt would leave up to a whole log behind, until the disk is full. */
+    /** Otherwise each attempt could leave a copy of the log behind and eventually fill the disk. */
     @Test
-    void aRefillThatCameToNothingLeavesNoFiles() {
+    void interruptedRepairLeavesNoFiles() {
         FakeDisk disk = written();
         flip(disk, WRITTEN.get(3));
         flip(disk, WRITTEN.get(12));
@@ -300,7 +299,7 @@ class DamageTest {
             assertThat(segments(disk)).hasSizeGreaterThan(before);
             disk.restart();
         }
-        assertThat(recovered(disk, "after all that")).isEqualTo(Outcome.REPAIRED);
+        assertThat(recovered(disk, "after the interrupted repairs")).isEqualTo(Outcome.REPAIRED);
     }
 
     /** Flips a bit in the payload of this entry. */
@@ -308,7 +307,7 @@ class DamageTest {
         flip(disk, entry, 0);
     }
 
-    /** Flips a bit so many bytes behind where the payload of this entry begins, or before. */
+    /** Flips a bit at {@code offset} bytes from the start of the entry's payload. The offset may be negative. */
     static void flip(FakeDisk disk, Entry entry, int offset) {
         byte[] payload = entry.payload().bytes();
         for (String path : segments(disk)) {
@@ -325,7 +324,7 @@ class DamageTest {
     }
 
     @Test
-    void damageBelowASnapshotDoesNoHarmAndAboveItIsFilled() {
+    void damageBeforeASnapshotIsHarmlessAndAfterItIsRepaired() {
         FakeDisk disk = new FakeDisk();
         StorageRig rig = StorageRig.open(disk).appendEach(WRITTEN).idle();
         rig.takeSnapshot(Zxid.of(1, 5), "five");
@@ -352,7 +351,7 @@ class DamageTest {
     }
 
     @Test
-    void whereOnlyASnapshotIsLeftWhatFollowsItIsFilled() {
+    void holeDirectlyAfterASnapshotIsRepaired() {
         FakeDisk disk = new FakeDisk();
         StorageRig rig = StorageRig.open(disk).appendEach(WRITTEN).idle();
         rig.takeSnapshot(Zxid.of(1, 5), "five");
@@ -371,7 +370,7 @@ class DamageTest {
     }
 
     @Test
-    void aFlipInTheLastBatchIsNoticedBecauseItIsMarked() {
+    void bitFlipInTheLastBatchIsDetectedOnceItIsMarked() {
         FakeDisk disk = new FakeDisk();
         StorageRig rig = StorageRig.open(disk).appendEach(StorageRig.entries(1, 1, 3));
         FakeDisk unmarked = disk.copy();
@@ -388,7 +387,7 @@ class DamageTest {
     }
 
     @Test
-    void aTailThatIsLostTogetherWithItsMarksIsNoticedByTheEpochFile() {
+    void epochFileDetectsATailLostWithItsMarks() {
         FakeDisk disk = new FakeDisk();
         StorageRig rig = StorageRig.open(disk).append(StorageRig.entries(1, 1, 3));
         FakeDisk older = disk.copy();
@@ -407,7 +406,7 @@ class DamageTest {
     }
 
     @Test
-    void aLogOfAnotherHistoryIsNoticed() {
+    void logOfAnotherHistoryIsDetected() {
         FakeDisk disk = new FakeDisk();
         FakeDisk other = new FakeDisk();
         StorageRig.open(other).append(List.of(new Entry(Zxid.of(1, 1), 1, StorageRig.payload("another value"))));
@@ -421,7 +420,7 @@ class DamageTest {
     }
 
     @Test
-    void whatAKilledProcessWroteIsDurableBeforeItCounts() {
+    void writesOfAKilledProcessAreMadeDurableOnRecovery() {
         int kept = 0;
         for (int seed = 0; seed < 50; seed++) {
             FakeDisk disk = new FakeDisk();
@@ -438,7 +437,7 @@ class DamageTest {
     }
 
     @Test
-    void crashesAtEveryStepLoseNothingThatWasAcknowledged() {
+    void crashAtAnyStepLosesNoAcknowledgedEntry() {
         Random random = new Random(42);
         int rounds = Boolean.getBoolean("quorate.full") ? 40 : 4;
         for (int round = 0; round < rounds; round++) {
@@ -449,7 +448,7 @@ class DamageTest {
         }
     }
 
-    /** Whether the crash came before the end. */
+    /** Returns true if the crash happened before the workload finished. */
     private static boolean crashAndRecover(Random random, long crashAt) {
         FakeDisk disk = new FakeDisk();
         disk.crashAfter(crashAt);
@@ -481,7 +480,7 @@ class DamageTest {
             assertThat(rig.recovered().lastZxid()).as(what).isGreaterThanOrEqualTo(acknowledged);
             assertThat(rig.loaded).as(what).isEqualTo(expected.subList(0, rig.loaded.size()));
             assertThat(rig.loadedZxid).as(what).isEqualTo(rig.recovered().lastZxid());
-            // What was recovered was voted with: from now on it must stay.
+            // The member may have voted with the recovered entries, so they must survive.
             acknowledged = rig.recovered().lastZxid();
             int next = rig.loaded.size();
             if (next < ENTRIES) {

@@ -1,10 +1,9 @@
 package dev.quorate.ensemble.storage;
 
-import dev.quorate.ensemble.storage.log.Segment;
-import dev.quorate.ensemble.storage.io.StorageSettings;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-
+import dev.quorate.ensemble.storage.io.StorageSettings;
+import dev.quorate.ensemble.storage.log.Segment;
 import dev.quorate.ensemble.zab.InitialMember;
 import java.io.IOException;
 import java.util.List;
@@ -22,7 +21,7 @@ class EpochFileTest {
         rig.append(StorageRig.entries(1, 1, 2));
         rig.storage.saveEpochs(1, 6, 5);
         rig.run();
-        assertThat(rig.callbacks).containsExactly("foundingSaved", "appended 1", "epochsSaved 1");
+        assertThat(rig.callbacks).containsExactly("initialMembersSaved", "appended 1", "epochsSaved 1");
         disk.restart();
         return disk;
     }
@@ -36,7 +35,7 @@ class EpochFileTest {
     }
 
     @Test
-    void keepsWhatItWasGiven() {
+    void stateSurvivesARestart() {
         FakeDisk disk = written();
         long incarnation = StorageRig.open(disk.copy()).storage.identity().incarnation();
         StorageRig rig = StorageRig.open(disk);
@@ -46,7 +45,7 @@ class EpochFileTest {
     }
 
     @Test
-    void oneCopyIsEnoughHoweverTheOtherOneLooks() {
+    void eitherCopyAloneIsSufficient() {
         FakeDisk disk = written();
         for (String path : COPIES) {
             byte[] bytes = disk.bytes(path);
@@ -56,7 +55,7 @@ class EpochFileTest {
                 changed[at] ^= 4;
                 flipped.damage(path, changed);
                 assertIntact(StorageRig.open(flipped), path + " flipped at " + at);
-                // It was mended: the other one may go now.
+                // The copy has been repaired, so losing the other one is now harmless.
                 flipped.restart();
                 flipped.damage(COPIES.get(1 - COPIES.indexOf(path)), new byte[0]);
                 assertIntact(StorageRig.open(flipped), path + " flipped at " + at + ", then the other one lost");
@@ -71,7 +70,7 @@ class EpochFileTest {
     }
 
     @Test
-    void withoutAnyCopyTheMemberBeginsAnewBesideWhatItHad() {
+    void losingBothCopiesResetsTheDiskAndKeepsTheOldFiles() {
         FakeDisk disk = written();
         long incarnation = StorageRig.open(disk.copy()).storage.identity().incarnation();
         FakeDisk zeroed = disk.copy();
@@ -90,7 +89,7 @@ class EpochFileTest {
                 new Random(99)::nextLong);
     }
 
-    /** What it had stays until a leader's history is there; what it had promised is not its own any more. */
+    /** Asserts a new incarnation with an empty history. The old files must stay until a leader's history arrives. */
     private static void assertIsReset(FakeDisk disk, StorageSettings settings, long incarnation, String reason) {
         List<String> old = disk.files().stream().filter(each -> each.contains("/history-1/")).toList();
         assertThat(old).isNotEmpty();
@@ -117,7 +116,7 @@ class EpochFileTest {
     }
 
     @Test
-    void aCrashWhileEpochsAreSavedLeavesTheOldOrTheNew() {
+    void crashWhileSavingEpochsLeavesTheOldOrNewValues() {
         Random random = new Random(5);
         boolean crashed = true;
         for (long crashAt = 0; crashed; crashAt++) {
@@ -137,9 +136,9 @@ class EpochFileTest {
         }
     }
 
-    /** What the killed process wrote is read by the next one, and may not be on the disk. */
+    /** The next process reads the killed one's writes from the page cache, although they may not be durable. */
     @Test
-    void aKillAndThenALossOfPowerLeaveTheOldOrTheNew() {
+    void killFollowedByPowerLossLeavesTheOldOrNewValues() {
         for (int seed = 0; seed < 20; seed++) {
             for (long killAt = 0; killAt < 4; killAt++) {
                 for (long powerLostAt = 0; powerLostAt < 6; powerLostAt++) {
@@ -155,7 +154,7 @@ class EpochFileTest {
                     try {
                         StorageRig.open(disk);
                     } catch (FakeDisk.Crash e) {
-                        // it was on its way
+                        // The injected crash happened during startup.
                     }
                     disk.loseVolatile(new Random(seed));
                     StorageRig after = StorageRig.open(disk);
@@ -166,9 +165,9 @@ class EpochFileTest {
         }
     }
 
-    /** One copy is torn, and whoever mends it is killed: what the next one reads of it may not be on the disk. */
+    /** The process that repairs a torn copy is killed, so the next one may read a copy that is not durable. */
     @Test
-    void aKillWhileACopyIsMendedAndThenALossOfPowerLoseNothing() {
+    void killDuringCopyRepairFollowedByPowerLossLosesNothing() {
         FakeDisk whole = written();
         for (String torn : COPIES) {
             for (long killAt = 0; killAt < 8; killAt++) {
@@ -180,7 +179,7 @@ class EpochFileTest {
                     try {
                         StorageRig.open(disk);
                     } catch (FakeDisk.Crash e) {
-                        // it was on its way
+                        // The injected crash happened during startup.
                     }
                     disk.loseVolatile(new Random(round));
                     assertIntact(StorageRig.open(disk), torn + ", killed at " + killAt + ", round " + round);
@@ -190,7 +189,7 @@ class EpochFileTest {
     }
 
     @Test
-    void aCrashAtTheVeryFirstStartIsJustAnotherFirstStart() {
+    void crashDuringTheFirstStartIsNotADataLoss() {
         Random random = new Random(6);
         boolean crashed = true;
         for (long crashAt = 0; crashed; crashAt++) {
@@ -210,7 +209,7 @@ class EpochFileTest {
     }
 
     @Test
-    void firstStartsThatAreKilledAndThenALossOfPowerLeaveAFirstStart() {
+    void killedFirstStartsFollowedByPowerLossAreNotADataLoss() {
         Random random = new Random(7);
         for (long first = 0; first < 12; first++) {
             for (long second = 0; second < 12; second++) {
@@ -230,30 +229,30 @@ class EpochFileTest {
         }
     }
 
-    /** A process starts and is killed at this step, or later. */
+    /** Starts a process and kills it at the given step, or after startup if that takes fewer steps. */
     private static void startUntil(FakeDisk disk, long step) {
         disk.crashAfter(step);
         try {
             StorageRig.open(disk);
         } catch (FakeDisk.Crash e) {
-            // it was on its way
+            // The injected crash happened during startup.
         }
         disk.restart();
     }
 
     @Test
-    void aForeignFolderIsRefusedPlainly() {
+    void directoryOfAnotherEnsembleOrMemberIsRejected() {
         FakeDisk disk = written();
         assertThatThrownBy(() -> new StorageRig(disk, StorageRig.settings("other", "", false, StorageRig.SMALL)))
                 .isInstanceOf(UnusableDataDirException.class).hasMessageContaining("cluster").hasMessageContaining("other");
         StorageSettings second = new StorageSettings("data", "log", 2, "cluster", "", false, StorageRig.SMALL, () -> 1);
         assertThatThrownBy(() -> new StorageRig(disk, second)).isInstanceOf(UnusableDataDirException.class)
                 .hasMessageContaining("member 1");
-        assertIntact(StorageRig.open(disk), "the right one, afterwards");
+        assertIntact(StorageRig.open(disk), "reopened by its owner");
     }
 
     @Test
-    void aLogDiskThatIsNotMountedCostsNothing() {
+    void unmountedLogDiskIsRejectedWithoutChangingData() {
         FakeDisk disk = written();
         FakeDisk unmounted = disk.copy();
         unmounted.files().stream().filter(path -> path.startsWith("log")).forEach(unmounted::lose);
@@ -267,7 +266,7 @@ class EpochFileTest {
     }
 
     @Test
-    void aLogDiskThatIsNotConfiguredAnyMoreCostsNothing() {
+    void removedDataLogDirSettingIsRejectedWithoutChangingData() {
         FakeDisk disk = written();
         StorageSettings without = new StorageSettings("data", "data", 1, "cluster", "", false, StorageRig.SMALL,
                 () -> 1);
@@ -276,9 +275,9 @@ class EpochFileTest {
         assertIntact(StorageRig.open(disk), "configured again");
     }
 
-    /** The log was moved beside the other data once, and the old one stayed where it was. */
+    /** The log was once moved into dataDir, and a stale copy remained in dataLogDir. */
     @Test
-    void anOldLogIsNotTakenForOneThatLostItsEnd() throws IOException {
+    void staleLogIsNotMistakenForOneThatLostItsTail() throws IOException {
         FakeDisk disk = new FakeDisk();
         StorageSettings beside = new StorageSettings("data", "data", 1, "cluster", "", false, StorageRig.SMALL,
                 () -> 1);
@@ -293,41 +292,41 @@ class EpochFileTest {
     }
 
     @Test
-    void aFolderInUseIsRefusedPlainly() {
+    void directoryInUseIsRejected() {
         FakeDisk disk = written();
         StorageRig rig = StorageRig.open(disk);
         assertThatThrownBy(() -> StorageRig.open(disk)).isInstanceOf(UnusableDataDirException.class)
                 .hasMessageContaining("Another process");
         rig.close();
-        assertIntact(StorageRig.open(disk), "after the first one ended");
+        assertIntact(StorageRig.open(disk), "after the first process exited");
     }
 
     @Test
-    void dataUnderAnotherClaimIsACopyAndBeginsAnew() {
+    void dataOnAnotherPvcResetsTheDisk() {
         FakeDisk disk = new FakeDisk();
-        StorageSettings first = StorageRig.settings("cluster", "claim-1", false, StorageRig.SMALL);
+        StorageSettings first = StorageRig.settings("cluster", "pvc-1", false, StorageRig.SMALL);
         StorageRig rig = new StorageRig(disk, first).append(StorageRig.entries(1, 1, 2));
         disk.restart();
         FakeDisk copy = disk.copy();
-        assertIsReset(copy, otherRandom("claim-2"), rig.storage.identity().incarnation(), "claim-1");
+        assertIsReset(copy, otherRandom("pvc-2"), rig.storage.identity().incarnation(), "pvc-1");
         assertThat(new StorageRig(disk, first).lost()).isNull();
     }
 
     @Test
-    void anEmptyDiskOfAFoundedEnsembleKnowsThatItLostSomethingAtEveryStart() {
+    void emptyDiskOfABootstrappedEnsembleReportsDataLossAtEveryStart() {
         FakeDisk disk = new FakeDisk();
         for (int start = 0; start < 2; start++) {
             StorageRig rig = new StorageRig(disk, StorageRig.settings("cluster", "", true, StorageRig.SMALL));
             assertThat(rig.lost()).contains("empty");
             disk.restart();
         }
-        assertThat(StorageRig.open(disk).lost()).as("told once is enough").contains("empty");
+        assertThat(StorageRig.open(disk).lost()).as("the loss is remembered without the setting").contains("empty");
         FakeDisk unused = new FakeDisk();
         StorageRig.open(unused);
         unused.restart();
         assertThat(new StorageRig(unused, StorageRig.settings("cluster", "", true, StorageRig.SMALL)).lost())
                 .contains("empty");
         FakeDisk bootstrapped = written();
-        assertIntact(new StorageRig(bootstrapped, StorageRig.settings("cluster", "", true, StorageRig.SMALL)), "founded");
+        assertIntact(new StorageRig(bootstrapped, StorageRig.settings("cluster", "", true, StorageRig.SMALL)), "bootstrapped");
     }
 }

@@ -1,7 +1,7 @@
 package dev.quorate.ensemble.storage;
 
-import dev.quorate.ensemble.storage.io.DiskFile;
 import dev.quorate.ensemble.storage.io.Disk;
+import dev.quorate.ensemble.storage.io.DiskFile;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -18,10 +18,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A disk in memory that forgets, when its computer crashes, what was not made durable; it can crash or fail at any
- * step.
- */
+/** An in-memory disk that loses unsynced writes on power loss, and can crash or fail at any mutating step. */
 final class FakeDisk implements Disk {
     private static final int SECTOR_BYTES = 512;
     private static final int PAGE_BYTES = 4096;
@@ -35,7 +32,7 @@ final class FakeDisk implements Disk {
     private long usableBytes = Long.MAX_VALUE;
     private String fullDir = "";
 
-    /** The computer crashes here. */
+    /** Thrown at the step at which the process or machine crashes. */
     static final class Crash extends Error {
         private static final long serialVersionUID = 1;
     }
@@ -43,37 +40,37 @@ final class FakeDisk implements Disk {
     private static final class Content {
         byte[] cached = {};
         byte[] durable = {};
-        /** As with ext4: after a failed fsync the next one succeeds, and writes nothing of what was to be written. */
+        /** As in ext4: after a failed fsync, the next one succeeds without writing the dirty data. */
         boolean failed;
-        /** Sectors that were written since, be it with what they held: they may get torn, too. */
+        /** Sectors written since the last fsync. They can be torn even if their content did not change. */
         BitSet written = new BitSet();
-        /** Pages that can't be read, nor written in part: for that their rest would have to be read. */
+        /** Unreadable pages. A partial write to one fails too, because it must read the rest of the page. */
         final BitSet bad = new BitSet();
     }
 
-    /** Crashes at the step after {@code count} more that change something. */
+    /** Crashes after {@code count} more mutating steps. */
     void crashAfter(long count) {
         stepsLeft = count;
         failing = false;
     }
 
-    /** Fails with an I/O error at every step after {@code count} more that change something. */
+    /** Fails every mutating step with an I/O error after {@code count} more. */
     void failAfter(long count) {
         stepsLeft = count;
         failing = true;
     }
 
-    /** Says from now on that so much room is left, whatever is written. */
+    /** Reports this much free space from now on, regardless of writes. */
     void usableBytes(long bytes) {
         usableBytes = bytes;
     }
 
-    /** This directory is on a disk of its own, which is full. */
+    /** Reports no free space for this directory, as if it were on a separate, full disk. */
     void fill(String dir) {
         fullDir = dir;
     }
 
-    /** How many steps changed something so far. */
+    /** Returns the number of mutating steps so far. */
     long steps() {
         return steps;
     }
@@ -89,9 +86,7 @@ final class FakeDisk implements Disk {
         throw new Crash();
     }
 
-    /**
-     * Starts the computer again after the power went: what was not durable is lost, kept, zeroed or garbled at random.
-     */
+    /** Simulates a power loss: each unsynced change is randomly lost, kept, zeroed or garbled. */
     void loseVolatile(Random random) {
         restart();
         TreeMap<String, Content> kept = new TreeMap<>(durableNames);
@@ -142,13 +137,13 @@ final class FakeDisk implements Disk {
         return result;
     }
 
-    /** The process ended, the computer did not: everything that was written is there. */
+    /** Simulates a process restart without a reboot: all writes survive, and the locks are released. */
     void restart() {
         locks.clear();
         stepsLeft = Long.MAX_VALUE;
     }
 
-    /** Another disk with the same content. */
+    /** Returns an independent disk with the same content. */
     FakeDisk copy() {
         FakeDisk copy = new FakeDisk();
         Map<Content, Content> copies = new HashMap<>();
@@ -166,7 +161,7 @@ final class FakeDisk implements Disk {
         return copy;
     }
 
-    /** Paths of all files, in order. */
+    /** Returns the sorted paths of all files. */
     List<String> files() {
         return new ArrayList<>(names.keySet());
     }
@@ -175,14 +170,14 @@ final class FakeDisk implements Disk {
         return content(path).cached;
     }
 
-    /** Changes a file behind everybody's back, durably. */
+    /** Durably replaces the content of a file, bypassing the storage code. */
     void damage(String path, byte[] bytes) {
         Content content = content(path);
         content.cached = bytes.clone();
         content.durable = bytes.clone();
     }
 
-    /** A page can't be read any more. */
+    /** Makes the page at {@code position} unreadable. */
     void makeUnreadable(String path, long position) {
         content(path).bad.set((int) position / PAGE_BYTES);
     }

@@ -1,13 +1,12 @@
 package dev.quorate.ensemble.storage;
 
-import dev.quorate.ensemble.storage.io.StorageSettings;
 import static dev.quorate.ensemble.storage.StorageRig.entries;
 import static org.assertj.core.api.Assertions.assertThat;
-
+import dev.quorate.ensemble.storage.io.StorageSettings;
 import dev.quorate.ensemble.zab.Zxid;
 import org.junit.jupiter.api.Test;
 
-/** Little room is left on a disk. */
+/** Tests storage on a disk that is low on free space. */
 class FreeSpaceTest {
     private static final long RESERVE_BYTES = 64 << 10;
     private static final StorageSettings.Limits LIMITS = new StorageSettings.Limits(4096, 2048, 512, 64 << 10, 2,
@@ -24,24 +23,24 @@ class FreeSpaceTest {
     }
 
     @Test
-    void shortIsBelowTheReserveAndNotShortIsClearlyAbove() {
-        assertThat(checkFreeSpace(RESERVE_BYTES)).isEqualTo("room: " + RESERVE_BYTES);
-        assertThat(checkFreeSpace(RESERVE_BYTES - 1)).startsWith("short: ");
-        assertThat(checkFreeSpace(RESERVE_BYTES * 5 / 4 - 1)).startsWith("short: ");
-        assertThat(checkFreeSpace(RESERVE_BYTES * 5 / 4)).startsWith("room: ");
+    void spaceIsLowBelowTheReserveUntilItIsWellAboveIt() {
+        assertThat(checkFreeSpace(RESERVE_BYTES)).isEqualTo("free: " + RESERVE_BYTES);
+        assertThat(checkFreeSpace(RESERVE_BYTES - 1)).startsWith("low: ");
+        assertThat(checkFreeSpace(RESERVE_BYTES * 5 / 4 - 1)).startsWith("low: ");
+        assertThat(checkFreeSpace(RESERVE_BYTES * 5 / 4)).startsWith("free: ");
     }
 
     @Test
-    void itIsToldUnaskedWhenMuchWasWritten() {
+    void freeSpaceIsReportedAfterLargeWrites() {
         disk.usableBytes(RESERVE_BYTES - 1);
         rig.append(entries(1, 1, 5));
-        assertThat(rig.callbacks).noneMatch(answer -> answer.startsWith("short"));
+        assertThat(rig.callbacks).noneMatch(answer -> answer.startsWith("low"));
         rig.append(entries(1, 6, 60));
-        assertThat(rig.callbacks).anyMatch(answer -> answer.startsWith("short"));
+        assertThat(rig.callbacks).anyMatch(answer -> answer.startsWith("low"));
     }
 
     @Test
-    void aSnapshotThatDoesNotFitIsDroppedAndWhatCanBeSparedGoes() {
+    void snapshotThatDoesNotFitIsDroppedAndOldFilesArePurged() {
         rig.appendEach(entries(1, 1, 30)).takeSnapshot(Zxid.of(1, 10), "first").takeSnapshot(Zxid.of(1, 25), "second");
         long kept = snapshots();
         long segments = segments();
@@ -58,7 +57,7 @@ class FreeSpaceTest {
     }
 
     @Test
-    void whoCatchesUpAndTakesNoSnapshotsGivesUpWhatCanBeSpared() {
+    void lowSpacePurgesOldFilesWithoutASnapshot() {
         rig.appendEach(entries(1, 1, 30)).takeSnapshot(Zxid.of(1, 10), "first").takeSnapshot(Zxid.of(1, 25), "second");
         long segments = segments();
         checkFreeSpace(RESERVE_BYTES - 1);
@@ -71,7 +70,7 @@ class FreeSpaceTest {
     }
 
     @Test
-    void theLeadersSnapshotNeedsTheRoomOfOlderOnes() {
+    void stagingASnapshotPurgesOlderOnes() {
         rig.appendEach(entries(1, 1, 30)).takeSnapshot(Zxid.of(1, 10), "first").takeSnapshot(Zxid.of(1, 25), "second");
         rig.storage.beginStaging(Zxid.of(3, 1));
         rig.run();
@@ -79,7 +78,7 @@ class FreeSpaceTest {
     }
 
     @Test
-    void aStartTakesSomeRoomToo() {
+    void startupOnAFullDiskPurgesOlderSnapshots() {
         rig.appendEach(entries(1, 1, 30)).takeSnapshot(Zxid.of(1, 10), "first").takeSnapshot(Zxid.of(1, 25), "second");
         disk.restart();
         disk.usableBytes(0);
@@ -89,7 +88,7 @@ class FreeSpaceTest {
     }
 
     @Test
-    void aDamagedSnapshotIsNotWhatIsKeptInItsPlace() {
+    void purgeDoesNotKeepADamagedSnapshotInsteadOfAnIntactOne() {
         rig.appendEach(entries(1, 1, 30)).takeSnapshot(Zxid.of(1, 10), "first").takeSnapshot(Zxid.of(1, 25), "second");
         rig.idle();
         disk.restart();
@@ -109,7 +108,7 @@ class FreeSpaceTest {
     }
 
     @Test
-    void aFullDiskOfTheLogDoesNotForbidTheSnapshotThatMakesRoomThere() {
+    void fullLogDiskDoesNotPreventTheSnapshotThatFreesIt() {
         rig.appendEach(entries(1, 1, 30));
         disk.fill("log");
         long segments = segments();
@@ -119,7 +118,7 @@ class FreeSpaceTest {
     }
 
     @Test
-    void withRoomAgainSnapshotsAreTakenAsBefore() {
+    void snapshotsResumeWhenSpaceIsAvailableAgain() {
         rig.appendEach(entries(1, 1, 30));
         checkFreeSpace(RESERVE_BYTES / 4);
         rig.takeSnapshot(Zxid.of(1, 10), "first");

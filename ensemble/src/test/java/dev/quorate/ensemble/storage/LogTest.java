@@ -33,7 +33,7 @@ class LogTest {
     }
 
     @Test
-    void appendsThatWaitTogetherBecomeOneDurableBatch() {
+    void queuedAppendsAreWrittenAsOneBatch() {
         StorageRig rig = StorageRig.open(new FakeDisk());
         long before = rig.disk.steps();
         for (Entry each : StorageRig.entries(1, 1, 50)) {
@@ -46,7 +46,7 @@ class LogTest {
     }
 
     @Test
-    void marksDoNotPartWhatWaitsTogether() {
+    void marksDoNotSplitQueuedAppends() {
         StorageRig rig = StorageRig.open(new FakeDisk());
         for (Entry each : StorageRig.entries(1, 1, 20)) {
             rig.storage.append(3, List.of(each));
@@ -57,11 +57,11 @@ class LogTest {
         assertThat(rig.callbacks).containsExactly("appended 3");
         long before = rig.disk.steps();
         rig.idle();
-        assertThat(rig.disk.steps()).as("once there is nothing else to do").isGreaterThan(before);
+        assertThat(rig.disk.steps()).as("the mark is written when idle").isGreaterThan(before);
     }
 
     @Test
-    void appendsOfTwoRolesAreAnsweredApart() {
+    void appendsOfDifferentGenerationsAreAcknowledgedSeparately() {
         StorageRig rig = StorageRig.open(new FakeDisk());
         rig.storage.append(3, List.of(StorageRig.entry(1, 1)));
         rig.storage.append(4, List.of(StorageRig.entry(1, 2)));
@@ -70,7 +70,7 @@ class LogTest {
     }
 
     @Test
-    void anEntryThatDoesNotFollowIsRefused() {
+    void entryWithAZxidGapIsRejected() {
         StorageRig rig = StorageRig.open(new FakeDisk()).append(StorageRig.entries(1, 1, 3));
         rig.append(StorageRig.entries(1, 5, 5));
         assertThat(rig.failures).hasSize(1);
@@ -91,7 +91,7 @@ class LogTest {
     }
 
     @Test
-    void startsThatWriteNothingAddNoSegments() {
+    void restartsWithoutWritesAddNoSegments() {
         StorageRig rig = StorageRig.open(new FakeDisk()).append(StorageRig.entries(1, 1, 3));
         for (int i = 0; i < 5; i++) {
             rig = reopen(rig);
@@ -102,7 +102,7 @@ class LogTest {
     }
 
     @Test
-    void anErrorEndsEverything() {
+    void noWorkRunsAfterAnIoError() {
         StorageRig rig = StorageRig.open(new FakeDisk()).append(StorageRig.entries(1, 1, 3));
         rig.disk.failAfter(1);
         rig.append(StorageRig.entries(1, 4, 4));
@@ -116,10 +116,10 @@ class LogTest {
     }
 
     @Test
-    void whatAFailedFsyncLeftInMemoryIsWrittenAgainBeforeItCounts() {
+    void batchWithAFailedFsyncIsRewrittenOnRecovery() {
         for (int seed = 0; seed < 50; seed++) {
             StorageRig rig = StorageRig.open(new FakeDisk()).append(StorageRig.entries(1, 1, 3));
-            rig.disk.failAfter(1); // the write, not its fsync
+            rig.disk.failAfter(1); // the write succeeds and its fsync fails
             rig.append(StorageRig.entries(1, 4, 5));
             assertThat(rig.failures).hasSize(1);
             StorageRig again = reopen(rig);
@@ -130,7 +130,7 @@ class LogTest {
     }
 
     @Test
-    void truncatesAnywhereAndGoesOn() {
+    void appendsContinueAfterTruncationAtAnyZxid() {
         for (int last = 1; last <= 30; last++) {
             StorageRig rig = StorageRig.open(new FakeDisk());
             for (int i = 1; i <= 30; i += 3) {
@@ -174,7 +174,7 @@ class LogTest {
     }
 
     @Test
-    void aCrashDuringATruncationLeavesTheOldOrTheNewEnd() {
+    void crashDuringTruncationLeavesTheOldOrNewEnd() {
         Random random = new Random(3);
         boolean crashed = true;
         for (long crashAt = 0; crashed; crashAt++) {
@@ -196,7 +196,7 @@ class LogTest {
     }
 
     @Test
-    void readsHistoryInPieces() {
+    void readsHistoryInChunks() {
         StorageRig rig = StorageRig.open(new FakeDisk()).appendEach(StorageRig.entries(1, 1, 40));
         assertThat(rig.readHistory(1, Zxid.of(1, 5), Zxid.of(1, 9), 1 << 20)).isEqualTo(StorageRig.entries(1, 6, 9));
         long after = Zxid.NONE;
@@ -211,7 +211,7 @@ class LogTest {
     }
 
     @Test
-    void aDamagedRecordIsNeverSentToALearner() {
+    void damagedRecordIsNeverSentToALearner() {
         StorageRig rig = StorageRig.open(new FakeDisk()).appendEach(StorageRig.entries(1, 1, 3));
         String path = segments(rig.disk).getFirst();
         byte[] flipped = rig.disk.bytes(path).clone();
@@ -224,7 +224,7 @@ class LogTest {
     }
 
     @Test
-    void theFenceTellsTheDurableEnd() {
+    void fenceReportsTheDurableEnd() {
         StorageRig rig = StorageRig.open(new FakeDisk());
         rig.storage.append(1, StorageRig.entries(1, 1, 5));
         rig.storage.fence(1);
@@ -234,7 +234,7 @@ class LogTest {
     }
 
     @Test
-    void underLoadTheLogIsMarkedOnceInAHundredTicks() {
+    void logIsMarkedEveryHundredTicksUnderLoad() {
         StorageSettings.Limits limits = new StorageSettings.Limits(1 << 20, 2048, 512, 64 << 10, 2, 0, 0);
         StorageRig rig = new StorageRig(new FakeDisk(), StorageRig.settings("cluster", "", false, limits));
         List<Integer> marked = new ArrayList<>();
@@ -250,9 +250,9 @@ class LogTest {
         assertThat(marked).containsExactly(100, 200);
     }
 
-    /** It may purge segments for seconds, or write a snapshot for minutes. */
+    /** Other work can take long: seconds for a purge, minutes for a snapshot. */
     @Test
-    void aLogThatNothingIsAppendedToIsMarkedWhateverElseThereIsToDo() {
+    void idleLogIsMarkedWhileOtherWorkIsQueued() {
         StorageRig rig = StorageRig.open(new FakeDisk()).append(StorageRig.entries(1, 1, 1));
         long before = rig.disk.steps();
         rig.storage.endRead(1);
@@ -261,7 +261,7 @@ class LogTest {
     }
 
     @Test
-    void anIdleLogIsMarkedOnce() {
+    void idleLogIsMarkedOnce() {
         StorageRig rig = StorageRig.open(new FakeDisk()).append(StorageRig.entries(1, 1, 1));
         long before = rig.disk.steps();
         rig.idle();

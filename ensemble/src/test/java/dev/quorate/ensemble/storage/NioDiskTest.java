@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The real disk and the real log thread. */
+/** Tests storage with the real file system and the real log thread. */
 class NioDiskTest {
     @TempDir
     @Nullable
@@ -39,7 +39,7 @@ class NioDiskTest {
     private final BlockingQueue<Runnable> loop = new LinkedBlockingQueue<>();
 
     @Test
-    void aLargeFileIsGoneAtOnceAndGivesItsSpaceBack() throws IOException {
+    void largeFileIsUnlinkedAtOnceAndItsSpaceIsReleased() throws IOException {
         Path file = Objects.requireNonNull(dir).resolve("large");
         Disk disk = new NioDisk();
         try (DiskFile large = disk.create(file.toString())) {
@@ -51,7 +51,7 @@ class NioDiskTest {
         await().untilAsserted(() -> {
             try (Stream<Path> open = Files.list(Path.of("/proc/self/fd"))) {
                 assertThat(open.map(NioDiskTest::target).filter(target -> target.startsWith(file.toString())))
-                        .as("nobody holds it open").isEmpty();
+                        .as("open descriptors of the file").isEmpty();
             }
         });
     }
@@ -64,7 +64,7 @@ class NioDiskTest {
         }
     }
 
-    /** Counts what it is told. */
+    /** A listener that counts callbacks. */
     private static final class Counter implements Storage.Listener {
         long appended;
         int batches;
@@ -153,7 +153,7 @@ class NioDiskTest {
     }
 
     @Test
-    void keepsManyEntriesOverARestart() throws Exception {
+    void manyEntriesSurviveARestart() throws Exception {
         int entries = 100_000;
         byte[] value = new byte[150];
         Counter counter = new Counter();
@@ -186,13 +186,13 @@ class NioDiskTest {
         reopened.close();
         System.out.println(
                 entries + " entries appended in " + appendMs + " ms, recovered and loaded in " + loadMs + " ms");
-        // Aims are ten times better: this only notices when something is broken on a busy machine.
+        // Loose bounds that catch only gross regressions, so that the test passes on a busy machine.
         assertThat(appendMs).isLessThan(10_000);
         assertThat(loadMs).isLessThan(10_000);
     }
 
     @Test
-    void anotherProcessCannotOpenTheFolder() throws Exception {
+    void lockedDirectoryCannotBeOpenedAgain() throws Exception {
         FileStorage storage = open(new Counter());
         assertThatThrownBy(() -> open(new Counter())).isInstanceOf(UnusableDataDirException.class);
         storage.close();
@@ -200,7 +200,7 @@ class NioDiskTest {
     }
 
     @Test
-    void filesAndDirectoriesBehaveAsThePortSays() throws Exception {
+    void filesAndDirectoriesFollowTheDiskContract() throws Exception {
         NioDisk disk = new NioDisk();
         String deep = dir + "/a/b";
         disk.createDirs(deep);
@@ -224,7 +224,7 @@ class NioDiskTest {
         disk.syncDir(deep);
         assertThat(disk.list(deep)).containsExactly("two");
         assertThat(disk.list(deep + "/none")).isEmpty();
-        assertThatThrownBy(() -> disk.list(deep + "/" + "n".repeat(300))).as("an error is not an empty folder")
+        assertThatThrownBy(() -> disk.list(deep + "/" + "n".repeat(300))).as("an error is not an empty directory")
                 .isInstanceOf(IOException.class);
         disk.delete(deep + "/two");
         disk.delete(deep + "/two");

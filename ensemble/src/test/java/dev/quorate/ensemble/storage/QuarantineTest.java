@@ -1,12 +1,11 @@
 package dev.quorate.ensemble.storage;
 
-import dev.quorate.ensemble.storage.meta.PeerWatermarkFile;
-import dev.quorate.ensemble.storage.io.StorageSettings;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-
-import dev.quorate.ensemble.member.rollback.DiskWatermark;
 import dev.quorate.ensemble.member.port.QuarantinedData;
+import dev.quorate.ensemble.member.rollback.DiskWatermark;
+import dev.quorate.ensemble.storage.io.StorageSettings;
+import dev.quorate.ensemble.storage.meta.PeerWatermarkFile;
 import dev.quorate.ensemble.zab.InitialMember;
 import dev.quorate.ensemble.zab.Zxid;
 import java.io.IOException;
@@ -16,66 +15,66 @@ import java.util.Random;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** Data under another claim is set aside at the start; people may have it put back. */
+/** Tests that data from another PVC is quarantined at startup, and that an administrator can restore it. */
 class QuarantineTest {
     private static final List<InitialMember> INITIAL_MEMBERS = List.of(new InitialMember(1, 11), new InitialMember(2, 22));
     private static final long LAST = Zxid.of(3, 4);
 
     @Test
-    void whatWasSetAsideIsToldAndPutBackWithoutItsVote() {
+    void quarantinedDataIsReportedAndRestoredWithoutItsVote() {
         FakeDisk disk = written();
-        long voted = open(disk, "claim-1").storage.identity().incarnation();
+        long voted = open(disk, "pvc-1").storage.identity().incarnation();
         disk.restart();
         for (int start = 0; start < 2; start++) {
-            StorageRig afterReset = open(disk, "claim-2");
+            StorageRig afterReset = open(disk, "pvc-2");
             assertThat(afterReset.recovered().lastZxid()).isZero();
             QuarantinedData reported = quarantined(afterReset);
-            assertThat(reported.reason()).contains("claim-1", "claim-2");
+            assertThat(reported.reason()).contains("pvc-1", "pvc-2");
             assertThat(reported).isEqualTo(new QuarantinedData(reported.reason(), 3, LAST, null));
             disk.restart();
         }
         restore(disk);
-        StorageRig restored = open(disk, "claim-2");
+        StorageRig restored = open(disk, "pvc-2");
         assertComplete(restored);
         assertThat(restored.storage.identity().incarnation()).isNotEqualTo(voted);
-        assertThat(restored.lost()).contains("claim-1");
-        assertThat(quarantined(restored).lastZxid()).as("so that people see whom to ask again").isEqualTo(LAST);
+        assertThat(restored.lost()).contains("pvc-1");
+        assertThat(quarantined(restored).lastZxid()).as("still reported after the restore").isEqualTo(LAST);
         restored.append(StorageRig.entries(4, 1, 1)).storage.saveEpochs(1, 4, 4);
         assertThat(restored.run().storage.quarantinedData()).isNull();
         disk.restart();
-        StorageRig later = open(disk, "claim-2");
+        StorageRig later = open(disk, "pvc-2");
         assertThat(later.storage.quarantinedData()).isNull();
         assertThat(later.recovered().lastZxid()).isEqualTo(Zxid.of(4, 1));
     }
 
     @Test
-    void aCrashAtAnyMomentLeavesWhatCanBePutBackOrWasPutBack() {
+    void crashAtAnyStepLeavesTheDataRestorableOrRestored() {
         Random random = new Random(8);
         boolean crashed = true;
         for (long crashAt = 0; crashed; crashAt++) {
             FakeDisk disk = written();
             disk.crashAfter(crashAt);
             try {
-                open(disk, "claim-2").close();
+                open(disk, "pvc-2").close();
                 restore(disk);
                 crashed = false;
             } catch (FakeDisk.Crash e) {
                 crashed = true;
             }
             disk.loseVolatile(random);
-            StorageRig next = open(disk, "claim-2");
+            StorageRig next = open(disk, "pvc-2");
             assertThat(quarantined(next)).as("crash at step " + crashAt)
                     .isEqualTo(new QuarantinedData(quarantined(next).reason(), 3, LAST, null));
             disk.restart();
             restore(disk);
-            assertComplete(open(disk, "claim-2"));
+            assertComplete(open(disk, "pvc-2"));
         }
     }
 
     @Test
-    void whatOthersKnowToBeOldIsSetAsideAltogetherOrNotAtAll() throws IOException {
+    void quarantineOfOutdatedDataIsAtomic() throws IOException {
         Random random = new Random(9);
-        var samePvc = new StorageSettings("data", "log", 1, "cluster", "claim-1", true, StorageRig.SMALL, () -> 77);
+        var samePvc = new StorageSettings("data", "log", 1, "cluster", "pvc-1", true, StorageRig.SMALL, () -> 77);
         boolean crashed = true;
         for (long crashAt = 0; crashed; crashAt++) {
             FakeDisk disk = written();
@@ -87,7 +86,7 @@ class QuarantineTest {
                 crashed = true;
             }
             disk.loseVolatile(random);
-            StorageRig next = open(disk, "claim-1");
+            StorageRig next = open(disk, "pvc-1");
             if (next.storage.identity().incarnation() == 77) {
                 assertThat(next.recovered().lastZxid()).isZero();
                 assertThat(quarantined(next)).isEqualTo(new QuarantinedData("it is old", 3, LAST, null));
@@ -99,74 +98,74 @@ class QuarantineTest {
     }
 
     @Test
-    void whoBeginsAnewHoldsNothingAgainstTheOthers() throws IOException {
+    void resetDeletesThePeerWatermarks() throws IOException {
         FakeDisk disk = written();
         PeerWatermarkFile watermarks = new PeerWatermarkFile(disk, "data");
         watermarks.write(List.of(new DiskWatermark(2, 22, 1, 1, LAST)));
-        open(disk, "claim-1").close();
+        open(disk, "pvc-1").close();
         assertThat(watermarks.read()).hasSize(1);
-        open(disk, "claim-2");
+        open(disk, "pvc-2");
         assertThat(watermarks.read()).isEmpty();
     }
 
     @Test
-    void whoHasALeadersHistoryKeepsThat() {
+    void restoreDoesNotReplaceALeadersHistory() {
         FakeDisk disk = written();
-        StorageRig afterReset = open(disk, "claim-2").append(StorageRig.entries(5, 1, 2));
+        StorageRig afterReset = open(disk, "pvc-2").append(StorageRig.entries(5, 1, 2));
         afterReset.storage.saveEpochs(1, 5, 5);
         assertThat(afterReset.run().storage.quarantinedData()).isNull();
         disk.restart();
         restore(disk);
-        StorageRig next = open(disk, "claim-2");
+        StorageRig next = open(disk, "pvc-2");
         assertThat(next.recovered().lastZxid()).isEqualTo(Zxid.of(5, 2));
         assertThat(next.storage.quarantinedData()).isNull();
     }
 
-    /** A backup of a member that was waiting with such data. */
+    /** This happens when a backup is taken of a member that already has quarantined data. */
     @Test
-    void whatWasSetAsideTwiceIsStillThere() {
+    void dataSurvivesASecondQuarantine() {
         FakeDisk disk = written();
-        open(disk, "claim-2");
+        open(disk, "pvc-2");
         disk.restart();
-        assertThat(quarantined(open(disk, "claim-3")).lastZxid()).isEqualTo(LAST);
+        assertThat(quarantined(open(disk, "pvc-3")).lastZxid()).isEqualTo(LAST);
         disk.restart();
         restore(disk);
-        assertComplete(open(disk, "claim-3"));
+        assertComplete(open(disk, "pvc-3"));
     }
 
     @Test
-    void promisesThatWereMadeSinceAreKept() {
+    void restoreKeepsAHigherAcceptedEpoch() {
         FakeDisk disk = written();
-        StorageRig afterReset = open(disk, "claim-2");
+        StorageRig afterReset = open(disk, "pvc-2");
         afterReset.storage.saveEpochs(1, 9, 0);
         afterReset.run();
         disk.restart();
         restore(disk);
-        assertThat(open(disk, "claim-2").recovered().acceptedEpoch()).isEqualTo(9);
+        assertThat(open(disk, "pvc-2").recovered().acceptedEpoch()).isEqualTo(9);
     }
 
     @Test
-    void damagedDataIsToldAsDamaged() throws IOException {
+    void damagedQuarantinedDataIsReportedAsDamaged() throws IOException {
         FakeDisk disk = written();
         for (String name : disk.list("log/history-1")) {
             disk.delete("log/history-1/" + name);
         }
         disk.syncDir("log/history-1");
-        assertThat(quarantined(open(disk, "claim-2")).damage()).contains("damaged");
+        assertThat(quarantined(open(disk, "pvc-2")).damage()).contains("damaged");
     }
 
     @Test
-    void nothingIsPutBackUnderAMemberThatRuns() {
+    void restoreIsRejectedWhileTheDirectoryIsOpen() {
         FakeDisk disk = written();
-        open(disk, "claim-2");
-        assertThatThrownBy(() -> FileStorage.restoreQuarantined(disk, settings("claim-2")))
+        open(disk, "pvc-2");
+        assertThatThrownBy(() -> FileStorage.restoreQuarantined(disk, settings("pvc-2")))
                 .isInstanceOf(UnusableDataDirException.class);
     }
 
-    /** Three entries of one epoch and four of a later one, under the first claim. */
+    /** Writes three entries of one epoch and four of the next, on the first PVC. */
     private static FakeDisk written() {
         FakeDisk disk = new FakeDisk();
-        StorageRig rig = open(disk, "claim-1");
+        StorageRig rig = open(disk, "pvc-1");
         rig.storage.saveInitialMembers("cluster", INITIAL_MEMBERS);
         rig.appendEach(StorageRig.entries(2, 1, 3)).appendEach(StorageRig.entries(3, 1, 4));
         rig.storage.saveEpochs(1, 3, 3);
@@ -179,15 +178,15 @@ class QuarantineTest {
         return new StorageRig(disk, settings(pvcUid));
     }
 
-    /** Each claim's first start draws other random numbers; the first one is that which founds. */
+    /** Each PVC gets its own random seed. Only the first PVC bootstraps the ensemble. */
     private static StorageSettings settings(String pvcUid) {
-        return new StorageSettings("data", "log", 1, "cluster", pvcUid, !pvcUid.equals("claim-1"), StorageRig.SMALL,
+        return new StorageSettings("data", "log", 1, "cluster", pvcUid, !pvcUid.equals("pvc-1"), StorageRig.SMALL,
                 new Random(pvcUid.hashCode())::nextLong);
     }
 
     private static void restore(FakeDisk disk) {
         try {
-            FileStorage.restoreQuarantined(disk, settings("claim-2"));
+            FileStorage.restoreQuarantined(disk, settings("pvc-2"));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

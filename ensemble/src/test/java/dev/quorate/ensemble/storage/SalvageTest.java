@@ -15,9 +15,9 @@ import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Within a damaged batch only the damaged records are missing. */
+/** Tests that recovery salvages the valid records of a damaged batch. */
 class SalvageTest {
-    /** All entries in one batch, followed by another one, which shows that it was durable. */
+    /** Writes all entries in one batch, then another batch that proves the first one durable. */
     private static FakeDisk writtenAtOnce() {
         FakeDisk disk = new FakeDisk();
         StorageRig.open(disk).append(DamageTest.WRITTEN)
@@ -44,7 +44,7 @@ class SalvageTest {
         StorageRig second = StorageRig.open(two);
         assertThat(first.holes()).containsExactly(hole(1, 1), hole(9, 9), hole(20, 20));
         assertThat(second.holes()).containsExactly(hole(2, 2), hole(8, 8), hole(10, 10));
-        // So two that are both damaged have all between them.
+        // So two damaged members can repair each other.
         long token = 1;
         for (Hole hole : first.holes()) {
             first.fill(second.readRecords(token++, hole.afterZxid(), hole.toZxid()));
@@ -56,7 +56,7 @@ class SalvageTest {
     }
 
     @Test
-    void aBatchWithABadHeaderIsReadAllTheSame() {
+    void batchWithADamagedHeaderIsStillRead() {
         FakeDisk disk = writtenAtOnce();
         String path = DamageTest.segments(disk).getFirst();
         byte[] bytes = disk.bytes(path).clone();
@@ -71,7 +71,7 @@ class SalvageTest {
     }
 
     @Test
-    void behindAnOverwrittenSectorABatchIsReadOn() {
+    void readingResumesAfterAnOverwrittenSector() {
         FakeDisk disk = writtenAtOnce();
         String path = DamageTest.segments(disk).getFirst();
         byte[] bytes = disk.bytes(path).clone();
@@ -86,9 +86,9 @@ class SalvageTest {
         assertThat(rig.load().loaded.subList(0, DamageTest.ENTRIES)).isEqualTo(DamageTest.WRITTEN);
     }
 
-    /** As long as others have the records that are bad here, all that is good here counts. */
+    /** Every valid record matters, because the other members may lack exactly that one. */
     @Test
-    void recordsBetweenBadOnesAreReadWhateverIsBadOfThose() {
+    void recordsBetweenDamagedHeadersAndPayloadsAreRead() {
         FakeDisk disk = writtenAtOnce();
         for (int each : new int[]{3, 4, 7, 9, 10, 11, 15}) {
             DamageTest.flip(disk, DamageTest.WRITTEN.get(each - 1));
@@ -107,7 +107,7 @@ class SalvageTest {
     }
 
     @Test
-    void theFirstRecordOfAnEpochIsReadBehindABadOne() {
+    void firstRecordOfAnEpochIsReadAfterADamagedRecord() {
         FakeDisk disk = new FakeDisk();
         List<Entry> entries = new ArrayList<>(StorageRig.entries(1, 1, 3));
         entries.addAll(StorageRig.entries(2, 1, 3));
@@ -120,7 +120,7 @@ class SalvageTest {
     }
 
     @Test
-    void aClientsDataThatLooksLikeRecordsIsNotTakenForThem() {
+    void clientDataIsNotMistakenForRecords() {
         FakeDisk disk = new FakeDisk();
         BatchEncoder encoder = new BatchEncoder(4096);
         LogPoint point = new LogPoint(Zxid.of(1, 2), 1, 7);
@@ -135,7 +135,7 @@ class SalvageTest {
         disk.restart();
         String path = DamageTest.segments(disk).getFirst();
         byte[] bytes = disk.bytes(path).clone();
-        // The header of the second record: where the third one begins is not known any more.
+        // Damage the second record's header, so that the position of the third is unknown.
         int second = 512 + LogFormat.BATCH_HEADER_BYTES + LogFormat.RECORD_HEADER_BYTES
                 + entries.getFirst().payload().size();
         bytes[second] ^= 1;
@@ -146,7 +146,7 @@ class SalvageTest {
     }
 
     @Test
-    void whatPrecedesASnapshotIsLentToOthersUntilTheNextOne() {
+    void runBeforeASnapshotIsServedForRepairsUntilTheNextSnapshot() {
         FakeDisk disk = new FakeDisk();
         StorageRig rig = StorageRig.open(disk).appendEach(DamageTest.WRITTEN).idle();
         rig.takeSnapshot(Zxid.of(1, 5), "five");
@@ -169,7 +169,7 @@ class SalvageTest {
     }
 
     @Test
-    void whatPrecedesASnapshotIsNotLentAfterACutThatDeletesIt() {
+    void runBeforeASnapshotIsNotServedAfterATruncation() {
         FakeDisk disk = new FakeDisk();
         StorageRig rig = StorageRig.open(disk).appendEach(DamageTest.WRITTEN.subList(0, 6)).idle();
         rig.takeSnapshot(Zxid.of(1, 5), "five");

@@ -32,7 +32,7 @@ class SnapshotStorageTest {
     }
 
     @Test
-    void aLargeSnapshotComesBackAsItWas() {
+    void largeSnapshotRoundTrips() {
         StorageRig rig = StorageRig.open(new FakeDisk()).append(StorageRig.entries(1, 1, 3));
         byte[] content = new byte[3_000_000];
         new Random(1).nextBytes(content);
@@ -66,7 +66,7 @@ class SnapshotStorageTest {
     }
 
     @Test
-    void aSnapshotCountsOnlyOnceTheLogIsDurableUpToIt() {
+    void snapshotBeyondTheDurableLogIsRejected() {
         StorageRig rig = StorageRig.open(new FakeDisk()).append(StorageRig.entries(1, 1, 5));
         rig.takeSnapshot(Zxid.of(1, 6), "ahead");
         assertThat(rig.snapshotsTaken).isEmpty();
@@ -74,7 +74,7 @@ class SnapshotStorageTest {
     }
 
     @Test
-    void soMuchLogIsKeptThatAVoterThatWasInSyncNeedsNoSnapshot() {
+    void purgeKeepsTheConfiguredAmountOfLog() {
         StorageSettings.Limits limits = new StorageSettings.Limits(4096, 2048, 512, 64 << 10, 1, 16 << 10, 0);
         StorageRig rig = new StorageRig(new FakeDisk(), StorageRig.settings("cluster", "", false, limits));
         rig.appendEach(StorageRig.entries(1, 1, 100)).takeSnapshot(Zxid.of(1, 100), "at 100");
@@ -85,7 +85,7 @@ class SnapshotStorageTest {
     }
 
     @Test
-    void whatIsAskedForWhileMuchIsPurgedComesInBetween() {
+    void appendsInterleaveWithALongPurge() {
         StorageRig rig = StorageRig.open(new FakeDisk()).appendEach(StorageRig.entries(1, 1, 200));
         List<Integer> left = new ArrayList<>();
         rig.onAppended = () -> left.add(files(rig.disk, "log-").size());
@@ -99,7 +99,7 @@ class SnapshotStorageTest {
     }
 
     @Test
-    void whatIsReadIsNotPurged() {
+    void filesBeingReadAreNotPurged() {
         StorageRig rig = StorageRig.open(new FakeDisk()).appendEach(StorageRig.entries(1, 1, 20));
         rig.readHistory(1, Zxid.NONE, Zxid.of(1, 20), 100);
         rig.takeSnapshot(Zxid.of(1, 20), "twenty");
@@ -119,7 +119,7 @@ class SnapshotStorageTest {
     }
 
     @Test
-    void aDamagedSnapshotIsReplacedByAnOlderOneAndMoreLog() {
+    void damagedSnapshotFallsBackToAnOlderOne() {
         StorageRig rig = StorageRig.open(new FakeDisk()).appendEach(StorageRig.entries(1, 1, 10));
         rig.takeSnapshot(Zxid.of(1, 4), "four").takeSnapshot(Zxid.of(1, 7), "seven");
         String path = files(rig.disk, "snapshot-").getLast();
@@ -137,7 +137,7 @@ class SnapshotStorageTest {
     }
 
     @Test
-    void aDamagedSnapshotIsNeverSentToALearner() {
+    void damagedSnapshotIsNeverSentToALearner() {
         StorageRig rig = StorageRig.open(new FakeDisk()).appendEach(StorageRig.entries(1, 1, 10));
         rig.takeSnapshot(Zxid.of(1, 4), "four").takeSnapshot(Zxid.of(1, 7), "seven");
         String path = files(rig.disk, "snapshot-").getLast();
@@ -150,7 +150,7 @@ class SnapshotStorageTest {
     }
 
     @Test
-    void whatOnlyLostSnapshotsHeldIsAHole() {
+    void losingAllSnapshotsLeavesAHole() {
         StorageRig rig = StorageRig.open(new FakeDisk());
         for (int i = 1; i <= 200; i += 20) {
             rig.appendEach(StorageRig.entries(1, i, i + 19)).takeSnapshot(Zxid.of(1, i + 19), "at " + (i + 19));
@@ -167,7 +167,7 @@ class SnapshotStorageTest {
     }
 
     @Test
-    void aLostOldSegmentDoesNoHarmBelowASnapshot() {
+    void lostSegmentBeforeASnapshotIsHarmless() {
         StorageRig rig = StorageRig.open(new FakeDisk()).appendEach(StorageRig.entries(1, 1, 60));
         rig.readHistory(1, Zxid.NONE, Zxid.of(1, 60), 100);
         rig.takeSnapshot(Zxid.of(1, 50), "fifty");
@@ -181,7 +181,7 @@ class SnapshotStorageTest {
     }
 
     @Test
-    void aMemberWhoseLogEndsBelowASnapshotBeginsAnew() {
+    void logThatEndsBeforeASnapshotResetsTheDisk() {
         FakeDisk disk = new FakeDisk();
         StorageRig rig = StorageRig.open(disk).appendEach(StorageRig.entries(1, 1, 5));
         FakeDisk older = disk.copy();
@@ -192,7 +192,7 @@ class SnapshotStorageTest {
     }
 
     @Test
-    void aCrashWhileASnapshotIsTakenAndOldOnesArePurgedLosesNothing() {
+    void crashDuringSnapshotAndPurgeLosesNothing() {
         Random random = new Random(8);
         boolean crashed = true;
         for (long crashAt = 0; crashed; crashAt++) {
@@ -217,7 +217,7 @@ class SnapshotStorageTest {
     }
 
     @Test
-    void anAbandonedSnapshotLeavesNothing() {
+    void abandonedSnapshotLeavesNoFile() {
         StorageRig rig = StorageRig.open(new FakeDisk()).append(StorageRig.entries(1, 1, 3));
         rig.storage.beginSnapshot(Zxid.of(1, 3), 1);
         rig.storage.writeSnapshot(StorageRig.payload("half"));

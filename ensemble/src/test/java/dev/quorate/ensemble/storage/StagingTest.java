@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-/** A history that begins with a received snapshot replaces the old one in one moment, or not at all. */
+/** Tests that a history received as a snapshot replaces the old history atomically. */
 class StagingTest {
     private static StorageRig withOldHistory(FakeDisk disk) {
         StorageRig rig = StorageRig.open(disk).appendEach(StorageRig.entries(1, 1, 20));
@@ -38,7 +38,7 @@ class StagingTest {
     }
 
     @Test
-    void savingTheEpochsMakesItTheHistory() {
+    void savingTheEpochsCommitsTheStagedHistory() {
         StorageRig rig = stage(withOldHistory(new FakeDisk()));
         rig.storage.saveEpochs(1, 4, 4);
         rig.run();
@@ -67,7 +67,7 @@ class StagingTest {
     }
 
     @Test
-    void aFenceDropsItAndTheOldHistoryGoesOn() {
+    void fenceDropsTheStagedHistoryAndKeepsTheOldOne() {
         StorageRig rig = stage(withOldHistory(new FakeDisk()));
         rig.storage.fence(1);
         rig.run();
@@ -83,7 +83,7 @@ class StagingTest {
     }
 
     @Test
-    void aFenceDropsAHalfReceivedSnapshot() {
+    void fenceDropsAPartlyReceivedSnapshot() {
         StorageRig rig = withOldHistory(new FakeDisk());
         rig.storage.beginStaging(Zxid.of(3, 40));
         rig.storage.writeStaged(StorageRig.payload("half"));
@@ -94,7 +94,7 @@ class StagingTest {
     }
 
     @Test
-    void aSnapshotOfTheOldHistoryDoesNotOutliveIt() {
+    void snapshotInProgressIsDroppedWithTheOldHistory() {
         StorageRig rig = withOldHistory(new FakeDisk());
         rig.storage.beginSnapshot(Zxid.of(1, 20), 1);
         rig.storage.writeSnapshot(StorageRig.payload("old tree"));
@@ -110,7 +110,7 @@ class StagingTest {
     }
 
     @Test
-    void aCrashAtAnyStepLeavesTheOldOrTheNewHistory() {
+    void crashAtAnyStepLeavesTheOldOrNewHistory() {
         Random random = new Random(11);
         boolean crashed = true;
         boolean saved = false;

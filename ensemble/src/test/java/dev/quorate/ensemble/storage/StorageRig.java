@@ -1,10 +1,9 @@
 package dev.quorate.ensemble.storage;
 
-import dev.quorate.ensemble.storage.io.StorageSettings;
-import dev.quorate.ensemble.storage.io.LogExecutor;
 import static org.assertj.core.api.Assertions.assertThat;
-
 import dev.quorate.ensemble.member.port.Storage;
+import dev.quorate.ensemble.storage.io.LogExecutor;
+import dev.quorate.ensemble.storage.io.StorageSettings;
 import dev.quorate.ensemble.zab.Entry;
 import dev.quorate.ensemble.zab.Hole;
 import dev.quorate.ensemble.zab.Payload;
@@ -22,7 +21,9 @@ import java.util.Map;
 import java.util.Random;
 import org.jspecify.annotations.Nullable;
 
-/** A storage over a disk in memory, whose log thread and loop run when the test says so, and what it answered. */
+/**
+ * A {@link FileStorage} on a {@link FakeDisk} that records its callbacks. Its log thread and loop run only on demand.
+ */
 final class StorageRig implements Storage.Listener {
     static final StorageSettings.Limits SMALL = new StorageSettings.Limits(4096, 2048, 512, 64 << 10, 2, 0, 0);
 
@@ -85,7 +86,7 @@ final class StorageRig implements Storage.Listener {
         return storage.identity().recovered();
     }
 
-    /** What is missing, and what was lost altogether. */
+    /** Returns the holes that recovery found. */
     List<Hole> holes() {
         return recovered().holes();
     }
@@ -95,7 +96,7 @@ final class StorageRig implements Storage.Listener {
         return recovered().dataLoss();
     }
 
-    /** Runs log thread and loop until both have nothing to do. */
+    /** Runs the log thread and the loop until both are idle. */
     StorageRig run() {
         while (!tasks.isEmpty()) {
             tasks.remove().run();
@@ -108,7 +109,7 @@ final class StorageRig implements Storage.Listener {
         return run();
     }
 
-    /** Each entry in a batch of its own. */
+    /** Appends each entry in its own batch. */
     StorageRig appendEach(List<Entry> entries) {
         for (Entry each : entries) {
             append(List.of(each));
@@ -239,7 +240,7 @@ final class StorageRig implements Storage.Listener {
 
     @Override
     public void onInitialMembersSaved() {
-        callbacks.add("foundingSaved");
+        callbacks.add("initialMembersSaved");
     }
 
     @Override
@@ -281,7 +282,7 @@ final class StorageRig implements Storage.Listener {
 
     @Override
     public void onFreeSpace(long usableBytes, boolean isShort) {
-        callbacks.add((isShort ? "short: " : "room: ") + usableBytes);
+        callbacks.add((isShort ? "low: " : "free: ") + usableBytes);
     }
 
     @Override

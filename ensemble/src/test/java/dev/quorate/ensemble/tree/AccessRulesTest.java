@@ -2,13 +2,12 @@ package dev.quorate.ensemble.tree;
 
 import static dev.quorate.ensemble.tree.TestTree.assertFailed;
 import static org.assertj.core.api.Assertions.assertThat;
-
 import dev.quorate.ensemble.tree.model.Acl;
+import dev.quorate.ensemble.tree.model.AuthIdentity;
 import dev.quorate.ensemble.tree.model.Caller;
 import dev.quorate.ensemble.tree.model.Command;
 import dev.quorate.ensemble.tree.model.CreateMode;
 import dev.quorate.ensemble.tree.model.ErrorCode;
-import dev.quorate.ensemble.tree.model.AuthIdentity;
 import dev.quorate.ensemble.tree.model.Outcome;
 import dev.quorate.ensemble.tree.model.Request;
 import dev.quorate.ensemble.tree.model.Response;
@@ -21,7 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Access lists: ZooKeeper's semantics, one test each. */
+/** Tests that ACLs have ZooKeeper's semantics. */
 class AccessRulesTest {
     private static final AuthIdentity ME = new AuthIdentity("digest", "me:hash");
 
@@ -53,7 +52,7 @@ class AccessRulesTest {
     }
 
     @Test
-    void authMeansWhatTheClientProvedToBe() {
+    void authSchemeExpandsToTheCallersIdentities() {
         List<Acl> auth = List.of(new Acl(Acl.ALL, new AuthIdentity("auth", "")));
         assertFailed(tree.create(tree.caller, "/p", "", CreateMode.PERSISTENT, auth), ErrorCode.INVALID_ACL);
         tree.create(owner, "/p", "", CreateMode.PERSISTENT, auth);
@@ -62,7 +61,7 @@ class AccessRulesTest {
     }
 
     @Test
-    void whoMayNotAdministerSeesNoHashes() {
+    void digestHashesAreHiddenWithoutAdminPermission() {
         tree.create(owner, "/p", "", CreateMode.PERSISTENT,
                 List.of(new Acl(Acl.ALL, ME), new Acl(Acl.READ, AuthIdentity.ANYONE)));
         assertThat(tree.read(new Request.GetAcl("/p"))).isInstanceOfSatisfying(Response.AclResult.class,
@@ -71,7 +70,7 @@ class AccessRulesTest {
     }
 
     @Test
-    void setAclCountsAversionAndRepetitionsGo() {
+    void setAclIncrementsAversionAndRemovesDuplicates() {
         tree.create("/p");
         Acl entry = new Acl(Acl.ALL, AuthIdentity.ANYONE);
         Acl other = new Acl(Acl.READ, ME);
@@ -89,7 +88,7 @@ class AccessRulesTest {
     @ParameterizedTest
     @CsvSource({"10.1.2.3, true", "10.0.0.0/8, true", "10.1.2.0/24, true", "10.1.3.0/24, false", "0.0.0.0/0, true",
             "10.1.2.2/31, true", "10.1.2.4/30, false", "::1, false"})
-    void anAddressOrANetworkOfItMayBeNamed(String expression, boolean allowed) {
+    void ipSchemeMatchesIpv4AddressesAndNetworks(String expression, boolean allowed) {
         assertThat(IpScheme.isValid(expression)).isTrue();
         assertThat(IpScheme.matches("10.1.2.3", expression)).isEqualTo(allowed);
         assertThat(AccessControl.isAllowed(List.of(new Acl(Acl.READ, new AuthIdentity("ip", expression))), Acl.READ,
@@ -98,21 +97,21 @@ class AccessRulesTest {
 
     @ParameterizedTest
     @CsvSource({"2001:db8::/32, true", "2001:db8:0:0:0:0:0:5, true", "2001:db8::6, false", "::/0, true"})
-    void newAddressesWorkToo(String expression, boolean allowed) {
+    void ipSchemeMatchesIpv6AddressesAndNetworks(String expression, boolean allowed) {
         assertThat(IpScheme.matches("2001:db8::5", expression)).isEqualTo(allowed);
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"", "10", "10.0.0", "10.0.0.256", "10.0.0.1/33", "10.0.0.1/x", "1.2.3.4.5", "a.b.c.d",
             "1:2:3", "1::2::3", "12345::", ":::", "1:2:3:4:5:6:7:8:9"})
-    void whatIsNoAddressIsNoAccessList(String expression) {
+    void malformedAddressIsAnInvalidAcl(String expression) {
         assertThat(IpScheme.isValid(expression)).isFalse();
         assertFailed(tree.create(tree.caller, "/p", "", CreateMode.PERSISTENT,
                 List.of(new Acl(Acl.READ, new AuthIdentity("ip", expression)))), ErrorCode.INVALID_ACL);
     }
 
     @Test
-    void aListIsNotLongerThanEveryRequestCanBear() {
+    void aclLengthIsLimited() {
         List<Acl> longest = entries(AccessControl.MAX_ENTRIES, "digest", "u:h");
         assertThat(tree.create(owner, "/p", "", CreateMode.PERSISTENT, longest)).isInstanceOf(Outcome.Created.class);
         assertFailed(
@@ -133,7 +132,7 @@ class AccessRulesTest {
     }
 
     @Test
-    void whoIsManyIsFoundInALongList() {
+    void callerWithManyIdentitiesIsMatchedInALongAcl() {
         List<AuthIdentity> many = IntStream.range(0, 100).mapToObj(i -> new AuthIdentity("digest", i + ":h")).toList();
         List<Acl> list = new ArrayList<>(entries(AccessControl.MAX_ENTRIES - 1, "digest", "u:h"));
         assertThat(AccessControl.isAllowed(list, Acl.READ, many)).isFalse();
@@ -142,9 +141,9 @@ class AccessRulesTest {
         assertThat(AccessControl.isAllowed(list, Acl.WRITE, many)).isFalse();
     }
 
-    /** Each line names a network, so that a look at the whole list takes a while. */
+    /** Each entry is a network, which makes a scan of the whole ACL slow. */
     @Test
-    void aLongListIsLookedThroughOnceForACaller() {
+    void resultOfALongAclIsCachedPerCaller() {
         AclTable acls = new AclTable();
         List<Acl> entries = IntStream.range(0, AccessControl.MAX_ENTRIES)
                 .mapToObj(i -> new Acl(Acl.READ, new AuthIdentity("ip", "10.0." + i + ".0/24"))).toList();
@@ -164,7 +163,7 @@ class AccessRulesTest {
     }
 
     @Test
-    void aListThatNobodyHasAnyMoreGoesAndItsNumberIsUsedAgain() {
+    void unusedAclIsDroppedAndItsNumberReused() {
         AclTable acls = new AclTable();
         int first = acls.intern(Acl.READ_ONLY);
         acls.retain(first);

@@ -2,7 +2,6 @@ package dev.quorate.ensemble.tree;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
-
 import dev.quorate.ensemble.tree.model.Acl;
 import dev.quorate.ensemble.tree.model.AuthIdentity;
 import java.util.List;
@@ -11,9 +10,9 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Clients choose names and access lists, and may choose those that collide: then a write must not take for ever. */
+/** Tests that names and ACLs with colliding hashes, which clients can choose, do not slow down writes. */
 class CollisionTest {
-    /** 2^bits texts, of blocks between which a hash sees no difference. */
+    /** Returns 2^bits strings built from two blocks that have the same hash. */
     private static Stream<String> texts(String one, String other, int bits) {
         return IntStream.range(0, 1 << bits).mapToObj(number -> {
             var text = new StringBuilder();
@@ -24,10 +23,10 @@ class CollisionTest {
         });
     }
 
-    /** With a hash table these take minutes. */
+    /** With a hash table this would take minutes. */
     @Test
     @Timeout(40)
-    void accessListsWhoseHashesAreEqualAreToldApart() {
+    void aclsWithEqualHashCodesAreDistinguished() {
         var acls = new AclTable();
         List<List<Acl>> lists = texts("Aa", "BB", 15)
                 .map(id -> List.of(new Acl(Acl.ALL, new AuthIdentity("digest", id)))).toList();
@@ -37,13 +36,13 @@ class CollisionTest {
     }
 
     @Test
-    void namesThatCollideInTheDigestsHashDoNotInTheIndex() {
+    void namesThatCollideInTheDigestHashDoNotCollideInTheIndex() {
         List<byte[]> names = texts("0DCvgZo52f", "Ck8TpB6zig", 10).map(name -> name.getBytes(UTF_8)).toList();
         assertThat(names.stream().map(name -> NameIndex.key(7, name, 0, name.length)).distinct()).hasSize(1 << 10);
     }
 
     @Test
-    void everyByteAndTheLengthCount() {
+    void indexKeyDependsOnEveryByteAndTheLength() {
         var keys = IntStream.range(0, 20).mapToObj(length -> new byte[length])
                 .flatMap(name -> Stream.concat(Stream.of(NameIndex.key(1, name, 0, name.length)),
                         IntStream.range(0, name.length).mapToObj(at -> {

@@ -2,7 +2,6 @@ package dev.quorate.ensemble.tree;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-
 import dev.quorate.ensemble.tree.model.Acl;
 import dev.quorate.ensemble.tree.model.Bytes;
 import dev.quorate.ensemble.tree.model.Caller;
@@ -19,11 +18,11 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The rules follow the level in the log, whichever build a member runs. */
+/** Tests that semantics follow the feature level in the log, not the build that a member runs. */
 class FeatureLevelsTest {
     private static final List<ConfigMember> MEMBERS = List.of(new ConfigMember(1, 11, true, "a:2888:3888"));
     private static final Origin LEADER = new Origin(0, 0, 0);
-    /** A build of a later day, in which a znode can't be deleted at level 2. */
+    /** A hypothetical future build in which deletes fail at feature level 2. */
     private static final FeatureLevels LATER = new FeatureLevels(2,
             (level, txn) -> level == 2 && txn.command() instanceof Command.Delete delete
                     ? new Txn(txn.origin(), txn.seq(), txn.caller(),
@@ -50,7 +49,7 @@ class FeatureLevelsTest {
     }
 
     @Test
-    void buildsAreEqualUntilTheLevelIsRaisedAndThenTheOlderOneStops() {
+    void buildsAgreeUntilTheFeatureLevelIsRaisedAndThenTheOlderOneStops() {
         begin();
         assertThat(both(TestTree.ORIGIN, new Command.Delete("/a", -1))).isEqualTo(new Outcome.Deleted());
         Txn raised = new Txn(LEADER, ++zxid, Caller.ENSEMBLE, new Command.Final(0, 2, 1, MEMBERS));
@@ -63,7 +62,7 @@ class FeatureLevelsTest {
     }
 
     @Test
-    void aSnapshotOfALaterLevelIsNotLoaded() {
+    void snapshotOfAHigherFeatureLevelIsRejected() {
         begin();
         zxid++;
         newer.apply(zxid, zxid, new Txn(LEADER, zxid, Caller.ENSEMBLE, new Command.Final(0, 2, 1, MEMBERS)));
@@ -78,7 +77,7 @@ class FeatureLevelsTest {
     }
 
     @Test
-    void aNewEnsembleBeginsAtALevelThatTheBuildBeforeKnows() {
+    void newEnsembleStartsAtAFeatureLevelThatThePreviousBuildSupports() {
         assertThat(FeatureLevels.SUPPORTED.bootstrapLevel()).isEqualTo(1);
         assertThat(LATER.bootstrapLevel()).isEqualTo(1);
         assertThat(new FeatureLevels(3, LATER.rewriter()).bootstrapLevel()).isEqualTo(2);

@@ -19,14 +19,14 @@ import java.util.Random;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** The store of znodes beyond one piece: growth, removal, names used again; wide and deep. */
+/** Tests very wide and very deep trees: growth beyond one page, deletion and reuse of names. */
 class ManyZnodesTest {
     private static final int WIDE = Boolean.getBoolean("quorate.full") ? 1_000_000 : 60_000;
 
     private final TestTree tree = new TestTree();
 
     @Test
-    void manyChildrenComeAndGoAndAllOthersAreFound() {
+    void manyCreatesAndDeletesKeepTheIndexConsistent() {
         tree.create("/wide");
         Random random = new Random(5);
         Set<String> there = new HashSet<>();
@@ -67,7 +67,7 @@ class ManyZnodesTest {
     }
 
     @Test
-    void aSessionHasNoMoreEphemeralsThanCanGoAtOnce() {
+    void ephemeralsPerSessionAreLimited() {
         Caller other = tree.session(TestTree.ORIGIN);
         for (int i = 0; i < SessionTable.MAX_EPHEMERALS; i++) {
             tree.create(other, "/e" + i, null, CreateMode.EPHEMERAL, Acl.OPEN);
@@ -93,7 +93,7 @@ class ManyZnodesTest {
     }
 
     @Test
-    void aZnodeOfAHundredBytesTakesLessThanTwoHundredOfHeap() {
+    void znodeWithAHundredBytesOfDataUsesLessThanTwoHundredBytesOfHeap() {
         int count = 200_000;
         byte[] data = new byte[100];
         tree.create("/heap");

@@ -20,7 +20,7 @@ import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
-/** Changes of the members: what is accepted, what the leader makes of it, and what clients see. */
+/** Tests membership changes: which requests are accepted, how the leader completes them, and what clients see. */
 class MembershipRulesTest {
     private static final Origin LEADER = new Origin(0, 0, 0);
     private static final String NEW = "server.2=b:2888:3888;2181";
@@ -63,7 +63,7 @@ class MembershipRulesTest {
     }
 
     @Test
-    void anAcceptedChangeIsReplicatedAndChangesNothingYet() {
+    void acceptedChangeIsPendingAndHasNoEffectYet() {
         String before = configText();
         assertThat(reconfig(NEW, "", -1)).isEqualTo(new Outcome.ChangeAccepted());
         assertThat(pending().members()).extracting(ConfigMember::id).containsExactly(1, 2);
@@ -73,7 +73,7 @@ class MembershipRulesTest {
     }
 
     @Test
-    void oneChangeAtATime() {
+    void secondConcurrentChangeIsRejected() {
         reconfig(NEW, "", -1);
         assertFailed(reconfig(NEW, "", -1), ErrorCode.RECONFIG_IN_PROGRESS);
         leader(new Command.Abandon(pending().zxid(), ErrorCode.NEW_CONFIG_NO_QUORUM));
@@ -89,18 +89,18 @@ class MembershipRulesTest {
     }
 
     @Test
-    void onlyWhoMayWriteTheConfigZnodeChangesIt() {
+    void reconfigRequiresWritePermissionOnTheConfigZnode() {
         assertFailed(tree.apply(tree.caller, new Command.Reconfig(NEW, "", null, -1)), ErrorCode.NO_AUTH);
     }
 
     @Test
-    void atLeastOneVoterStays() {
+    void lastVoterCannotBeRemoved() {
         assertFailed(reconfig("", "1", -1), ErrorCode.BAD_ARGUMENTS);
         assertFailed(reconfig("server.1=a:2888:3888:observer;2181", "", -1), ErrorCode.BAD_ARGUMENTS);
     }
 
     @Test
-    void anIdIsNeverGivenAgain() {
+    void memberIdIsNeverReused() {
         reconfig("server.5=e:2888:3888;2181", "", -1);
         finish(List.of(membership().configuration().members().getFirst(),
                 voter(5, 55, "e:2888:3888:participant;e:2181")));
@@ -112,7 +112,7 @@ class MembershipRulesTest {
     }
 
     @Test
-    void aMistypedIdDoesNotUseUpAllOthers() {
+    void hugeMemberIdIsRejected() {
         assertFailed(reconfig("server.2147483647=f:2888:3888:observer;2181", "", -1), ErrorCode.BAD_ARGUMENTS);
         assertFailed(reconfig("server.1000002=f:2888:3888:observer;2181", "", -1), ErrorCode.BAD_ARGUMENTS);
         assertThat(reconfig("server.1000001=f:2888:3888:observer;2181", "", -1))
@@ -127,14 +127,14 @@ class MembershipRulesTest {
     }
 
     @Test
-    void theBulkFormNamesAllMembers() {
+    void bulkFormReplacesTheMemberList() {
         String all = "server.1=a:2888:3888:participant;2181\nserver.3=c:2888:3888:observer;2181\nversion=0";
         assertThat(tree.apply(root, new Command.Reconfig("", "", all, -1))).isInstanceOf(Outcome.ChangeAccepted.class);
         assertThat(pending().members()).extracting(ConfigMember::voter).containsExactly(true, false);
     }
 
     @Test
-    void whoAskedIsToldWhenTheChangeIsDone() {
+    void requesterGetsTheResultWhenTheChangeCompletes() {
         reconfig(NEW, "", -1);
         long seq = pending().seq();
         Outcome done = finish(twoMembers());
@@ -161,7 +161,7 @@ class MembershipRulesTest {
     }
 
     @Test
-    void anAbandonedChangeTellsWhyAndLeavesAllAsItWas() {
+    void abandonedChangeReportsItsErrorAndChangesNothing() {
         String before = configText();
         reconfig(NEW, "", -1);
         Outcome done = leader(new Command.Abandon(pending().zxid(), ErrorCode.NEW_CONFIG_NO_QUORUM));
@@ -172,7 +172,7 @@ class MembershipRulesTest {
     }
 
     @Test
-    void aDiskIsReadmittedBesideAnAcceptedChange() {
+    void diskIsReadmittedWhileAChangeIsPending() {
         reconfig(NEW, "", -1);
         List<ConfigMember> next = List.of(membership().configuration().members().getFirst().withIncarnation(99));
         leader(new Command.Joint(0, membership().configuration().joint(next)));
@@ -182,7 +182,7 @@ class MembershipRulesTest {
     }
 
     @Test
-    void aRecoveryEndsWhateverChangeWasUnderWay() {
+    void forcedRecoveryAbortsAPendingChange() {
         reconfig(NEW, "", -1);
         leader(new Command.Joint(pending().zxid(), membership().configuration().joint(twoMembers())));
         tree.read(new Request.GetData("/zookeeper/config", true));
@@ -198,7 +198,7 @@ class MembershipRulesTest {
     }
 
     @Test
-    void onlyTheLeaderOrdersConfigurations() {
+    void onlyTheLeaderProposesConfigurations() {
         Configuration joint = membership().configuration().joint(twoMembers());
         for (Command command : List.of(new Command.Joint(0, joint), new Command.Final(0, 1, 2, twoMembers()),
                 new Command.Abandon(0, ErrorCode.OK), new Command.Recover(1, 2, twoMembers()))) {
@@ -208,7 +208,7 @@ class MembershipRulesTest {
     }
 
     @Test
-    void aLevelIsRaisedByOneAndABuildThatDoesNotKnowItStops() {
+    void featureLevelRisesByOneAndStopsABuildThatLacksIt() {
         assertFailed(tree.apply(tree.caller, new Command.RaiseLevel(2)), ErrorCode.NO_AUTH);
         assertFailed(tree.apply(root, new Command.RaiseLevel(3)), ErrorCode.BAD_ARGUMENTS);
         assertFailed(tree.apply(root, new Command.RaiseLevel(1)), ErrorCode.BAD_ARGUMENTS);
@@ -218,7 +218,7 @@ class MembershipRulesTest {
     }
 
     @Test
-    void theDigestCoversTheMembersAndAChangeUnderWay() {
+    void digestCoversAPendingChange() {
         TestTree other = new TestTree();
         assertThat(other.tree.digest()).isEqualTo(tree.tree.digest());
         reconfig(NEW, "", -1);

@@ -12,7 +12,7 @@ import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** How much a multiRead may bring together. */
+/** Tests the limit on the size of a multiRead reply. */
 class MultiReadTest {
     private static final int LIMIT = 10_000;
 
@@ -44,7 +44,7 @@ class MultiReadTest {
     }
 
     @Test
-    void oneOperationIsAnsweredAsItWouldBeAlone() {
+    void singleOperationIsExemptFromTheLimit() {
         tree.create("/large", "x".repeat(2 * LIMIT), CreateMode.PERSISTENT);
         assertThat(read(List.of(new Request.GetData("/large", false)))).isInstanceOf(Response.Multi.class);
     }

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Random;
 import org.jspecify.annotations.Nullable;
 
-/** Commands drawn from a seed, over few paths so that they meet; sessions come and go. */
+/** Generates seeded random commands and sessions, over few paths so that the commands conflict. */
 final class RandomCommands {
     private static final List<CreateMode> MODES = List.of(CreateMode.PERSISTENT, CreateMode.EPHEMERAL,
             CreateMode.PERSISTENT_SEQUENTIAL, CreateMode.EPHEMERAL_SEQUENTIAL, CreateMode.CONTAINER);

@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** What one client may ask for is bounded. */
+/** Tests the per-client limits on watches and reply sizes. */
 class ReadLimitsTest {
     private static final int WATCHES = 10;
 
@@ -36,7 +36,7 @@ class ReadLimitsTest {
     }
 
     @Test
-    void aWatchTooManyIsRefusedAndNothingElseIs() {
+    void onlyNewWatchesAreRejectedAtTheLimit() {
         fill();
         tree.create("/a");
         assertFailed(read(new Request.Exists("/x", true)), ErrorCode.SYSTEM_ERROR);
@@ -49,14 +49,14 @@ class ReadLimitsTest {
     }
 
     @Test
-    void theBoundIsThatOfOneSession() {
+    void watchLimitIsPerSession() {
         fill();
         Caller other = tree.session(TestTree.ORIGIN);
         assertFailed(tree.tree.read(new Request.Exists("/x", true), other, limits), ErrorCode.NO_NODE);
     }
 
     @Test
-    void whatFiredOrWasRemovedMakesRoom() {
+    void firedAndRemovedWatchesNoLongerCount() {
         fill();
         tree.create("/3");
         assertFailed(read(new Request.Exists("/x", true)), ErrorCode.NO_NODE);
@@ -69,7 +69,7 @@ class ReadLimitsTest {
     }
 
     @Test
-    void whoWasAtTheLimitMaySetItsWatchesAgain() {
+    void sessionAtTheLimitCanRestoreItsWatches() {
         List<String> paths = IntStream.range(0, WATCHES).mapToObj(i -> "/" + i).toList();
         paths.forEach(tree::create);
         paths.forEach(path -> read(new Request.GetData(path, true)));
@@ -83,14 +83,14 @@ class ReadLimitsTest {
     }
 
     @Test
-    void whoSetsTooManyWatchesAgainIsToldSo() {
+    void restoringTooManyWatchesFails() {
         List<String> paths = IntStream.rangeClosed(0, 2 * WATCHES).mapToObj(i -> "/" + i).toList();
         assertThat(read(new Request.SetWatches(0, List.of(), paths, List.of(), List.of(), List.of())))
                 .isEqualTo(new Response.Failed(ErrorCode.SYSTEM_ERROR));
     }
 
     @Test
-    void aListOfChildrenThatIsTooLongIsRefused() {
+    void oversizedChildListIsRejected() {
         tree.create("/p");
         for (int i = 0; i < 100; i++) {
             tree.create("/p/child-number-" + i);
@@ -104,7 +104,7 @@ class ReadLimitsTest {
     }
 
     @Test
-    void longIdentitiesAndPathsCountWhatTheyTake() {
+    void replySizeIncludesLongIdentitiesAndPaths() {
         String id = "x".repeat(100_000);
         Response acl = new Response.AclResult(List.of(new Acl(Acl.READ, new AuthIdentity("digest", id))), tree.stat("/"));
         assertThat(acl.bytes()).isGreaterThan(id.length());
@@ -113,7 +113,7 @@ class ReadLimitsTest {
     }
 
     @Test
-    void aLongListIsMadeOnceForEachChange() {
+    void longChildListIsCachedUntilItChanges() {
         tree.create("/p");
         for (int i = 0; i < 1500; i++) {
             tree.create("/p/" + i);

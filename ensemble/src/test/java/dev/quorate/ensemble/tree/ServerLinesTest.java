@@ -2,7 +2,6 @@ package dev.quorate.ensemble.tree;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-
 import dev.quorate.ensemble.tree.model.InvalidServerLineException;
 import dev.quorate.ensemble.tree.model.ServerLine;
 import dev.quorate.ensemble.tree.model.ServerLines;
@@ -24,7 +23,7 @@ class ServerLinesTest {
             h:1:2;[fe80::1]:3 => h:1:2:participant;[fe80::1]:3
             [::1]:1:2:observer => [::1]:1:2:observer
             h : 1 : 2 ; c : 3 => h:1:2:participant;c:3""")
-    void aLineIsWrittenAsZooKeeperDoesWithAnAddressForClients(String value, String expected) throws Exception {
+    void lineIsFormattedAsInZooKeeperWithAUsableClientAddress(String value, String expected) throws Exception {
         var line = ServerLine.parse("server.7", value);
         assertThat(line.text()).isEqualTo(expected);
         assertThat(ServerLine.parse("7", line.text()).text()).isEqualTo(expected);
@@ -48,14 +47,14 @@ class ServerLinesTest {
             a:1:2;0 => port 0 is not between
             a:1:2:boss => neither participant nor observer
             a:1:2|b:1:2 => several addresses for one member""")
-    void aBadLineIsToldWithWhatToWrite(String value, String expected) {
+    void invalidLineIsRejectedWithAHint(String value, String expected) {
         assertThatThrownBy(() -> ServerLine.parse("server.7", value)).isInstanceOf(InvalidServerLineException.class)
                 .hasMessageContaining(expected);
     }
 
     @ParameterizedTest
     @CsvSource({"server.x", "server.", "server.0", "server.-1", "server.2147483648", "server.99999999999999999999"})
-    void aNumberIsPositiveAndFits(String key) {
+    void memberIdMustBeAPositiveInt(String key) {
         assertThatThrownBy(() -> ServerLine.parse(key, "a:1:2")).isInstanceOf(InvalidServerLineException.class)
                 .hasMessageContaining("is not a member's number");
     }
@@ -72,20 +71,20 @@ class ServerLinesTest {
     @CsvSource(delimiterString = "=>", textBlock = """
             server.1=a:1:2,group.1=1:2 => write server.N=
             server.1=a:1:2,x => write server.N=
-            server.1=a:1:2,server.1=b:1:2 => server.1 is there twice
+            server.1=a:1:2,server.1=b:1:2 => server.1 is listed twice
             server.1=a:1:2,server.2=a:1:4 => has the address of another member
             server.1=a:1:2;5,server.2=b:1:4;a:5 => has the address of another member
             server.1=a:1:2:observer => no participant would be left
-            server.1=0.0.0.0:1:2 => nobody can reach a member at 0.0.0.0: write its host name
-            server.1=[::]:1:2 => nobody can reach a member at ::
+            server.1=0.0.0.0:1:2 => other members cannot connect to 0.0.0.0: write its host name
+            server.1=[::]:1:2 => other members cannot connect to ::
             version=5 => no participant would be left""")
-    void aBadListIsToldWithWhatToWrite(String members, String expected) {
+    void invalidListIsRejectedWithAHint(String members, String expected) {
         assertThatThrownBy(() -> ServerLines.parseAll(members)).isInstanceOf(InvalidServerLineException.class)
                 .hasMessageContaining(expected);
     }
 
     @Test
-    void membersLeaveJoinAndTakeEachOthersPlace() throws Exception {
+    void incrementalChangeRemovesAddsAndReplacesMembers() throws Exception {
         assertThat(ids(changed(null, "2"))).containsExactly(1, 3);
         assertThat(ids(changed(null, " 2 ,9,"))).containsExactly(1, 3);
         assertThat(ids(changed("server.4=d:1:2;3,server.5=e:1:2;3", null))).containsExactly(1, 2, 3, 4, 5);
@@ -98,20 +97,20 @@ class ServerLinesTest {
 
     @ParameterizedTest
     @CsvSource(delimiterString = "=>", nullValues = "-", textBlock = """
-            server.4=d:1:2 => - => names no client port
+            server.4=d:1:2 => - => has no client port
             server.4 => - => write server.N=
             server.4=0.0.0.0:1:2;3 => - => write its host name
             server.4=b:1:2;3 => - => has the address of another member
             - => 2,x => "x" is not a member's number
             - => 1,2 => no participant would be left
             server.1=a:1:2:observer;3 => 2 => no participant would be left""")
-    void aBadDifferenceIsToldWithWhatToWrite(@Nullable String joining, @Nullable String leaving, String expected) {
+    void invalidIncrementalChangeIsRejectedWithAHint(@Nullable String joining, @Nullable String leaving, String expected) {
         assertThatThrownBy(() -> changed(joining, leaving)).isInstanceOf(InvalidServerLineException.class)
                 .hasMessageContaining(expected);
     }
 
     @Test
-    void thereAreNotMoreMembersThanFitIntoWhatTheyTellEachOther() throws Exception {
+    void numberOfMembersIsLimited() throws Exception {
         var members = new StringBuilder();
         for (int id = 1; id <= ServerLines.MAX_MEMBERS; id++) {
             members.append("server.").append(id).append("=h").append(id).append(":1:2\n");

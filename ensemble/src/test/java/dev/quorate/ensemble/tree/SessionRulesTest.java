@@ -17,14 +17,14 @@ import dev.quorate.ensemble.tree.model.Session;
 import dev.quorate.ensemble.tree.model.Txn;
 import org.junit.jupiter.api.Test;
 
-/** Sessions and origins as replicated state. */
+/** Tests the replicated sessions and the deduplication of transactions by origin. */
 class SessionRulesTest {
     private static final Origin OTHER = new Origin(2, 88, 1);
 
     private final TestTree tree = new TestTree();
 
     @Test
-    void aSessionsIdIsTheZxidOfItsCreationAndItsPasswordComesFromTheClusterKey() {
+    void sessionIdIsItsCreationZxidAndItHasAPassword() {
         Outcome outcome = tree.apply(Caller.ENSEMBLE, new Command.CreateSession(5_000));
         assertThat(outcome).isInstanceOfSatisfying(Outcome.SessionCreated.class, created -> {
             assertThat(created.sessionId()).isEqualTo(tree.zxid);
@@ -71,7 +71,7 @@ class SessionRulesTest {
     }
 
     @Test
-    void whatAnOriginSentBeforeIsSkipped() {
+    void duplicateTransactionIsSkipped() {
         tree.create("/a");
         Txn again = new Txn(ORIGIN, tree.seq, tree.caller, new Command.Delete("/a", -1));
         assertThat(tree.tree.apply(++tree.zxid, tree.timeMs, again)).isEqualTo(new Outcome.Skipped());
@@ -80,7 +80,7 @@ class SessionRulesTest {
     }
 
     @Test
-    void aNewStartOfAnOriginBeginsAnewAndItsOldOneIsSkipped() {
+    void newBootRestartsTheSequenceAndTheOldBootIsSkipped() {
         Origin restarted = new Origin(ORIGIN.id(), ORIGIN.incarnation(), ORIGIN.boot() + 1);
         Txn first = new Txn(restarted, 1, tree.caller, create("/a"));
         assertThat(tree.tree.apply(++tree.zxid, tree.timeMs, first)).isInstanceOf(Outcome.Created.class);
@@ -89,13 +89,13 @@ class SessionRulesTest {
     }
 
     @Test
-    void aFailedWriteCountsInTheTableOfOrigins() {
+    void failedWriteAdvancesTheOriginsSequence() {
         tree.delete("/missing");
         assertThat(tree.tree.origin(ORIGIN.id())).isEqualTo(new OriginSeq(ORIGIN, tree.seq));
     }
 
     @Test
-    void theLeadersOwnCommandsAreInNoTable() {
+    void leadersOwnTransactionsAreNotDeduplicated() {
         Origin leader = new Origin(0, 0, 0);
         for (int i = 0; i < 2; i++) {
             Txn txn = new Txn(leader, 0, Caller.ENSEMBLE, new Command.CreateSession(1_000));

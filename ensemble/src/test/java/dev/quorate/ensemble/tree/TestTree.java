@@ -22,7 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A founded tree with one session and words for what tests do to it. */
+/** A bootstrapped tree with one session, and shorthand methods for tests. */
 final class TestTree {
     static final Origin ORIGIN = new Origin(1, 77, 1);
     static final List<AuthIdentity> LOCALHOST = List.of(new AuthIdentity("ip", "127.0.0.1"));

@@ -2,7 +2,6 @@ package dev.quorate.ensemble.tree;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-
 import dev.quorate.ensemble.tree.model.Acl;
 import dev.quorate.ensemble.tree.model.Bytes;
 import dev.quorate.ensemble.tree.model.Command;
@@ -21,13 +20,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Snapshots are exact at the zxid at which they were begun, whatever happens while they are taken. */
+/** Tests that a snapshot is exactly the tree at its starting zxid, despite concurrent changes. */
 class TreeSnapshotTest {
     private static final int WARM_UP = 400;
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10})
-    void aSnapshotTakenDuringChangesIsTheTreeAtItsBeginning(long seed) {
+    void snapshotTakenDuringChangesEqualsTheTreeAtItsStart(long seed) {
         TestTree tree = new TestTree();
         RandomCommands commands = new RandomCommands(seed, tree);
         commands.run(WARM_UP);
@@ -51,7 +50,7 @@ class TreeSnapshotTest {
 
     @ParameterizedTest
     @ValueSource(longs = {11, 12, 13})
-    void aLoadedTreeGoesOnLikeTheOneItCameFrom(long seed) {
+    void loadedTreeBehavesLikeTheOriginal(long seed) {
         TestTree tree = new TestTree();
         RandomCommands commands = new RandomCommands(seed, tree);
         commands.run(WARM_UP);
@@ -74,7 +73,7 @@ class TreeSnapshotTest {
 
     @ParameterizedTest
     @ValueSource(longs = {21, 22})
-    void theDigestOfTheChangesIsTheDigestOfTheTree(long seed) {
+    void incrementalDigestEqualsTheRecomputedDigest(long seed) {
         TestTree tree = new TestTree();
         RandomCommands commands = new RandomCommands(seed, tree);
         for (int i = 0; i < 40; i++) {
@@ -82,13 +81,13 @@ class TreeSnapshotTest {
             List<SnapshotRecord> records = new ArrayList<>();
             tree.tree.startSnapshot(records::add);
             tree.tree.continueSnapshot(Integer.MAX_VALUE);
-            // Loading computes the digest anew and refuses any other.
+            // Loading recomputes the digest and rejects a mismatch.
             assertThat(load(records).digest()).isEqualTo(tree.tree.digest());
         }
     }
 
     @Test
-    void anEntryThatFailsLeavesTheDigestOfTheZnodes() {
+    void failedTransactionLeavesTheZnodeDigestUnchanged() {
         TestTree tree = new TestTree();
         tree.create("/a");
         Outcome failed = tree.apply(new Command.Multi(List.of(
@@ -103,7 +102,7 @@ class TreeSnapshotTest {
     }
 
     @Test
-    void aSnapshotWithAMissingOrAChangedRecordIsRefused() {
+    void snapshotWithAMissingRecordIsRejected() {
         TestTree tree = new TestTree();
         tree.create("/a");
         tree.create("/a/b");
@@ -118,7 +117,7 @@ class TreeSnapshotTest {
     }
 
     @Test
-    void anAbandonedSnapshotCostsNothingAndANewOneMayBegin() {
+    void abandonedSnapshotEmitsNothingMoreAndANewOneCanStart() {
         TestTree tree = new TestTree();
         List<SnapshotRecord> records = new ArrayList<>();
         tree.tree.startSnapshot(records::add);
@@ -134,13 +133,13 @@ class TreeSnapshotTest {
         SnapshotLoader loader = new SnapshotLoader(event -> {}, FeatureLevels.SUPPORTED);
         records.forEach(loader::load);
         while (!loader.link(3)) {
-            // as somebody who has other things to do
+            // Link in small slices, as the event loop does.
         }
         return loader.finish();
     }
 
     @Test
-    void aBuildThatDoesNotKnowTheLevelOfASnapshotStops() {
+    void snapshotHeaderWithAnUnsupportedFeatureLevelIsRejected() {
         ConfigMember member = new ConfigMember(1, 1, true, "a:2888:3888;2181");
         Membership membership = new Membership(new Configuration(7, 2, 1, List.of(member), null), 0, null);
         SnapshotRecord.Header header = new SnapshotRecord.Header(9, 1, 0, "test", new Bytes(new byte[32]), membership);

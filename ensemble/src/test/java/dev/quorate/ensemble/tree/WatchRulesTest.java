@@ -19,18 +19,18 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Watches: ZooKeeper's semantics, one test each. */
+/** Tests that watches have ZooKeeper's semantics. */
 class WatchRulesTest {
     private final TestTree tree = new TestTree();
 
     @BeforeEach
-    void someZnodes() {
+    void createZnodes() {
         tree.create("/a");
         tree.create("/a/b");
     }
 
     @Test
-    void aDataWatchFiresOnceWithTheZxidOfTheChange() {
+    void dataWatchFiresOnceWithTheZxidOfTheChange() {
         tree.read(new Request.GetData("/a", true));
         tree.setData("/a", "1");
         assertEvents(event(EventType.DATA_CHANGED, "/a"));
@@ -40,20 +40,20 @@ class WatchRulesTest {
     }
 
     @Test
-    void anExistWatchWaitsForTheZnode() {
+    void existWatchWaitsForTheZnode() {
         assertFailed(tree.read(new Request.Exists("/n", true)), ErrorCode.NO_NODE);
         tree.create("/n");
         assertEvents(event(EventType.CREATED, "/n"));
     }
 
     @Test
-    void aFailedGetDataLeavesNoWatch() {
+    void failedGetDataLeavesNoWatch() {
         assertFailed(tree.read(new Request.GetData("/n", true)), ErrorCode.NO_NODE);
         assertThat(tree.tree.watchCount()).isZero();
     }
 
     @Test
-    void aChildWatchSeesChildrenComeAndTheZnodeGo() {
+    void childWatchFiresOnChildCreationAndOnDeletion() {
         tree.read(new Request.GetChildren("/a", true, false));
         tree.create("/a/c");
         assertEvents(event(EventType.CHILDREN_CHANGED, "/a"));
@@ -63,7 +63,7 @@ class WatchRulesTest {
     }
 
     @Test
-    void aDeletionIsToldOnceToWhoWatchesDataAndChildren() {
+    void deletionFiresOnceForADataAndAChildWatch() {
         tree.read(new Request.GetData("/a/b", true));
         tree.read(new Request.GetChildren("/a/b", true, false));
         tree.delete("/a/b");
@@ -71,7 +71,7 @@ class WatchRulesTest {
     }
 
     @Test
-    void aMultiFiresItsEventsInItsOrderAndAFailedOneNone() {
+    void multiFiresItsEventsInItsOrderAndAFailedOneNone() {
         tree.read(new Request.GetChildren("/", true, false));
         tree.read(new Request.GetData("/a", true));
         tree.apply(new Command.Multi(List.of(new Command.SetData("/a", null, -1), new Command.Check("/x", 1))));
@@ -82,7 +82,7 @@ class WatchRulesTest {
     }
 
     @Test
-    void aPersistentWatchStaysAndSeesDataAndChildrenOfItsZnode() {
+    void persistentWatchStaysAndSeesDataAndChildrenOfItsZnode() {
         assertThat(tree.read(new Request.AddWatch("/a", AddWatchMode.PERSISTENT)))
                 .isEqualTo(new Response.WatchAdded());
         tree.setData("/a", "1");
@@ -94,7 +94,7 @@ class WatchRulesTest {
     }
 
     @Test
-    void aRecursiveWatchSeesAllBelowAndNoChangeOfChildren() {
+    void recursiveWatchFiresForDescendantsWithoutChildEvents() {
         tree.read(new Request.AddWatch("/a", AddWatchMode.PERSISTENT_RECURSIVE));
         tree.create("/a/b/c");
         assertEvents(event(EventType.CREATED, "/a/b/c"));
@@ -107,7 +107,7 @@ class WatchRulesTest {
     }
 
     @Test
-    void aRecursiveWatchOnTheRootSeesEverythingOnce() {
+    void recursiveWatchOnTheRootSeesEverythingOnce() {
         tree.read(new Request.AddWatch("/", AddWatchMode.PERSISTENT_RECURSIVE));
         tree.read(new Request.GetData("/a/b", true));
         tree.setData("/a/b", "1");
@@ -126,7 +126,7 @@ class WatchRulesTest {
     }
 
     @Test
-    void setWatchesFiresWhatWasMissedAndArmsTheRest() {
+    void setWatchesFiresMissedEventsAndRestoresTheRest() {
         long seen = tree.zxid;
         tree.setData("/a", "1");
         tree.create("/new");
@@ -155,7 +155,7 @@ class WatchRulesTest {
     }
 
     @Test
-    void anEventIsDeliveredOnlyToWhoMayReadTheZnode() {
+    void eventIsDeliveredOnlyWithReadPermission() {
         Caller owner = tree.digest("me");
         List<Acl> mine = List.of(new Acl(Acl.ALL, new AuthIdentity("digest", "me:hash")));
         tree.read(new Request.Exists("/secret", true));
@@ -168,7 +168,7 @@ class WatchRulesTest {
     }
 
     @Test
-    void whatASessionProvedLaterCountsWhenTheEventIsDelivered() {
+    void identitiesAddedAfterTheWatchApplyOnDelivery() {
         Caller owner = tree.digest("me");
         List<Acl> mine = List.of(new Acl(Acl.ALL, new AuthIdentity("digest", "me:hash")));
         tree.read(new Request.Exists("/secret", true));
@@ -191,7 +191,7 @@ class WatchRulesTest {
     }
 
     @Test
-    void whatAClientLeftBehindIsClearedAwayInPartsAndDoesNotMixWithWhatItSetsAnew() {
+    void watchesOfAClosedConnectionArePurgedWithoutAffectingNewOnes() {
         tree.read(new Request.AddWatch("/a", AddWatchMode.PERSISTENT_RECURSIVE));
         tree.read(new Request.GetData("/a", true));
         tree.read(new Request.GetData("/a/b", true));

@@ -3,14 +3,13 @@ package dev.quorate.ensemble.tree;
 import static dev.quorate.ensemble.tree.TestTree.assertFailed;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-
 import dev.quorate.ensemble.tree.model.Acl;
+import dev.quorate.ensemble.tree.model.AuthIdentity;
 import dev.quorate.ensemble.tree.model.Bytes;
 import dev.quorate.ensemble.tree.model.Caller;
 import dev.quorate.ensemble.tree.model.Command;
 import dev.quorate.ensemble.tree.model.CreateMode;
 import dev.quorate.ensemble.tree.model.ErrorCode;
-import dev.quorate.ensemble.tree.model.AuthIdentity;
 import dev.quorate.ensemble.tree.model.Outcome;
 import dev.quorate.ensemble.tree.model.Request;
 import dev.quorate.ensemble.tree.model.Response;
@@ -23,12 +22,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Creates, deletes, sets, multis: ZooKeeper's semantics, one test each. */
+/** Tests that create, delete, setData and multi have ZooKeeper's semantics. */
 class WriteRulesTest {
     private final TestTree tree = new TestTree();
 
     @Test
-    void aNewZnodeHasTheStatThatZooKeeperShows() {
+    void newZnodeHasTheStatThatZooKeeperShows() {
         Outcome outcome = tree.create("/a", "12345", CreateMode.PERSISTENT);
         Stat expected = new Stat(tree.zxid, tree.zxid, tree.timeMs, tree.timeMs, 0, 0, 0, 0, 5, 0, tree.zxid);
         assertThat(outcome).isEqualTo(new Outcome.Created("/a", expected));
@@ -36,7 +35,7 @@ class WriteRulesTest {
     }
 
     @Test
-    void cversionOnTheWireIsTwiceTheCreatedLessTheChildrenThere() {
+    void cversionIsTwiceTheCreatedMinusTheCurrentChildren() {
         tree.create("/a");
         tree.create("/a/1");
         tree.create("/a/2");
@@ -90,7 +89,7 @@ class WriteRulesTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "a", "/a/", "//a", "/a\u0000b", "/.", "/..", "/a\u0001", "/a\ud800", "/\uffff"})
-    void aBadPathIsABadArgument(String path) {
+    void badPathIsABadArgument(String path) {
         assertThat(tree.create(path)).isInstanceOf(Outcome.Failed.class);
         assertThat(tree.tree.znodeCount()).isEqualTo(4);
     }
@@ -103,7 +102,7 @@ class WriteRulesTest {
     }
 
     @Test
-    void aContainerShowsNoOwnerAndIsDeletedOnlyOnceItIsEmpty() {
+    void containerShowsNoOwnerAndIsDeletedOnlyOnceItIsEmpty() {
         tree.create("/c", "", CreateMode.CONTAINER);
         assertThat(tree.stat("/c").ephemeralOwner()).isZero();
         assertThat(tree.tree.emptyContainers(10)).isEmpty();
@@ -156,7 +155,7 @@ class WriteRulesTest {
     }
 
     @Test
-    void aMultiThatGoesThroughHasOneZxid() {
+    void successfulMultiHasOneZxid() {
         Outcome outcome = tree.apply(new Command.Multi(List.of(
                 new Command.Create("/a", Bytes.EMPTY, Acl.OPEN, CreateMode.PERSISTENT),
                 new Command.Create("/a/b", Bytes.EMPTY, Acl.OPEN, CreateMode.PERSISTENT),
@@ -170,7 +169,7 @@ class WriteRulesTest {
     }
 
     @Test
-    void aMultiThatFailsChangesNothingAndSaysWhere() {
+    void failedMultiChangesNothingAndReportsTheFailedOperation() {
         tree.create("/a");
         tree.create("/a/b");
         tree.create("/e", "", CreateMode.EPHEMERAL);
@@ -192,7 +191,7 @@ class WriteRulesTest {
     }
 
     @Test
-    void anUnexpectedExceptionUndoesTheEntryAndBecomesASystemError() {
+    void unexpectedExceptionRollsBackAndBecomesASystemError() {
         tree.create("/a");
         List<Command.Op> ops = List.of(new Command.SetData("/a", Bytes.utf8("other"), -1),
                 new Command.Create("/a/b", Bytes.EMPTY, Acl.READ_ONLY, CreateMode.EPHEMERAL),
@@ -209,7 +208,7 @@ class WriteRulesTest {
         assertThat(tree.create("/a/b")).isInstanceOf(Outcome.Created.class);
     }
 
-    /** A list that breaks when its end is reached. */
+    /** A list that throws when its last element is read. */
     private static final class BrokenList extends AbstractList<Command.Op> {
         private final List<Command.Op> ops;
 
@@ -234,7 +233,7 @@ class WriteRulesTest {
     private static final List<ConfigMember> INITIAL_MEMBERS = List.of(new ConfigMember(1, 11, true, "a:1:2"));
 
     @Test
-    void nothingHappensBeforeTheFoundingEntryNorASecondTime() {
+    void bootstrapMustBeFirstAndCannotBeRepeated() {
         DataTree empty = new DataTree(event -> {}, FeatureLevels.SUPPORTED);
         assertFailed(empty.apply(1, 1, new Txn(TestTree.ORIGIN, 1, Caller.ENSEMBLE, new Command.CreateSession(1))),
                 ErrorCode.SYSTEM_ERROR);
@@ -245,7 +244,7 @@ class WriteRulesTest {
     }
 
     @Test
-    void aLevelThatIsNotKnownStopsTheMember() {
+    void unsupportedFeatureLevelStopsTheMember() {
         DataTree empty = new DataTree(event -> {}, FeatureLevels.SUPPORTED);
         Txn txn = new Txn(TestTree.ORIGIN, 1, Caller.ENSEMBLE, new Command.Bootstrap(2, "c", Bytes.EMPTY, INITIAL_MEMBERS));
         assertThatThrownBy(() -> empty.apply(1, 1, txn)).isInstanceOf(IllegalStateException.class)
@@ -261,7 +260,7 @@ class WriteRulesTest {
     }
 
     @Test
-    void theSystemZnodesAreThereAndClosedToWritersButSuper() {
+    void systemZnodesExistAndOnlySuperCanWriteThem() {
         assertThat(tree.children("/")).containsExactly("zookeeper");
         assertThat(tree.children("/zookeeper")).containsExactlyInAnyOrder("config", "quota");
         assertThat(tree.stat("/").cversion()).isEqualTo(-1);
@@ -272,9 +271,9 @@ class WriteRulesTest {
                 Acl.OPEN)).isInstanceOf(Outcome.Created.class);
     }
 
-    /** A quota that seems to be set and counts nothing would be worse than none. */
+    /** Accepting a quota without enforcing it would mislead the user. */
     @Test
-    void aQuotaCannotBeSet() {
+    void quotaCannotBeSet() {
         assertFailed(tree.create("/zookeeper/quota/a"), ErrorCode.UNIMPLEMENTED);
         assertFailed(tree.create("/zookeeper/quota/a/b"), ErrorCode.UNIMPLEMENTED);
         assertThat(tree.create("/zookeeper-quota")).isInstanceOf(Outcome.Created.class);

@@ -30,12 +30,12 @@ import org.apache.zookeeper.proto.SetWatches;
 import org.apache.zookeeper.proto.WatcherEvent;
 import org.junit.jupiter.api.Test;
 
-/** The bytes of the client protocol, compared with those that ZooKeeper's own classes make. */
+/** Compares the client protocol's bytes with those that ZooKeeper's own classes produce. */
 class ClientCodecTest {
     private static final byte[] PASSWORD = "0123456789abcdef".getBytes(java.nio.charset.StandardCharsets.US_ASCII);
 
     @Test
-    void aConnectRequestIsReadWithAndWithoutTheByteOfReadOnly() throws Exception {
+    void connectRequestIsReadWithAndWithoutTheByteOfReadOnly() throws Exception {
         byte[] full = ReferenceServer.jute(
                 new org.apache.zookeeper.proto.ConnectRequest(0, 5, 30_000, 77, PASSWORD, true));
         assertThat(ClientCodec.decodeConnect(Unpooled.wrappedBuffer(full)))
@@ -46,7 +46,7 @@ class ClientCodecTest {
     }
 
     @Test
-    void aConnectResponseIsZooKeepersAndOldClientsGetOneByteLess() throws IOException {
+    void connectResponseMatchesZooKeeperAndOmitsReadOnlyForOldClients() throws IOException {
         byte[] expected = ReferenceServer.jute(
                 new org.apache.zookeeper.proto.ConnectResponse(0, 4_000, 9, PASSWORD, false));
         ByteBuf out = Unpooled.buffer();
@@ -57,7 +57,7 @@ class ClientCodecTest {
     }
 
     @Test
-    void anEventIsZooKeepers() throws IOException {
+    void watchEventMatchesZooKeeper() throws IOException {
         ByteBuf out = Unpooled.buffer();
         ClientCodec.encodeEvent(new WatchEvent(1, EventType.CHILDREN_CHANGED, "/ä", 0x500000002L), out);
         byte[] header = ReferenceServer.jute(new ReplyHeader(-1, 0x500000002L, 0));
@@ -69,7 +69,7 @@ class ClientCodecTest {
     }
 
     @Test
-    void aFailureIsAHeaderWithoutABody() throws IOException {
+    void failureIsAHeaderWithoutABody() throws IOException {
         ByteBuf out = Unpooled.buffer();
         ClientCodec.encodeReply(7, 3, new Response.Failed(ErrorCode.NO_NODE), out);
         assertThat(unframed(out)).isEqualTo(ReferenceServer.jute(new ReplyHeader(7, 3, -101)));
@@ -84,7 +84,7 @@ class ClientCodecTest {
     }
 
     @Test
-    void aReconfigurationIsADifferenceOrAWholeList() throws Exception {
+    void reconfigIsDecodedInIncrementalAndBulkForm() throws Exception {
         assertThat(decode(ReferenceServer.request(1, OpCode.reconfig,
                 new ReconfigRequest("server.4=a:1:2;3", null, null, -1)))).isEqualTo(new Request.Write(
                         new Command.Reconfig("server.4=a:1:2;3", "", null, -1), Request.ReplyShape.PLAIN));
@@ -93,7 +93,7 @@ class ClientCodecTest {
     }
 
     @Test
-    void whoeverAsksNeedsNoIdInAnAccessList() throws Exception {
+    void authSchemeAcceptsANullId() throws Exception {
         var auth = new org.apache.zookeeper.data.ACL(31, new org.apache.zookeeper.data.Id("auth", null));
         assertThat(decode(ReferenceServer.request(1, OpCode.setACL, new SetACLRequest("/a", List.of(auth), -1))))
                 .isEqualTo(
@@ -102,14 +102,14 @@ class ClientCodecTest {
     }
 
     @Test
-    void whatIsNotOfferedIsUnknown() throws Exception {
+    void unsupportedOpcodeIsDecodedAsUnknown() throws Exception {
         for (int opcode : List.of(OpCode.sasl, OpCode.check, OpCode.deleteContainer, 4711)) {
             assertThat(decode(ReferenceServer.request(1, opcode, null))).isEqualTo(new Request.Unknown(opcode));
         }
     }
 
     @Test
-    void aBadBodyIsAnsweredAndABadHeaderIsNot() throws Exception {
+    void truncatedBodyIsMalformedAndTruncatedHeaderThrows() throws Exception {
         byte[] packet = ReferenceServer.request(1, OpCode.getData, new GetDataRequest("/a", true));
         for (int length = 8; length < packet.length; length++) {
             assertThat(decode(Arrays.copyOf(packet, length))).isInstanceOfSatisfying(Request.Malformed.class,
@@ -122,7 +122,7 @@ class ClientCodecTest {
     }
 
     @Test
-    void aHugeCountAllocatesNothing() throws Exception {
+    void hugeCountAllocatesNothing() throws Exception {
         ByteBuf packet = Unpooled.buffer();
         packet.writeInt(1).writeInt(OpCode.setWatches).writeLong(0).writeInt(Integer.MAX_VALUE).writeInt(1);
         byte[] bytes = new byte[packet.readableBytes()];
@@ -132,7 +132,7 @@ class ClientCodecTest {
     }
 
     @Test
-    void randomAndDamagedPacketsNeverDoMoreThanFail() throws Exception {
+    void randomAndDamagedPacketsFailCleanly() throws Exception {
         Random random = new Random(1);
         RandomRequests requests = new RandomRequests(1);
         byte[] multi = ReferenceServer.request(3, OpCode.multi,
@@ -161,7 +161,7 @@ class ClientCodecTest {
         return damaged;
     }
 
-    /** Whether it was a packet; nothing but a MalformedPacket may come out otherwise. */
+    /** Returns true if the packet decodes. Any exception but a MalformedPacketException fails the test. */
     private static boolean survives(byte[] packet) {
         try {
             ClientCodec.decodeConnect(Unpooled.wrappedBuffer(packet));
@@ -176,7 +176,7 @@ class ClientCodecTest {
     }
 
     @Test
-    void aWriteKeepsItsShape() throws Exception {
+    void multiKeepsAReplyShapeForEachOperation() throws Exception {
         byte[] packet = ReferenceServer.request(1, OpCode.multi, new MultiOperationRecord(List.of(
                 Op.create("/a", null, org.apache.zookeeper.ZooDefs.Ids.OPEN_ACL_UNSAFE, 4), Op.delete("/b", 3))));
         assertThat(decode(packet)).isInstanceOfSatisfying(Request.WriteMulti.class, multi -> {

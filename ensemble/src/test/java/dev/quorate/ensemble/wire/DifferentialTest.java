@@ -1,14 +1,13 @@
 package dev.quorate.ensemble.wire;
 
 import static org.assertj.core.api.Assertions.assertThat;
-
 import dev.quorate.ensemble.tree.DataTree;
 import dev.quorate.ensemble.tree.FeatureLevels;
+import dev.quorate.ensemble.tree.model.AuthIdentity;
 import dev.quorate.ensemble.tree.model.Bytes;
 import dev.quorate.ensemble.tree.model.Caller;
 import dev.quorate.ensemble.tree.model.Command;
 import dev.quorate.ensemble.tree.model.ErrorCode;
-import dev.quorate.ensemble.tree.model.AuthIdentity;
 import dev.quorate.ensemble.tree.model.Origin;
 import dev.quorate.ensemble.tree.model.Outcome;
 import dev.quorate.ensemble.tree.model.ReadLimits;
@@ -56,8 +55,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * The same bytes to Apache ZooKeeper's server and to our codec and tree: what comes back, replies, zxids, stats and
- * watch events, must say the same.
+ * Sends the same bytes to Apache ZooKeeper's server and to Quorate's codec and tree. The replies, zxids, stats and
+ * watch events must be equal.
  */
 class DifferentialTest {
     private static final int REQUESTS = Boolean.getBoolean("quorate.full") ? 20_000 : 1_500;
@@ -71,13 +70,13 @@ class DifferentialTest {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3})
-    void everyReplyAndEventIsZooKeepers(long seed, @TempDir Path folder) throws Exception {
+    void everyReplyAndEventMatchesZooKeeper(long seed, @TempDir Path folder) throws Exception {
         try (ReferenceServer reference = new ReferenceServer(folder)) {
             apply(new Command.Bootstrap(1, "c", Bytes.utf8("key"), List.of(new ConfigMember(1, 1, true, ""))));
             Outcome session = apply(new Command.CreateSession(30_000));
             caller = new Caller(((Outcome.SessionCreated) session).sessionId(),
                     List.of(new AuthIdentity("ip", "127.0.0.1")));
-            // Ours has an entry more, the founding one: ZooKeeper's catches up with a delete that fails.
+            // Quorate has an extra bootstrap transaction. A failing delete aligns ZooKeeper's zxid.
             ask(reference, ReferenceServer.request(1, OpCode.delete, new DeleteRequest("/none", -1)));
             RandomRequests requests = new RandomRequests(seed);
             for (int i = 0; i < REQUESTS; i++) {
@@ -99,9 +98,7 @@ class DifferentialTest {
         assertThat(ours).as("request %d: opcode %d %s", number, sample.opcode(), sample.body()).isEqualTo(theirs);
     }
 
-    /**
-     * What the reference sends until the reply; events of persistent watches may repeat in any order within a request.
-     */
+    /** Sends a request to ZooKeeper and returns the watch events that precede the reply, then the reply. */
     private static List<byte[]> ask(ReferenceServer reference, byte[] packet) throws IOException {
         reference.send(packet);
         List<byte[]> packets = new ArrayList<>();
@@ -122,7 +119,7 @@ class DifferentialTest {
             case Request.WriteMulti multi -> Response.of(multi, apply(multi.multi()));
             case Request.Sync sync -> new Response.Synced(sync.path());
             case Request.Malformed malformed -> {
-                // ZooKeeper gives even these a zxid when they would have been writes.
+                // ZooKeeper assigns a zxid even to a malformed write.
                 if (theirs.getLast().contains("," + (zxid + 1) + ",")) {
                     apply(new Command.DeleteContainer("/none"));
                 }
@@ -165,7 +162,7 @@ class DifferentialTest {
         return packet;
     }
 
-    // Packets as text, without what can't be equal: times, session ids, the order of children.
+    // Renders packets as text, omitting what cannot be equal: times, session ids and the order of children.
 
     private static List<String> readable(int opcode, List<byte[]> packets) throws IOException {
         List<String> texts = new ArrayList<>();

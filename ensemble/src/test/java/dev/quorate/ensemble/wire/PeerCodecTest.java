@@ -2,7 +2,6 @@ package dev.quorate.ensemble.wire;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-
 import dev.quorate.ensemble.zab.Entry;
 import dev.quorate.ensemble.zab.InitialMember;
 import dev.quorate.ensemble.zab.Message;
@@ -42,7 +41,7 @@ class PeerCodecTest {
     }
 
     @Test
-    void everyMessageComesBackAsItWas() throws MalformedPacketException {
+    void everyMessageRoundTrips() throws MalformedPacketException {
         for (Message message : MESSAGES) {
             ByteBuf bytes = encoded(message);
             assertThat(bytes.readableBytes()).as("%s", message).isLessThanOrEqualTo(PeerCodec.sizeHint(message));
@@ -67,7 +66,7 @@ class PeerCodecTest {
     }
 
     @Test
-    void aTruncatedMessageIsRefused() {
+    void truncatedMessageIsRefused() {
         for (Message message : MESSAGES) {
             ByteBuf bytes = encoded(message);
             for (int length = 0; length < bytes.readableBytes(); length++) {
@@ -85,7 +84,7 @@ class PeerCodecTest {
     }
 
     @Test
-    void aHugeCountIsRefusedBeforeAnythingIsAllocated() {
+    void hugeCountIsRefusedBeforeAnythingIsAllocated() {
         for (int count : new int[]{-1, Integer.MIN_VALUE, Integer.MAX_VALUE, 1 << 28}) {
             ByteBuf bytes = encoded(new Message.Propose(8, List.of()));
             bytes.setInt(bytes.writerIndex() - Integer.BYTES, count);

@@ -31,7 +31,7 @@ import org.apache.zookeeper.proto.SetWatches2;
 import org.apache.zookeeper.proto.SyncRequest;
 import org.jspecify.annotations.Nullable;
 
-/** Requests drawn from a seed, over few paths so that they meet. */
+/** Generates seeded random client requests, over few paths so that they conflict. */
 final class RandomRequests {
     private static final String[] ODD_PATHS = {"/a/", "//a", "a", "/a//b", "/a/./b", "/../a", "/ä", "/a\u0001"};
 

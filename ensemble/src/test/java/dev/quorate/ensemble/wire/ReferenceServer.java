@@ -16,7 +16,7 @@ import org.apache.zookeeper.server.ServerCnxnFactory;
 import org.apache.zookeeper.server.ZooKeeperServer;
 import org.jspecify.annotations.Nullable;
 
-/** Apache ZooKeeper's own server in this process, and one raw connection to it. */
+/** Runs Apache ZooKeeper's server in this process and holds one raw connection to it. */
 final class ReferenceServer implements AutoCloseable {
     private final ServerCnxnFactory factory;
     private final Socket socket;
@@ -56,7 +56,7 @@ final class ReferenceServer implements AutoCloseable {
         factory.shutdown();
     }
 
-    /** A request as ZooKeeper's client writes it. */
+    /** Encodes a request as ZooKeeper's client does. */
     static byte[] request(int xid, int opcode, @Nullable Record body) throws IOException {
         byte[] header = jute(new RequestHeader(xid, opcode));
         byte[] rest = body == null ? new byte[0] : jute(body);

@@ -2,7 +2,6 @@ package dev.quorate.ensemble.wire;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-
 import dev.quorate.ensemble.tree.DataTree;
 import dev.quorate.ensemble.tree.FeatureLevels;
 import dev.quorate.ensemble.tree.model.Acl;
@@ -19,13 +18,13 @@ import java.util.Random;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** A tree survives its snapshot's bytes, wherever they are cut. */
+/** Tests that a tree round-trips through the snapshot encoding, however the bytes are chunked. */
 class SnapshotCodecTest {
     private final DataTree tree = new DataTree(event -> {}, FeatureLevels.SUPPORTED);
     private long zxid;
 
     @BeforeEach
-    void someTree() {
+    void createTree() {
         apply(new Command.Bootstrap(1, "cluster", Bytes.utf8("key"), List.of(new ConfigMember(1, 1, true, "a:1:2"))));
         apply(new Command.CreateSession(1_000));
         for (int i = 0; i < 300; i++) {
@@ -35,7 +34,7 @@ class SnapshotCodecTest {
     }
 
     @Test
-    void theTreeComesBackFromPiecesOfAnySize() throws MalformedPacketException {
+    void treeRoundTripsWithAnyChunkSize() throws MalformedPacketException {
         byte[] bytes = snapshot();
         Random random = new Random(1);
         for (int round = 0; round < 20; round++) {
@@ -54,7 +53,7 @@ class SnapshotCodecTest {
     }
 
     @Test
-    void damagedSnapshotsAreRefusedAndNeverAnotherTree() {
+    void damagedSnapshotNeverYieldsADifferentTree() {
         byte[] bytes = snapshot();
         Random random = new Random(2);
         for (int round = 0; round < 300; round++) {
@@ -72,7 +71,7 @@ class SnapshotCodecTest {
     }
 
     @Test
-    void aCutSnapshotIsRefused() throws MalformedPacketException {
+    void truncatedSnapshotIsRejected() throws MalformedPacketException {
         byte[] bytes = snapshot();
         for (int length : List.of(0, 1, 100, bytes.length / 2, bytes.length - 1)) {
             SnapshotCodec.Reader reader = new SnapshotCodec.Reader(event -> {}, FeatureLevels.SUPPORTED);

@@ -2,14 +2,13 @@ package dev.quorate.ensemble.wire;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-
 import dev.quorate.ensemble.tree.model.Acl;
+import dev.quorate.ensemble.tree.model.AuthIdentity;
 import dev.quorate.ensemble.tree.model.Bytes;
 import dev.quorate.ensemble.tree.model.Caller;
 import dev.quorate.ensemble.tree.model.Command;
 import dev.quorate.ensemble.tree.model.CreateMode;
 import dev.quorate.ensemble.tree.model.ErrorCode;
-import dev.quorate.ensemble.tree.model.AuthIdentity;
 import dev.quorate.ensemble.tree.model.Origin;
 import dev.quorate.ensemble.tree.model.Txn;
 import dev.quorate.ensemble.zab.ConfigMember;
@@ -22,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Transactions survive their bytes. */
+/** Tests that transactions round-trip through their encoding and that invalid payloads are rejected. */
 class TxnCodecTest {
     private static final Origin ORIGIN = new Origin(3, 0x123456789abcdefL, 42);
     private static final Caller CALLER = new Caller(77,
@@ -53,7 +52,7 @@ class TxnCodecTest {
 
     @ParameterizedTest
     @MethodSource("commands")
-    void everyCommandComesBackAsItWas(Command command) throws MalformedPacketException {
+    void everyCommandRoundTrips(Command command) throws MalformedPacketException {
         Txn txn = new Txn(ORIGIN, 99, CALLER, command);
         Payload payload = TxnCodec.encode(txn);
         assertThat(TxnCodec.decode(payload)).isEqualTo(txn);
@@ -63,7 +62,7 @@ class TxnCodecTest {
     }
 
     @Test
-    void anAttachedSessionIsSeenWithoutDecodingTheRest() {
+    void attachedSessionIsSeenWithoutDecodingTheRest() {
         Caller connecting = new Caller(0, CALLER.identities());
         Command attach = new Command.AttachSession(77, Bytes.utf8("0123456789abcdef"));
         assertThat(TxnCodec.attachedSession(TxnCodec.encode(new Txn(ORIGIN, 1, connecting, attach)))).isEqualTo(77);
@@ -74,7 +73,7 @@ class TxnCodecTest {
 
     @ParameterizedTest
     @MethodSource("commands")
-    void everyCutIsRefused(Command command) {
+    void truncatedOrExtendedPayloadIsRejected(Command command) {
         byte[] bytes = TxnCodec.encode(new Txn(ORIGIN, 1, CALLER, command)).bytes();
         for (int length = 0; length < bytes.length; length++) {
             Payload cut = new Payload(Arrays.copyOf(bytes, length));
@@ -85,7 +84,7 @@ class TxnCodecTest {
     }
 
     @Test
-    void anotherFormatIsRefusedPlainly() {
+    void unknownFormatIsRejected() {
         byte[] bytes = TxnCodec.encode(new Txn(ORIGIN, 1, CALLER, CREATE)).bytes();
         bytes[0] = 9;
         assertThatThrownBy(() -> TxnCodec.decode(new Payload(bytes))).hasMessageContaining("format 9");

@@ -3,9 +3,9 @@ package dev.quorate.ensemble.tree.model;
 import java.util.List;
 
 /**
- * One line of an access list: what an identity may do.
+ * One entry of an access control list: the permissions of an identity.
  *
- * @param perms any of the permission bits
+ * @param perms a combination of the permission bits
  */
 public record Acl(int perms, AuthIdentity identity) {
     public static final int READ = 1;
@@ -15,9 +15,9 @@ public record Acl(int perms, AuthIdentity identity) {
     public static final int ADMIN = 16;
     public static final int ALL = 31;
 
-    /** Everybody may do everything. */
+    /** Grants all permissions to all clients. */
     public static final List<Acl> OPEN = List.of(new Acl(ALL, AuthIdentity.ANYONE));
 
-    /** Everybody may read. */
+    /** Grants the READ permission to all clients. */
     public static final List<Acl> READ_ONLY = List.of(new Acl(READ, AuthIdentity.ANYONE));
 }

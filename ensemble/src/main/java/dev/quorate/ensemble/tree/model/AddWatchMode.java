@@ -1,6 +1,6 @@
 package dev.quorate.ensemble.tree.model;
 
-/** The kinds of watch that stay after they fired; on the wire 0 and 1. */
+/** The modes of a persistent watch. Their wire codes are 0 and 1. */
 public enum AddWatchMode {
     PERSISTENT,
     PERSISTENT_RECURSIVE

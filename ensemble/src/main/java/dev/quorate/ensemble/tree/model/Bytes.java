@@ -4,8 +4,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /**
- * An immutable run of bytes inside an array that nobody changes any more. It lets data travel from the tree into a
- * reply without a copy.
+ * An immutable slice of a byte array. It carries data from the tree into a reply without copying, so the array must
+ * never be modified.
  */
 public final class Bytes {
     public static final Bytes EMPTY = new Bytes(new byte[0]);
@@ -14,7 +14,7 @@ public final class Bytes {
     private final int offset;
     private final int length;
 
-    /** All of an array, which must not change from now on. */
+    /** Wraps a whole array without copying it. */
     public Bytes(byte[] array) {
         this(array, 0, array.length);
     }
@@ -25,12 +25,12 @@ public final class Bytes {
         this.length = length;
     }
 
-    /** The UTF-8 bytes of a text. */
+    /** Encodes a string as UTF-8. */
     public static Bytes utf8(String text) {
         return new Bytes(text.getBytes(StandardCharsets.UTF_8));
     }
 
-    /** The array that holds the run from {@link #offset()}; not to be changed. */
+    /** Returns the backing array, in which the slice starts at {@link #offset()}. Do not modify it. */
     public byte[] array() {
         return array;
     }
@@ -43,12 +43,12 @@ public final class Bytes {
         return length;
     }
 
-    /** A copy in an array of its own. */
+    /** Returns a copy of the slice. */
     public byte[] toArray() {
         return Arrays.copyOfRange(array, offset, offset + length);
     }
 
-    /** The run read as UTF-8. */
+    /** Decodes the slice as UTF-8. */
     public String text() {
         return new String(array, offset, length, StandardCharsets.UTF_8);
     }

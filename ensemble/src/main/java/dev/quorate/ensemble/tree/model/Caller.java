@@ -3,13 +3,13 @@ package dev.quorate.ensemble.tree.model;
 import java.util.List;
 
 /**
- * On whose behalf a request runs.
+ * The client on whose behalf a request runs.
  *
- * @param sessionId its session; 0 when there is none yet
- * @param identities all that it proved to be when the request came in, ip, digest and super included
+ * @param sessionId its session id; 0 if it has none yet
+ * @param identities its authenticated identities when the request arrived, including ip, digest and super
  */
 public record Caller(long sessionId, List<AuthIdentity> identities) {
-    /** The ensemble itself: no session, may do everything. */
+    /** The ensemble itself, which has no session and all permissions. */
     public static final Caller ENSEMBLE = new Caller(0, List.of(AuthIdentity.SUPER));
 
     public boolean isSuper() {

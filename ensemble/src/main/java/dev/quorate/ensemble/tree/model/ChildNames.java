@@ -5,8 +5,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Names of children, packed: for each its length in UTF-8 as four bytes, big end first, then the bytes. A parent of a
- * million children is answered with one array instead of a million objects.
+ * The names of a znode's children, packed into one array: for each name a 4-byte big-endian length, then its UTF-8
+ * bytes. A reply with a million children thus needs one array instead of a million objects.
  */
 public final class ChildNames {
     private final int count;
@@ -21,12 +21,12 @@ public final class ChildNames {
         return count;
     }
 
-    /** The packed form; it is also the body of a vector of strings in ZooKeeper's protocol. */
+    /** Returns the packed form, which is also the body of a jute vector of strings. */
     public Bytes packed() {
         return packed;
     }
 
-    /** The names as strings. */
+    /** Decodes the names. */
     public List<String> list() {
         List<String> names = new ArrayList<>(count);
         byte[] array = packed.array();

@@ -5,87 +5,82 @@ import dev.quorate.ensemble.zab.Configuration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What a transaction does. A version of −1 stands for "any version". */
+/** The operation that a transaction performs. */
 public sealed interface Command {
-    /** Any version will do. */
+    /** An expected version that matches every version. */
     int ANY_VERSION = -1;
 
-    /** Whether it may leave more data than there was. */
+    /** Returns true if the command can increase the size of the data. */
     default boolean mayGrowData() {
         return false;
     }
 
-    /** A command that may stand in a {@link Multi}. */
+    /** A command that is allowed in a {@link Multi}. */
     sealed interface Op extends Command {
         String path();
     }
 
     /**
-     * The first entry of every log.
+     * Bootstraps the ensemble. It is the first transaction of every history.
      *
-     * @param level the rules that apply follows from here on, from 1
-     * @param clusterId the ensemble's id
-     * @param clusterKey random secret of the ensemble; session passwords come from it
-     * @param members the founding voters, with the disks that they founded it with, and the observers
+     * @param level the initial feature level, at least 1
+     * @param clusterKey the random secret from which session passwords are derived
+     * @param members the initial voters with their disk incarnations, and the observers
      */
     record Bootstrap(int level, String clusterId, Bytes clusterKey, List<ConfigMember> members) implements Command {
-        /** What is in force from this entry on. */
+        /** Returns the configuration that this transaction sets. */
         public Configuration configuration(long zxid) {
             return Configuration.initial(members).changed(zxid, level, members);
         }
     }
 
     /**
-     * Changes the members. {@link ServerLines} reads the texts; they are the same as in ZooKeeper's request.
+     * Requests a membership change. The strings are those of ZooKeeper's request, parsed by {@link ServerLines}.
      *
-     * @param joining who joins, or comes to stand elsewhere or in another role; empty for nobody
-     * @param leaving who leaves; empty for nobody
-     * @param newMembers all members that are wanted; null when the other two tell the difference to the present ones
-     * @param fromVersion the configuration that is changed; {@link #ANY_VERSION} for the present one, whichever it is
+     * @param joining the members to add, or whose address or role changes; may be empty
+     * @param leaving the ids of the members to remove; may be empty
+     * @param newMembers the complete new member list; null for an incremental change
+     * @param fromVersion the expected configuration version, or {@link #ANY_VERSION}
      */
     record Reconfig(String joining, String leaving, @Nullable String newMembers, long fromVersion)
             implements
                 Command {}
 
-    /**
-     * Raises the level of rules and formats by one, as soon as every member supports it.
-     *
-     * @param level the one that is wanted
-     */
+    /** Requests the next feature level. It takes effect once every member supports it. */
     record RaiseLevel(int level) implements Command {}
 
     /**
-     * Begins a change; only the leader orders it. In force from here on: every decision needs a quorum of the present
-     * members and one of the next.
+     * Enters a joint configuration, in which every decision needs a quorum of both the old and the new members. Only
+     * the leader proposes it.
      *
-     * @param change the accepted change that it belongs to; 0 when the leader readmits a disk by itself
+     * @param change the zxid of the accepted request; 0 if the leader readmits a disk on its own
      */
     record Joint(long change, Configuration configuration) implements Command {}
 
     /**
-     * Ends a change; only the leader orders it, once the joint configuration is committed.
+     * Leaves the joint configuration once that is committed. Only the leader proposes it.
      *
      * @param change as in {@link Joint}
-     * @param members all that there are from here on
+     * @param members all members of the new configuration
      */
     record Final(long change, int level, int highestId, List<ConfigMember> members) implements Command {
-        /** What is in force from this entry on. */
+        /** Returns the configuration that this transaction sets. */
         public Configuration configuration(long zxid) {
             return new Configuration(zxid, level, highestId, members, null);
         }
     }
 
-    /** Drops an accepted change that can't be made; only the leader orders it. */
+    /** Fails an accepted change that cannot be completed. Only the leader proposes it. */
     record Abandon(long change, ErrorCode error) implements Command {}
 
     /**
-     * One member goes on alone, because others are lost for good: it appends this itself, and ends with it whatever
-     * change was under way.
+     * A forced recovery after other members were permanently lost. The recovering member appends it to its own log,
+     * which aborts any change in progress.
      *
-     * @param members that one as the only voter, and those that are left as observers
+     * @param members the recovering member as the only voter, and the other survivors as observers
      */
     record Recover(int level, int highestId, List<ConfigMember> members) implements Command {
-        /** What is in force from this entry on. */
+        /** Returns the configuration that this transaction sets. */
         public Configuration configuration(long zxid) {
             return new Configuration(zxid, level, highestId, members, null);
         }
@@ -114,10 +109,10 @@ public sealed interface Command {
         }
     }
 
-    /** Compares a znode's version; alone (outside of a multi) it is unimplemented, as in ZooKeeper. */
+    /** Checks a znode's version. Outside a multi it fails with UNIMPLEMENTED, as in ZooKeeper. */
     record Check(String path, int version) implements Op {}
 
-    /** All or nothing. */
+    /** Applies all operations atomically, or none. */
     record Multi(List<Op> ops) implements Command {
         @Override
         public boolean mayGrowData() {
@@ -125,19 +120,19 @@ public sealed interface Command {
         }
     }
 
-    /** Creates a session; its id is the zxid of this entry, its owner this entry's origin. */
+    /** Creates a session. Its id is this transaction's zxid, and its owner is the origin. */
     record CreateSession(int timeoutMs) implements Command {}
 
-    /** A client came to another member (or came back); the origin owns the session from this entry on. */
+    /** Makes the origin the owner of a session whose client has reconnected. */
     record AttachSession(long sessionId, Bytes password) implements Command {}
 
     /**
-     * Ends a session and removes its ephemerals.
+     * Closes a session and deletes its ephemerals.
      *
-     * @param expired whether the leader ends it because it was silent, and not the client itself
+     * @param expired true if the leader expired the session, false if the client closed it
      */
     record CloseSession(long sessionId, boolean expired) implements Command {}
 
-    /** Removes an empty container; only the leader orders it. */
+    /** Deletes an empty container. Only the leader proposes it. */
     record DeleteContainer(String path) implements Command {}
 }

@@ -3,13 +3,13 @@ package dev.quorate.ensemble.tree.model;
 import dev.quorate.ensemble.zab.ConfigMember;
 import dev.quorate.ensemble.zab.Configuration;
 
-/** The configuration as clients read it, in ZooKeeper's text format: a line for each member, then the version. */
+/** Formats a configuration in ZooKeeper's text format: one line for each member, then the version. */
 public final class ConfigText {
     private ConfigText() {}
 
     /**
-     * The text of {@code /zookeeper/config}; of a joint configuration that of the old members. A single member that was
-     * never given an address has no line, as with ZooKeeper.
+     * Returns the content of {@code /zookeeper/config}. A joint configuration shows the old members. A standalone
+     * member without an address has no line, as in ZooKeeper.
      */
     public static String of(Configuration configuration) {
         StringBuilder text = new StringBuilder();

@@ -2,7 +2,7 @@ package dev.quorate.ensemble.tree.model;
 
 import org.jspecify.annotations.Nullable;
 
-/** The kinds of znode, with ZooKeeper's flag on the wire. */
+/** The znode types, with ZooKeeper's wire flags. */
 public enum CreateMode {
     PERSISTENT(0, false, false),
     EPHEMERAL(1, true, false),
@@ -24,7 +24,7 @@ public enum CreateMode {
         this.sequential = sequential;
     }
 
-    /** The mode of a flag, or null when ZooKeeper knows none. */
+    /** Returns the mode for a wire flag, or null if it is unknown. */
     public static @Nullable CreateMode ofFlag(int flag) {
         return flag >= 0 && flag < BY_FLAG.length ? BY_FLAG[flag] : null;
     }
@@ -33,17 +33,17 @@ public enum CreateMode {
         return flag;
     }
 
-    /** Whether the znode goes with its session. */
+    /** Returns true if the znode is deleted when its session closes. */
     public boolean isEphemeral() {
         return ephemeral;
     }
 
-    /** Whether the parent's counter is put behind the name. */
+    /** Returns true if the parent's counter is appended to the name. */
     public boolean isSequential() {
         return sequential;
     }
 
-    /** Whether the znode has a time to live, which this level does not offer. */
+    /** Returns true for the TTL modes, which feature level 1 does not support. */
     public boolean hasTtl() {
         return this == PERSISTENT_WITH_TTL || this == PERSISTENT_SEQUENTIAL_WITH_TTL;
     }

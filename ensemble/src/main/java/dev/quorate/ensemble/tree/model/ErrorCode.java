@@ -2,7 +2,7 @@ package dev.quorate.ensemble.tree.model;
 
 import org.jspecify.annotations.Nullable;
 
-/** How a request can fail, with ZooKeeper's number on the wire. */
+/** The errors of a request, with ZooKeeper's wire codes. */
 public enum ErrorCode {
     OK(0),
     SYSTEM_ERROR(-1),
@@ -43,7 +43,7 @@ public enum ErrorCode {
         this.code = code;
     }
 
-    /** The error of a number, or null when there is none. */
+    /** Returns the error for a wire code, or null if it is unknown. */
     public static @Nullable ErrorCode of(int code) {
         for (ErrorCode error : values()) {
             if (error.code == code) {

@@ -1,6 +1,6 @@
 package dev.quorate.ensemble.tree.model;
 
-/** What a watch saw, with ZooKeeper's number on the wire. */
+/** The types of watch event, with ZooKeeper's wire codes. */
 public enum EventType {
     CREATED(1),
     DELETED(2),

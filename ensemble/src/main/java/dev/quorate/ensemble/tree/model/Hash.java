@@ -4,7 +4,10 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 
-/** The hash functions of the tree's index and digest: fixed for ever within a level, the same on every machine. */
+/**
+ * The hash functions for the tree's digest and name index. They are platform-independent. The digest is stored in
+ * snapshots, so they must not change within a feature level.
+ */
 public final class Hash {
     /** The hash of the root's path. */
     public static final long ROOT = 0x9E3779B97F4A7C15L;
@@ -15,19 +18,19 @@ public final class Hash {
 
     private Hash() {}
 
-    /** Spreads every bit over all bits (the finalizer of MurmurHash3). */
+    /** Avalanches the bits of a value (the MurmurHash3 finalizer). */
     static long mix(long value) {
         long z = (value ^ (value >>> 33)) * 0xFF51AFD7ED558CCDL;
         z = (z ^ (z >>> 33)) * 0xC4CEB9FE1A85EC53L;
         return z ^ (z >>> 33);
     }
 
-    /** Two values into one; the order counts. */
+    /** Combines two values. The order matters. */
     public static long mix(long first, long second) {
         return mix(first * FACTOR + second);
     }
 
-    /** The hash of a name (FNV-1a, 64 bits). */
+    /** Hashes a path segment (64-bit FNV-1a). */
     public static long name(byte[] bytes, int from, int to) {
         long hash = 0xCBF29CE484222325L;
         for (int i = from; i < to; i++) {
@@ -37,8 +40,8 @@ public final class Hash {
     }
 
     /**
-     * A hash by which clients, who choose the names, find no two that collide but by trying: SipHash-1-3 (Aumasson and
-     * Bernstein, 2012).
+     * Hashes with SipHash-1-3 (Aumasson and Bernstein, 2012), so that clients can find colliding names only by brute
+     * force.
      */
     public static long strong(long key, byte[] bytes, int from, int to) {
         long v0 = 0x736F6D6570736575L ^ key;
@@ -65,7 +68,7 @@ public final class Hash {
         return v0 ^ v1 ^ v2 ^ v3;
     }
 
-    /** Eight bytes, or what is left of them with the length of all. */
+    /** Returns the next 8 bytes, or the final bytes combined with the total length. */
     private static long word(byte[] bytes, int at, int from, int to) {
         if (at + 8 <= to) {
             return (long) LONG.get(bytes, at);

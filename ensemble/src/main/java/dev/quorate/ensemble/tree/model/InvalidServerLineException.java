@@ -1,10 +1,9 @@
 package dev.quorate.ensemble.tree.model;
 
-/** A text that names members is not understood; the message says what to write instead. */
+/** Thrown for an invalid {@code server.N} line or member list. The message explains how to correct it. */
 public final class InvalidServerLineException extends Exception {
     private static final long serialVersionUID = 1;
 
-    /** @param message says what to write instead */
     public InvalidServerLineException(String message) {
         super(message);
     }

@@ -7,25 +7,24 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is replicated of the members.
+ * The replicated membership state: the current configuration and any change in progress.
  *
- * @param configuration the one in force after the last entry
- * @param jointFor the change that a joint configuration belongs to, 0 when the leader began it by itself or there is
- *     none
- * @param pending the change that was accepted and is not done, null when there is none
+ * @param jointFor the zxid of the request that a joint configuration belongs to; 0 if the leader started it on its own
+ *     or the configuration is not joint
+ * @param pending the accepted, unfinished change; null if there is none
  */
 public record Membership(Configuration configuration, long jointFor, @Nullable PendingChange pending) {
-    /** Whether another change has to wait. */
+    /** Returns true if a change is in progress, so that another one has to wait. */
     public boolean isChanging() {
         return pending != null || configuration.isJoint();
     }
 
-    /** What the members are to be when the change that is under way is done; null without one. */
+    /** Returns the members after the change in progress, or null if there is no change. */
     public @Nullable List<ConfigMember> wanted() {
         return configuration.isJoint() || pending == null ? configuration.next() : pending.members();
     }
 
-    /** Covers everything; the same on every machine. */
+    /** Returns a platform-independent hash of all fields. */
     public long digest() {
         long hash = Hash.mix(configuration.version(), configuration.level() ^ ((long) configuration.highestId() << 32));
         hash = digest(configuration.members(), Hash.mix(hash, jointFor));

@@ -1,11 +1,11 @@
 package dev.quorate.ensemble.tree.model;
 
 /**
- * Where a transaction was submitted. Together with its sequence number it makes a write happen exactly once, however
- * often it was forwarded.
+ * The member process that submitted a transaction. With the sequence number, it identifies a write that was forwarded
+ * more than once.
  *
- * @param id the member's id, positive; 0 for what the leader orders on its own, which is in no table
- * @param incarnation random number of the member's disk
- * @param boot number of the member's start on that disk, rising
+ * @param id the member id; 0 for the leader's own transactions, which are not deduplicated
+ * @param incarnation the random id of the member's disk
+ * @param boot how many times the member has started on that disk
  */
 public record Origin(int id, long incarnation, long boot) {}

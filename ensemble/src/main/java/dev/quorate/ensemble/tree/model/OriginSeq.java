@@ -1,4 +1,4 @@
 package dev.quorate.ensemble.tree.model;
 
-/** The last sequence number applied of an origin; the tree keeps one for each member id. */
+/** The last applied sequence number of an origin. The tree keeps one for each member id. */
 public record OriginSeq(Origin origin, long seq) {}

@@ -2,7 +2,7 @@ package dev.quorate.ensemble.tree.model;
 
 import java.util.List;
 
-/** What became of a transaction; the same on every member. */
+/** The result of applying a transaction. It is the same on every member. */
 public sealed interface Outcome {
     record Bootstrapped() implements Outcome {}
 
@@ -10,57 +10,57 @@ public sealed interface Outcome {
 
     record Deleted() implements Outcome {}
 
-    /** Data or access list was set. */
+    /** The data or the ACL was set. */
     record StatResult(Stat stat) implements Outcome {}
 
     record Checked() implements Outcome {}
 
-    /** Every operation of a multi went through, in order. */
+    /** All operations of a multi succeeded. The results are in request order. */
     record MultiDone(List<Outcome> results) implements Outcome {}
 
     /**
-     * A multi was undone: OK for the operations before the one that failed, its error, then RUNTIME_INCONSISTENCY for
-     * those after it.
+     * A multi was rolled back. The results are OK before the failed operation, its error, and RUNTIME_INCONSISTENCY
+     * after it.
      */
     record MultiFailed(List<ErrorCode> results) implements Outcome {}
 
-    /** @param password 16 bytes with which the client proves later that the session is its own */
+    /** @param password 16 bytes that the client must present to resume the session */
     record SessionCreated(long sessionId, int timeoutMs, Bytes password) implements Outcome {}
 
     record SessionAttached(long sessionId, int timeoutMs, Bytes password) implements Outcome {}
 
-    /** No such session, or not its password. */
+    /** The session does not exist, or the password is wrong. */
     record SessionRefused(long sessionId) implements Outcome {}
 
     record SessionClosed(long sessionId) implements Outcome {}
 
     /**
-     * A change of the members is done: who asked for it is told so only now.
+     * The reply to a completed membership change.
      *
-     * @param text of {@code /zookeeper/config}, and its stat
+     * @param text the new content of {@code /zookeeper/config}
      */
     record Reconfigured(Bytes text, Stat stat) implements Outcome {}
 
-    /** The change was accepted; what becomes of it is told by {@link ChangeDone}. */
+    /** A membership change was accepted. A later {@link ChangeDone} reports its result. */
     record ChangeAccepted() implements Outcome {}
 
-    /** A joint configuration is in force. */
+    /** A joint configuration has taken effect. */
     record ChangeBegun() implements Outcome {}
 
-    /** The leader changed the members by itself. */
+    /** A configuration that no client requested has taken effect. */
     record Configured() implements Outcome {}
 
     /**
-     * An accepted change is done, or was abandoned.
+     * An accepted change has completed or was abandoned.
      *
-     * @param origin where the result is awaited
-     * @param seq the origin's number of the entry that was accepted
+     * @param origin the member that is waiting for the result
+     * @param seq the sequence number of the request
      * @param result {@link Reconfigured} or {@link Failed}
      */
     record ChangeDone(Origin origin, long seq, Outcome result) implements Outcome {}
 
     record Failed(ErrorCode error) implements Outcome {}
 
-    /** It was applied before (seq ≤ last), or an older start of its origin sent it. Nobody waits for it. */
+    /** The transaction is a duplicate, or comes from an earlier boot of its origin. No client is waiting for it. */
     record Skipped() implements Outcome {}
 }

@@ -4,12 +4,12 @@ import dev.quorate.ensemble.zab.ConfigMember;
 import java.util.List;
 
 /**
- * A change of the members that was accepted and is not done yet. Replicated, so that the next leader goes on with it.
+ * An accepted membership change that has not finished. It is replicated, so that a new leader can continue it.
  *
- * @param zxid of the entry that asked for it: its name
- * @param origin where its outcome is awaited
- * @param seq the origin's number of that entry
- * @param level the level that is wanted
- * @param members those that are wanted; which disks they have is decided when the change begins
+ * @param zxid the zxid of the request, which identifies the change
+ * @param origin the member that is waiting for the result
+ * @param seq the sequence number of the request
+ * @param level the requested feature level
+ * @param members the requested members; their incarnations are determined when the change starts
  */
 public record PendingChange(long zxid, Origin origin, long seq, int level, List<ConfigMember> members) {}

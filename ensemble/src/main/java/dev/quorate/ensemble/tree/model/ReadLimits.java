@@ -1,13 +1,13 @@
 package dev.quorate.ensemble.tree.model;
 
 /**
- * What one client may ask a member for. Reads change nothing that is replicated, so members may differ in this.
+ * Limits on one client's reads and watches. Reads change no replicated state, so members may use different limits.
  *
- * @param maxReplyBytes how long a list of children, or the answer to a multiRead of several operations, may be
- * @param maxWatchBytes what the watches of one session may take; each counts its path and {@value #BYTES_PER_WATCH}
- *     more
+ * @param maxReplyBytes the maximum size of a list of children, and of a multiRead reply with several results
+ * @param maxWatchBytes the maximum size of a session's watches; each counts as its path length plus {@value
+ *     #BYTES_PER_WATCH}
  */
 public record ReadLimits(int maxReplyBytes, long maxWatchBytes) {
-    /** What a watch takes beside its path, about. */
+    /** The approximate memory overhead of a watch, excluding its path. */
     public static final int BYTES_PER_WATCH = 100;
 }

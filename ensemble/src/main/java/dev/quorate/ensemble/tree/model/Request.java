@@ -3,12 +3,12 @@ package dev.quorate.ensemble.tree.model;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What a client asks, decoded. */
+/** A decoded client request. */
 public sealed interface Request {
-    /** Answered by {@link DataTree#read} of the member the client is connected to, in the session's order. */
+    /** Answered from the local tree of the member that the client is connected to, in session order. */
     sealed interface Read extends Request {}
 
-    /** A read that may stand in a {@link MultiRead}. */
+    /** A read that is allowed in a {@link MultiRead}. */
     sealed interface ReadOp extends Read {
         String path();
     }
@@ -17,15 +17,15 @@ public sealed interface Request {
 
     record GetData(String path, boolean watch) implements ReadOp {}
 
-    /** @param withStat whether the reply carries the znode's stat (getChildren2) */
+    /** @param withStat true if the reply includes the znode's stat (getChildren2) */
     record GetChildren(String path, boolean watch, boolean withStat) implements ReadOp {}
 
     record GetAcl(String path) implements Read {}
 
-    /** The session's ephemerals whose path begins with the prefix. */
+    /** Lists the session's ephemerals whose paths start with the prefix. */
     record GetEphemerals(String prefix) implements Read {}
 
-    /** Counts the znodes below a path. */
+    /** Counts all descendants of a znode. */
     record GetAllChildrenNumber(String path) implements Read {}
 
     record WhoAmI() implements Read {}
@@ -39,17 +39,17 @@ public sealed interface Request {
     record CheckWatches(String path, WatcherType type) implements Read {}
 
     /**
-     * Arms again, after a reconnect, what the client watches, or fires what it missed since {@code relativeZxid}.
+     * Restores a client's watches after a reconnect, and fires those that were triggered after {@code relativeZxid}.
      *
-     * @param persistent paths of persistent watches; empty in the older form of the request
+     * @param persistent the paths of persistent watches; empty in the older form of the request
      */
     record SetWatches(long relativeZxid, List<String> data, List<String> exist, List<String> child,
             List<String> persistent, List<String> recursive) implements Read {}
 
     /**
-     * Ordered by the leader.
+     * A write, which the leader orders.
      *
-     * @param shape how the outcome is shown
+     * @param shape the form of the reply
      */
     record Write(Command command, ReplyShape shape) implements Request {}
 
@@ -66,14 +66,16 @@ public sealed interface Request {
 
     record Ping() implements Request {}
 
-    /** @param credentials what the client sends to show who it is: for digest {@code user:password} */
+    /** @param credentials for the digest scheme, {@code user:password} */
     record Auth(int type, String scheme, @Nullable Bytes credentials) implements Request {}
 
     record CloseSession() implements Request {}
 
-    /** An operation that is not offered, {@code check} outside of a multi included: answered with UNIMPLEMENTED. */
+    /** An unsupported operation, including {@code check} outside a multi. It is answered with UNIMPLEMENTED. */
     record Unknown(int opcode) implements Request {}
 
-    /** The header was good and the body was not, or it is not taken here: answered with an error in its turn. */
+    /**
+     * A request with a valid header whose body is invalid or rejected. It is answered with an error, in session order.
+     */
     record Malformed(ErrorCode error, String reason) implements Request {}
 }

@@ -4,15 +4,15 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What a client is answered; immutable, so that it may be encoded on another thread. */
+/** A reply to a client. It is immutable, so another thread can encode it. */
 public sealed interface Response {
-    /** What headers, a Stat and lengths take at most. */
+    /** An upper bound on the size of the headers, the lengths and a Stat. */
     int FIXED_BYTES = 128;
 
-    /** What a string takes besides its characters. */
+    /** The approximate overhead of a string. */
     int STRING_BYTES = 32;
 
-    /** About how many bytes it takes, here until it is sent and then on the wire. */
+    /** Returns the approximate size of the reply, in memory and on the wire. */
     default long bytes() {
         return switch (this) {
             case Data read -> FIXED_BYTES + (read.data() == null ? 0 : read.data().length());
@@ -38,7 +38,7 @@ public sealed interface Response {
         return bytes;
     }
 
-    /** No body: delete, ping, closing, watches set or removed. */
+    /** An empty reply: to delete, ping, closeSession, and setting or removing watches. */
     record Done() implements Response {
         public static final Done DONE = new Done();
     }
@@ -49,7 +49,7 @@ public sealed interface Response {
 
     record CreatedWithStat(String path, Stat stat) implements Response {}
 
-    /** exists, setData, setACL. */
+    /** The reply to exists, setData and setACL. */
     record StatOnly(Stat stat) implements Response {}
 
     record Data(@Nullable Bytes data, Stat stat) implements Response {}
@@ -68,7 +68,7 @@ public sealed interface Response {
 
     record Synced(String path) implements Response {}
 
-    /** addWatch is answered with an error code as its body. */
+    /** The reply to addWatch, whose body is an error code. */
     record WatchAdded() implements Response {}
 
     /** One part for each operation: a result, or {@link Failed}. */
@@ -88,12 +88,12 @@ public sealed interface Response {
         ERROR
     }
 
-    /** The answer to a write that is not a multi. */
+    /** Returns the reply to a single write. */
     static Response of(Request.Write write, Outcome outcome) {
         return single(outcome, write.shape());
     }
 
-    /** The answer to a multi. */
+    /** Returns the reply to a multi. */
     static Response of(Request.WriteMulti write, Outcome outcome) {
         return switch (outcome) {
             case Outcome.MultiDone done -> {
@@ -113,7 +113,7 @@ public sealed interface Response {
                 yield new Multi(parts);
             }
             case Outcome.Failed failed -> new Failed(failed.error());
-            default -> throw new IllegalStateException("not an outcome of a multi: " + outcome);
+            default -> throw new IllegalStateException("Unexpected outcome of a multi: " + outcome);
         };
     }
 
@@ -127,7 +127,7 @@ public sealed interface Response {
             case Outcome.Failed failed -> new Failed(failed.error());
             case Outcome.Deleted deleted -> Done.DONE;
             case Outcome.Checked checked -> Done.DONE;
-            default -> throw new IllegalStateException("not an outcome of a client's write: " + outcome);
+            default -> throw new IllegalStateException("Unexpected outcome of a client write: " + outcome);
         };
     }
 
@@ -137,7 +137,7 @@ public sealed interface Response {
             case Outcome.Deleted done -> Kind.DELETE;
             case Outcome.StatResult done -> Kind.SET_DATA;
             case Outcome.Checked done -> Kind.CHECK;
-            default -> throw new IllegalStateException("not an outcome of an operation of a multi: " + outcome);
+            default -> throw new IllegalStateException("Unexpected outcome of an operation in a multi: " + outcome);
         };
     }
 }

@@ -5,15 +5,16 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * One member as ZooKeeper writes it: {@code server.N=host:peerPort:electionPort[:role][;[clientHost:]clientPort]}. No
- * name is resolved: what a line means is the same on every member and at any time.
+ * A member's address in ZooKeeper's format: {@code
+ * server.N=host:peerPort:electionPort[:role][;[clientHost:]clientPort]}. Host names are never resolved here, so a line
+ * means the same on every member at any time.
  *
- * @param id N, from 1
- * @param host where other members reach it, an IPv6 address without brackets
- * @param electionPort is only written down: elections use the peer port
- * @param observer whether it has no vote
- * @param clientHost the address that its client port listens on; empty for all, or when the line does not name it
- * @param clientPort 0 when the line does not name it
+ * @param id N, at least 1
+ * @param host the host at which other members reach it; an IPv6 address has no brackets
+ * @param electionPort stored but unused, because elections use the peer port
+ * @param observer true if the member has no vote
+ * @param clientHost the bind address of the client port; empty if it is a wildcard or not specified
+ * @param clientPort 0 if not specified
  */
 public record ServerLine(int id, String host, int peerPort, int electionPort, boolean observer, String clientHost,
         int clientPort) {
@@ -21,10 +22,10 @@ public record ServerLine(int id, String host, int peerPort, int electionPort, bo
     private static final String FORM = "host:peerPort:electionPort[:participant|:observer][;[clientHost:]clientPort]";
 
     /**
-     * Reads one line.
+     * Parses one line.
      *
-     * @param key what stands before the equals sign: a number, or one behind the last dot
-     * @throws InvalidServerLineException when it is not such a line; says what it should look like
+     * @param key the text before the equals sign; the member id is the part after its last dot, or all of it
+     * @throws InvalidServerLineException if the line is invalid
      */
     public static ServerLine parse(String key, String value) throws InvalidServerLineException {
         int id = id(key.substring(key.lastIndexOf('.') + 1));
@@ -52,48 +53,48 @@ public record ServerLine(int id, String host, int peerPort, int electionPort, bo
                 isWildcard(clientHost) ? "" : clientHost, client.isEmpty() ? 0 : port(key, client.getLast()));
     }
 
-    /** The same member with a vote, or without one. */
+    /** Returns a copy as a voter or as an observer. */
     public ServerLine withVote(boolean vote) {
         return new ServerLine(id, host, peerPort, electionPort, !vote, clientHost, clientPort);
     }
 
-    /** The same member at another host; the client address goes along unless it has a host of its own. */
+    /** Returns a copy with another host. The client address follows, unless it has its own host. */
     public ServerLine withHost(String other) {
         return new ServerLine(id, other, peerPort, electionPort, observer, clientHost, clientPort);
     }
 
-    /** What stands after {@code server.N=}, in ZooKeeper's text; the client address is one that a client can use. */
+    /** Returns the text after {@code server.N=}, with a client address that clients can connect to. */
     public String text() {
         String client = clientAddress();
         return peerText() + (client.isEmpty() ? "" : ";" + client);
     }
 
-    /** The same without the client address. */
+    /** Returns {@link #text} without the client address. */
     public String peerText() {
         return bracketed(host) + ":" + peerPort + ":" + electionPort + (observer ? ":observer" : ":participant");
     }
 
-    /** Where other members reach it: {@code host:port}. */
+    /** Returns the {@code host:port} that other members connect to. */
     public String peerAddress() {
         return address(host, peerPort);
     }
 
-    /** Where clients reach it, as far as the line tells: {@code host:port}, or empty. */
+    /** Returns the {@code host:port} that clients connect to, or an empty string if the line has no client port. */
     public String clientAddress() {
         return clientPort == 0 ? "" : address(clientHost.isEmpty() ? host : clientHost, clientPort);
     }
 
-    /** Whether this member is reached over this machine's loopback only. */
+    /** Returns true if the member's host is a loopback address. */
     public boolean isLoopback() {
         return isLoopback(host);
     }
 
-    /** Whether a host is this machine by its loopback, as far as its text tells. */
+    /** Returns true if the host is literally a loopback name or address. It is not resolved. */
     public static boolean isLoopback(String host) {
         return host.equals("localhost") || host.equals("::1") || host.matches("127(\\.\\d{1,3}){3}");
     }
 
-    /** {@code host:port}, an IPv6 address in brackets. */
+    /** Formats {@code host:port}, with an IPv6 address in brackets. */
     public static String address(String host, int port) {
         return bracketed(host) + ":" + port;
     }
@@ -111,7 +112,7 @@ public record ServerLine(int id, String host, int peerPort, int electionPort, bo
         return id;
     }
 
-    /** The id of a member that is to leave. */
+    /** Parses the id of a member to remove. */
     static int leavingId(String text) throws InvalidServerLineException {
         return id(text);
     }
@@ -124,7 +125,7 @@ public record ServerLine(int id, String host, int peerPort, int electionPort, bo
         return port;
     }
 
-    /** −1 when the text is not a number. */
+    /** Parses a decimal number. Returns -1 if it is invalid or too large. */
     private static int number(String text, int maxDigits) {
         long number = 0;
         for (int i = 0; i < text.length(); i++) {
@@ -149,7 +150,7 @@ public record ServerLine(int id, String host, int peerPort, int electionPort, bo
         };
     }
 
-    /** What colons separate; a first part in brackets may hold colons of its own, and is given without the brackets. */
+    /** Splits at colons. A bracketed first part may contain colons, and is returned without its brackets. */
     private static List<String> parts(String text) {
         List<String> parts = new ArrayList<>();
         int from = 0;
@@ -183,8 +184,8 @@ public record ServerLine(int id, String host, int peerPort, int electionPort, bo
     }
 
     /**
-     * Whether a host is a wildcard, such as {@code 0.0.0.0}: all addresses of a machine for who listens there, and none
-     * for who wants to reach it.
+     * Returns true for a wildcard address such as {@code 0.0.0.0}, which a server can bind but a peer cannot connect
+     * to.
      */
     public static boolean isWildcard(String host) {
         return !host.isEmpty() && host.matches("[0.:]+");

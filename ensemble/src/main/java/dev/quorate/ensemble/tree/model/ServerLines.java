@@ -6,22 +6,19 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The members of a configuration as a {@code reconfig} request names them: all of them, or the difference to the
- * present ones.
- */
+/** Parses and validates the member lists of a {@code reconfig} request, in the complete and the incremental form. */
 public final class ServerLines {
-    /** So many fit into what members tell each other, also while as many others take their place. */
+    /** The limit keeps peer messages within their size, even during a change that replaces every member. */
     public static final int MAX_MEMBERS = 500;
 
     private ServerLines() {}
 
     /**
-     * The members that a list names: lines {@code server.N=...}, separated by commas or line ends; a line {@code
-     * version=...} is allowed and means nothing, so that the text of {@code /zookeeper/config} can be sent back.
+     * Parses a complete list of {@code server.N=...} lines, separated by commas or line breaks. A {@code version=...}
+     * line is ignored, so that the content of {@code /zookeeper/config} is valid input.
      *
-     * @return ascending by id
-     * @throws InvalidServerLineException when it is not such a list
+     * @return the members, sorted by id
+     * @throws InvalidServerLineException if the list is invalid
      */
     public static List<ServerLine> parseAll(String newMembers) throws InvalidServerLineException {
         TreeMap<Integer, ServerLine> members = new TreeMap<>();
@@ -34,7 +31,7 @@ public final class ServerLines {
             if (key.startsWith("server.")) {
                 ServerLine member = parseReachable(key, line.substring(equals + 1));
                 if (members.put(member.id(), member) != null) {
-                    throw new InvalidServerLineException("server." + member.id() + " is there twice");
+                    throw new InvalidServerLineException("server." + member.id() + " is listed twice");
                 }
             }
         }
@@ -42,13 +39,13 @@ public final class ServerLines {
     }
 
     /**
-     * The present members without those that leave and with those that join. Who joins under the number of a present
-     * member takes its place: that is how a role or an address is changed.
+     * Applies an incremental change. A joining member with an existing id replaces that member, which is how a role or
+     * an address is changed.
      *
-     * @param joining lines {@code server.N=...} with a client port, separated by commas; null for none
-     * @param leaving numbers, separated by commas; null for none; who is not there need not leave
-     * @return ascending by id
-     * @throws InvalidServerLineException when the texts are not such lists
+     * @param joining comma-separated {@code server.N=...} lines with a client port; null for none
+     * @param leaving comma-separated ids; null for none. Unknown ids are ignored
+     * @return the members, sorted by id
+     * @throws InvalidServerLineException if a list or the result is invalid
      */
     public static List<ServerLine> applyChanges(List<ServerLine> present, @Nullable String joining, @Nullable String leaving)
             throws InvalidServerLineException {
@@ -66,14 +63,14 @@ public final class ServerLines {
             }
             ServerLine member = parseReachable(line.substring(0, equals).strip(), line.substring(equals + 1));
             if (member.clientPort() == 0) {
-                throw new InvalidServerLineException(line + " names no client port: add ;clientPort");
+                throw new InvalidServerLineException(line + " has no client port: add ;clientPort");
             }
             members.put(member.id(), member);
         }
         return validate(List.copyOf(members.values()));
     }
 
-    /** The lines as {@code /zookeeper/config} shows them, each with its end; without {@code version=}. */
+    /** Formats the lines as in {@code /zookeeper/config}, each with a line break, and without {@code version=}. */
     public static String text(List<ServerLine> members) {
         StringBuilder text = new StringBuilder();
         for (ServerLine member : members) {
@@ -85,8 +82,8 @@ public final class ServerLines {
     private static ServerLine parseReachable(String key, String value) throws InvalidServerLineException {
         ServerLine member = ServerLine.parse(key, value);
         if (ServerLine.isWildcard(member.host())) {
-            throw new InvalidServerLineException(key + "=" + value + ": nobody can reach a member at " + member.host()
-                    + ": write its host name; it listens on all of its addresses anyway");
+            throw new InvalidServerLineException(key + "=" + value + ": other members cannot connect to " + member.host()
+                    + ": write its host name. A member listens on all of its addresses anyway");
         }
         return member;
     }

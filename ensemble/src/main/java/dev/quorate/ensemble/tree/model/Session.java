@@ -1,10 +1,10 @@
 package dev.quorate.ensemble.tree.model;
 
 /**
- * A client's session, as replicated.
+ * The replicated state of a client session.
  *
- * @param id the zxid of its creation
- * @param timeoutMs negotiated timeout
- * @param owner id of the member its client is connected to
+ * @param id the zxid of the transaction that created it
+ * @param timeoutMs the negotiated timeout
+ * @param owner the id of the member that the client is connected to
  */
 public record Session(long id, int timeoutMs, int owner) {}

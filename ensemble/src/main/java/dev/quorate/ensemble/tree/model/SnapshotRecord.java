@@ -3,15 +3,15 @@ package dev.quorate.ensemble.tree.model;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** One piece of a snapshot: a {@link Header} first, the others in any order, {@link End} last. */
+/** One record of a snapshot. {@link Header} comes first, {@link End} last, and the others in any order. */
 public sealed interface SnapshotRecord {
     /**
-     * The scalars of the tree.
+     * The tree's global state.
      *
-     * @param zxid the snapshot is exactly the tree after this entry
-     * @param timeMs that entry's time
-     * @param digest the tree's digest there
-     * @param membership the members there; null before the founding entry
+     * @param zxid the snapshot is exactly the tree after this transaction
+     * @param timeMs the time of that transaction
+     * @param digest the tree's digest at that zxid
+     * @param membership null before bootstrap
      */
     record Header(long zxid, long timeMs, long digest, String clusterId, Bytes clusterKey,
             @Nullable Membership membership) implements SnapshotRecord {}
@@ -23,10 +23,10 @@ public sealed interface SnapshotRecord {
     /**
      * A znode.
      *
-     * @param id its number in the tree, the root's is 0; names the parent of others
-     * @param parent its parent's number; the root's is −1
-     * @param ephemeralOwner its session, 0 for none
-     * @param createdChildren children ever created under it, wraps around
+     * @param id the id by which its children refer to it; 0 for the root
+     * @param parent the parent's id; -1 for the root
+     * @param createdChildren the number of children ever created, which may overflow
+     * @param ephemeralOwner the owning session's id, or 0
      */
     record Znode(int id, int parent, Bytes name, long czxid, long mzxid, long pzxid, long ctimeMs, long mtimeMs,
             int version, int createdChildren, int aversion, long ephemeralOwner, boolean container, List<Acl> acl,

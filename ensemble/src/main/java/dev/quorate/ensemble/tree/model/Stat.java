@@ -1,19 +1,18 @@
 package dev.quorate.ensemble.tree.model;
 
 /**
- * A znode's facts as ZooKeeper shows them.
+ * A znode's metadata, as ZooKeeper reports it.
  *
- * @param czxid zxid of its creation
- * @param mzxid zxid of the last change of its data
- * @param ctimeMs time of its creation, milliseconds since 1970
- * @param mtimeMs time of the last change of its data
- * @param version changes of its data
- * @param cversion changes of its children: twice the children ever created less those that are there
- * @param aversion changes of its access list
- * @param ephemeralOwner its session, 0 when it is not ephemeral
- * @param dataLength bytes of data
- * @param numChildren children that are there
- * @param pzxid zxid of the last creation or deletion of a child
+ * @param czxid the zxid of its creation
+ * @param mzxid the zxid of the last data change
+ * @param ctimeMs the creation time, in milliseconds since 1970
+ * @param mtimeMs the time of the last data change
+ * @param version the number of data changes
+ * @param cversion the number of child changes: twice the children ever created, minus the current children
+ * @param aversion the number of ACL changes
+ * @param ephemeralOwner the owning session's id, or 0 if the znode is not ephemeral
+ * @param dataLength the size of the data in bytes
+ * @param pzxid the zxid of the last creation or deletion of a child
  */
 public record Stat(long czxid, long mzxid, long ctimeMs, long mtimeMs, int version, int cversion, int aversion,
         long ephemeralOwner, int dataLength, int numChildren, long pzxid) {}

@@ -1,9 +1,9 @@
 package dev.quorate.ensemble.tree.model;
 
 /**
- * What the payload of a log entry decodes to: everything that the outcome depends on, besides the entry's zxid and
- * time.
+ * A transaction: the decoded payload of a log entry. Together with the entry's zxid and time, it is the complete input
+ * to the state machine.
  *
- * @param seq the origin's own number of this transaction, from 1, without holes
+ * @param seq the origin's sequence number, consecutive from 1
  */
 public record Txn(Origin origin, long seq, Caller caller, Command command) {}

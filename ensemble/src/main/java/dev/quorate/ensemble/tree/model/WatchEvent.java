@@ -1,8 +1,8 @@
 package dev.quorate.ensemble.tree.model;
 
 /**
- * Something a session watches happened.
+ * A notification that one of a session's watches has fired.
  *
- * @param zxid the entry that did it; −1 where ZooKeeper names none
+ * @param zxid the triggering transaction; -1 where ZooKeeper reports none
  */
 public record WatchEvent(long sessionId, EventType type, String path, long zxid) {}

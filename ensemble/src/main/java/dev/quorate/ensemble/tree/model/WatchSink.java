@@ -1,6 +1,6 @@
 package dev.quorate.ensemble.tree.model;
 
-/** Takes the events that fire, in order, while {@link DataTree} applies or reads. */
+/** Receives watch events in order, while the tree applies a transaction or answers a read. */
 @FunctionalInterface
 public interface WatchSink {
     void onEvent(WatchEvent event);

@@ -2,7 +2,7 @@ package dev.quorate.ensemble.tree.model;
 
 import org.jspecify.annotations.Nullable;
 
-/** Which watches of a path are meant, with ZooKeeper's number on the wire. */
+/** Selects the watches of a path for checkWatches and removeWatches, with ZooKeeper's wire codes. */
 public enum WatcherType {
     CHILDREN(1),
     DATA(2),
@@ -18,7 +18,7 @@ public enum WatcherType {
         this.code = code;
     }
 
-    /** The type of a number, or null when there is none. */
+    /** Returns the type for a wire code, or null if it is unknown. */
     public static @Nullable WatcherType of(int code) {
         return code >= 1 && code <= BY_CODE.length ? BY_CODE[code - 1] : null;
     }
