@@ -109,10 +109,10 @@ public final class Simulation {
         }
     }
 
-    private Simulation(Schedule schedule, @Nullable Consumer<String> live) {
+    private Simulation(Schedule schedule, @Nullable Consumer<String> listener) {
         this.schedule = schedule;
         this.durationNs = schedule.seconds() * SECOND_NS;
-        this.trace = new Trace(live);
+        this.trace = new Trace(listener);
         SimRandom root = new SimRandom(schedule.seed());
         options = SimulationOptions.draw(root.split(), schedule.restriction());
         SimRandom networkRandom = root.split();
@@ -142,10 +142,10 @@ public final class Simulation {
     /**
      * Runs a schedule.
      *
-     * @param live receives every trace event as it happens; may be null
+     * @param listener receives every trace event as it happens; may be null
      */
-    public static Result run(Schedule schedule, @Nullable Consumer<String> live) {
-        Simulation simulation = new Simulation(schedule, live);
+    public static Result run(Schedule schedule, @Nullable Consumer<String> listener) {
+        Simulation simulation = new Simulation(schedule, listener);
         Failure failure = null;
         try {
             simulation.run();
@@ -190,10 +190,10 @@ public final class Simulation {
             runQuietPhase();
         }
         if (options.faults().has(Fault.RUIN)) {
-            faults.disks().ruin();
+            faults.disks().damageMajority();
             scheduler.runUntil(scheduler.nowNs() + RUINED_NS);
         }
-        if (!options.faults().has(Fault.RUIN) || recoverFromRuin()) {
+        if (!options.faults().has(Fault.RUIN) || forceRecovery()) {
             verify();
         } else {
             clients.forEach(SimClient::stop);
@@ -387,7 +387,7 @@ public final class Simulation {
      * the others with intact data are promoted to voters again. Returns false if there is no such member or a quorum
      * still exists.
      */
-    private boolean recoverFromRuin() {
+    private boolean forceRecovery() {
         if (!faults.disks().hasSurvivor() || hasLeader()) {
             return false;
         }

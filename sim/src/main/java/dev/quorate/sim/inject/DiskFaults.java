@@ -229,7 +229,7 @@ public final class DiskFaults {
     }
 
     /** Damages the disks of at least a majority of the voters, often in many places. At least one is not wiped. */
-    public void ruin() {
+    public void damageMajority() {
         List<SimMember> victims = new ArrayList<>(voters());
         int voters = victims.size();
         while (victims.size() > voters / 2 + 1 && random.chance(0.5)) {

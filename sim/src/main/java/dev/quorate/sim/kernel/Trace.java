@@ -24,13 +24,13 @@ public final class Trace {
     private final int[] members = new int[KEPT];
     private final String[] names = new String[KEPT];
     private final @Nullable Object[] details = new @Nullable Object[KEPT];
-    private final @Nullable Consumer<String> live;
+    private final @Nullable Consumer<String> listener;
     private long hash = 0x9E3779B97F4A7C15L;
     private long count;
 
-    /** @param live receives every event as it happens; may be null */
-    public Trace(@Nullable Consumer<String> live) {
-        this.live = live;
+    /** @param listener receives every event as it happens; may be null */
+    public Trace(@Nullable Consumer<String> listener) {
+        this.listener = listener;
     }
 
     /**
@@ -48,8 +48,8 @@ public final class Trace {
         members[at] = member;
         names[at] = what;
         details[at] = detail;
-        if (live != null) {
-            live.accept(line(at));
+        if (listener != null) {
+            listener.accept(line(at));
         }
     }
 

@@ -84,8 +84,8 @@ final class CheckedStorage implements Storage {
     }
 
     @Override
-    public void saveInitialMembers(String clusterId, List<InitialMember> founding) {
-        storage.saveInitialMembers(clusterId, founding);
+    public void saveInitialMembers(String clusterId, List<InitialMember> initialMembers) {
+        storage.saveInitialMembers(clusterId, initialMembers);
     }
 
     @Override
@@ -219,8 +219,8 @@ final class CheckedStorage implements Storage {
         }
 
         @Override
-        public void onHoleFilled(long generation, List<Hole> holes, @Nullable RecoveredState whole) {
-            member.onHoleFilled(generation, holes, whole);
+        public void onHoleFilled(long generation, List<Hole> holes, @Nullable RecoveredState repaired) {
+            member.onHoleFilled(generation, holes, repaired);
         }
 
         @Override
