@@ -23,8 +23,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * People who consent that this member goes on alone, because the others are lost for good. What becomes of it is looked
- * up at each tick until it is decided; so asking again after a crash, at any point, is right.
+ * Pending requests for a forced recovery, in which this member continues the ensemble alone because the other members
+ * are permanently lost. Each request is evaluated on every tick until it is decided, so it is safe to repeat a request
+ * after a crash at any point.
  */
 final class ForcedRecoveryRequests {
     private static final Logger LOG = LoggerFactory.getLogger(ForcedRecoveryRequests.class);
@@ -38,7 +39,7 @@ final class ForcedRecoveryRequests {
         this.storage = storage;
     }
 
-    /** @param answer is done when nobody waits any more: then nothing is done either */
+    /** @param answer receives the result; if the caller completes it first, the request is dropped */
     void add(List<Integer> lost, CompletableFuture<ForcedRecoveryResult> answer) {
         requests.add(new Request(lost, answer));
     }
@@ -48,10 +49,10 @@ final class ForcedRecoveryRequests {
         for (Request request : List.copyOf(requests)) {
             switch (evaluate(peer, request.lost())) {
                 case ForcedRecoveryResult.Undecided unused -> {
-                    // The next tick may tell.
+                    // Evaluate it again on the next tick.
                 }
                 case ForcedRecoveryResult.Possible possible -> {
-                    LOG.warn("this member goes on alone with the data it has: members {} are given up", request.lost());
+                    LOG.warn("Forced recovery: continuing with this member's data, without members {}", request.lost());
                     step.accept(new Event.Recover(payload(possible.next()), wallMs));
                 }
                 case ForcedRecoveryResult.Done done -> request.answer().complete(done);
@@ -61,7 +62,7 @@ final class ForcedRecoveryRequests {
         }
     }
 
-    /** Who has no data may have some that was set aside; with that it goes on only where nobody else could. */
+    /** A member without data may have quarantined data. That is used only if no other member can be recovered. */
     private ForcedRecoveryResult evaluate(Peer peer, List<Integer> lost) {
         QuarantinedData quarantined = storage.quarantinedData();
         if (quarantined == null || peer.view().inSync()) {
@@ -86,7 +87,7 @@ final class ForcedRecoveryRequests {
             return new ConfigMember(member.id(), member.incarnation(), member.voter(),
                     line.withVote(member.voter()).text());
         } catch (InvalidServerLineException e) {
-            throw new IllegalStateException("a configuration holds only lines that were understood", e);
+            throw new IllegalStateException("The configuration contains an invalid server line", e);
         }
     }
 }

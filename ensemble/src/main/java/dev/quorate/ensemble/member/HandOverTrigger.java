@@ -6,7 +6,6 @@ import dev.quorate.ensemble.member.health.SlowDiskDetector;
 import dev.quorate.ensemble.member.port.Clock;
 import dev.quorate.ensemble.zab.Event;
 import dev.quorate.ensemble.zab.PeerView;
-import dev.quorate.ensemble.zab.PeerView.RoleName;
 import dev.quorate.ensemble.zab.Zxid;
 import org.slf4j.Logger;
 
@@ -46,7 +45,8 @@ final class HandOverTrigger {
 
     void request(String reason) {
         PeerView view = driver.view();
-        if (view.role() == RoleName.LEADING && view.configuration().voters().size() > 1) {
+        // Only a leader has learners, and it needs a voter among them to hand over to.
+        if (view.learners().stream().anyMatch(learner -> learner.voter() && learner.inSync())) {
             logRequest(view, reason);
         }
         driver.step(new Event.HandOver(diskPressure.unfitSuccessors(view)));

@@ -12,14 +12,14 @@ import dev.quorate.ensemble.zab.InitialMember;
 import dev.quorate.ensemble.zab.PeerInfo;
 import java.util.List;
 
-/** Who this member is: what peers learn of it when a link comes up, and people at any time. */
+/** The identity of this member, as sent to peers in the link handshake and reported in its status. */
 final class LocalIdentity {
     private final MemberSettings settings;
     private final Storage storage;
     private final Clock clock;
     private final long startedMs;
     private String clusterId;
-    private boolean founded;
+    private boolean bootstrapped;
     private String clientAddress;
 
     LocalIdentity(MemberSettings settings, Storage storage, Clock clock) {
@@ -29,7 +29,7 @@ final class LocalIdentity {
         this.startedMs = clock.monotonicMs();
         this.clientAddress = settings.clientAddress();
         this.clusterId = storage.identity().clusterId();
-        this.founded = !storage.identity().recovered().initialMembers().isEmpty();
+        this.bootstrapped = !storage.identity().recovered().initialMembers().isEmpty();
     }
 
     String clusterId() {
@@ -37,8 +37,8 @@ final class LocalIdentity {
     }
 
     /**
-     * A peer belongs to this ensemble; tells whether that is news. What is not given to all is not derived either:
-     * there is one id.
+     * Adopts a peer's cluster id if this member has none, and returns whether it did. If the id is configured on only
+     * some members, the others must use it instead of deriving a different one.
      */
     boolean adoptClusterId(String peerClusterId) {
         boolean adopted = clusterId.isEmpty() && !peerClusterId.isEmpty();
@@ -46,18 +46,17 @@ final class LocalIdentity {
         return adopted;
     }
 
-    /** Has the founding set saved, with the id that follows from it unless there is one. */
+    /** Saves the initial members and the cluster id, which is derived from them unless it is already known. */
     void saveInitialMembers(List<InitialMember> initialMembers) {
         clusterId = clusterId.isEmpty() ? InitialConfiguration.clusterId(initialMembers) : clusterId;
         storage.saveInitialMembers(clusterId, initialMembers);
     }
 
-    /** The founding set is durable. */
     void onInitialMembersSaved() {
-        founded = true;
+        bootstrapped = true;
     }
 
-    /** Clients are told of this member what the configuration in force says, and must find it there. */
+    /** Adopts the client address that the configuration advertises for this member, and listens on its port. */
     void onConfigurationChanged(Configuration configuration) {
         ConfigMember self = configuration.member(settings.id());
         if (self == null || self.address().isEmpty()) {
@@ -72,13 +71,13 @@ final class LocalIdentity {
 
     Transport.LocalInfo localInfo() {
         Storage.DiskIdentity disk = storage.identity();
-        PeerInfo info = new PeerInfo(disk.incarnation(), disk.boot(), founded, settings.levels().highest());
+        PeerInfo info = new PeerInfo(disk.incarnation(), disk.boot(), bootstrapped, settings.levels().highest());
         return new Transport.LocalInfo(settings.id(), clusterId, info);
     }
 
     Status.MemberInfo memberInfo() {
         Storage.DiskIdentity disk = storage.identity();
-        return new Status.MemberInfo(settings.id(), clusterId, disk.incarnation(), disk.boot(), founded,
+        return new Status.MemberInfo(settings.id(), clusterId, disk.incarnation(), disk.boot(), bootstrapped,
                 clientAddress, clock.monotonicMs() - startedMs);
     }
 }

@@ -11,9 +11,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs a member in production, on one thread that it may share with the sockets: what comes from them and what goes to
- * them then needs no waking of another thread. Any thread may post inputs; they run in order, and a batch ends whenever
- * there are no more or it is long. The loop never blocks.
+ * The event loop that runs a member in production. It uses one thread, which it may share with the sockets so that
+ * network I/O needs no thread switch. Any thread may post inputs, and they run in order. A batch ends when the queue is
+ * empty or after {@code MAX_BATCH} inputs. The loop never blocks.
  */
 public final class Loop {
     private static final int MAX_BATCH = 1024;
@@ -27,13 +27,13 @@ public final class Loop {
     private volatile @Nullable ScheduledFuture<?> ticks;
     private long nextTickNs = System.nanoTime();
     private volatile boolean stopped;
-    /** Written by the loop's thread, and by any other only read to learn that it is not the one. */
+    /** The thread that is running a batch, or null. {@link #stop} reads it to detect a call from the loop itself. */
     private volatile @Nullable Thread batchThread;
 
     /**
-     * @param member called on the loop only; a tick comes every 10 ms
-     * @param thread has one thread, which runs everything in order
-     * @param onError told of anything that escapes an input; the loop has ended then
+     * @param member called only on the loop; it receives a tick every 10 ms
+     * @param thread a single-threaded executor
+     * @param onError receives any exception that escapes a batch; the loop has stopped by then
      */
     public Loop(Handler member, ScheduledExecutorService thread, Consumer<Throwable> onError) {
         this.member = member;
@@ -41,11 +41,11 @@ public final class Loop {
         this.onError = onError;
     }
 
-    /** What the loop drives besides the inputs. */
+    /** Receives the ticks and batch ends of the loop. */
     public interface Handler {
         void tick();
 
-        /** All inputs of a batch were handled: order what was submitted, write what was queued. */
+        /** Called after all inputs of a batch, to submit pending writes and flush output. */
         void endBatch();
     }
 
@@ -53,7 +53,7 @@ public final class Loop {
         ticks = thread.scheduleWithFixedDelay(() -> batch(this::tickWhenDue), 0, TICK_MS, TimeUnit.MILLISECONDS);
     }
 
-    /** Hands an input to the loop; from any thread, never blocks. What comes after {@link #stop} is dropped. */
+    /** Queues an input. Any thread may call this, and it never blocks. Inputs are dropped after {@link #stop}. */
     public void post(Runnable input) {
         inputs.add(input);
         if (!stopped && scheduled.compareAndSet(false, true)) {
@@ -61,7 +61,7 @@ public final class Loop {
         }
     }
 
-    /** Ends the loop after the batch under way and waits for it, unless called from the loop itself. */
+    /** Stops the loop and waits for the current batch to finish. A call from the loop itself does not wait. */
     public void stop() throws InterruptedException {
         stopped = true;
         var ticking = ticks;
@@ -76,15 +76,14 @@ public final class Loop {
         stoppedLatch.await();
     }
 
-    @SuppressWarnings("FutureReturnValueIgnored") // nothing escapes a batch
+    @SuppressWarnings("FutureReturnValueIgnored") // batch() catches every exception
     private void step() {
         batch(() -> {
             tickWhenDue();
             drain();
         });
         scheduled.set(false);
-        // Whatever else the thread has to do gets its turn before the next batch: a task that is due at once waits for
-        // it.
+        // schedule() instead of execute(), so that the thread's other work runs before the next batch.
         if (!inputs.isEmpty() && !stopped && scheduled.compareAndSet(false, true)) {
             thread.schedule(this::step, 0, TimeUnit.MILLISECONDS);
         }
@@ -106,7 +105,7 @@ public final class Loop {
         }
     }
 
-    /** After a pause of the process the tick, which tells of it, comes before everything that has arrived meanwhile. */
+    /** Runs before the inputs, so that the member notices a process pause before it handles what arrived during it. */
     private void tickWhenDue() {
         long nowNs = System.nanoTime();
         if (nowNs - nextTickNs >= 0) {

@@ -15,9 +15,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Whom this member calls: the members of the configuration in force here, and, while it is in no quorum, also the seeds
- * of its config file and those whom a peer with a younger configuration named. So a member that slept through a
- * complete change of members still finds them, and one in a quorum does not trouble those who are members no more.
+ * Decides which addresses this member dials. It always dials the members of the current configuration. While it is not
+ * in sync with a quorum, it also dials the seeds from its config file and the members of any newer configuration that a
+ * peer has reported. A member that was offline while all other members were replaced can therefore still find the
+ * ensemble, and a member in a quorum does not dial removed members.
  */
 public final class PeerAddressBook {
     private static final Logger LOG = LoggerFactory.getLogger(PeerAddressBook.class);
@@ -25,7 +26,7 @@ public final class PeerAddressBook {
     private final int id;
     private final Transport transport;
     private final List<PeerAddress> seeds;
-    /** Where peers say that this member is; empty as long as none has said it. */
+    /** This member's host as reported by its peers; empty until one reports it. */
     private String ownHost = "";
     private Directory inForce = Directory.EMPTY;
     private Directory newestFromPeers = Directory.EMPTY;
@@ -33,8 +34,8 @@ public final class PeerAddressBook {
     private boolean compared;
 
     /**
-     * @param id this member's
-     * @param seeds the members that the config file names, this one included if it is one of them
+     * @param id the id of this member
+     * @param seeds the members in the config file, which may include this member
      */
     PeerAddressBook(int id, Transport transport, List<PeerAddress> seeds) {
         this.id = id;
@@ -42,15 +43,15 @@ public final class PeerAddressBook {
         this.seeds = seeds;
     }
 
-    /** @throws IllegalStateException when the text is not one that a configuration may hold */
+    /** @throws IllegalStateException if the text is not a valid server line */
     static PeerAddress address(int id, String text) {
         ServerLine line = InitialConfiguration.parseLine(id, text);
         return new PeerAddress(id, line.host(), line.peerPort());
     }
 
     /**
-     * Where the members of a configuration are, old and next; a single member that was never given an address is
-     * nowhere.
+     * Returns the addresses of a configuration's members, both old and new if it is joint. A standalone member without
+     * an address is omitted.
      */
     static Directory directory(Configuration configuration) {
         return new Directory(configuration.version(), addresses(configuration.all()));
@@ -61,14 +62,13 @@ public final class PeerAddressBook {
                 .map(member -> address(member.id(), member.address())).toList();
     }
 
-    /** The configuration in force here is this one now. */
     void inForce(Directory members) {
         inForce = members;
         compareWithFile();
         updateTransport();
     }
 
-    /** Whoever edits the config file to change the members is told, at the start, that this is not how it is done. */
+    /** Warns once if the config file lists other members than the ensemble, because editing it changes nothing. */
     private void compareWithFile() {
         if (compared || inForce.version() == 0) {
             return;
@@ -76,13 +76,13 @@ public final class PeerAddressBook {
         compared = true;
         if (!seeds.isEmpty() && !inForce.members().equals(seeds.stream().map(this::inForce).toList())) {
             LOG.warn(
-                    "the members are {}, as the ensemble has decided (version {}); the server lines of the config file, {},"
-                            + " only help to find them: change members by reconfig or the admin port",
+                    "The ensemble's members are {} (configuration {}). The server lines in the config file, {}, are only"
+                            + " used to find them. Change the members with reconfig or the admin API",
                     text(inForce.members()), Zxid.text(inForce.version()), text(seeds));
         }
     }
 
-    /** What a line of the config file means: a wildcard in the own one stands for whatever the ensemble has decided. */
+    /** Resolves a wildcard host in this member's own server line to its address in the current configuration. */
     private PeerAddress inForce(PeerAddress seed) {
         return seed.id() == id && ServerLine.isWildcard(seed.host())
                 ? inForce.members().stream().filter(member -> member.id() == id).findFirst().orElse(seed)
@@ -94,7 +94,6 @@ public final class PeerAddressBook {
                 .collect(Collectors.joining(", "));
     }
 
-    /** Whether this member is in sync with a quorum. */
     void setInSync(boolean now) {
         if (now != inSync) {
             inSync = now;
@@ -103,8 +102,8 @@ public final class PeerAddressBook {
     }
 
     /**
-     * The founding members as others can reach them. The config file of a member may have a wildcard in its own line, as
-     * many write it for containers: those of the others know it by its name, and they have told it before it leads.
+     * Returns the initial members with addresses that others can reach. Config files for containers often have a
+     * wildcard host in the member's own line. The other members know its real host, and report it before it can lead.
      */
     List<ConfigMember> initialMembers(List<ConfigMember> members) {
         return members.stream().map(member -> isUnreachable(member) ? InitialConfiguration.withHost(ownHost, member) : member)
@@ -116,7 +115,7 @@ public final class PeerAddressBook {
                 && ServerLine.isWildcard(InitialConfiguration.parseLine(id, member.address()).host());
     }
 
-    /** A peer named the members of its configuration. */
+    /** A peer has reported the members of its configuration. */
     void onDirectory(Directory members) {
         for (PeerAddress member : members.members()) {
             if (member.id() == id && !ServerLine.isWildcard(member.host())) {

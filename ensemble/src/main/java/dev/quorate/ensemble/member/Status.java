@@ -10,67 +10,62 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A member at one moment, as probes, the operator, dashboards and the four-letter words see it. Made on the loop when
- * somebody asks, so it is exact and its coming proves that the loop answers.
+ * The state of a member at one moment, for probes, the operator, metrics and the four-letter words. It is built on the
+ * loop for each request, so it is consistent, and receiving it proves that the loop is responsive.
  *
- * @param identity who it is
- * @param peer its place in the protocol
- * @param membership the configuration in force
- * @param tree the data that it serves
- * @param work what it has done since it started
- * @param disk the room that is left for more
- * @param quarantinedData data that it found and does not go on with by itself; null without it
+ * @param peer the state of the protocol
+ * @param quarantinedData data that the member will not use without authorization; null if there is none
  */
 public record Status(MemberInfo identity, PeerView peer, MembershipInfo membership, Tree tree, Work work, Disk disk,
         @Nullable QuarantinedData quarantinedData) {
 
-    /** A member that has set nothing aside. */
+    /** Creates the status of a member without quarantined data. */
     public Status(MemberInfo identity, PeerView peer, MembershipInfo membership, Tree tree, Work work, Disk disk) {
         this(identity, peer, membership, tree, work, disk, null);
     }
 
     /**
-     * Who a member is.
+     * The identity of a member.
      *
-     * @param clusterId the ensemble; empty while not founded and not given
-     * @param incarnation random number of its disk
-     * @param boot how often this disk was started, from 1
-     * @param bootstrapped whether it durably holds the founding set
-     * @param clientAddress {@code host:port} at which clients reach it
-     * @param uptimeMs since this process started
+     * @param clusterId empty before bootstrap, unless it is configured
+     * @param incarnation the random number that identifies the member's disk
+     * @param boot the number of starts on this disk, from 1
+     * @param bootstrapped whether the member has durably saved the initial members
+     * @param clientAddress the {@code host:port} for clients
+     * @param uptimeMs the time since this process started
      */
     public record MemberInfo(int id, String clusterId, long incarnation, long boot, boolean bootstrapped, String clientAddress,
             long uptimeMs) {}
 
     /**
-     * The members.
+     * The members of the ensemble.
      *
-     * @param configuration the committed one; before there is any the one that this member was told
-     * @param wanted what they are to be when the change that is under way is done; null without one
+     * @param configuration the committed configuration, or the one from the config file before the first commit
+     * @param wanted the target members of the reconfig in progress; null if there is none
      */
     public record MembershipInfo(Configuration configuration, @Nullable List<ConfigMember> wanted) {
-        /** Zxid of the change that made it. */
+        /** Returns the zxid of the transaction that created the configuration. */
         public long configVersion() {
             return configuration.version();
         }
 
-        /** The level of rules and formats. */
+        /** Returns the feature level. */
         public int level() {
             return configuration.level();
         }
 
-        /** Ids, ascending. */
+        /** Returns the ids of the voters in ascending order. */
         public List<Integer> voters() {
             return configuration.voters();
         }
 
-        /** Ids, ascending. */
+        /** Returns the ids of the observers in ascending order. */
         public List<Integer> observers() {
             return configuration.observers();
         }
     }
 
-    /** The committed configuration where one is replicated, else the one in force. */
+    /** Returns the committed membership if the tree has one, otherwise the protocol's current configuration. */
     static MembershipInfo membership(PeerView peer, @Nullable Membership replicated) {
         return replicated == null
                 ? new MembershipInfo(peer.configuration(), null)
@@ -83,36 +78,36 @@ public record Status(MemberInfo identity, PeerView peer, MembershipInfo membersh
     }
 
     /**
-     * The data tree.
+     * Statistics of the data tree.
      *
-     * @param appliedZxid the last entry that is in it
-     * @param digest of the whole tree at that zxid
-     * @param znodes all of them, {@code /} and {@code /zookeeper} included
-     * @param dataBytes about how much paths and data take
-     * @param sessions open in the whole ensemble
+     * @param appliedZxid the zxid of the last applied transaction
+     * @param digest the digest of the whole tree at that zxid
+     * @param znodes the number of znodes, including {@code /} and {@code /zookeeper}
+     * @param dataBytes the approximate size of all paths and data
+     * @param sessions the number of open sessions in the whole ensemble
      */
     public record Tree(long appliedZxid, long digest, long znodes, long ephemerals, long watches, long dataBytes,
             long sessions) {}
 
     /**
-     * The room on its disk.
+     * The state of the member's disk.
      *
-     * @param usableBytes what is left; {@link Long#MAX_VALUE} while it was not looked at
-     * @param isLow whether that is less than the reserve
-     * @param rejectingWrites whether the ensemble refuses writes that grow the data, for no quorum has room
-     * @param queuedBytes what waits to be written
+     * @param usableBytes the free space; {@link Long#MAX_VALUE} before the first check
+     * @param isLow whether the free space is below the reserve
+     * @param rejectingWrites whether the ensemble rejects writes that grow the data, because no quorum has free space
+     * @param queuedBytes the bytes waiting to be written
      */
     public record Disk(long usableBytes, boolean isLow, boolean rejectingWrites, long queuedBytes) {}
 
     /**
-     * Counters, which only grow until the process ends.
+     * Counters since the process started.
      *
-     * @param proposals entries that this member ordered as leader
-     * @param commits entries that it applied
-     * @param snapshots that it took
-     * @param sessionsExpired sessions that ended because their client fell silent
-     * @param applyNs time spent applying
-     * @param snapshotMs how long the last snapshot took, in milliseconds
+     * @param proposals transactions that this member proposed as leader
+     * @param commits transactions that it applied
+     * @param snapshots snapshots that it took
+     * @param sessionsExpired sessions that were closed because they timed out
+     * @param applyNs total time spent applying transactions
+     * @param snapshotMs the duration of the last snapshot
      */
     public record Work(long proposals, long commits, long snapshots, long sessionsExpired, long applyNs,
             long snapshotMs) {}

@@ -1,7 +1,7 @@
 /**
- * The shell around the pure core: {@code Member} is the one loop that owns the peer and the data tree, keeps each
- * session's order, and talks to the world through the ports of this package: {@code Storage}, {@code Transport},
- * {@code ClientConnection}, {@code Clock}, {@code RandomSource}. No thread lives here.
+ * Runs the protocol and the data tree as a server. {@code Member} wires the parts and drives them from one event loop.
+ * All I/O, time and randomness go through the interfaces in {@code port}, so the same code runs in the simulator. This
+ * package starts no thread.
  */
 @org.jspecify.annotations.NullMarked
 package dev.quorate.ensemble.member;

@@ -14,10 +14,11 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
+/** Tests batching, ticks and shutdown of the event loop. */
 class LoopTest {
     private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor();
     private final List<Integer> handled = new ArrayList<>();
-    private final CompletableFuture<Throwable> death = new CompletableFuture<>();
+    private final CompletableFuture<Throwable> error = new CompletableFuture<>();
     private final CountDownLatch ticked = new CountDownLatch(3);
     private int batches;
     private int handledAtFirstTick = -1;
@@ -33,10 +34,10 @@ class LoopTest {
         public void endBatch() {
             batches++;
         }
-    }, thread, death::complete);
+    }, thread, error::complete);
 
     @AfterEach
-    void end() {
+    void shutDown() {
         thread.shutdownNow();
     }
 
@@ -51,7 +52,7 @@ class LoopTest {
     }
 
     @Test
-    void inputsRunInOrderAndWhatWasPostedTogetherIsOneBatch() throws Exception {
+    void inputsPostedTogetherRunInOrderAsOneBatch() throws Exception {
         onThread(() -> {
             IntStream.range(0, 100).forEach(i -> loop.post(() -> handled.add(i)));
             return 0;
@@ -61,7 +62,7 @@ class LoopTest {
     }
 
     @Test
-    void aFloodOfInputsLeavesTheThreadToOthersBetweenBatches() throws Exception {
+    void otherTasksRunBetweenBatches() throws Exception {
         var handledBefore = onThread(() -> {
             IntStream.range(0, 5000).forEach(i -> loop.post(() -> handled.add(i)));
             return thread.submit(handled::size);
@@ -73,7 +74,7 @@ class LoopTest {
     }
 
     @Test
-    void aTickThatIsDueComesBeforeTheInputs() throws Exception {
+    void dueTickRunsBeforeInputs() throws Exception {
         onThread(() -> {
             IntStream.range(0, 10).forEach(i -> loop.post(() -> handled.add(i)));
             return 0;
@@ -82,27 +83,27 @@ class LoopTest {
     }
 
     @Test
-    void whatAnInputPostsIsNotForgotten() throws Exception {
+    void inputPostedByAnInputRuns() throws Exception {
         var last = new CompletableFuture<Integer>();
         loop.post(() -> loop.post(() -> loop.post(() -> last.complete(1))));
         assertThat(last.get(10, TimeUnit.SECONDS)).isEqualTo(1);
     }
 
     @Test
-    void anInputThatThrowsEndsTheLoopAndIsTold() throws Exception {
+    void exceptionInAnInputStopsTheLoopAndIsReported() throws Exception {
         var bad = new IllegalStateException("bad input");
         loop.start();
         loop.post(() -> {
             throw bad;
         });
         loop.post(() -> handled.add(1));
-        assertThat(death.get(10, TimeUnit.SECONDS)).isSameAs(bad);
+        assertThat(error.get(10, TimeUnit.SECONDS)).isSameAs(bad);
         loop.post(() -> handled.add(2));
         assertThat(onThread(() -> List.copyOf(handled))).isEmpty();
     }
 
     @Test
-    void nothingRunsAfterItWasStoppedFromAnywhere() throws Exception {
+    void nothingRunsAfterStop() throws Exception {
         loop.start();
         loop.stop();
         loop.post(() -> handled.add(1));
@@ -112,7 +113,7 @@ class LoopTest {
     }
 
     @Test
-    void itCanBeStoppedByAnInput() throws Exception {
+    void inputCanStopTheLoop() throws Exception {
         var stopped = new CompletableFuture<Boolean>();
         loop.post(() -> {
             try {

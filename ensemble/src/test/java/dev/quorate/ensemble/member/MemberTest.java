@@ -1,6 +1,7 @@
 package dev.quorate.ensemble.member;
 
 import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.quorate.ensemble.logging.RecordingLogger;
 import dev.quorate.ensemble.member.client.RecordedConnection;
 import dev.quorate.ensemble.member.port.MemberSettings;
@@ -46,7 +47,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A whole member with a disk of its own; the other members are played by the test. */
+/** Tests one complete member with real storage. The test sends the messages of the other members. */
 class MemberTest {
     private static final int ID = 9;
     private static final long INCARNATION = 109;
@@ -57,7 +58,7 @@ class MemberTest {
     Path folder;
 
     private final Queue<Runnable> loop = new ArrayDeque<>();
-    private final Recorded transport = new Recorded();
+    private final RecordingTransport transport = new RecordingTransport();
     private final TestLog log = new TestLog();
     private final ManualClock clock = new ManualClock();
     private final Latencies latencies = new Latencies();
@@ -80,7 +81,7 @@ class MemberTest {
         MemberSettings settings = MemberSettings.builder(ID, "127.0.0.1:2181",
                 () -> values.with(Settings.SNAP_COUNT, snapCount)).servers(seeds()).maxUnappliedBytes(1 << 30).build();
         PeerSettings peers = PeerSettings.defaults(ID, INCARNATION).withConfigurations(TxnCodec::configuration);
-        member = new Member(settings, peers, storage, transport, clock, new Zeros(), (what, cause) -> {
+        member = new Member(settings, peers, storage, transport, clock, new ZeroRandom(), (what, cause) -> {
             throw new IllegalStateException(what, cause);
         }, latencies, logger);
         storage.setListener(member.disk());
@@ -89,12 +90,12 @@ class MemberTest {
     }
 
     @AfterEach
-    void end() {
-        log.goOn();
+    void stop() {
+        log.resume();
         storage.close();
     }
 
-    /** Runs what the disk has answered, and ends the batch. */
+    /** Delivers the pending storage results and ends the batch. */
     private void settle() {
         for (Runnable input = loop.poll(); input != null; input = loop.poll()) {
             input.run();
@@ -107,7 +108,7 @@ class MemberTest {
         settle();
     }
 
-    private void hears(int peer, long link, Message... messages) {
+    private void receive(int peer, long link, Message... messages) {
         for (Message message : messages) {
             transport.listener().onMessage(peer, link, message);
             settle();
@@ -122,15 +123,15 @@ class MemberTest {
         return "127.0.0.1:288" + id + ":388" + id + ":participant";
     }
 
-    /** What founds an ensemble of these voters. */
-    private static Payload founding(Integer... voters) {
+    /** Returns the bootstrap transaction for these voters. */
+    private static Payload bootstrap(Integer... voters) {
         List<ConfigMember> members = Stream.of(voters).map(id -> new ConfigMember(id, 100 + id, true, address(id)))
                 .toList();
         return TxnCodec.encode(new Txn(new Origin(0, 0, 0), 0, Caller.ENSEMBLE,
                 new Command.Bootstrap(1, "test", new Bytes(new byte[32]), members)));
     }
 
-    private static Message foundingSet(Integer... voters) {
+    private static Message initialMembers(Integer... voters) {
         return new Message.InitialMembers(Stream.of(voters).map(id -> new InitialMember(id, 100 + id)).toList());
     }
 
@@ -138,16 +139,16 @@ class MemberTest {
         return new Message.Propose(epoch, List.of(new Entry(zxid, 1, payload)));
     }
 
-    /** Links it to member 2, which leads in epoch 1 and has these entries, all of them committed. */
-    private void follow(Message foundingSet, Payload... history) {
+    /** Connects the member to member 2, the leader of epoch 1, which has committed these transactions. */
+    private void follow(Message initialMembers, Payload... history) {
         link(2, 1);
-        hears(2, 1, foundingSet, new Message.Lead(1, true, 1, FIRST), new Message.NewEpoch(1),
+        receive(2, 1, initialMembers, new Message.Lead(1, true, 1, FIRST), new Message.NewEpoch(1),
                 new Message.Diff(1, Zxid.NONE));
         long last = Zxid.of(1, 0);
         for (Payload payload : history) {
-            hears(2, 1, propose(1, ++last, payload));
+            receive(2, 1, propose(1, ++last, payload));
         }
-        hears(2, 1, new Message.NewLeader(1, last), new Message.UpToDate(1, last));
+        receive(2, 1, new Message.NewLeader(1, last), new Message.UpToDate(1, last));
         assertThat(member.status().peer().inSync()).isTrue();
     }
 
@@ -156,9 +157,9 @@ class MemberTest {
         settle();
     }
 
-    private static Payload snapshotOf(Payload founding) throws MalformedPacketException {
+    private static Payload snapshotOf(Payload bootstrap) throws MalformedPacketException {
         DataTree tree = new DataTree(event -> {}, FeatureLevels.SUPPORTED);
-        tree.apply(FIRST, 1, TxnCodec.decode(founding));
+        tree.apply(FIRST, 1, TxnCodec.decode(bootstrap));
         SnapshotCodec.Writer bytes = new SnapshotCodec.Writer();
         tree.startSnapshot(bytes);
         boolean complete = tree.continueSnapshot(1000);
@@ -166,7 +167,7 @@ class MemberTest {
         return new Payload(bytes.take());
     }
 
-    /** The sequence numbers of the writes that were forwarded on a link. */
+    /** Returns the sequence numbers of the writes that were forwarded on a link. */
     private List<Long> forwarded(long link) {
         return transport.sent.stream().filter(sent -> sent.link == link).map(Sent::message)
                 .filter(Message.Forward.class::isInstance).map(Message.Forward.class::cast)
@@ -186,61 +187,61 @@ class MemberTest {
     }
 
     @Test
-    void aWriteThatCameBackWithASnapshotAndWasNotCommittedIsSubmittedAgain() throws MalformedPacketException {
-        Payload founding = founding(2, 3);
-        follow(foundingSet(2, 3), founding);
+    void uncommittedWriteReceivedAfterASnapshotIsResubmitted() throws MalformedPacketException {
+        Payload bootstrap = bootstrap(2, 3);
+        follow(initialMembers(2, 3), bootstrap);
         RecordedConnection first = connect();
         assertThat(forwarded(1)).containsExactly(1L);
         Payload write = lastForwarded();
 
-        // The leader has ordered it; the link breaks, and the leader's log does not reach back any more.
+        // The leader has ordered the write. The link breaks, and the leader purges the log that the member needs.
         unlink(2, 1);
         link(2, 2);
-        hears(2, 2, new Message.Lead(1, true, 1, SECOND), new Message.NewEpoch(1), new Message.Snap(1),
-                new Message.SnapshotChunk(FIRST, 0, snapshotOf(founding), true), new Message.Diff(1, FIRST),
+        receive(2, 2, new Message.Lead(1, true, 1, SECOND), new Message.NewEpoch(1), new Message.Snap(1),
+                new Message.SnapshotChunk(FIRST, 0, snapshotOf(bootstrap), true), new Message.Diff(1, FIRST),
                 propose(1, SECOND, write), new Message.NewLeader(1, SECOND), new Message.UpToDate(1, FIRST));
         assertThat(member.status().tree().appliedZxid()).isEqualTo(SECOND);
-        assertThat(first.closed).as("what became of its request is not known here").isTrue();
+        assertThat(first.closed).as("the outcome of its request is unknown").isTrue();
 
-        // That leader was cut off from the voters; the next one knows nothing of the write.
+        // That leader was partitioned from the voters. The next leader does not have the write.
         unlink(2, 2);
         link(3, 3);
-        hears(3, 3, new Message.Lead(2, true, 2, FIRST), new Message.NewEpoch(2), new Message.Trunc(2, FIRST),
+        receive(3, 3, new Message.Lead(2, true, 2, FIRST), new Message.NewEpoch(2), new Message.Trunc(2, FIRST),
                 new Message.Diff(2, FIRST), new Message.NewLeader(2, FIRST), new Message.UpToDate(2, FIRST));
         RecordedConnection second = connect();
-        assertThat(forwarded(3)).as("a leader orders no write but the next one").containsExactly(1L, 2L);
+        assertThat(forwarded(3)).as("a leader accepts only the next sequence number").containsExactly(1L, 2L);
         long zxid = Zxid.of(2, 2);
-        hears(3, 3, propose(2, Zxid.of(2, 1), write), propose(2, zxid, lastForwarded()), new Message.Commit(2, zxid));
+        receive(3, 3, propose(2, Zxid.of(2, 1), write), propose(2, zxid, lastForwarded()), new Message.Commit(2, zxid));
         assertThat(second.sessionId).isEqualTo(zxid);
     }
 
     @Test
     void onlyTheLeadersSnapshotIsStaged() throws MalformedPacketException {
-        Payload founding = founding(2, 3);
-        follow(foundingSet(2, 3), founding);
+        Payload bootstrap = bootstrap(2, 3);
+        follow(initialMembers(2, 3), bootstrap);
         unlink(2, 1);
         link(2, 2);
         link(3, 3);
-        hears(2, 2, new Message.Lead(1, true, 1, SECOND), new Message.NewEpoch(1), new Message.Snap(1));
-        // Member 3 led before, and its disk is slow.
-        hears(3, 3, new Message.SnapshotChunk(FIRST, 0, new Payload(new byte[]{0, 0}), false));
-        hears(2, 2, new Message.SnapshotChunk(FIRST, 0, snapshotOf(founding), true));
+        receive(2, 2, new Message.Lead(1, true, 1, SECOND), new Message.NewEpoch(1), new Message.Snap(1));
+        // Member 3 is a former leader with a slow disk, so its chunk arrives late.
+        receive(3, 3, new Message.SnapshotChunk(FIRST, 0, new Payload(new byte[]{0, 0}), false));
+        receive(2, 2, new Message.SnapshotChunk(FIRST, 0, snapshotOf(bootstrap), true));
         assertThat(transport.sent.getLast().message()).isEqualTo(new Message.SyncFrom(1, FIRST, false));
     }
 
     @Test
-    void aLeaderThatGivesUpBeforeItIsActiveFeedsNobodyAnyMore() throws IOException {
+    void leaderThatResignsBeforeActivationStopsItsTransfers() throws IOException {
         Payload large = TxnCodec.encode(new Txn(new Origin(2, 102, 1), 1, Caller.ENSEMBLE,
                 new Command.Delete("/" + "x".repeat(4_300_000), -1)));
-        follow(foundingSet(2, ID), founding(2, ID), large, large);
-        end();
+        follow(initialMembers(2, ID), bootstrap(2, ID), large, large);
+        stop();
         start();
         link(2, 1);
-        hears(2, 1, new Message.Ballot(0, 0, false, 0, List.of(ID)), new Message.Ballot(0, 0, false, ID, List.of(ID)));
+        receive(2, 1, new Message.Ballot(0, 0, false, 0, List.of(ID)), new Message.Ballot(0, 0, false, ID, List.of(ID)));
         transport.queuedBytes = 16 << 20;
-        hears(2, 1, new Message.LearnerInfo(0), new Message.AckEpoch(2, true, 0, 0));
+        receive(2, 1, new Message.LearnerInfo(0), new Message.AckEpoch(2, true, 0, 0));
         assertThat(transport.sent.getLast().message()).isInstanceOf(Message.Propose.class);
-        hears(2, 1, new Message.Lead(9, false, 0, 0));
+        receive(2, 1, new Message.Lead(9, false, 0, 0));
         assertThat(member.status().peer().role()).isEqualTo(PeerView.RoleName.LOOKING);
         int before = transport.sent.size();
         transport.queuedBytes = 0;
@@ -251,41 +252,41 @@ class MemberTest {
     }
 
     @Test
-    void anEnsembleHasTheIdThatWasGivenToAnyOfItsMembers() throws IOException {
+    void clusterIdConfiguredOnAPeerIsAdoptedAndSaved() throws IOException {
         transport.listener().onLinkUp(2, 1, new PeerInfo(102, 1, false, 1), "given");
         settle();
         assertThat(transport.self.clusterId()).isEqualTo("given");
-        hears(2, 1, foundingSet(2, 3));
-        end();
+        receive(2, 1, initialMembers(2, 3));
+        stop();
         start();
         assertThat(member.status().identity().clusterId()).isEqualTo("given");
     }
 
-    /** Makes it the leader of members 2 and 3, in epoch 2. */
+    /** Makes the member the leader of members 2 and 3, in epoch 2. */
     private void lead() {
-        follow(foundingSet(2, 3, ID), founding(2, 3, ID));
+        follow(initialMembers(2, 3, ID), bootstrap(2, 3, ID));
         link(3, 1);
-        hears(2, 1, new Message.HandOver(1, ID));
+        receive(2, 1, new Message.HandOver(1, ID));
         for (int peer : List.of(2, 3)) {
-            hears(peer, 1, new Message.LearnerInfo(1), new Message.AckEpoch(2, true, 1, FIRST));
+            receive(peer, 1, new Message.LearnerInfo(1), new Message.AckEpoch(2, true, 1, FIRST));
         }
         for (int peer : List.of(2, 3)) {
-            hears(peer, 1, new Message.AckNewLeader(2, FIRST));
+            receive(peer, 1, new Message.AckNewLeader(2, FIRST));
         }
-        passWithAnswers();
+        advanceWithHeartbeats();
         assertThat(member.status().peer().role()).isEqualTo(PeerView.RoleName.LEADING);
         assertThat(member.status().peer().inSync()).isTrue();
     }
 
-    /** A tenth of a second later the others answer. */
-    private void passWithAnswers() {
+    /** Advances the clock by 100 ms and lets both followers answer the heartbeat. */
+    private void advanceWithHeartbeats() {
         clock.nowMs += 100;
         member.tick();
         settle();
         long round = transport.sent.stream().map(Sent::message).filter(Message.Heartbeat.class::isInstance)
                 .mapToLong(message -> ((Message.Heartbeat) message).round()).max().orElseThrow();
         for (int peer : List.of(2, 3)) {
-            hears(peer, 1, new Message.HeartbeatAck(2, round));
+            receive(peer, 1, new Message.HeartbeatAck(2, round));
         }
     }
 
@@ -294,24 +295,24 @@ class MemberTest {
     }
 
     @Test
-    void aLeaderWhoseDiskIsFarSlowerThanTheOthersHandsOver() {
+    void leaderWithAMuchSlowerDiskHandsOver() {
         lead();
-        log.hangs = true;
+        log.stalled = true;
         connect();
         for (int peer : List.of(2, 3)) {
-            hears(peer, 1, new Message.Ack(2, Zxid.of(2, 1)));
+            receive(peer, 1, new Message.Ack(2, Zxid.of(2, 1)));
         }
-        // The first tick finds that the others needed a tenth of a second at most.
+        // The first tick measures at most 100 ms for the other voters.
         for (int i = 0; i < 10; i++) {
-            passWithAnswers();
+            advanceWithHeartbeats();
         }
-        assertThat(handedOver()).as("a disk may take its time once").isFalse();
-        passWithAnswers();
+        assertThat(handedOver()).as("a short stall is tolerated").isFalse();
+        advanceWithHeartbeats();
         assertThat(handedOver()).isTrue();
     }
 
     @Test
-    void aLeaderOrdersNothingWhileHeartbeatsWouldWaitBehindIt() {
+    void leaderProposesNothingWhileItsLinksAreBackedUp() {
         lead();
         transport.queuedBytes = 16 << 20;
         int before = transport.sent.size();
@@ -324,9 +325,9 @@ class MemberTest {
                 .filteredOn(Message.Propose.class::isInstance).hasSize(2);
     }
 
-    /** Nothing is committed either meanwhile: what is ordered would only keep the answers waiting for longer. */
+    /** Nothing can be committed in this state, and more proposals would delay the answers further. */
     @Test
-    void aLeaderOrdersNothingWhileItsQuorumAnswersLate() {
+    void leaderProposesNothingWhileItsQuorumIsLate() {
         lead();
         clock.nowMs += 1500;
         List.of(2, 3).forEach(peer -> transport.listener().onPartialMessage(peer, 1));
@@ -335,14 +336,14 @@ class MemberTest {
         connect();
         assertThat(transport.sent.subList(before, transport.sent.size())).extracting(Sent::message)
                 .noneMatch(Message.Propose.class::isInstance);
-        passWithAnswers();
+        advanceWithHeartbeats();
         assertThat(transport.sent.subList(before, transport.sent.size())).extracting(Sent::message)
                 .filteredOn(Message.Propose.class::isInstance).hasSize(2);
     }
 
     @Test
-    void aFollowerForwardsNothingWhileHeartbeatsWouldWaitBehindIt() {
-        follow(foundingSet(2, 3), founding(2, 3));
+    void followerForwardsNothingWhileItsLinkIsBackedUp() {
+        follow(initialMembers(2, 3), bootstrap(2, 3));
         transport.queuedBytes = 16 << 20;
         connect();
         assertThat(forwarded(1)).isEmpty();
@@ -354,8 +355,8 @@ class MemberTest {
     @Test
     void recoveryFromDiskIsLogged() throws IOException {
         assertThat(logger.lines()).anyMatch(line -> line.startsWith("INFO Recovered from disk in 0 ms: no snapshot, 0 "));
-        follow(foundingSet(2, 3), founding(2, 3));
-        end();
+        follow(initialMembers(2, 3), bootstrap(2, 3));
+        stop();
         start();
         assertThat(logger.lines()).anyMatch(line -> line.startsWith(
                 "INFO Recovered from disk in 0 ms: no snapshot, 1 transactions replayed, last zxid 0x100000001, "));
@@ -363,38 +364,38 @@ class MemberTest {
 
     @Test
     void snapshotIsLoggedAndMeasuredAndNamedAtTheNextRecovery() throws IOException {
-        follow(foundingSet(2, 3), founding(2, 3));
+        follow(initialMembers(2, 3), bootstrap(2, 3));
         snapCount = 1;
         for (int i = 1; i <= 3; i++) {
-            hears(2, 1, propose(1, FIRST + i, TxnCodec.encode(
+            receive(2, 1, propose(1, FIRST + i, TxnCodec.encode(
                     new Txn(new Origin(2, 102, 1), i, Caller.ENSEMBLE, new Command.Delete("/a", -1)))));
         }
-        hears(2, 1, new Message.Commit(1, FIRST + 3));
+        receive(2, 1, new Message.Commit(1, FIRST + 3));
         clock.nowMs += 40;
         settle();
         settle();
         assertThat(logger.lines()).filteredOn(line -> line.contains("Snapshot taken")).singleElement().asString()
                 .matches("INFO Snapshot taken at zxid 0x100000004 in 40 ms: [1-9]\\d* znodes, [1-9]\\d* bytes");
         assertThat(latencies.snapshot.sum()).isEqualTo(40_000_000);
-        end();
+        stop();
         start();
         assertThat(logger.lines()).anyMatch(line -> line.contains("snapshot at zxid 0x100000004, 0 transactions"));
     }
 
     @Test
     void learnerLogsDiffSnapAndTrunc() throws MalformedPacketException {
-        Payload bootstrap = founding(2, 3);
-        follow(foundingSet(2, 3), bootstrap);
+        Payload bootstrap = bootstrap(2, 3);
+        follow(initialMembers(2, 3), bootstrap);
         unlink(2, 1);
         link(2, 2);
-        hears(2, 2, new Message.Lead(1, true, 1, SECOND), new Message.NewEpoch(1), new Message.Snap(1));
+        receive(2, 2, new Message.Lead(1, true, 1, SECOND), new Message.NewEpoch(1), new Message.Snap(1));
         clock.nowMs += 70;
         Payload write = TxnCodec.encode(new Txn(new Origin(2, 102, 1), 1, Caller.ENSEMBLE, new Command.Delete("/a", -1)));
-        hears(2, 2, new Message.SnapshotChunk(FIRST, 0, snapshotOf(bootstrap), true), new Message.Diff(1, FIRST),
+        receive(2, 2, new Message.SnapshotChunk(FIRST, 0, snapshotOf(bootstrap), true), new Message.Diff(1, FIRST),
                 propose(1, SECOND, write), new Message.NewLeader(1, SECOND), new Message.UpToDate(1, FIRST));
         unlink(2, 2);
         link(3, 3);
-        hears(3, 3, new Message.Lead(2, true, 2, FIRST), new Message.NewEpoch(2), new Message.Trunc(2, FIRST),
+        receive(3, 3, new Message.Lead(2, true, 2, FIRST), new Message.NewEpoch(2), new Message.Trunc(2, FIRST),
                 new Message.Diff(2, FIRST), new Message.NewLeader(2, FIRST));
         assertThat(logger.lines()).containsSubsequence(
                 "INFO Synchronized with leader 2 up to zxid 0x100000001 in epoch 1 in 0 ms: DIFF after zxid 0x0",
@@ -418,14 +419,14 @@ class MemberTest {
 
     @Test
     void electionLastsFromLosingTheLeaderUntilInSync() {
-        follow(foundingSet(2, 3), founding(2, 3));
+        follow(initialMembers(2, 3), bootstrap(2, 3));
         clock.nowMs += 50;
         unlink(2, 1);
         clock.nowMs += 200;
         link(3, 3);
-        hears(3, 3, new Message.Lead(2, true, 2, FIRST), new Message.NewEpoch(2), new Message.Diff(2, FIRST));
+        receive(3, 3, new Message.Lead(2, true, 2, FIRST), new Message.NewEpoch(2), new Message.Diff(2, FIRST));
         clock.nowMs += 30;
-        hears(3, 3, new Message.NewLeader(2, FIRST), new Message.UpToDate(2, FIRST));
+        receive(3, 3, new Message.NewLeader(2, FIRST), new Message.UpToDate(2, FIRST));
         assertThat(latencies.election.max()).isEqualTo(230_000_000);
         assertThat(logger.lines()).contains("INFO Election finished in 230 ms: member 3 is the leader, this member is"
                 + " in sync in epoch 2 at zxid 0x100000001");
@@ -439,14 +440,14 @@ class MemberTest {
         member.submit(new Command.Delete("/b", -1), (zxid, outcome) -> {});
         settle();
         clock.nowMs += 7;
-        hears(2, 1, new Message.Ack(2, Zxid.of(2, 2)));
+        receive(2, 1, new Message.Ack(2, Zxid.of(2, 2)));
         assertThat(latencies.commit.count()).isEqualTo(2);
         assertThat(latencies.commit.sum()).isEqualTo(14_000_000);
     }
 
     @Test
     void followerLogsNothingWhenAskedToHandOver() {
-        follow(foundingSet(2, 3, ID), founding(2, 3, ID));
+        follow(initialMembers(2, 3, ID), bootstrap(2, 3, ID));
         List<String> before = logger.lines();
         member.handOver("shutting down");
         assertThat(logger.lines()).isEqualTo(before);
@@ -475,21 +476,21 @@ class MemberTest {
 
     private record Sent(int peer, long link, Message message) {}
 
-    /** The log's thread is the test's own; it can be made to wait for its disk. */
+    /** Runs the log thread's tasks on the test thread, and can hold them back to simulate a stalled disk. */
     private static final class TestLog implements LogExecutor {
         private final Queue<Runnable> waiting = new ArrayDeque<>();
-        boolean hangs;
+        boolean stalled;
 
         @Override
         public void execute(Runnable task) {
             waiting.add(task);
-            if (!hangs) {
-                goOn();
+            if (!stalled) {
+                resume();
             }
         }
 
-        void goOn() {
-            hangs = false;
+        void resume() {
+            stalled = false;
             for (Runnable task = waiting.poll(); task != null; task = waiting.poll()) {
                 task.run();
             }
@@ -499,7 +500,7 @@ class MemberTest {
         public void close() {}
     }
 
-    private static final class Zeros implements RandomSource {
+    private static final class ZeroRandom implements RandomSource {
         @Override
         public long nextLong() {
             return 0;
@@ -509,7 +510,7 @@ class MemberTest {
         public void nextBytes(byte[] bytes) {}
     }
 
-    private static final class Recorded implements Transport {
+    private static final class RecordingTransport implements Transport {
         final List<Sent> sent = new ArrayList<>();
         long queuedBytes;
         LocalInfo self = new LocalInfo(ID, "", new PeerInfo(INCARNATION, 1, false, 1));

@@ -10,62 +10,63 @@ import dev.quorate.ensemble.zab.Message;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
+/** Tests which addresses a member dials and advertises. */
 class PeerAddressBookTest {
     private static final PeerAddress SEED = new PeerAddress(1, "seed", 1);
     private static final PeerAddress MEMBER = new PeerAddress(2, "member", 1);
     private static final PeerAddress MOVED = new PeerAddress(2, "moved", 1);
     private static final PeerAddress NEW = new PeerAddress(3, "new", 1);
 
-    private List<PeerAddress> called = List.of();
-    private Directory told = Directory.EMPTY;
-    private final PeerAddressBook contacts = new PeerAddressBook(9, new Recorded(), List.of(SEED));
+    private List<PeerAddress> dialed = List.of();
+    private Directory advertised = Directory.EMPTY;
+    private final PeerAddressBook book = new PeerAddressBook(9, new RecordingTransport(), List.of(SEED));
 
     @Test
-    void theConfigurationInForceIsCalledAndToldAndSeedsOnlyOutsideOfAQuorum() {
-        contacts.inForce(new Directory(5, List.of(MEMBER)));
-        assertThat(called).containsExactly(MEMBER, SEED);
-        assertThat(told).isEqualTo(new Directory(5, List.of(MEMBER)));
-        contacts.setInSync(true);
-        assertThat(called).containsExactly(MEMBER);
-        contacts.setInSync(false);
-        assertThat(called).containsExactly(MEMBER, SEED);
+    void seedsAreDialedOnlyOutsideAQuorum() {
+        book.inForce(new Directory(5, List.of(MEMBER)));
+        assertThat(dialed).containsExactly(MEMBER, SEED);
+        assertThat(advertised).isEqualTo(new Directory(5, List.of(MEMBER)));
+        book.setInSync(true);
+        assertThat(dialed).containsExactly(MEMBER);
+        book.setInSync(false);
+        assertThat(dialed).containsExactly(MEMBER, SEED);
     }
 
     @Test
-    void whoMissedChangesCallsThoseItHearsOfAtBothTheirAddresses() {
-        contacts.inForce(new Directory(5, List.of(MEMBER)));
-        contacts.onDirectory(new Directory(7, List.of(MOVED, NEW)));
-        assertThat(called).containsExactly(MEMBER, MOVED, NEW, SEED);
-        assertThat(told.version()).as("what it only heard of is not passed on").isEqualTo(5);
-        contacts.onDirectory(new Directory(6, List.of(NEW)));
-        assertThat(called).as("older news").containsExactly(MEMBER, MOVED, NEW, SEED);
-        contacts.inForce(new Directory(7, List.of(NEW)));
-        assertThat(called).containsExactly(NEW, SEED);
+    void outdatedMemberDialsBothOldAndReportedAddresses() {
+        book.inForce(new Directory(5, List.of(MEMBER)));
+        book.onDirectory(new Directory(7, List.of(MOVED, NEW)));
+        assertThat(dialed).containsExactly(MEMBER, MOVED, NEW, SEED);
+        assertThat(advertised.version()).as("a peer's directory is not passed on").isEqualTo(5);
+        book.onDirectory(new Directory(6, List.of(NEW)));
+        assertThat(dialed).as("an older directory is ignored").containsExactly(MEMBER, MOVED, NEW, SEED);
+        book.inForce(new Directory(7, List.of(NEW)));
+        assertThat(dialed).containsExactly(NEW, SEED);
     }
 
     @Test
-    void aMemberInAQuorumCallsNobodyThatItOnlyHeardOf() {
-        contacts.inForce(new Directory(5, List.of(MEMBER)));
-        contacts.setInSync(true);
-        contacts.onDirectory(new Directory(7, List.of(NEW)));
-        assertThat(called).containsExactly(MEMBER);
+    void memberInAQuorumDoesNotDialReportedAddresses() {
+        book.inForce(new Directory(5, List.of(MEMBER)));
+        book.setInSync(true);
+        book.onDirectory(new Directory(7, List.of(NEW)));
+        assertThat(dialed).containsExactly(MEMBER);
     }
 
     /** Config files for containers often have a wildcard in the member's own line. */
     @Test
-    void whoKnowsNoAddressOfItsOwnIsFoundedWithTheOneThatPeersKnow() {
+    void wildcardHostIsReplacedByTheHostThatPeersReport() {
         List<ConfigMember> written = List.of(new ConfigMember(1, 5, true, "zoo1:1:2:participant;zoo1:3"),
                 new ConfigMember(9, 5, true, "0.0.0.0:1:2:participant;0.0.0.0:3"));
-        contacts.onDirectory(new Directory(0, List.of(new PeerAddress(9, "zoo9", 1), new PeerAddress(1, "0.0.0.0", 1))));
-        assertThat(contacts.initialMembers(written)).extracting(ConfigMember::address)
+        book.onDirectory(new Directory(0, List.of(new PeerAddress(9, "zoo9", 1), new PeerAddress(1, "0.0.0.0", 1))));
+        assertThat(book.initialMembers(written)).extracting(ConfigMember::address)
                 .containsExactly("zoo1:1:2:participant;zoo1:3", "zoo9:1:2:participant;zoo9:3");
     }
 
-    private final class Recorded implements Transport {
+    private final class RecordingTransport implements Transport {
         @Override
         public void setPeers(Directory own, List<PeerAddress> now) {
-            told = own;
-            called = now;
+            advertised = own;
+            dialed = now;
         }
 
         @Override

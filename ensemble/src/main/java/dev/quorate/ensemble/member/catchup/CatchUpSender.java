@@ -16,16 +16,19 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /**
- * Streams history and snapshots from disk to learners that catch up. It reads a piece, sends it, and reads on only
- * while the link's queue is short, so heartbeats on the same link never wait behind more than a few pieces.
+ * Streams the log and snapshots from disk to learners that are catching up. It reads the next chunk only while the
+ * link's send queue is short, so heartbeats on the same link never wait behind more than a few chunks.
  */
 public final class CatchUpSender {
     private static final int SNAPSHOT_CHUNK_BYTES = 256 << 10;
     private static final int HISTORY_CHUNK_BYTES = 4 << 20;
     private static final long HIGH_WATER_BYTES = 1 << 20;
-    /** Of a link over which new entries go: heartbeats wait behind them. */
+    /** The limit for adding new writes to a link's send queue, because heartbeats wait behind them. */
     private static final long MAX_LINK_QUEUE_BYTES = 1 << 20;
-    /** Far less than memory keeps for learners: what was queued before a read is what the learner lacks after it. */
+    /**
+     * Writes that are queued ahead of a read are what the learner still lacks after that read. This limit keeps them
+     * well within the part of the log that the leader holds in memory.
+     */
     private static final long MAX_LOG_QUEUE_BYTES_DURING_CATCH_UP = 8 << 20;
 
     private final Storage storage;
@@ -33,12 +36,15 @@ public final class CatchUpSender {
     private final Consumer<Event> step;
     private final Runnable requestSnapshot;
     private final Map<Long, Transfer> transfers = new HashMap<>();
-    /** By peer, who read a snapshot to its end: the log after it stays until the learner has what it needs of it. */
+    /**
+     * The read token of each peer's completed snapshot transfer. It keeps the log after the snapshot from being purged
+     * until the learner has what it needs.
+     */
     private final Map<Integer, Long> sentSnapshots = new HashMap<>();
     private final Map<Integer, Long> links = new HashMap<>();
     private long lastToken;
 
-    /** @param requestSnapshot told when a learner needs a snapshot and none on disk is intact */
+    /** @param requestSnapshot called when a learner needs a snapshot and there is no intact one on disk */
     public CatchUpSender(Storage storage, Transport transport, Consumer<Event> step, Runnable requestSnapshot) {
         this.storage = storage;
         this.transport = transport;
@@ -46,7 +52,7 @@ public final class CatchUpSender {
         this.requestSnapshot = requestSnapshot;
     }
 
-    /** One stream to one link; {@code position} is the last zxid sent, or the offset in the snapshot. */
+    /** One transfer on one link. {@code position} is the last zxid sent, or the offset in the snapshot. */
     private static final class Transfer {
         final int peer;
         final long link;
@@ -90,7 +96,8 @@ public final class CatchUpSender {
     }
 
     /**
-     * Twice what is written before it is this read's turn: so a learner comes closer however much clients write.
+     * Reads twice as much as is queued for writing ahead of the read, so that a learner gains on the leader under any
+     * write load.
      */
     private int historyBytes() {
         return (int) Math.clamp(2 * storage.queuedBytes(), HISTORY_CHUNK_BYTES, Storage.MAX_QUEUED_BYTES);
@@ -124,7 +131,7 @@ public final class CatchUpSender {
         if (zxid == Zxid.NONE) {
             finish(token);
             requestSnapshot.run();
-            transport.disconnect(transfer.peer, transfer.link, "there is no intact snapshot to send yet; one is taken");
+            transport.disconnect(transfer.peer, transfer.link, "No intact snapshot to send yet; taking one");
             return;
         }
         transport.send(transfer.peer, transfer.link, new Message.SnapshotChunk(zxid, offset, bytes, last));
@@ -146,7 +153,7 @@ public final class CatchUpSender {
         }
     }
 
-    /** Those in sync need nothing of the log any more. */
+    /** Releases the log that was retained for learners that are now in sync. */
     public void releaseSyncedLearners(List<PeerView.LearnerView> learners) {
         for (int i = 0; i < learners.size() && !sentSnapshots.isEmpty(); i++) {
             if (learners.get(i).inSync()) {
@@ -162,7 +169,7 @@ public final class CatchUpSender {
         }
     }
 
-    /** A link's queue is short again. */
+    /** Resumes the transfers that were waiting for this link's send queue. */
     public void onDrained(int peer, long link) {
         for (Map.Entry<Long, Transfer> each : new ArrayList<>(transfers.entrySet())) {
             Transfer transfer = each.getValue();
@@ -178,7 +185,7 @@ public final class CatchUpSender {
         links.put(peer, link);
     }
 
-    /** Whether the queue of the link to a peer is short. */
+    /** Whether the peer is connected and its link's send queue is short. */
     public boolean hasLinkCapacity(int peer) {
         Long link = links.get(peer);
         return link != null && transport.queuedBytes(peer, link) <= MAX_LINK_QUEUE_BYTES;
@@ -195,17 +202,17 @@ public final class CatchUpSender {
         }
     }
 
-    /** Whether the log may be given more to write. */
+    /** Whether the log's write backlog allows more proposals. */
     public boolean hasLogCapacity() {
         return storage.queuedBytes() <= (transfers.isEmpty() ? Storage.MAX_QUEUED_BYTES : MAX_LOG_QUEUE_BYTES_DURING_CATCH_UP);
     }
 
-    /** Whether the log is being read for somebody. */
+    /** Whether any transfer is in progress. */
     public boolean isSending() {
         return !transfers.isEmpty();
     }
 
-    /** This member leads no more: nothing is fed. */
+    /** Cancels all transfers and releases the retained log. Called when this member is not the leader. */
     public void stop() {
         for (Long token : new ArrayList<>(transfers.keySet())) {
             finish(token);

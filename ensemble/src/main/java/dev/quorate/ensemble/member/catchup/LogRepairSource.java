@@ -9,7 +9,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Reads entries for members whose log is damaged. An answer is one piece; who wants more asks again. */
+/** Sends log entries to members that are repairing a damaged log. Each request is answered with one chunk. */
 public final class LogRepairSource {
     private static final int CHUNK_BYTES = 256 << 10;
 
@@ -31,7 +31,7 @@ public final class LogRepairSource {
     public void onRecordsRead(long token, List<Entry> entries) {
         Effect.SendRecords effect = pendingReads.remove(token);
         if (effect == null) {
-            throw new IllegalStateException("records were read that nobody asked for");
+            throw new IllegalStateException("Unknown read token " + token);
         }
         transport.send(effect.peer(), effect.link(), new Message.Records(effect.afterZxid(), entries));
     }

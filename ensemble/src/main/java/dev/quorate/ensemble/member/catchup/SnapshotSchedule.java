@@ -5,17 +5,17 @@ import java.util.List;
 import java.util.function.IntSupplier;
 
 /**
- * When the next snapshot is due: often enough that a start is short and the log small, and seldom enough that a large
- * tree is not written again for a few changes.
+ * Decides when the next snapshot is due: often enough to keep start-up short and the log small, but rarely enough that
+ * a large tree is not rewritten for a few changes.
  */
 final class SnapshotSchedule {
-    /** Where room is little, or entries are large, the log is purged up to so many times as often. */
+    /** When free space is low or the log is large, snapshots are taken up to this many times as often. */
     private static final int LOW_SPACE_FACTOR = 16;
-    /** So many znodes are written to a snapshot for one entry, at most, where there is room for the log. */
+    /** Bounds write amplification: with enough free space, snapshots write at most this many znodes per transaction. */
     private static final int ZNODES_PER_ENTRY = 2;
-    /** The log since the last snapshot takes no more than this part of the room that is left; some such logs are kept. */
+    /** Limits the log since the last snapshot to a fraction of the free space, because several such logs are kept. */
     private static final int FREE_SPACE_DIVISOR = 16;
-    /** What a batch of the log takes besides its entries, at most: the rest of a sector, and a mark. */
+    /** The most that a batch adds to the log besides its transactions: sector padding and a durability mark. */
     private static final int BATCH_OVERHEAD_BYTES = 8 << 10;
 
     private final IntSupplier snapCount;
@@ -26,11 +26,11 @@ final class SnapshotSchedule {
     private boolean diskLow;
 
     /**
-     * Members that apply the same entries take their snapshots at different ones: while one of them is slower for it, a
-     * quorum of others is not.
+     * Starts the count at a random offset, so that members take their snapshots at different times. While a snapshot
+     * slows one member down, a quorum of the others is unaffected.
      *
-     * @param random any number, another one for each member
-     * @param snapCount least number of entries between two snapshots while there is much room, asked each time
+     * @param random a random number
+     * @param snapCount supplies the current minimum number of transactions between snapshots, given enough free space
      */
     SnapshotSchedule(long random, IntSupplier snapCount) {
         this.snapCount = snapCount;
@@ -45,16 +45,12 @@ final class SnapshotSchedule {
         }
     }
 
-    /** The next one is due at once. */
+    /** Makes the next snapshot due immediately. */
     void request() {
         requested = true;
     }
 
-    /**
-     * How much room is left on the disk.
-     *
-     * @return whether it is short of room now, and was not before
-     */
+    /** Records the free space, and returns whether it has just become low. */
     boolean onFreeSpace(long usable, boolean isLow) {
         boolean becameLow = isLow && !diskLow;
         usableBytes = usable;
@@ -73,7 +69,6 @@ final class SnapshotSchedule {
                 : entries >= minEntries && entries * ZNODES_PER_ENTRY >= znodes;
     }
 
-    /** One is being taken: the count begins anew. */
     void onSnapshotStarted() {
         entries = 0;
         bytes = 0;

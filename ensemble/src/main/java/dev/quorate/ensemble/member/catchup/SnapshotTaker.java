@@ -17,12 +17,12 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Takes snapshots while entries go on being applied: the tree is walked a slice at a time, at the end of each batch,
- * and the bytes are handed to the disk no faster than it takes them.
+ * Takes snapshots while transactions continue to be applied. It serializes one slice of the tree at the end of each
+ * batch, and no faster than the disk writes.
  */
 public final class SnapshotTaker {
     private static final int SLICE_ZNODES = 256;
-    /** How long the loop may be kept by one turn of the walk; the loop turns at least every 10 ms. */
+    /** The longest time that one slice may occupy the loop. A batch ends at least every 10 ms. */
     private static final long SLICE_NS = 2_000_000;
     private static final int CHUNK_BYTES = 256 << 10;
     private static final int MAX_BUFFERED_BYTES = 128 << 20;
@@ -58,7 +58,6 @@ public final class SnapshotTaker {
         return taken;
     }
 
-    /** How long the last one took, in milliseconds. */
     public long lastDurationMs() {
         return lastDurationMs;
     }
@@ -67,7 +66,7 @@ public final class SnapshotTaker {
         schedule.onApplied(entries);
     }
 
-    /** A learner waits for one: unless one is being taken, the next is due at once. */
+    /** Requests a snapshot as soon as possible, unless one is in progress. */
     public void request() {
         if (walked == null && !finishing) {
             schedule.request();
@@ -75,9 +74,9 @@ public final class SnapshotTaker {
     }
 
     /**
-     * Does a slice of work if one is due.
+     * Starts a snapshot if one is due, or serializes the next slice of the snapshot in progress.
      *
-     * @param committed whether all that the tree holds is known to be committed
+     * @param committed whether all transactions in the tree are known to be committed
      */
     public void step(boolean committed) {
         if (walked == null) {
@@ -109,10 +108,10 @@ public final class SnapshotTaker {
     private void walk(DataTree tree) {
         SnapshotCodec.Writer bytes = writer;
         if (bytes == null) {
-            throw new IllegalStateException("a walk without a writer");
+            throw new IllegalStateException("A snapshot is in progress but has no writer");
         }
         if (bytes.size() > MAX_BUFFERED_BYTES) {
-            abandon(); // what changes goes there first, and the disk can't keep up; the next one may
+            abandon(); // Changed znodes are buffered faster than the disk writes. A later snapshot may succeed.
             return;
         }
         boolean complete = false;
@@ -137,7 +136,7 @@ public final class SnapshotTaker {
         unwrittenChunks--;
     }
 
-    /** How much room is left on the disk. When it becomes short a snapshot, and what is purged with it, may make some. */
+    /** Requests a snapshot when free space becomes low, because the purge that follows it may free some. */
     public void onFreeSpace(long usableBytes, boolean isLow) {
         if (schedule.onFreeSpace(usableBytes, isLow)) {
             request();
@@ -158,7 +157,7 @@ public final class SnapshotTaker {
                 writtenBytes);
     }
 
-    /** The tree is about to be replaced: what is under way is dropped. */
+    /** Discards the snapshot in progress. Must be called before the tree is replaced. */
     public void abandon() {
         finishing = false;
         if (walked == null) {

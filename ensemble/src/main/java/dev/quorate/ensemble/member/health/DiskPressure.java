@@ -10,21 +10,22 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Which members are short of room on their disks, and what follows from it. Every member tells the leader of itself.
- * While the voters that have room are a quorum, all goes on: a leader that is short hands over to one of them, and a
- * follower writes on for as long as it can. When they are none, writes that grow the data are refused on every member,
- * where they come in, until there is room again; all else goes on in what is left.
+ * Tracks which members are low on disk space, and decides what follows. Each learner reports its state to the leader.
+ *
+ * <p>While the voters with free space form a quorum, all writes are accepted: a leader that is low on space hands over
+ * to one of them, and a follower keeps writing as long as it can. Otherwise each member rejects the writes that grow
+ * the data until space is freed. All other operations continue in the remaining space.
  */
 public final class DiskPressure {
     private static final Logger LOG = LoggerFactory.getLogger(DiskPressure.class);
-    /** How often a leader may go for want of room, while others say that they have some. */
+    /** The minimum time between two hand-overs for lack of disk space. */
     private static final long HAND_OVER_INTERVAL_MS = 10_000;
     private static final long CHECK_INTERVAL_MS = 1_000;
     private static final long NEVER = Long.MIN_VALUE / 2;
 
     private final int id;
     private final long incarnation;
-    /** The learners that said that they are short. */
+    /** The learners that have reported low disk space. */
     private final SortedSet<Integer> lowLearners = new TreeSet<>();
     private long usableBytes = Long.MAX_VALUE;
     private boolean isLow;
@@ -32,13 +33,13 @@ public final class DiskPressure {
     private long nextCheckMs = NEVER;
     private long lastHandOverMs = NEVER;
 
-    /** @param incarnation of this member's own disk */
+    /** @param incarnation the incarnation of the local disk */
     public DiskPressure(int id, long incarnation) {
         this.id = id;
         this.incarnation = incarnation;
     }
 
-    /** Whether it is time to ask the disk. */
+    /** Whether it is time to measure the free space. Returning true starts the next interval. */
     public boolean isCheckDue(long nowMs) {
         if (nowMs < nextCheckMs) {
             return false;
@@ -47,26 +48,24 @@ public final class DiskPressure {
         return true;
     }
 
-    /** The own disk has so much room. */
     public void onLocalFreeSpace(long nowUsableBytes, boolean nowLow) {
         if (nowLow != isLow) {
             if (nowLow) {
-                LOG.warn("only {} bytes are left on the disk, less than the reserve: make room, or give it more",
+                LOG.warn("Low on disk space: {} bytes free, less than the reserve. Free some space or enlarge the disk",
                         nowUsableBytes);
             } else {
-                LOG.info("there is room on the disk again: {} bytes", nowUsableBytes);
+                LOG.info("Disk space has recovered: {} bytes free", nowUsableBytes);
             }
         }
         usableBytes = nowUsableBytes;
         isLow = nowLow;
     }
 
-    /** Whether this member's own disk is short of room. */
+    /** Whether the local disk is low on space. */
     public boolean isLow() {
         return isLow;
     }
 
-    /** A learner told of its disk. */
     public void onLearnerReport(int peer, boolean nowLow) {
         if (nowLow) {
             lowLearners.add(peer);
@@ -75,7 +74,7 @@ public final class DiskPressure {
         }
     }
 
-    /** Leader only: looks who has room now. */
+    /** Decides whether the ensemble rejects writes that grow the data. */
     public void updateAsLeader(PeerView view) {
         lowLearners.removeIf(peer -> view.learners().stream().noneMatch(learner -> learner.id() == peer));
         boolean anyLow = isLow || !lowLearners.isEmpty();
@@ -94,7 +93,10 @@ public final class DiskPressure {
         return learner.inSync() && !lowLearners.contains(learner.id());
     }
 
-    /** Whether the leader is to go now, for somebody has room who may follow it, and its disk can be done without. */
+    /**
+     * Whether the leader should hand over now: it is low on space, another voter is not, and the other voters form a
+     * quorum.
+     */
     public boolean shouldHandOver(PeerView view, long nowMs) {
         if (!isLow || nowMs - lastHandOverMs < HAND_OVER_INTERVAL_MS || !hasSuccessor(view) || !view.othersAreQuorum()) {
             return false;
@@ -107,27 +109,27 @@ public final class DiskPressure {
         return view.learners().stream().anyMatch(learner -> learner.voter() && hasFreeSpace(learner));
     }
 
-    /** Who should not be given the lead, for somebody has room to whom it may go. */
+    /** Returns the learners that must not become leader: those low on space, provided that another voter is not. */
     public List<Integer> unfitSuccessors(PeerView view) {
         return hasSuccessor(view) ? List.copyOf(lowLearners) : List.of();
     }
 
-    /** The leader decided so, here or elsewhere. */
+    /** Applies the leader's decision, on the leader or on a learner. */
     public void setRejectingWrites(boolean now) {
         if (now != rejectingWrites) {
             LOG.warn(now
-                    ? "no quorum has room on its disks: writes that grow the data are refused"
-                    : "a quorum has room on its disks again: all writes are taken");
+                    ? "No quorum has free disk space: rejecting writes that grow the data"
+                    : "A quorum has free disk space again: accepting all writes");
         }
         rejectingWrites = now;
     }
 
-    /** Whether the ensemble takes no writes that grow the data. */
+    /** Whether the ensemble rejects writes that grow the data. */
     public boolean isRejectingWrites() {
         return rejectingWrites;
     }
 
-    /** Whether this write is one of those that are not taken now. */
+    /** Whether this write must be rejected now. */
     public boolean rejects(Command command) {
         return rejectingWrites && command.mayGrowData();
     }

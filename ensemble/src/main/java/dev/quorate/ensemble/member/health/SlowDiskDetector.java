@@ -5,20 +5,23 @@ import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells a log that has become far slower than it used to be, and than another voter's is, from the time that each
- * append takes until it is durable. Only what lasts counts: for a second every append must have taken ten times as long
- * as usual, ten times as long as there, and never less than a floor. What is usual follows slowly, so a disk that stays
- * slow is the usual one after a while. Where all disks are slow no leader is better than another, nor where each commit
- * needs this one: the leader could not even hand over what it has, and all would be without a leader until its disk is
- * back. Times come from outside.
+ * Detects that the leader's disk has become much slower than it was and than another voter's disk, from the time that
+ * appends take to become durable. The caller supplies all times.
+ *
+ * <p>The disk is slow if, for one second, every append has taken more than 100 ms, ten times the baseline, and ten
+ * times as long as on the fastest other voter. The baseline is a moving average, so a disk that stays slow eventually
+ * counts as normal.
+ *
+ * <p>A hand-over does not help if all disks are slow, or if every quorum needs this disk. In the second case the leader
+ * could not even commit its pending proposals, and the ensemble would have no leader until the disk recovered.
  */
 public final class SlowDiskDetector {
     private static final int FACTOR = 10;
     private static final double FLOOR_MS = 100;
     private static final long MIN_DURATION_MS = 1_000;
-    /** How often a leader may go for this; a disk that is bad again and again must not keep leadership moving. */
+    /** The minimum time between two hand-overs, so that an unreliable disk does not keep moving the leadership. */
     private static final long HAND_OVER_INTERVAL_MS = 60_000;
-    /** An append waits for no read as long as this: then the disk itself stands still. */
+    /** Catch-up reads never delay an append this long. Beyond it, the disk itself has stalled. */
     private static final long MAX_READ_DELAY_MS = 10_000;
     private static final int AVERAGE_WINDOW = 128;
     private static final long NEVER = Long.MIN_VALUE / 2;
@@ -26,7 +29,7 @@ public final class SlowDiskDetector {
     private record Append(long zxid, long atMs) {}
 
     private final ArrayDeque<Append> pending = new ArrayDeque<>();
-    /** Those of them that no other voter has either. */
+    /** The pending appends that no other voter has acknowledged either. */
     private final ArrayDeque<Append> unacknowledged = new ArrayDeque<>();
     private double baselineMs;
     private int samples;
@@ -35,14 +38,14 @@ public final class SlowDiskDetector {
     private long lastHandOverMs = NEVER;
     private long lastCatchUpReadMs = NEVER;
 
-    /** Entries up to {@code zxid} were handed to the log. */
+    /** Log entries up to {@code zxid} were passed to the storage. */
     public void onAppendStarted(long zxid, long nowMs) {
         Append asked = new Append(zxid, nowMs);
         pending.add(asked);
         unacknowledged.add(asked);
     }
 
-    /** Everything up to {@code zxid} is durable. */
+    /** The log is durable up to {@code zxid}. */
     public void onDurable(long zxid, long nowMs) {
         Append oldest = pending.peek();
         if (oldest == null || oldest.zxid() > zxid) {
@@ -59,7 +62,7 @@ public final class SlowDiskDetector {
         remove(unacknowledged, zxid);
     }
 
-    /** The first ones count as much as each other: what a new process knows of its disk is soon right. */
+    /** The first samples have equal weight, so the baseline converges quickly after start-up. */
     private void updateBaseline(double latencyMs) {
         double counted = samples == 0 ? latencyMs : Math.min(latencyMs, limitMs());
         samples = Math.min(samples + 1, AVERAGE_WINDOW);
@@ -74,7 +77,7 @@ public final class SlowDiskDetector {
         return last;
     }
 
-    /** A role ended: what it asked for is answered by a fence. */
+    /** Drops the pending appends when a role ends. The storage answers them with a fence. */
     public void reset() {
         pending.clear();
         unacknowledged.clear();
@@ -86,10 +89,10 @@ public final class SlowDiskDetector {
     }
 
     /**
-     * Whether the log is slow now, and it was not said within the last minute. Asked at every tick.
+     * Whether the disk is slow and has not been reported within the last minute. Called on every tick.
      *
-     * @param view what the leader sees of the others
-     * @param isCatchUpReading whether the log is also read for a learner, so that appends wait for that
+     * @param view the leader's view of its learners
+     * @param isCatchUpReading whether the log is being read for a learner, which delays appends
      */
     public boolean shouldHandOver(PeerView view, boolean isCatchUpReading, long nowMs) {
         long ackedByOther = view.ackedByOtherVoter();
@@ -116,7 +119,7 @@ public final class SlowDiskDetector {
 
     @Override
     public String toString() {
-        return "appends take about " + Math.round(baselineMs) + " ms usually, " + otherVoterLatencyMs
-                + " ms at another voter, and more than " + Math.round(limitMs()) + " ms now";
+        return "appends take more than " + Math.round(limitMs()) + " ms; the baseline is " + Math.round(baselineMs)
+                + " ms, and another voter takes " + otherVoterLatencyMs + " ms";
     }
 }

@@ -10,28 +10,28 @@ import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.List;
 
-/** What an ensemble is founded with. */
+/** Helpers for the configuration with which an ensemble is bootstrapped: its server lines and its cluster id. */
 public final class InitialConfiguration {
     private static final int ID_BYTES = 16;
 
     private InitialConfiguration() {}
 
-    /** The same member at another host. */
+    /** Returns the member with its host replaced. */
     public static ConfigMember withHost(String host, ConfigMember member) {
         String address = parseLine(member.id(), member.address()).withHost(host).text();
         return new ConfigMember(member.id(), member.incarnation(), member.voter(), address);
     }
 
-    /** @throws IllegalStateException when the text is not one that a configuration may hold */
+    /** @throws IllegalStateException if the text is not a valid server line */
     public static ServerLine parseLine(int id, String text) {
         try {
             return ServerLine.parse(Integer.toString(id), text);
         } catch (InvalidServerLineException e) {
-            throw new IllegalStateException("a configuration holds only lines that were understood", e);
+            throw new IllegalStateException("The configuration contains an invalid server line", e);
         }
     }
 
-    /** The id of an ensemble that was given none: a hash of its founding set, so every founder derives the same. */
+    /** Derives a cluster id from a hash of the initial members, so that all of them derive the same id. */
     public static String clusterId(List<InitialMember> initialMembers) {
         StringBuilder text = new StringBuilder("quorate");
         for (InitialMember member : initialMembers) {
@@ -41,7 +41,7 @@ public final class InitialConfiguration {
             byte[] hash = MessageDigest.getInstance("SHA-256").digest(text.toString().getBytes(StandardCharsets.UTF_8));
             return HexFormat.of().formatHex(hash, 0, ID_BYTES);
         } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java has SHA-256", e);
+            throw new IllegalStateException("SHA-256 is not available", e);
         }
     }
 }

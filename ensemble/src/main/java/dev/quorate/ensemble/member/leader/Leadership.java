@@ -25,17 +25,18 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * What only an activated leader does: order writes, expire sessions, remove empty containers. Made anew for each epoch.
+ * The state of an activated leader for one epoch. It orders writes for proposal, expires sessions, deletes empty
+ * containers and advances reconfigs.
  */
 public final class Leadership {
-    /** The leader's own commands: no member's writes, so never sent twice and not in the table of lasts. */
+    /** The origin of the leader's own commands. They are never resent, so they are not deduplicated. */
     public static final Origin LEADER = new Origin(0, 0, 0);
 
     private static final int CONTAINERS_PER_CHECK = 1000;
-    /** When there were more: until then these are gone. */
+    /** The delay until the next check if there may be more empty containers. The first ones are deleted by then. */
     private static final long CONTAINER_BACKLOG_CHECK_MS = 1000;
 
-    /** What is ordered at a time: heartbeats and acknowledgments wait behind it. */
+    /** The size limit of one proposal batch, because heartbeats and acknowledgments wait behind it. */
     private static final long MAX_BATCH_BYTES = 1 << 20;
 
     private final MemberSettings settings;
@@ -46,29 +47,29 @@ public final class Leadership {
     private final PendingAttachments pendingAttachments = new PendingAttachments();
     private final SortedMap<Long, SyncRoute> syncs = new TreeMap<>();
     private List<Payload> submissions = new ArrayList<>();
-    /** Sessions whose time is over: ended with the next submission, unless they are heard before. */
+    /** Sessions that have timed out. They are closed with the next submission unless they are touched first. */
     private final Set<Long> expiredSessions = new LinkedHashSet<>();
     private long lastSyncToken;
-    /** A gap between two ticks that counts as a pause: touches may wait in the loop's queue behind it. */
+    /** A longer gap between two ticks counts as a process pause, after which touches may still be queued. */
     private final long pauseMs;
     private long lastTickMs;
-    /** After long without a quorum its clients were sent away, and need time to come back. */
+    /** When the quorum was last fresh. A long outage disconnects clients, and they need time to reconnect. */
     private long lastFreshMs;
     private long nextContainerCheckMs;
     private long nextMembershipCheckMs;
     private final ReconfigDriver reconfig;
 
-    /** Reports of touched sessions whose senders wait for an acknowledgment, in the order of their arrival. */
+    /** Session reports that are not acknowledged yet, in arrival order. */
     private final ArrayDeque<Report> reports = new ArrayDeque<>();
 
     private record Report(int peer, long link, long round, long arrivedMs) {}
 
-    /** Acknowledges a report to who sent it. */
+    /** Sends the acknowledgment of a session report. */
     public interface ReportAcknowledger {
         void send(int peer, long link, long round);
     }
 
-    /** Where a sync came from; link 0 is this member itself. */
+    /** The source of a sync request. Link 0 means this member. */
     public record SyncRoute(int peer, long link, long token) {}
 
     public Leadership(MemberSettings settings, long incarnation, Replica replica, SessionExpiryLog expiryLog,
@@ -95,7 +96,7 @@ public final class Leadership {
         return new OriginSequencer.Last(last.origin().incarnation(), last.origin().boot(), last.seq());
     }
 
-    /** Writes that came in at a member, this one or one that forwarded them. */
+    /** Queues writes from {@code member}, which may be the leader itself. Drops duplicate and out-of-order writes. */
     public void order(int member, List<Payload> payloads) {
         for (int i = 0; i < payloads.size(); i++) {
             Payload payload = payloads.get(i);
@@ -110,21 +111,20 @@ public final class Leadership {
     }
 
     /**
-     * The first entry that is ever written.
+     * Queues the first transaction of the ensemble.
      *
-     * @param members the founding set and the observers
+     * @param members the initial voters and observers
      */
     public void bootstrap(String clusterId, byte[] clusterKey, List<ConfigMember> members) {
         order(new Command.Bootstrap(settings.levels().bootstrapLevel(), clusterId, new Bytes(clusterKey), members));
     }
 
-    // The members.
+    // Reconfig.
 
     /**
-     * Takes the next step in a change of the members, if there is one.
+     * Queues the next step of a reconfig, if there is one.
      *
-     * @param view this leader with its learners
-     * @return whether a new epoch is wanted for it
+     * @return whether the reconfig needs a new epoch
      */
     public boolean reconfigure(PeerView view, long nowMs) {
         Membership membership = replica.tree().membership();
@@ -139,7 +139,7 @@ public final class Leadership {
         return reconfig.needsNewEpoch(membership, view);
     }
 
-    /** Whether a change may have a next step now. */
+    /** Whether it is time to call {@link #reconfigure}. */
     public boolean mayReconfigure(long nowMs) {
         Membership membership = replica.tree().membership();
         return membership != null && (membership.isChanging() || nowMs >= nextMembershipCheckMs);
@@ -150,7 +150,7 @@ public final class Leadership {
         submissions.add(TxnCodec.encode(new Txn(LEADER, 0, Caller.ENSEMBLE, command)));
     }
 
-    /** What is to be ordered now; empty when nothing is. */
+    /** Removes and returns the next batch to propose, which may be empty. */
     public List<Payload> takeSubmissions() {
         closeExpiredSessions();
         int count = 0;
@@ -175,7 +175,7 @@ public final class Leadership {
             case Outcome.SessionAttached attached -> sessions.touch(attached.sessionId(), nowMs);
             case Outcome.SessionClosed closed -> sessions.remove(closed.sessionId());
             default -> {
-                // Other outcomes don't touch the table of sessions.
+                // Other outcomes do not affect sessions.
             }
         }
     }
@@ -186,16 +186,16 @@ public final class Leadership {
         }
     }
 
-    /** A member reports which of its sessions were heard. */
+    /** Handles a learner's report of its active sessions. */
     public void onTouch(int peer, long link, Message.Touch report, long nowMs) {
         touch(report.sessions(), nowMs);
         reports.add(new Report(peer, link, report.round(), nowMs));
     }
 
     /**
-     * Acknowledges the reports that had arrived when a heartbeat was sent that a quorum has answered by now: then no
-     * later leader was there yet, and any gives each session its full timeout from its own beginning. A leader that was
-     * cut off would else let a member answer pings of sessions that its successor has expired.
+     * Acknowledges the reports that arrived before the last heartbeat that a quorum has answered. No later leader
+     * existed at that time, and any later leader gives each session its full timeout. Without this wait, a partitioned
+     * leader would let a learner answer the pings of sessions that a new leader has expired.
      */
     public void acknowledge(long quorumHeardMs, ReportAcknowledger to) {
         while (!reports.isEmpty() && reports.element().arrivedMs() <= quorumHeardMs) {
@@ -205,9 +205,9 @@ public final class Leadership {
     }
 
     /**
-     * Time passed.
+     * Finds expired sessions and empty containers.
      *
-     * @param freshQuorum whether a quorum answered lately; nothing expires without
+     * @param freshQuorum whether a quorum has answered recently; nothing expires otherwise
      */
     public void tick(boolean freshQuorum, long nowMs) {
         boolean wasPaused = nowMs - lastTickMs > pauseMs;
@@ -245,18 +245,18 @@ public final class Leadership {
 
     // Syncs.
 
-    /** A sync came in; the token with which the protocol is asked. */
+    /** Registers a sync request, and returns the token to pass to the protocol. */
     public long registerSync(SyncRoute route) {
         long token = ++lastSyncToken;
         syncs.put(token, route);
         return token;
     }
 
-    /** Whom a token stands for; each is asked for once. */
+    /** Removes and returns the source of the sync request with this token. */
     public SyncRoute takeSyncRoute(long token) {
         SyncRoute route = syncs.remove(token);
         if (route == null) {
-            throw new IllegalStateException("sync " + token + " was never asked for");
+            throw new IllegalStateException("Unknown sync token " + token);
         }
         return route;
     }

@@ -5,17 +5,17 @@ import java.util.Map;
 import java.util.function.IntFunction;
 
 /**
- * The leader's gate in front of the log: of each origin it lets through only the last sequence number + 1. Whatever a
- * lost connection, a change of leader or a restart of the origin brings twice or out of turn is dropped here, so a
- * write that is submitted again is ordered exactly once.
+ * Deduplicates writes on the leader. From each origin it admits only the next sequence number. A lost connection, a
+ * leader change or a restart of the origin can deliver writes twice or out of order. Those are dropped here, so a
+ * resubmitted write is proposed exactly once.
  */
 final class OriginSequencer {
-    /** The last write of an origin that is in the history. */
+    /** The last write of an origin in the history. */
     record Last(long incarnation, long boot, long seq) {
-        /** Of an origin that never wrote. */
+        /** The value for an origin that has never written. */
         static final Last NONE = new Last(0, 0, 0);
 
-        /** Whether this is a later life of the same member. */
+        /** Whether the arguments identify a later start of the same member, or a start on another disk. */
         boolean isOlderThan(long otherIncarnation, long otherBoot) {
             return incarnation != otherIncarnation || boot < otherBoot;
         }
@@ -24,12 +24,12 @@ final class OriginSequencer {
     private final Map<Integer, Last> ordered = new HashMap<>();
     private final IntFunction<Last> applied;
 
-    /** @param applied what the replicated table holds for an origin; read once, when the origin first writes */
+    /** @param applied looks up an origin's last applied write; used until a write of that origin is admitted */
     OriginSequencer(IntFunction<Last> applied) {
         this.applied = applied;
     }
 
-    /** Whether this write is to be ordered now; if so it counts as ordered. */
+    /** Whether this write is the next one of its origin. If so, it is recorded as the last one. */
     boolean admit(int origin, long incarnation, long boot, long seq) {
         Last last = ordered.get(origin);
         if (last == null) {

@@ -5,8 +5,8 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * The sessions whose attachment this leader has ordered and not applied yet. Such a session does not expire: the entry
- * that ends it would stand behind the one after which its client is told that it lives.
+ * The sessions whose attach transaction this leader has ordered but not yet applied. Such a session must not expire:
+ * its close would directly follow the transaction that tells the client that the session is alive.
  */
 final class PendingAttachments {
     private record Ordered(long number, long sessionId) {}
@@ -17,9 +17,9 @@ final class PendingAttachments {
     private long applied;
 
     /**
-     * An entry was ordered.
+     * Called for every ordered transaction.
      *
-     * @param sessionId the session that it attaches, 0 when it attaches none
+     * @param sessionId the session that it attaches, or 0
      */
     void onOrdered(long sessionId) {
         ordered++;
@@ -29,7 +29,7 @@ final class PendingAttachments {
         }
     }
 
-    /** The next of the entries that were ordered is applied. */
+    /** Called for every applied transaction, in the same order. */
     void onApplied() {
         applied++;
         for (Ordered next = inFlight.peek(); next != null && next.number() <= applied; next = inFlight.peek()) {

@@ -14,11 +14,15 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The leader's part in changes of the members. It goes by what is replicated alone, so a new leader goes on where the
- * former one stopped: a joint configuration is ended, an accepted change is begun as soon as all its new voters are in
- * sync, or abandoned when they are not for too long. When there is nothing else to do, a voter that came back with
- * another disk is readmitted once it is in sync: the quorum of the old members does not count its new disk, that of the
- * next ones does.
+ * Chooses the leader's next transaction in a reconfig. It works from the replicated state, so a new leader continues
+ * where the previous one stopped. In order of priority:
+ *
+ * <ol>
+ * <li>A joint configuration is replaced by the final one.
+ * <li>An accepted reconfig starts when all its new voters are in sync, or is abandoned after a timeout.
+ * <li>A voter that returned with another disk is readmitted once it is in sync. The old quorum does not count its new
+ * disk; the new quorum does.
+ * </ol>
  */
 final class ReconfigDriver {
     private final int id;
@@ -30,9 +34,9 @@ final class ReconfigDriver {
     private long waitingSinceMs;
 
     /**
-     * @param incarnation of the leader's own disk
-     * @param level the highest that its build knows
-     * @param syncTimeoutMs how long new voters may take to be in sync; they need it when the leader has just been elected
+     * @param incarnation the incarnation of the leader's disk
+     * @param level the highest feature level that the leader supports
+     * @param syncTimeoutMs how long to wait for new voters to be in sync; they need this time after an election
      */
     ReconfigDriver(int id, long incarnation, int level, long syncTimeoutMs) {
         this.id = id;
@@ -41,19 +45,19 @@ final class ReconfigDriver {
         this.syncTimeoutMs = syncTimeoutMs;
     }
 
-    /** What the leader itself ordered has been applied. */
+    /** Allows the next step once the previous one is applied. */
     void onApplied(Outcome outcome) {
         switch (outcome) {
             case Outcome.ChangeBegun begun -> ordered = false;
             case Outcome.Configured configured -> ordered = false;
             case Outcome.ChangeDone done -> ordered = false;
             default -> {
-                // The members are as they were.
+                // Other outcomes do not change the configuration.
             }
         }
     }
 
-    /** What is to be ordered now; null when nothing is. */
+    /** Returns the command to propose now, or null. */
     @Nullable
     Command next(Membership membership, PeerView view, long nowMs) {
         if (ordered) {
@@ -75,7 +79,10 @@ final class ReconfigDriver {
         return command;
     }
 
-    /** Whether somebody is to vote who has promised to a later epoch: its word counts only in one above that. */
+    /**
+     * Whether a current or future voter has accepted a later epoch. Its acknowledgments count only in an epoch above
+     * that one.
+     */
     boolean needsNewEpoch(Membership membership, PeerView view) {
         for (LearnerView learner : view.learners()) {
             if (learner.inSync() && !learner.counts() && isCurrentOrFutureVoter(learner, membership)) {
@@ -97,7 +104,7 @@ final class ReconfigDriver {
         Configuration joint = membership.configuration();
         List<ConfigMember> next = joint.next();
         if (next == null) {
-            throw new IllegalStateException("only a joint configuration has an end");
+            throw new IllegalStateException("The configuration is not joint");
         }
         return new Command.Final(membership.jointFor(), joint.level(), joint.highestId(), next);
     }

@@ -8,17 +8,17 @@ import java.util.Map;
 import java.util.PriorityQueue;
 
 /**
- * The leader's knowledge of when sessions may expire, by its own monotonic time. A session expires no earlier than its
- * full timeout after the last touch that is known here, or after this leader's own start or pause.
+ * Tracks session deadlines on the leader's monotonic clock. A session expires no earlier than its full timeout after
+ * its last known touch, the leader's activation, or the leader's last pause.
  */
 final class SessionExpiryTracker {
-    /** When to look at a session next; its true deadline may have moved on since. */
+    /** When to check a session next. A touch may have extended its deadline since. */
     private record Check(long atMs, long sessionId) {}
 
     private static final class Deadline {
         long atMs;
         final int timeoutMs;
-        /** Nothing was heard since its time was over. */
+        /** The session has timed out and has not been touched since. */
         boolean overdue;
 
         Deadline(long atMs, int timeoutMs) {
@@ -31,7 +31,7 @@ final class SessionExpiryTracker {
     private final PriorityQueue<Check> checks = new PriorityQueue<>(
             Comparator.comparingLong(Check::atMs).thenComparingLong(Check::sessionId));
 
-    /** A session exists, with its full timeout ahead of it. */
+    /** Starts tracking a session and gives it its full timeout. */
     void add(long sessionId, int timeoutMs, long nowMs) {
         Deadline deadline = new Deadline(nowMs + timeoutMs, timeoutMs);
         if (deadlines.put(sessionId, deadline) == null) {
@@ -55,12 +55,12 @@ final class SessionExpiryTracker {
         deadline.overdue = false;
     }
 
-    /** This leader was deaf for a while: every session has its full timeout ahead of it again. */
+    /** Gives every session its full timeout again, after a period in which the leader could not receive touches. */
     void touchAll(long nowMs) {
         deadlines.values().forEach(deadline -> touch(deadline, nowMs));
     }
 
-    /** The sessions whose time is over. Each is returned again only after another full timeout. */
+    /** Returns the sessions that have timed out. A session is returned again only after another full timeout. */
     List<Long> pollExpired(long nowMs) {
         List<Long> expired = new ArrayList<>();
         for (Check check = checks.peek(); check != null && check.atMs() <= nowMs; check = checks.peek()) {
@@ -79,7 +79,7 @@ final class SessionExpiryTracker {
         return expired;
     }
 
-    /** Whether a session whose time is over has not been heard since. */
+    /** Whether the session has timed out and has not been touched since. */
     boolean isOverdue(long sessionId) {
         Deadline deadline = deadlines.get(sessionId);
         return deadline != null && deadline.overdue;

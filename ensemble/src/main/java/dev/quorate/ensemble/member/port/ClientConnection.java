@@ -4,17 +4,17 @@ import dev.quorate.ensemble.tree.model.Response;
 import dev.quorate.ensemble.tree.model.WatchEvent;
 
 /**
- * One client's connection, as the loop sees it. Calls come from the loop and never block; what is queued goes out in
- * the order of the calls when the batch ends.
+ * The connection to one client. All calls come from the loop and never block. Output is queued in call order and
+ * written when the batch ends.
  */
 public interface ClientConnection {
-    /** The client's address without port, as it stands in {@code ip} ACLs. */
+    /** Returns the client's address without the port, in the form used by {@code ip} ACLs. */
     String remoteAddress();
 
     /**
      * Answers the connect request.
      *
-     * @param timeoutMs the negotiated timeout; 0 tells the client that its session is gone
+     * @param timeoutMs the negotiated timeout; 0 tells the client that its session has expired
      * @param password 16 bytes
      */
     void sendConnectResponse(int timeoutMs, long sessionId, byte[] password);
@@ -22,25 +22,25 @@ public interface ClientConnection {
     /**
      * Answers a request.
      *
-     * @param zxid the last zxid applied here, or that of the write which is answered
-     * @param response the body, or {@link Response.Failed} for an error without one
+     * @param zxid the zxid of the write being answered, otherwise the last zxid applied on this member
+     * @param response the body, or {@link Response.Failed} for an error without a body
      */
     void reply(int xid, long zxid, Response response);
 
     /**
-     * Whether so much waits for a client that does not read that no read should be answered now. When there is room
-     * again {@link ClientListener#onDrained} is told.
+     * Whether so much output is queued that no further read should be answered. {@link ClientListener#onDrained}
+     * reports when that is no longer so.
      */
     boolean isFull();
 
     void sendWatchEvent(WatchEvent event);
 
-    /** Ends a batch: what was queued is written. */
+    /** Writes the queued output. Called at the end of a batch. */
     void flush();
 
-    /** Closes after what was queued is written. */
+    /** Closes the connection after the queued output is written. */
     void close();
 
-    /** Returns {@code requests} units of admission; the socket is not read while a connection has none left. */
+    /** Allows {@code requests} more requests. The socket is not read while the connection has no credit. */
     void credit(int requests);
 }

@@ -3,29 +3,29 @@ package dev.quorate.ensemble.member.port;
 import dev.quorate.ensemble.tree.model.Request;
 import java.util.List;
 
-/** What clients do, as told to the loop. Implemented by the member; called on the loop. */
+/** Receives the events of client connections. The member implements it, and all calls are made on the loop. */
 public interface ClientListener {
     /**
-     * A client asks for a session, a new one or its old one.
+     * A client asks to create or resume a session.
      *
-     * @param lastZxidSeen a member that stays behind this zxid must not serve the client
-     * @param timeoutMs the timeout that the client asks for
+     * @param lastZxidSeen the member must not serve the client until it has applied this zxid
+     * @param timeoutMs the requested session timeout
      * @param sessionId 0 for a new session
      */
     void onConnect(ClientConnection connection, long lastZxidSeen, int timeoutMs, long sessionId, byte[] password);
 
-    /** Requests in the order in which they came. */
+    /** Delivers requests in arrival order. */
     void onRequests(ClientConnection connection, List<ClientRequest> requests);
 
-    /** The client has read: there is room for replies on a connection that was {@link ClientConnection#isFull full}. */
+    /** A connection that was {@link ClientConnection#isFull full} can take replies again. */
     void onDrained(ClientConnection connection);
 
-    /** The client takes what it is sent: a sign of life while nothing is read that it sends. */
+    /** The client is reading its replies. This shows that it is alive while the server is not reading its requests. */
     void onReadProgress(ClientConnection connection);
 
-    /** The connection is gone; the session lives on. */
+    /** The connection has closed. Its session stays open. */
     void onDisconnected(ClientConnection connection);
 
-    /** A decoded request with the client's own number for it. */
+    /** A decoded request with the xid that the client assigned to it. */
     record ClientRequest(int xid, Request request) {}
 }

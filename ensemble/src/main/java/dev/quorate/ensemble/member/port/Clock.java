@@ -1,15 +1,15 @@
 package dev.quorate.ensemble.member.port;
 
-/** Time. The simulator has its own. */
+/** The source of time: the system's clocks in production, virtual time in the simulator. */
 public interface Clock {
-    /** Milliseconds that never go back; only differences have a meaning. Counts on while the process is stopped. */
+    /** Returns monotonic time. Only differences are meaningful. It keeps advancing while the process is paused. */
     long monotonicMs();
 
-    /** The same in nanoseconds, for measuring how long something took; as fine as the clock is. */
+    /** Returns monotonic time at the clock's full resolution, for measuring durations. */
     default long monotonicNs() {
         return monotonicMs() * 1_000_000;
     }
 
-    /** The wall clock, in milliseconds since 1970. Never used for a decision of the protocol. */
+    /** Returns the time since the Unix epoch. The protocol never bases a decision on it. */
     long wallMs();
 }

@@ -1,6 +1,6 @@
 package dev.quorate.ensemble.member.port;
 
-/** Told, on the loop, of what this process can't go on from. */
+/** Receives errors after which the process must exit. Called on the loop. */
 public interface FatalErrorHandler {
     void onStorageFailure(String operation, Exception cause);
 }

@@ -1,6 +1,6 @@
 package dev.quorate.ensemble.member.port;
 
-/** Randomness: cryptographically strong in production, from a seed in the simulator. */
+/** The source of random numbers: cryptographically strong in production, seeded in the simulator. */
 public interface RandomSource {
     long nextLong();
 

@@ -9,27 +9,28 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The disk. Calls come from the loop, never block, and are carried out in the order of the calls on the log's thread;
- * the listener is called on the loop. After {@link Listener#onFailure} nothing more is carried out.
+ * The member's durable state: transaction log, snapshots and epochs. Calls come from the loop and never block. They are
+ * executed in call order on the log thread, and their results reach the {@link Listener} on the loop. Nothing is
+ * executed after {@link Listener#onFailure}.
  */
 public interface Storage {
     /**
-     * With more than this waiting for the disk nothing new is ordered, and no entries are read from the leader's
+     * Above this write backlog, a leader proposes nothing new and a learner stops reading proposals from the leader's
      * socket.
      */
     long MAX_QUEUED_BYTES = 32 << 20;
 
-    /** What is on disk besides history: read (and the boot number raised) before this object is made. */
+    /** Returns the disk's metadata, which was read when the storage was opened. Opening increments the boot number. */
     DiskIdentity identity();
 
-    /** Data that is here and was set aside when this object was made; null without it, or once it is outdated. */
+    /** Returns the data that was in quarantine when the storage was opened; null if there is none or it is obsolete. */
     default @Nullable QuarantinedData quarantinedData() {
         return null;
     }
 
     /**
-     * Reads the newest intact snapshot and the log after it: {@link Listener#onSnapshotChunkLoaded} for each piece in order,
-     * then {@link Listener#onEntriesLoaded} for the log's entries in order, then {@link Listener#onLoaded}.
+     * Reads the newest intact snapshot and the log after it. Calls {@link Listener#onSnapshotChunkLoaded} for each
+     * chunk, then {@link Listener#onEntriesLoaded} for the log entries in order, then {@link Listener#onLoaded}.
      */
     void load();
 
@@ -42,103 +43,109 @@ public interface Storage {
     void fence(long generation);
 
     /**
-     * Starts to replace a damaged log after {@code afterZxid}, which is not beyond the first hole. Appends go to what
-     * is to replace it, until {@link #saveEpochs} puts it in its place, or {@link #fence} drops it.
+     * Starts to replace a damaged log after {@code afterZxid}, which must not be beyond the first hole. Appends go to
+     * the replacement until {@link #saveEpochs} installs it or {@link #fence} discards it.
      */
     void beginLogResync(long generation, long afterZxid);
 
     /**
-     * Fills the first hole of a damaged log with entries that other members hold → {@link Listener#onHoleFilled}. They follow
-     * what is there, and each other, and do not go beyond the hole. {@link #fence} drops what is not whole by then.
+     * Fills the first hole of a damaged log with log entries from other members, then calls {@link
+     * Listener#onHoleFilled}. The log entries must continue the log without a gap and must not extend beyond the hole.
+     * {@link #fence} discards an incomplete repair.
      */
     void fillHole(long generation, List<Entry> entries);
 
     /**
-     * Reads entries for a damaged member that has {@code afterZxid} and lacks what follows, up to {@code toZxid} and
-     * about {@code maxBytes} (at least one) → {@link Listener#onRecordsRead} with the same token.
+     * Reads log entries for a member that is repairing its log, then calls {@link Listener#onRecordsRead} with the same
+     * token. The read covers ({@code afterZxid}, {@code toZxid}] and stops at about {@code maxBytes}, but not before
+     * the first log entry.
      */
     void readRecords(long token, long afterZxid, long toZxid, int maxBytes);
 
     void saveInitialMembers(String clusterId, List<InitialMember> initialMembers);
 
     /**
-     * Reads entries after {@code afterZxid}, up to {@code toZxid} and about {@code maxBytes} (at least one) → {@link
-     * Listener#onHistoryRead} with the same token. What is being read is not purged between two calls with the same
-     * token; {@link #endRead} releases it.
+     * Reads log entries for a learner, then calls {@link Listener#onHistoryRead} with the same token. The read covers
+     * ({@code afterZxid}, {@code toZxid}] and stops at about {@code maxBytes}, but not before the first log entry. The
+     * files being read are not purged until {@link #endRead} releases the token.
      */
     void readHistory(long token, long afterZxid, long toZxid, int maxBytes);
 
-    /** Reads a piece of the newest snapshot (always the same one for a token) → {@link Listener#onSnapshotRead}. */
+    /**
+     * Reads a chunk of the newest snapshot, then calls {@link Listener#onSnapshotRead}. All reads with one token use
+     * the same snapshot.
+     */
     void readSnapshot(long token, long offset, int maxBytes);
 
     void endRead(long token);
 
-    /** Starts a snapshot that is exact at {@code zxid}; the loop's walk over the tree then feeds it. */
+    /** Starts a snapshot of the tree at {@code zxid}. {@link #writeSnapshot} supplies its content. */
     void beginSnapshot(long zxid, long timeMs);
 
-    /** The next bytes of the snapshot; {@link Listener#onSnapshotChunkWritten} says when more are welcome. */
+    /** Writes the next chunk of the snapshot, then calls {@link Listener#onSnapshotChunkWritten}. */
     void writeSnapshot(Payload bytes);
 
     /**
-     * Completes it, once the log is durable up to its zxid; then old snapshots and segments are purged →
+     * Completes the snapshot once the log is durable up to its zxid, purges old snapshots and log segments, then calls
      * {@link Listener#onSnapshotFinished}.
      */
     void endSnapshot();
 
-    /** Drops an unfinished snapshot. */
+    /** Discards an unfinished snapshot. */
     void abandonSnapshot();
 
     /**
-     * Stages a history that begins with a received snapshot. Appends go to it until {@link #saveEpochs} makes it the
-     * history, or {@link #fence} drops it.
+     * Starts to stage a history that begins with the leader's snapshot. Appends go to the staged history until {@link
+     * #saveEpochs} installs it or {@link #fence} discards it.
      */
     void beginStaging(long zxid);
 
     void writeStaged(Payload bytes);
 
     /**
-     * Ends the staged snapshot → {@link Listener#onSnapshotStaged}.
+     * Completes the staged snapshot, then calls {@link Listener#onSnapshotStaged}.
      *
-     * @param lastTimeMs {@code timeMs} of the entry at which the snapshot is exact, as its content says
+     * @param lastTimeMs the timestamp of the last transaction in the snapshot
      */
     void endStaging(long generation, long lastTimeMs);
 
-    /** About how many bytes of what was asked for wait to be written. Any thread may call this. */
+    /** Returns the approximate number of bytes waiting to be written. Any thread may call this. */
     long queuedBytes();
 
-    /** Whether so much waits for the disk that no more should be asked of it now. */
+    /** Whether the write backlog exceeds {@link #MAX_QUEUED_BYTES}. */
     default boolean isFull() {
         return queuedBytes() > MAX_QUEUED_BYTES;
     }
 
-    /** Asks how much room is left → {@link Listener#onFreeSpace}. That is told unasked, too, when much was written. */
+    /** Measures the free space, then calls {@link Listener#onFreeSpace}. Heavy writing also triggers that call. */
     void checkFreeSpace();
 
     /**
-     * Comes with each tick of the loop: when nothing was appended since the last one, the log marks what is durable.
+     * Called on every tick of the loop. If nothing was appended since the last tick, the log records its durable
+     * position.
      */
     void tick();
 
-    /** Waits for what was asked so far, then releases the disk. Called once, from the thread that ends the process. */
+    /** Waits for all queued operations, then releases the disk. Called once, by the thread that shuts down. */
     void close();
 
     /**
-     * Who this disk belongs to.
+     * The metadata of a member's disk.
      *
-     * @param clusterId empty while not founded and not given
-     * @param incarnation random number of this disk
-     * @param boot number of this start, from 1
-     * @param recovered epochs, the log's bounds, the founding set
+     * @param clusterId empty before bootstrap, unless it is configured
+     * @param incarnation the random number that identifies this disk
+     * @param boot the number of starts on this disk, from 1
+     * @param recovered the epochs, the bounds of the log and the initial members
      */
     record DiskIdentity(String clusterId, long incarnation, long boot, RecoveredState recovered) {}
 
-    /** Called on the loop. */
+    /** Receives the results of storage operations on the loop. */
     interface Listener {
         void onSnapshotChunkLoaded(Payload bytes);
 
         void onEntriesLoaded(List<Entry> entries);
 
-        /** Everything is loaded; the tree must now stand at {@code lastZxid}. */
+        /** Loading is complete. The tree must now be at {@code lastZxid}. */
         void onLoaded(long lastZxid);
 
         void onAppended(long generation, long zxid);
@@ -152,44 +159,47 @@ public interface Storage {
         void onInitialMembersSaved();
 
         /**
-         * Entries were taken to fill a hole.
+         * Log entries were written into a hole.
          *
-         * @param holes what is missing now
-         * @param repaired what the disk holds once nothing is missing any more; null before that
+         * @param holes the remaining holes
+         * @param repaired the state of the disk once no hole remains; null until then
          */
         void onHoleFilled(long generation, List<Hole> holes, @Nullable RecoveredState repaired);
 
-        /** An empty list: these records are not here, or it is not certain that they are the right ones. */
+        /**
+         * @param entries empty if the log does not have the requested log entries, or cannot verify that it has them
+         */
         void onRecordsRead(long token, List<Entry> entries);
 
-        /** An empty list: the log does not reach back to there any more. */
+        /** @param entries empty if that part of the log has been purged */
         void onHistoryRead(long token, List<Entry> entries);
 
         /**
-         * @param zxid where the snapshot is exact; {@code Zxid.NONE} when there is no snapshot
-         * @param last whether this piece is the last
+         * @param zxid the zxid of the snapshot; {@code Zxid.NONE} if there is no snapshot
+         * @param last whether this is the last chunk
          */
         void onSnapshotRead(long token, long zxid, long offset, Payload bytes, boolean last);
 
         void onSnapshotChunkWritten();
 
         /**
-         * @param zxid where it is exact; {@code Zxid.NONE} when there was no room for it
-         * @param floorZxid the log is complete only after this zxid now: older segments were purged
+         * @param zxid the zxid of the snapshot; {@code Zxid.NONE} if the disk had no space for it
+         * @param floorZxid the log is complete only after this zxid, because older segments were purged
          */
         void onSnapshotFinished(long zxid, long floorZxid);
 
         /**
-         * How much room is left.
+         * Reports the free space.
          *
-         * @param isLow whether that is less than the reserve, or has been and is not clearly more yet
+         * @param isLow whether it has fallen below the reserve and has not yet risen clearly above it
          */
         void onFreeSpace(long usableBytes, boolean isLow);
 
         void onSnapshotStaged(long generation);
 
         /**
-         * A write, fsync or read failed: never retried. The member leaves the quorum and stops with its own exit code.
+         * A write, fsync or read has failed. It is never retried: the member leaves the quorum and exits with the exit
+         * code for storage faults.
          */
         void onFailure(String operation, Exception cause);
     }

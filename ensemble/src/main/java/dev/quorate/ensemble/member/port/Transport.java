@@ -5,65 +5,62 @@ import dev.quorate.ensemble.zab.PeerInfo;
 import java.util.List;
 
 /**
- * Links to the other members. A link is one connection: messages arrive in order and none is lost while it is up; when
- * it breaks, any suffix of what was sent may be lost. All calls come from the loop and never block; the listener is
- * called on the loop.
+ * The links to the other members. A link is one connection: while it is up, messages arrive in order and none is lost.
+ * When it breaks, any suffix of the sent messages may be lost. All calls come from the loop and never block, and the
+ * listener is called on the loop.
  */
 public interface Transport {
-    /** Accepts members of this ensemble, whoever they are, from now on; what it knows of itself is {@code self}. */
+    /** Starts accepting links from any server of this ensemble, including servers that are not in the configuration. */
     void start(Listener listener, LocalInfo self);
 
     /**
-     * Keeps links to these members from now on. A link that is up stays, also to a member that is not called any more.
+     * Sets the members to keep links to. An established link stays up even if its member is no longer dialed.
      *
-     * @param own where the members of the configuration in force are, this member included if it is one: told to all
-     *     peers
-     * @param dialTargets whom to call, and where; several addresses of one member are tried in turn
+     * @param own the addresses in the current configuration, which are sent to all peers
+     * @param dialTargets the addresses to dial; several addresses of one member are tried in turn
      */
     void setPeers(Directory own, List<PeerAddress> dialTargets);
 
-    /** Tells peers of later links who this member is from now on (it was founded in the meantime). */
+    /** Sets the identity that later link handshakes send, for example after bootstrap. */
     void updateLocalInfo(LocalInfo self);
 
-    /** Queues a message; a link that is gone drops it. */
+    /** Queues a message. The message is dropped if the link is down. */
     void send(int peer, long link, Message message);
 
-    /** Ends a batch of the loop: what was queued is written. */
+    /** Writes the queued messages. Called at the end of a batch. */
     void flush();
 
-    /** Bytes queued on this link and not yet taken by the socket; 0 when the link is gone. */
+    /** Returns the bytes queued on a link that the socket has not accepted yet; 0 if the link is down. */
     long queuedBytes(int peer, long link);
 
-    /** Breaks a link; a new one is made after a pause. */
+    /** Closes a link. A new link is established after a delay. */
     void disconnect(int peer, long link, String reason);
 
     /**
-     * Who this member is.
+     * The identity that this member sends in a link handshake.
      *
-     * @param id its id
-     * @param clusterId the ensemble's id; empty while not founded and not given
-     * @param info what peers learn of it
+     * @param clusterId empty before bootstrap, unless it is configured
      */
     record LocalInfo(int id, String clusterId, PeerInfo info) {}
 
     /**
-     * Where a member can be reached.
+     * The peer address of a member.
      *
-     * @param host name or address, resolved anew for each connection
+     * @param host a name or IP address; it is resolved again for each connection
      */
     record PeerAddress(int id, String host, int port) {}
 
     /**
-     * Where members are. Who hears of it from a peer uses it for calling, never for counting.
+     * The addresses of a configuration's members. A directory from a peer is used for dialing, never for counting a
+     * quorum.
      *
-     * @param version of the configuration that says so
+     * @param version the version of that configuration
      */
     record Directory(long version, List<PeerAddress> members) {
-        /** Knows nobody. */
         public static final Directory EMPTY = new Directory(0, List.of());
     }
 
-    /** Called on the loop. */
+    /** Receives link events and messages on the loop. */
     interface Listener {
         void onLinkUp(int peer, long link, PeerInfo info, String clusterId);
 
@@ -71,13 +68,13 @@ public interface Transport {
 
         void onMessage(int peer, long link, Message message);
 
-        /** A part of a long message came in: whoever sends it is not silent. */
+        /** Part of a long message has arrived, which shows that the peer is alive. */
         void onPartialMessage(int peer, long link);
 
-        /** A peer says where the members of its configuration are. */
+        /** A peer has sent the addresses of its configuration's members. */
         void onDirectory(int peer, Directory directory);
 
-        /** The queue of this link fell below its low-water mark after it was above. */
+        /** The link's send queue has fallen below its low-water mark. */
         void onDrained(int peer, long link);
     }
 }

@@ -18,16 +18,17 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The writes that came in at this member and are not yet applied here, in order. They are handed to the leader once for
- * each path to a leader: when the path changes all of them go again, and the leader drops those it has ordered already.
+ * Holds the writes that arrived at this member, in order, until they are applied here. Each write is sent once per path
+ * to the leader. When the path changes, all writes are sent again, and the leader drops those that it has already
+ * ordered.
  */
 public final class Forwarder {
-    /** What is handed on at a time: heartbeats wait behind it. */
+    /** The approximate size of one message, because heartbeats wait behind it. */
     private static final long CHUNK_BYTES = 256 << 10;
 
     private static final Outcome TOO_LONG = new Outcome.Failed(ErrorCode.MARSHALLING_ERROR);
 
-    /** Changes nothing, whoever asks for it: a check is nothing outside a multi. */
+    /** A check outside a multi changes nothing, regardless of the caller. */
     private static final Command NO_OP = new Command.Check("", Command.ANY_VERSION);
 
     /** A write that was submitted and is not applied yet. */
@@ -47,7 +48,7 @@ public final class Forwarder {
     private final int maxBytes;
     private final ArrayDeque<Unapplied> unapplied = new ArrayDeque<>();
     private ArrayDeque<Unapplied> unsent = new ArrayDeque<>();
-    /** Accepted changes of the members, by the sequence number of the request. */
+    /** Reconfigs that were accepted but have not finished, by the sequence number of the request. */
     private final Map<Long, OutcomeCallback> pendingChanges = new HashMap<>();
     private long lastSeq;
     private long unappliedBytes;
@@ -56,7 +57,7 @@ public final class Forwarder {
         this(origin, TxnCodec.MAX_BYTES);
     }
 
-    /** @param maxBytes how long a transaction may be */
+    /** @param maxBytes the maximum size of an encoded transaction */
     Forwarder(Origin origin, int maxBytes) {
         this.origin = origin;
         this.maxBytes = maxBytes;
@@ -66,19 +67,19 @@ public final class Forwarder {
         return origin;
     }
 
-    /** Writes that wait for being applied. */
+    /** Returns the number of unapplied writes. */
     public int size() {
         return unapplied.size();
     }
 
-    /** What these writes take, also those whose clients have gone. */
+    /** Returns the size of the unapplied writes, including those of disconnected clients. */
     public long bytes() {
         return unappliedBytes;
     }
 
     /**
-     * Hands a write on. One that no message between members could hold would stop all that come behind it, here and on
-     * a leader for good: it fails instead, and in its place goes one that changes nothing.
+     * Queues a write. A write that does not fit into a peer message would permanently block all later writes, here and
+     * on the leader. Such a write fails instead, and a no-op takes its sequence number.
      */
     public Unapplied submit(Caller caller, Command command, OutcomeCallback callback) {
         long seq = ++lastSeq;
@@ -96,21 +97,19 @@ public final class Forwarder {
         return TxnCodec.encode(new Txn(origin, seq, Caller.ENSEMBLE, NO_OP));
     }
 
-    /**
-     * Nobody wants the write any more: one that changes nothing takes its turn, unless a leader has ordered it already.
-     */
+    /** Replaces a write with a no-op. The write still takes effect if a leader has already ordered it. */
     public void withdraw(Unapplied write) {
         Payload noOp = noOp(write.seq);
         unappliedBytes += noOp.size() - write.payload.size();
         write.payload = noOp;
     }
 
-    /** Takes what was not sent on the present path. */
+    /** Sends all writes that have not been sent on the current path. */
     public void takeUnsent(Path path) {
         takeUnsent(() -> true, path);
     }
 
-    /** The same for as long as the path has room, which is asked before each piece. */
+    /** Sends unsent writes in chunks, and checks {@code hasCapacity} before each chunk. */
     public void takeUnsent(BooleanSupplier hasCapacity, Path path) {
         while (!unsent.isEmpty() && hasCapacity.getAsBoolean()) {
             long firstSeq = unsent.getFirst().seq;
@@ -124,12 +123,12 @@ public final class Forwarder {
         }
     }
 
-    /** The path to the leader is another one: everything that is not applied goes again. */
+    /** Marks all unapplied writes as unsent, because the path to the leader has changed. */
     public void rewind() {
         unsent = new ArrayDeque<>(unapplied);
     }
 
-    /** A write of this origin was applied here. */
+    /** Completes a write of this origin that was applied here. */
     public void onApplied(long seq, long zxid, Outcome outcome) {
         for (Unapplied write = unapplied.peek(); write != null && write.seq <= seq; write = unapplied.peek()) {
             unapplied.poll();
@@ -148,7 +147,7 @@ public final class Forwarder {
         }
     }
 
-    /** A change of the members that was accepted from this origin is done or abandoned. */
+    /** Completes a reconfig of this origin that was committed or abandoned. */
     public void onChangeDone(long seq, long zxid, Outcome result) {
         OutcomeCallback callback = pendingChanges.remove(seq);
         if (callback != null) {
@@ -157,11 +156,12 @@ public final class Forwarder {
     }
 
     /**
-     * All that the tree holds is committed. Writes that came into it with a snapshot or from the disk, and were not
-     * applied one by one, are done; their outcomes are not known here. As long as they are not committed they stay:
-     * they may be gone again, and a leader orders no write of an origin but the next one.
+     * Drops the writes that reached the tree through a snapshot or from disk. Their outcomes are unknown here.
      *
-     * @param last the last write of this member in the tree; null when there is none
+     * <p>Call this only while the whole tree is committed. An uncommitted write may still be truncated, and must then
+     * be sent again, because a leader accepts only the next sequence number.
+     *
+     * @param last the last write of this member in the tree; null if there is none
      */
     public void skipTo(@Nullable OriginSeq last) {
         if (last == null || !last.origin().equals(origin)) {
@@ -173,14 +173,14 @@ public final class Forwarder {
         unsent.removeIf(write -> write.seq <= last.seq());
     }
 
-    /** The tree was replaced: what became of accepted changes is not known here. */
+    /** Drops the callbacks of accepted reconfigs. Their outcomes are unknown after the tree is replaced. */
     public void clearPendingChanges() {
         pendingChanges.clear();
     }
 
-    /** Where writes go: the own log's order for a leader, the leader's link otherwise. */
+    /** The destination of writes: the proposal queue on a leader, the link to the leader on a learner. */
     public interface Path {
-        /** @param firstSeq the sequence number of the first */
+        /** @param firstSeq the sequence number of the first payload */
         void send(long firstSeq, List<Payload> payloads);
     }
 }

@@ -2,7 +2,7 @@ package dev.quorate.ensemble.member.replica;
 
 import dev.quorate.ensemble.tree.model.Outcome;
 
-/** Waits for the outcome of a write that was submitted here. */
+/** Receives the outcome of a write that was submitted on this member. */
 public interface OutcomeCallback {
     void onApplied(long zxid, Outcome outcome);
 }

@@ -20,11 +20,11 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** This member's data tree: built from disk, or from a leader's snapshot, then moved on entry by entry. */
+/** Holds this member's data tree: loads it from disk or from the leader's snapshot, and applies transactions to it. */
 public final class Replica {
     private static final Logger LOG = LoggerFactory.getLogger(Replica.class);
 
-    /** Some milliseconds. */
+    /** The number of znodes to link into a staged tree in one call, chosen to keep the loop responsive. */
     public static final int ZNODES_PER_SLICE = 20_000;
 
     private final WatchSink events;
@@ -46,14 +46,14 @@ public final class Replica {
         return tree;
     }
 
-    /** Told of every entry that was applied, before the next one is. */
+    /** Called after each transaction, before the next one is applied. */
     public interface ApplyListener {
         void onApplied(Entry entry, Txn txn, Outcome outcome);
     }
 
-    // From disk.
+    // Loading from disk.
 
-    /** What is on disk will be loaded; the present tree goes. */
+    /** Discards the current tree in preparation for loading. */
     public void beginLoading() {
         tree = new DataTree(events, levels);
         loading = null;
@@ -79,9 +79,7 @@ public final class Replica {
         }
     }
 
-    /**
-     * The configurations in what was loaded, in their order: that of the snapshot, then those of the entries after it.
-     */
+    /** Returns the loaded configurations in order: that of the snapshot, then those in the log after it. */
     public List<ConfigurationAt> loadedConfigurations() {
         return List.copyOf(loadedConfigurations);
     }
@@ -91,11 +89,12 @@ public final class Replica {
         return loadedSnapshotZxid;
     }
 
-    /** @throws IllegalStateException when the disk did not give everything up to {@code lastZxid} */
+    /** @throws IllegalStateException if the loaded tree does not end at {@code lastZxid} */
     public void endLoading(long lastZxid) {
         endSnapshot();
         if (tree.lastZxid() != lastZxid) {
-            throw new IllegalStateException("loaded up to " + tree.lastZxid() + ", the log ends at " + lastZxid);
+            throw new IllegalStateException("Loaded up to zxid " + Zxid.text(tree.lastZxid())
+                    + ", but the log ends at " + Zxid.text(lastZxid));
         }
     }
 
@@ -112,7 +111,7 @@ public final class Replica {
         }
     }
 
-    // From a leader.
+    // Staging the leader's snapshot.
 
     public void beginStaging() {
         staging = new SnapshotCodec.Reader(events, levels);
@@ -126,14 +125,14 @@ public final class Replica {
     }
 
     /**
-     * After the last piece a tree is made of them, so many znodes at a time: of millions it takes longer than the others
-     * wait for a word of this member.
+     * Builds the next slice of the staged tree, after the last chunk has arrived. Building millions of znodes at once
+     * would exceed the peer timeout.
      *
-     * @return the tree of the snapshot; null when this has to be called again
+     * @return the complete tree, or null if this method must be called again
      */
     public @Nullable DataTree endStaging() {
         if (staging == null) {
-            throw new IllegalStateException("no snapshot is being staged");
+            throw new IllegalStateException("No snapshot is being staged");
         }
         if (!buildSlice(staging)) {
             return null;
@@ -144,8 +143,8 @@ public final class Replica {
     }
 
     /**
-     * Entries that follow the staged snapshot. They go to the staged tree at once, committed or not, as on recovery: it
-     * is shown only when all of them are committed, and a long catch-up does not pile up in memory.
+     * Applies the transactions that follow the staged snapshot to the staged tree, committed or not, as recovery does.
+     * This keeps a long catch-up from accumulating in memory. Clients see the tree only when all of it is committed.
      */
     public void applyStaged(List<Entry> entries) {
         if (staged == null) {
@@ -161,10 +160,10 @@ public final class Replica {
         staged = null;
     }
 
-    /** The staged tree is the tree now. */
+    /** Replaces the current tree with the staged tree. */
     public void install() {
         if (staged == null) {
-            throw new IllegalStateException("nothing is staged");
+            throw new IllegalStateException("Cannot install a snapshot: nothing is staged");
         }
         tree = staged;
         staged = null;
@@ -174,7 +173,7 @@ public final class Replica {
         try {
             reader.accept(bytes.bytes());
         } catch (MalformedPacketException e) {
-            throw new IllegalStateException("a snapshot with good checksums can't be read", e);
+            throw new IllegalStateException("Cannot decode a snapshot with valid checksums", e);
         }
     }
 
@@ -182,7 +181,7 @@ public final class Replica {
         try {
             return reader.link(ZNODES_PER_SLICE);
         } catch (MalformedPacketException e) {
-            throw new IllegalStateException("a snapshot with good checksums can't be read", e);
+            throw new IllegalStateException("Cannot decode a snapshot with valid checksums", e);
         }
     }
 
@@ -190,11 +189,11 @@ public final class Replica {
         try {
             return reader.finish();
         } catch (MalformedPacketException e) {
-            throw new IllegalStateException("a snapshot with good checksums is not whole", e);
+            throw new IllegalStateException("A snapshot with valid checksums is incomplete", e);
         }
     }
 
-    // Entry by entry.
+    // Applying committed transactions.
 
     public void apply(List<Entry> entries, ApplyListener listener) {
         for (int i = 0; i < entries.size(); i++) {
@@ -211,11 +210,11 @@ public final class Replica {
         }
     }
 
-    /** Every member decides alike that the command failed; what went wrong is a bug, and its trace is wanted. */
+    /** Logs the stack trace of a bug in a transaction. The transaction fails in the same way on every member. */
     private void logFault(Entry entry) {
         RuntimeException fault = tree.takeFault();
         if (fault != null) {
-            LOG.error("{} could not be applied; nothing of it was", Zxid.text(entry.zxid()), fault);
+            LOG.error("Transaction {} failed unexpectedly and was rolled back", Zxid.text(entry.zxid()), fault);
         }
     }
 
@@ -223,7 +222,7 @@ public final class Replica {
         try {
             return TxnCodec.decode(entry.payload());
         } catch (MalformedPacketException e) {
-            throw new IllegalStateException("an entry with a good checksum can't be read", e);
+            throw new IllegalStateException("Cannot decode a log entry with a valid checksum", e);
         }
     }
 }

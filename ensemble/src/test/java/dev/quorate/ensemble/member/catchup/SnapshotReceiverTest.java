@@ -22,41 +22,42 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
+/** Tests how a learner builds the tree from a received snapshot. */
 class SnapshotReceiverTest {
     private static final int GENERATION = 7;
 
-    private final List<String> asked = new ArrayList<>();
+    private final List<String> calls = new ArrayList<>();
     private final Storage storage = (Storage) Proxy.newProxyInstance(Storage.class.getClassLoader(),
             new Class<?>[]{Storage.class}, (proxy, method, arguments) -> {
-                asked.add(method.getName());
+                calls.add(method.getName());
                 return null;
             });
     private final Replica replica = new Replica(event -> {}, FeatureLevels.SUPPORTED);
     private final SnapshotReceiver receiver = new SnapshotReceiver(storage, replica);
 
-    /** Of millions of znodes it takes longer than a leader waits for a word. */
+    /** Building millions of znodes at once would exceed the peer timeout. */
     @Test
-    void aLargeTreeIsMadeInPieces() {
-        int pieces = 3;
+    void largeTreeIsBuiltInSlices() {
+        int slices = 3;
         receiver.begin(GENERATION);
-        receiver.onChunk(snapshot(pieces * Replica.ZNODES_PER_SLICE));
-        for (int piece = 1; piece < pieces; piece++) {
+        receiver.onChunk(snapshot(slices * Replica.ZNODES_PER_SLICE));
+        for (int slice = 1; slice < slices; slice++) {
             receiver.tick();
-            assertThat(asked).doesNotContain("endStaging");
+            assertThat(calls).doesNotContain("endStaging");
         }
         receiver.tick();
-        assertThat(asked).contains("endStaging");
+        assertThat(calls).contains("endStaging");
         receiver.tick();
-        assertThat(asked).containsOnlyOnce("endStaging");
+        assertThat(calls).containsOnlyOnce("endStaging");
         replica.install();
-        assertThat(replica.tree().znodeCount()).isGreaterThan(pieces * Replica.ZNODES_PER_SLICE);
+        assertThat(replica.tree().znodeCount()).isGreaterThan(slices * Replica.ZNODES_PER_SLICE);
     }
 
     private static Message.SnapshotChunk snapshot(int znodes) {
         var tree = new DataTree(event -> {}, FeatureLevels.SUPPORTED);
         var origin = new Origin(1, 77, 1);
-        var founders = List.of(new ConfigMember(1, 11, true, "a:2888:3888:participant;0.0.0.0:2181"));
-        tree.apply(1, 0, new Txn(origin, 1, Caller.ENSEMBLE, new Command.Bootstrap(1, "c", Bytes.utf8("key"), founders)));
+        var members = List.of(new ConfigMember(1, 11, true, "a:2888:3888:participant;0.0.0.0:2181"));
+        tree.apply(1, 0, new Txn(origin, 1, Caller.ENSEMBLE, new Command.Bootstrap(1, "c", Bytes.utf8("key"), members)));
         for (int i = 2; i <= znodes + 1; i++) {
             tree.apply(i, 0, new Txn(origin, i, Caller.ENSEMBLE,
                     new Command.Create("/n" + i, null, Acl.OPEN, CreateMode.PERSISTENT)));

@@ -26,7 +26,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** When a leader expires sessions. Time is given; entries are committed by the test. */
+/** Tests session expiry and batching on the leader. The test supplies the time and commits the transactions. */
 class LeadershipTest {
     private static final int TIMEOUT_MS = 6000;
     private static final Origin MEMBER = new Origin(1, 7, 1);
@@ -70,7 +70,7 @@ class LeadershipTest {
         return commands;
     }
 
-    private static void pass(Leadership leadership, long fromMs, long toMs) {
+    private static void tickBetween(Leadership leadership, long fromMs, long toMs) {
         for (long nowMs = fromMs; nowMs <= toMs; nowMs += 500) {
             leadership.tick(true, nowMs);
         }
@@ -83,15 +83,15 @@ class LeadershipTest {
         return (Outcome.SessionCreated) last;
     }
 
-    /** Its report may wait in the loop behind the tick that finds its time over, or the log may have no room. */
+    /** The touch may be queued behind the tick that detects the timeout, or the log may be backed up. */
     @Test
-    void aSessionThatIsHeardBeforeItsEndIsOrderedLivesOn() throws MalformedPacketException {
+    void sessionTouchedBeforeItsCloseIsProposedSurvives() throws MalformedPacketException {
         Outcome.SessionCreated session = session();
         Leadership leadership = newLeadership(0);
-        pass(leadership, 0, TIMEOUT_MS);
+        tickBetween(leadership, 0, TIMEOUT_MS);
         leadership.touch(new long[]{session.sessionId()}, TIMEOUT_MS);
         assertThat(commands(leadership)).isEmpty();
-        pass(leadership, TIMEOUT_MS, 2 * TIMEOUT_MS);
+        tickBetween(leadership, TIMEOUT_MS, 2 * TIMEOUT_MS);
         assertThat(commands(leadership)).hasSize(1);
     }
 
@@ -99,92 +99,92 @@ class LeadershipTest {
     void expiryIsLoggedWithSessionIdAndTimeout() throws MalformedPacketException {
         session();
         Leadership leadership = newLeadership(0);
-        pass(leadership, 0, TIMEOUT_MS);
+        tickBetween(leadership, 0, TIMEOUT_MS);
         assertThat(commands(leadership)).hasSize(1);
         assertThat(log.lines()).containsExactly("INFO Expiring session 0x100000002: timeout of 6000 ms exceeded");
     }
 
     @Test
-    void aNewLeaderGivesEverySessionItsFullTimeout() throws MalformedPacketException {
+    void newLeaderGivesEverySessionItsFullTimeout() throws MalformedPacketException {
         Outcome.SessionCreated session = session();
         Leadership leadership = newLeadership(50_000);
-        pass(leadership, 50_000, 50_000 + TIMEOUT_MS - 1);
+        tickBetween(leadership, 50_000, 50_000 + TIMEOUT_MS - 1);
         assertThat(commands(leadership)).isEmpty();
-        pass(leadership, 50_000 + TIMEOUT_MS, 50_000 + TIMEOUT_MS);
+        tickBetween(leadership, 50_000 + TIMEOUT_MS, 50_000 + TIMEOUT_MS);
         assertThat(commands(leadership)).containsExactly(new Command.CloseSession(session.sessionId(), true));
     }
 
     @Test
-    void whatIsMuchIsOrderedPieceByPiece() {
+    void largeWritesAreProposedInSeparateBatches() {
         session();
         Leadership leadership = newLeadership(50_000);
         Bytes data = new Bytes(new byte[3 << 20]);
         leadership.order(1, Stream.of(2, 3, 4).map(seq -> payload(MEMBER, seq, new Command.SetData("/", data, -1)))
                 .toList());
-        List<Long> pieces = new ArrayList<>();
-        for (List<Payload> piece = leadership.takeSubmissions(); !piece.isEmpty(); piece = leadership
+        List<Long> batchs = new ArrayList<>();
+        for (List<Payload> batch = leadership.takeSubmissions(); !batch.isEmpty(); batch = leadership
                 .takeSubmissions()) {
-            assertThat(piece).hasSize(1);
-            pieces.add(TxnCodec.seq(piece.getFirst()));
+            assertThat(batch).hasSize(1);
+            batchs.add(TxnCodec.seq(batch.getFirst()));
         }
-        assertThat(pieces).containsExactly(2L, 3L, 4L);
+        assertThat(batchs).containsExactly(2L, 3L, 4L);
     }
 
     @Test
-    void withoutAFreshQuorumNothingExpires() throws MalformedPacketException {
+    void nothingExpiresWithoutAFreshQuorum() throws MalformedPacketException {
         Outcome.SessionCreated session = session();
         Leadership leadership = newLeadership(0);
         for (long nowMs = 500; nowMs <= 5L * TIMEOUT_MS; nowMs += 500) {
             leadership.tick(false, nowMs);
         }
-        assertThat(commands(leadership)).as("it may have been deposed since").isEmpty();
+        assertThat(commands(leadership)).as("the leader may have been deposed").isEmpty();
         long backMs = 5L * TIMEOUT_MS + 500;
-        pass(leadership, backMs, backMs + TIMEOUT_MS - 1);
-        assertThat(commands(leadership)).as("its client may have had nowhere to go").isEmpty();
-        pass(leadership, backMs + TIMEOUT_MS, backMs + TIMEOUT_MS);
+        tickBetween(leadership, backMs, backMs + TIMEOUT_MS - 1);
+        assertThat(commands(leadership)).as("the client may have had no member to connect to").isEmpty();
+        tickBetween(leadership, backMs + TIMEOUT_MS, backMs + TIMEOUT_MS);
         assertThat(commands(leadership)).containsExactly(new Command.CloseSession(session.sessionId(), true));
     }
 
     @Test
-    void afterAPauseEverySessionHasItsFullTimeoutAgain() throws MalformedPacketException {
+    void pauseGivesEverySessionItsFullTimeout() throws MalformedPacketException {
         Outcome.SessionCreated session = session();
         Leadership leadership = newLeadership(0);
         long wokeMs = TIMEOUT_MS + 1000;
         leadership.tick(true, wokeMs);
-        assertThat(commands(leadership)).as("its touches may wait to be read").isEmpty();
-        pass(leadership, wokeMs + 500, wokeMs + TIMEOUT_MS - 1);
+        assertThat(commands(leadership)).as("touches may still be queued").isEmpty();
+        tickBetween(leadership, wokeMs + 500, wokeMs + TIMEOUT_MS - 1);
         assertThat(commands(leadership)).isEmpty();
-        pass(leadership, wokeMs + TIMEOUT_MS, wokeMs + TIMEOUT_MS);
+        tickBetween(leadership, wokeMs + TIMEOUT_MS, wokeMs + TIMEOUT_MS);
         assertThat(commands(leadership)).containsExactly(new Command.CloseSession(session.sessionId(), true));
     }
 
     @Test
-    void aSessionDoesNotExpireWhileItsAttachmentIsUnderWay() throws MalformedPacketException {
+    void sessionDoesNotExpireWhileItsAttachIsInFlight() throws MalformedPacketException {
         Outcome.SessionCreated session = session();
         Leadership leadership = newLeadership(0);
 
         Payload attach = payload(MEMBER, 2, new Command.AttachSession(session.sessionId(), session.password()));
         leadership.order(1, List.of(attach));
         assertThat(commands(leadership)).hasSize(1);
-        pass(leadership, 500, 3L * TIMEOUT_MS);
-        assertThat(commands(leadership)).as("its client will be told that the session lives").isEmpty();
+        tickBetween(leadership, 500, 3L * TIMEOUT_MS);
+        assertThat(commands(leadership)).as("the client will be told that the session is alive").isEmpty();
 
         commit(attach);
         leadership.onApplied(last, 3L * TIMEOUT_MS);
-        pass(leadership, 3L * TIMEOUT_MS + 500, 4L * TIMEOUT_MS - 500);
+        tickBetween(leadership, 3L * TIMEOUT_MS + 500, 4L * TIMEOUT_MS - 500);
         assertThat(commands(leadership)).isEmpty();
-        pass(leadership, 4L * TIMEOUT_MS, 4L * TIMEOUT_MS + 2000);
+        tickBetween(leadership, 4L * TIMEOUT_MS, 4L * TIMEOUT_MS + 2000);
         assertThat(commands(leadership)).containsOnlyOnce(new Command.CloseSession(session.sessionId(), true));
     }
 
     @Test
-    void aReportIsAcknowledgedOnlyByAQuorumThatAnsweredAfterIt() {
+    void reportIsAcknowledgedOnlyAfterAQuorumAnswersALaterHeartbeat() {
         Leadership leadership = newLeadership(0);
         leadership.onTouch(2, 20, new Message.Touch(1, false, new long[0]), 100);
         leadership.onTouch(3, 30, new Message.Touch(5, false, new long[0]), 200);
         List<Long> acknowledged = new ArrayList<>();
         leadership.acknowledge(99, (peer, link, round) -> acknowledged.add(round));
-        assertThat(acknowledged).as("it may have been deposed since").isEmpty();
+        assertThat(acknowledged).as("the leader may have been deposed").isEmpty();
         leadership.acknowledge(150, (peer, link, round) -> acknowledged.add(round));
         assertThat(acknowledged).containsExactly(1L);
         leadership.acknowledge(200, (peer, link, round) -> acknowledged.add(round));

@@ -4,54 +4,55 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
+/** Tests session deadlines. */
 class SessionExpiryTrackerTest {
-    private final SessionExpiryTracker clock = new SessionExpiryTracker();
+    private final SessionExpiryTracker tracker = new SessionExpiryTracker();
 
     @Test
-    void aSilentSessionExpiresAfterItsFullTimeout() {
-        clock.add(1, 4000, 10_000);
-        assertThat(clock.pollExpired(13_999)).isEmpty();
-        assertThat(clock.pollExpired(14_000)).containsExactly(1L);
+    void idleSessionExpiresAfterItsFullTimeout() {
+        tracker.add(1, 4000, 10_000);
+        assertThat(tracker.pollExpired(13_999)).isEmpty();
+        assertThat(tracker.pollExpired(14_000)).containsExactly(1L);
     }
 
     @Test
-    void aTouchGivesTheFullTimeoutAgain() {
-        clock.add(1, 4000, 10_000);
-        clock.touch(1, 13_000);
-        assertThat(clock.pollExpired(16_999)).isEmpty();
-        assertThat(clock.pollExpired(17_000)).containsExactly(1L);
+    void touchRestartsTheTimeout() {
+        tracker.add(1, 4000, 10_000);
+        tracker.touch(1, 13_000);
+        assertThat(tracker.pollExpired(16_999)).isEmpty();
+        assertThat(tracker.pollExpired(17_000)).containsExactly(1L);
     }
 
     @Test
-    void aLateReportOfAnEarlierTouchTakesNothingBack() {
-        clock.add(1, 4000, 10_000);
-        clock.touch(1, 13_000);
-        clock.touch(1, 12_000);
-        assertThat(clock.pollExpired(16_999)).isEmpty();
+    void lateReportOfAnEarlierTouchDoesNotShortenTheDeadline() {
+        tracker.add(1, 4000, 10_000);
+        tracker.touch(1, 13_000);
+        tracker.touch(1, 12_000);
+        assertThat(tracker.pollExpired(16_999)).isEmpty();
     }
 
     @Test
-    void aClosedSessionDoesNotExpire() {
-        clock.add(1, 4000, 10_000);
-        clock.remove(1);
-        assertThat(clock.pollExpired(20_000)).isEmpty();
+    void closedSessionDoesNotExpire() {
+        tracker.add(1, 4000, 10_000);
+        tracker.remove(1);
+        assertThat(tracker.pollExpired(20_000)).isEmpty();
     }
 
     @Test
-    void anExpiredSessionIsNamedOnceATimeout() {
-        clock.add(1, 4000, 10_000);
-        assertThat(clock.pollExpired(14_000)).hasSize(1);
-        assertThat(clock.pollExpired(17_999)).isEmpty();
-        assertThat(clock.pollExpired(18_000)).hasSize(1);
+    void expiredSessionIsReturnedOncePerTimeout() {
+        tracker.add(1, 4000, 10_000);
+        assertThat(tracker.pollExpired(14_000)).hasSize(1);
+        assertThat(tracker.pollExpired(17_999)).isEmpty();
+        assertThat(tracker.pollExpired(18_000)).hasSize(1);
     }
 
     @Test
-    void afterAPauseOfTheLeaderNothingExpiresForAFullTimeout() {
-        clock.add(1, 4000, 10_000);
-        clock.add(2, 6000, 10_000);
-        clock.touchAll(60_000);
-        assertThat(clock.pollExpired(63_999)).isEmpty();
-        assertThat(clock.pollExpired(64_000)).containsExactly(1L);
-        assertThat(clock.pollExpired(66_000)).containsExactly(2L);
+    void nothingExpiresForAFullTimeoutAfterALeaderPause() {
+        tracker.add(1, 4000, 10_000);
+        tracker.add(2, 6000, 10_000);
+        tracker.touchAll(60_000);
+        assertThat(tracker.pollExpired(63_999)).isEmpty();
+        assertThat(tracker.pollExpired(64_000)).containsExactly(1L);
+        assertThat(tracker.pollExpired(66_000)).containsExactly(2L);
     }
 }

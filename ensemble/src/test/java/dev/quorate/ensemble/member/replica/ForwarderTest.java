@@ -16,17 +16,18 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
+/** Tests sending, resending and completing a member's writes. */
 class ForwarderTest {
     private static final Origin ORIGIN = new Origin(1, 7, 1);
 
     private final Forwarder forwarder = new Forwarder(ORIGIN);
-    private final List<String> heard = new ArrayList<>();
+    private final List<String> completed = new ArrayList<>();
 
     private void submit(String name) {
-        forwarder.submit(Caller.ENSEMBLE, new Command.Delete("/" + name, -1), (zxid, outcome) -> heard.add(name));
+        forwarder.submit(Caller.ENSEMBLE, new Command.Delete("/" + name, -1), (zxid, outcome) -> completed.add(name));
     }
 
-    /** The first sequence number and how many, as {@code 1+3}; empty when nothing is to be sent. */
+    /** Takes the unsent writes and returns their first sequence number and count, as in {@code 1+3}; empty if none. */
     private String taken() {
         StringBuilder taken = new StringBuilder();
         forwarder.takeUnsent((firstSeq, payloads) -> taken.append(firstSeq).append('+').append(payloads.size()));
@@ -44,7 +45,7 @@ class ForwarderTest {
     }
 
     @Test
-    void sendsAllThatIsNotAppliedOnANewPath() {
+    void resendsUnappliedWritesOnANewPath() {
         submit("a");
         submit("b");
         submit("c");
@@ -55,17 +56,17 @@ class ForwarderTest {
     }
 
     @Test
-    void tellsEachOutcomeOnceAndInOrder() {
+    void reportsEachOutcomeOnceAndInOrder() {
         submit("a");
         submit("b");
         forwarder.onApplied(1, 100, new Outcome.Deleted());
         forwarder.onApplied(1, 101, new Outcome.Skipped());
         forwarder.onApplied(2, 102, new Outcome.Deleted());
-        assertThat(heard).containsExactly("a", "b");
+        assertThat(completed).containsExactly("a", "b");
     }
 
     @Test
-    void doesNotSendWhatWasAppliedBeforeItWasTaken() {
+    void doesNotSendWritesThatAreAlreadyApplied() {
         submit("a");
         submit("b");
         forwarder.rewind();
@@ -74,7 +75,7 @@ class ForwarderTest {
     }
 
     @Test
-    void aWriteThatIsTooLongToBeHandedOnFailsAloneAndHoldsUpNothing() throws MalformedPacketException {
+    void oversizedWriteFailsWithoutBlockingLaterWrites() throws MalformedPacketException {
         Forwarder narrow = new Forwarder(ORIGIN, 200);
         List<Outcome> outcomes = new ArrayList<>();
         narrow.submit(Caller.ENSEMBLE, new Command.Delete("/" + "long".repeat(100), -1),
@@ -89,11 +90,11 @@ class ForwarderTest {
         assertThat(outcomes).containsExactly(new Outcome.Failed(ErrorCode.MARSHALLING_ERROR), new Outcome.Deleted());
     }
 
-    /** A leader that has ordered it already takes no other one for it. */
+    /** A leader that has already ordered the write drops the no-op as a duplicate. */
     @Test
-    void whatIsWithdrawnIsNotSentAgainButSomethingInItsTurn() throws MalformedPacketException {
+    void withdrawnWriteIsResentAsANoOp() throws MalformedPacketException {
         Forwarder.Unapplied given = forwarder.submit(Caller.ENSEMBLE, new Command.Delete("/a", -1),
-                (zxid, outcome) -> heard.add("a"));
+                (zxid, outcome) -> completed.add("a"));
         submit("b");
         taken();
         forwarder.withdraw(given);
@@ -105,21 +106,21 @@ class ForwarderTest {
     }
 
     @Test
-    void sendsInPiecesWhileThePathHasRoom() {
-        byte[] long1 = new byte[200_000];
+    void sendsChunksWhileThePathHasCapacity() {
+        byte[] data = new byte[200_000];
         for (int i = 0; i < 6; i++) {
-            forwarder.submit(Caller.ENSEMBLE, new Command.SetData("/a", new Bytes(long1), -1), (zxid, outcome) -> {});
+            forwarder.submit(Caller.ENSEMBLE, new Command.SetData("/a", new Bytes(data), -1), (zxid, outcome) -> {});
         }
-        List<Integer> pieces = new ArrayList<>();
-        Forwarder.Path path = (firstSeq, payloads) -> pieces.add(payloads.size());
-        forwarder.takeUnsent(() -> pieces.size() < 2, path);
-        assertThat(pieces).containsExactly(2, 2);
+        List<Integer> chunks = new ArrayList<>();
+        Forwarder.Path path = (firstSeq, payloads) -> chunks.add(payloads.size());
+        forwarder.takeUnsent(() -> chunks.size() < 2, path);
+        assertThat(chunks).containsExactly(2, 2);
         forwarder.takeUnsent(path);
-        assertThat(pieces).containsExactly(2, 2, 2);
+        assertThat(chunks).containsExactly(2, 2, 2);
     }
 
     @Test
-    void forgetsWhatACommittedSnapshotAlreadyHolds() {
+    void dropsWritesThatACommittedSnapshotContains() {
         submit("a");
         submit("b");
         forwarder.skipTo(null);
@@ -127,6 +128,6 @@ class ForwarderTest {
         forwarder.skipTo(new OriginSeq(ORIGIN, 1));
         forwarder.rewind();
         assertThat(taken()).isEqualTo("2+1");
-        assertThat(heard).isEmpty();
+        assertThat(completed).isEmpty();
     }
 }

@@ -1,2 +1,3 @@
+/** Tests of write forwarding. */
 @org.jspecify.annotations.NullMarked
 package dev.quorate.ensemble.member.replica;

@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** When the log of a leader, the first of three voters, counts as slow. */
-class SlowDiskTest {
+/** Tests when the disk of the leader, member 1 of three voters, counts as slow. */
+class SlowDiskDetectorTest {
     private static final Configuration MEMBERS = Configuration.initial(
             IntStream.rangeClosed(1, 3).mapToObj(id -> new ConfigMember(id, 10 + id, true, "")).toList());
 
@@ -20,7 +20,7 @@ class SlowDiskTest {
     private long nowMs = 1_000_000;
     private long zxid;
 
-    /** What the leader sees when member 2 has everything up to there, and 3, if it is present, nothing. */
+    /** Returns a view in which member 2 has acknowledged {@code acked}, and member 3, if connected, nothing. */
     private static PeerView view(long acked, boolean both) {
         LearnerView quick = new LearnerView(2, 12, 1, true, true, true, acked);
         LearnerView other = new LearnerView(3, 13, 1, true, true, true, 0);
@@ -28,57 +28,55 @@ class SlowDiskTest {
                 MEMBERS, null);
     }
 
-    /**
-     * Appends one after the other, each durable after so long; whether the disk was called slow at some tick of 10 ms.
-     */
-    private boolean appends(int count, long tookMs, long otherTookMs) {
-        boolean told = false;
+    /** Performs sequential appends with a tick every 10 ms, and returns whether any tick reported a slow disk. */
+    private boolean appends(int count, long latencyMs, long otherLatencyMs) {
+        boolean reported = false;
         for (int i = 0; i < count; i++) {
             disk.onAppendStarted(++zxid, nowMs);
-            for (long waited = 0; waited < tookMs; waited += 10) {
-                nowMs += Math.min(10, tookMs - waited);
-                told |= disk.shouldHandOver(view(waited >= otherTookMs ? zxid : zxid - 1, true), false, nowMs);
+            for (long waited = 0; waited < latencyMs; waited += 10) {
+                nowMs += Math.min(10, latencyMs - waited);
+                reported |= disk.shouldHandOver(view(waited >= otherLatencyMs ? zxid : zxid - 1, true), false, nowMs);
             }
             disk.onDurable(zxid, nowMs);
         }
-        return told;
+        return reported;
     }
 
-    private boolean appends(int count, long tookMs) {
-        return appends(count, tookMs, 0);
+    private boolean appends(int count, long latencyMs) {
+        return appends(count, latencyMs, 0);
     }
 
     @Test
-    void aDiskThatIsAsSlowAsEverIsNotSlow() {
+    void latencyBelowTenTimesTheBaselineIsNotSlow() {
         assertThat(appends(1000, 50)).isFalse();
         assertThat(appends(100, 400)).as("eight times").isFalse();
     }
 
     @Test
-    void aDiskThatStandsStillIsSlowAfterASecond() {
+    void stalledDiskIsSlowAfterASecond() {
         appends(500, 1);
         assertThat(appends(1, 990)).isFalse();
         assertThat(appends(1, 1010)).isTrue();
     }
 
     @Test
-    void aDiskThatIsFarSlowerThanItWasIsSlowAfterASecond() {
+    void latencyFarAboveTheBaselineIsSlowAfterASecond() {
         appends(500, 1);
         assertThat(appends(6, 150)).isFalse();
         assertThat(appends(2, 150)).isTrue();
     }
 
     @Test
-    void aLogThatIsReadForALearnerIsNotSlow() {
+    void catchUpReadsExcuseSlowAppends() {
         appends(500, 1);
         assertThat(appends(6, 150)).isFalse();
         assertThat(disk.shouldHandOver(view(zxid, true), true, nowMs)).isFalse();
-        assertThat(appends(6, 150)).as("a second begins when nobody reads any more").isFalse();
+        assertThat(appends(6, 150)).as("the second starts when the reads end").isFalse();
         assertThat(appends(2, 150)).isTrue();
     }
 
     @Test
-    void aDiskThatStandsStillIsSlowWhoeverReadsIt() {
+    void stalledDiskIsSlowDespiteCatchUpReads() {
         appends(500, 1);
         disk.onAppendStarted(++zxid, nowMs);
         for (long waitedMs = 0; waitedMs < 10_900; waitedMs += 10) {
@@ -89,7 +87,7 @@ class SlowDiskTest {
     }
 
     @Test
-    void oneQuickAppendInBetweenMeansThatItIsNotSlow() {
+    void oneFastAppendRestartsTheDetection() {
         appends(500, 1);
         for (int i = 0; i < 20; i++) {
             assertThat(appends(6, 150)).isFalse();
@@ -98,13 +96,13 @@ class SlowDiskTest {
     }
 
     @Test
-    void whatTakesNoTimeThatMattersIsNotSlow() {
+    void latencyBelowTheFloorIsNotSlow() {
         appends(500, 0);
         assertThat(appends(100, 90)).isFalse();
     }
 
     @Test
-    void aDiskIsSlowOnlyComparedWithAnother() {
+    void diskIsSlowOnlyComparedWithAnotherVoter() {
         appends(500, 1);
         assertThat(appends(3, 2000, Long.MAX_VALUE)).isFalse();
         assertThat(appends(3, 2000, 200)).as("all disks got slower").isFalse();
@@ -112,25 +110,27 @@ class SlowDiskTest {
     }
 
     @Test
-    void aDiskOfWhichNothingElseIsKnownIsNotSlow() {
+    void firstSamplesSetTheBaseline() {
         assertThat(appends(30, 400)).isFalse();
         assertThat(appends(1, 2000)).isFalse();
         assertThat(appends(1, 6000)).isTrue();
     }
 
-    /** Without a third voter every commit waits for this disk, whoever leads: a leader that goes is only missed. */
+    /**
+     * Without the third voter, every commit waits for this disk under any leader, so a hand-over only adds downtime.
+     */
     @Test
-    void aSlowDiskThatIsNeededForAQuorumIsNoReasonToLeave() {
+    void slowDiskThatEveryQuorumNeedsCausesNoHandOver() {
         appends(500, 1);
         disk.onAppendStarted(++zxid, nowMs);
         for (long waitedMs = 0; waitedMs < 20_000; waitedMs += 10) {
             assertThat(disk.shouldHandOver(view(zxid, false), false, nowMs += 10)).isFalse();
         }
-        assertThat(disk.shouldHandOver(view(zxid, true), false, nowMs)).as("as soon as the third voter is here").isTrue();
+        assertThat(disk.shouldHandOver(view(zxid, true), false, nowMs)).as("member 3 connected").isTrue();
     }
 
     @Test
-    void itIsSaidOnceAMinute() {
+    void slowDiskIsReportedOncePerMinute() {
         appends(500, 1);
         assertThat(appends(1, 2000)).isTrue();
         assertThat(appends(28, 2000)).isFalse();
@@ -139,7 +139,7 @@ class SlowDiskTest {
     }
 
     @Test
-    void aDiskThatStaysSlowIsTheUsualOne() {
+    void persistentSlownessBecomesTheBaseline() {
         appends(500, 1);
         assertThat(appends(20, 150)).isTrue();
         appends(400, 150);
@@ -147,7 +147,7 @@ class SlowDiskTest {
     }
 
     @Test
-    void whatARoleAskedForEndsWithIt() {
+    void resetDropsPendingAppends() {
         appends(500, 1);
         disk.onAppendStarted(++zxid, nowMs);
         disk.reset();

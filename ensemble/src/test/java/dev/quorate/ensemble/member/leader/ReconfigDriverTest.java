@@ -19,21 +19,21 @@ import org.assertj.core.groups.Tuple;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** What a leader orders for a change of the members. Member N has the disk 10 + N; member 1 leads three voters. */
-class ReconfigTest {
-    private static final int PATIENCE_MS = 1000;
+/** Tests the leader's steps in a reconfig. Member N has disk incarnation 10 + N, and member 1 leads three voters. */
+class ReconfigDriverTest {
+    private static final int TIMEOUT_MS = 1000;
     private static final long CHANGE = 77;
-    private static final Configuration PRESENT = new Configuration(5, 1, 3, List.of(voter(1), voter(2), voter(3)),
+    private static final Configuration CURRENT = new Configuration(5, 1, 3, List.of(voter(1), voter(2), voter(3)),
             null);
 
-    private final ReconfigDriver reconfig = new ReconfigDriver(1, 11, 2, PATIENCE_MS);
+    private final ReconfigDriver reconfig = new ReconfigDriver(1, 11, 2, TIMEOUT_MS);
 
     private static ConfigMember voter(int id) {
         return new ConfigMember(id, 10 + id, true, "h" + id + ":1:2:participant;h" + id + ":3");
     }
 
-    /** As it is asked for: nobody knows which disk it has. */
-    private static ConfigMember asked(int id, boolean voter) {
+    /** Returns a member as a reconfig request names it, without a disk incarnation. */
+    private static ConfigMember requested(int id, boolean voter) {
         return new ConfigMember(id, 0, voter, "h" + id + ":1:2;h" + id + ":3");
     }
 
@@ -46,15 +46,15 @@ class ReconfigTest {
     }
 
     private static PeerView view(LearnerView... learners) {
-        return new PeerView(RoleName.LEADING, 1, 1, 0, true, 0, 0, 0, List.of(learners), 1, PRESENT, null);
+        return new PeerView(RoleName.LEADING, 1, 1, 0, true, 0, 0, 0, List.of(learners), 1, CURRENT, null);
     }
 
-    private static Membership wanting(ConfigMember... members) {
-        return wanting(1, members);
+    private static Membership pending(ConfigMember... members) {
+        return pending(1, members);
     }
 
-    private static Membership wanting(int level, ConfigMember... members) {
-        return new Membership(PRESENT, 0, new PendingChange(CHANGE, new Origin(2, 12, 1), 9, level, List.of(members)));
+    private static Membership pending(int level, ConfigMember... members) {
+        return new Membership(CURRENT, 0, new PendingChange(CHANGE, new Origin(2, 12, 1), 9, level, List.of(members)));
     }
 
     private @Nullable Command next(Membership membership, PeerView view, long nowMs) {
@@ -67,20 +67,20 @@ class ReconfigTest {
     }
 
     @Test
-    void withoutAChangeNothingIsOrdered() {
-        assertThat(next(new Membership(PRESENT, 0, null), view(learner(2), learner(3)), 0)).isNull();
+    void nothingIsProposedWithoutAReconfig() {
+        assertThat(next(new Membership(CURRENT, 0, null), view(learner(2), learner(3)), 0)).isNull();
     }
 
     @Test
-    void aChangeBeginsWithTheDisksOfItsVotersOnceAllNewOnesAreInSync() {
-        Membership membership = wanting(asked(1, true), asked(2, true), asked(4, true), asked(5, false));
-        assertThat(next(membership, view(learner(2), learner(3)), 0)).as("4 is not there").isNull();
-        assertThat(next(membership, view(learner(2), learner(4, 14, false, true)), 1)).as("4 lags").isNull();
-        assertThat(next(membership, view(learner(2), learner(4, 14, true, false)), 2)).as("4 promised to a later epoch")
+    void reconfigStartsWithVoterIncarnationsOnceAllNewVotersAreInSync() {
+        Membership membership = pending(requested(1, true), requested(2, true), requested(4, true), requested(5, false));
+        assertThat(next(membership, view(learner(2), learner(3)), 0)).as("member 4 is not connected").isNull();
+        assertThat(next(membership, view(learner(2), learner(4, 14, false, true)), 1)).as("member 4 lags").isNull();
+        assertThat(next(membership, view(learner(2), learner(4, 14, true, false)), 2)).as("member 4 accepted a later epoch")
                 .isNull();
         Command.Joint joint = joint(next(membership, view(learner(2), learner(4)), 3));
         assertThat(joint.change()).isEqualTo(CHANGE);
-        assertThat(joint.configuration().members()).isEqualTo(PRESENT.members());
+        assertThat(joint.configuration().members()).isEqualTo(CURRENT.members());
         assertThat(joint.configuration().next()).extracting(ConfigMember::id, ConfigMember::incarnation)
                 .containsExactly(pair(1, 11), pair(2, 12), pair(4, 14), pair(5, 0));
     }
@@ -90,8 +90,8 @@ class ReconfigTest {
     }
 
     @Test
-    void whatIsOrderedIsNotOrderedAgainBeforeItIsApplied() {
-        Membership membership = wanting(asked(1, true), asked(2, true));
+    void stepIsNotProposedAgainBeforeItIsApplied() {
+        Membership membership = pending(requested(1, true), requested(2, true));
         PeerView view = view(learner(2), learner(3));
         assertThat(next(membership, view, 0)).isInstanceOf(Command.Joint.class);
         assertThat(next(membership, view, 1)).isNull();
@@ -100,81 +100,81 @@ class ReconfigTest {
     }
 
     @Test
-    void aNewVoterThatDoesNotComeInTimeEndsTheChange() {
-        Membership membership = wanting(asked(1, true), asked(2, true), asked(4, true));
+    void reconfigIsAbandonedIfANewVoterDoesNotSyncInTime() {
+        Membership membership = pending(requested(1, true), requested(2, true), requested(4, true));
         PeerView view = view(learner(2), learner(3));
         assertThat(next(membership, view, 5)).isNull();
-        assertThat(next(membership, view, 4 + PATIENCE_MS)).isNull();
-        assertThat(next(membership, view, 5 + PATIENCE_MS))
+        assertThat(next(membership, view, 4 + TIMEOUT_MS)).isNull();
+        assertThat(next(membership, view, 5 + TIMEOUT_MS))
                 .isEqualTo(new Command.Abandon(CHANGE, ErrorCode.NEW_CONFIG_NO_QUORUM));
     }
 
     @Test
-    void eachChangeHasItsOwnTime() {
+    void eachReconfigHasItsOwnTimeout() {
         PeerView view = view(learner(2), learner(3));
-        assertThat(next(wanting(asked(1, true), asked(4, true)), view, 0)).isNull();
-        Membership later = new Membership(PRESENT, 0, new PendingChange(CHANGE + 1, new Origin(2, 12, 1), 10, 1,
-                List.of(asked(1, true), asked(4, true))));
-        assertThat(next(later, view, PATIENCE_MS)).isNull();
-        assertThat(next(later, view, 2L * PATIENCE_MS)).isInstanceOf(Command.Abandon.class);
+        assertThat(next(pending(requested(1, true), requested(4, true)), view, 0)).isNull();
+        Membership later = new Membership(CURRENT, 0, new PendingChange(CHANGE + 1, new Origin(2, 12, 1), 10, 1,
+                List.of(requested(1, true), requested(4, true))));
+        assertThat(next(later, view, TIMEOUT_MS)).isNull();
+        assertThat(next(later, view, 2L * TIMEOUT_MS)).isInstanceOf(Command.Abandon.class);
     }
 
-    /** ZooKeeper refuses so too, at once; here those that stay have the same time to come as the new ones. */
+    /** ZooKeeper rejects this immediately. Here the remaining voters get the same timeout as new ones. */
     @Test
-    void theNextVotersNeedAQuorumInSyncOfTheirOwn() {
-        Membership membership = wanting(asked(2, true), asked(3, true));
+    void newConfigurationNeedsItsOwnQuorumInSync() {
+        Membership membership = pending(requested(2, true), requested(3, true));
         PeerView view = view(learner(2), learner(3, 13, false, true));
-        assertThat(next(membership, view, 0)).as("3 lags, and the leader will not count").isNull();
-        assertThat(next(membership, view, PATIENCE_MS))
+        assertThat(next(membership, view, 0)).as("member 3 lags, and the leader is being removed").isNull();
+        assertThat(next(membership, view, TIMEOUT_MS))
                 .isEqualTo(new Command.Abandon(CHANGE, ErrorCode.NEW_CONFIG_NO_QUORUM));
     }
 
     @Test
-    void aVoterWithAnotherDiskDoesNotCountForTheQuorumOfTheNext() {
-        Membership membership = wanting(asked(2, true), asked(3, true));
+    void voterWithAnotherDiskDoesNotCountForTheNewQuorum() {
+        Membership membership = pending(requested(2, true), requested(3, true));
         assertThat(next(membership, view(learner(2), learner(3, 99, true, true)), 0)).isNull();
         assertThat(next(membership, view(learner(2), learner(3)), 1)).isInstanceOf(Command.Joint.class);
     }
 
     @Test
-    void anObserverNeedNotBeThere() {
-        Membership membership = wanting(asked(1, true), asked(2, true), asked(3, true), asked(4, false));
+    void newObserverNeedNotBeConnected() {
+        Membership membership = pending(requested(1, true), requested(2, true), requested(3, true), requested(4, false));
         assertThat(next(membership, view(learner(2)), 0)).isInstanceOf(Command.Joint.class);
     }
 
     @Test
-    void aJointConfigurationIsEndedByWhoeverLeads() {
-        Configuration joint = PRESENT.joint(List.of(voter(1), voter(2), voter(4)));
-        PendingChange change = new PendingChange(CHANGE, new Origin(2, 12, 1), 9, 1, List.of(asked(4, true)));
+    void anyLeaderCompletesAJointConfiguration() {
+        Configuration joint = CURRENT.joint(List.of(voter(1), voter(2), voter(4)));
+        PendingChange change = new PendingChange(CHANGE, new Origin(2, 12, 1), 9, 1, List.of(requested(4, true)));
         assertThat(next(new Membership(joint, CHANGE, change), view(), 0))
                 .isEqualTo(new Command.Final(CHANGE, 1, 4, List.of(voter(1), voter(2), voter(4))));
     }
 
     @Test
-    void aLevelIsRaisedOnceEveryMemberKnowsIt() {
-        Membership membership = wanting(2, voter(1), voter(2), voter(3));
+    void featureLevelIsRaisedOnceEveryMemberSupportsIt() {
+        Membership membership = pending(2, voter(1), voter(2), voter(3));
         LearnerView two = new LearnerView(2, 12, 2, true, true, true, 0);
-        assertThat(next(membership, view(two, learner(3)), 0)).as("3 knows level 1 only").isNull();
+        assertThat(next(membership, view(two, learner(3)), 0)).as("member 3 supports only feature level 1").isNull();
         LearnerView three = new LearnerView(3, 13, 2, true, false, true, 0);
-        assertThat(next(membership, view(two, three), 1)).isEqualTo(new Command.Final(CHANGE, 2, 3, PRESENT.members()));
+        assertThat(next(membership, view(two, three), 1)).isEqualTo(new Command.Final(CHANGE, 2, 3, CURRENT.members()));
     }
 
     @Test
-    void aLevelThatAMemberDoesNotKnowInTimeIsNotRaised() {
-        Membership membership = wanting(2, voter(1), voter(2), voter(3));
+    void unsupportedFeatureLevelIsAbandonedAfterTheTimeout() {
+        Membership membership = pending(2, voter(1), voter(2), voter(3));
         assertThat(next(membership, view(learner(2)), 0)).isNull();
-        assertThat(next(membership, view(learner(2)), PATIENCE_MS))
+        assertThat(next(membership, view(learner(2)), TIMEOUT_MS))
                 .isEqualTo(new Command.Abandon(CHANGE, ErrorCode.NEW_CONFIG_NO_QUORUM));
         ReconfigDriver old = new ReconfigDriver(1, 11, 1, 0);
         LearnerView two = new LearnerView(2, 12, 2, true, true, true, 0);
         LearnerView three = new LearnerView(3, 13, 2, true, true, true, 0);
-        assertThat(old.next(membership, view(two, three), 0)).as("the leader does not know it")
+        assertThat(old.next(membership, view(two, three), 0)).as("the leader does not support it")
                 .isInstanceOf(Command.Abandon.class);
     }
 
     @Test
-    void aVoterThatComesBackWithAnotherDiskIsReadmittedOnceItIsInSync() {
-        Membership membership = new Membership(PRESENT, 0, null);
+    void voterWithANewDiskIsReadmittedOnceInSync() {
+        Membership membership = new Membership(CURRENT, 0, null);
         assertThat(next(membership, view(learner(2), learner(3, 99, false, true)), 0)).isNull();
         Command.Joint joint = joint(next(membership, view(learner(2), learner(3, 99, true, true)), 1));
         assertThat(joint.change()).isZero();
@@ -184,23 +184,23 @@ class ReconfigTest {
     }
 
     @Test
-    void anObserverOrAStrangerWithAnotherDiskChangesNothing() {
-        Configuration observed = new Configuration(5, 1, 4, List.of(voter(1), voter(2), asked(4, false)), null);
+    void newDiskOfAnObserverOrNonMemberChangesNothing() {
+        Configuration observed = new Configuration(5, 1, 4, List.of(voter(1), voter(2), requested(4, false)), null);
         Membership membership = new Membership(observed, 0, null);
         assertThat(next(membership, view(learner(2), learner(4, 99, true, true), learner(7)), 0)).isNull();
     }
 
     @Test
-    void aNewEpochIsWantedForWhoIsToVoteAndPromisedToALaterOne() {
+    void newEpochIsNeededIfAVoterAcceptedALaterEpoch() {
         LearnerView promised = learner(4, 14, true, false);
-        Membership joins = wanting(asked(1, true), asked(4, true));
+        Membership joins = pending(requested(1, true), requested(4, true));
         assertThat(reconfig.needsNewEpoch(joins, view(learner(2), promised))).isTrue();
         assertThat(reconfig.needsNewEpoch(joins, view(learner(2), learner(4)))).isFalse();
         assertThat(reconfig.needsNewEpoch(joins, view(learner(4, 14, false, false)))).as("not in sync").isFalse();
-        assertThat(reconfig.needsNewEpoch(new Membership(PRESENT, 0, null), view(promised))).as("a stranger").isFalse();
-        assertThat(reconfig.needsNewEpoch(new Membership(PRESENT, 0, null), view(learner(3, 99, true, false))))
+        assertThat(reconfig.needsNewEpoch(new Membership(CURRENT, 0, null), view(promised))).as("non-member").isFalse();
+        assertThat(reconfig.needsNewEpoch(new Membership(CURRENT, 0, null), view(learner(3, 99, true, false))))
                 .isTrue();
-        assertThat(reconfig.needsNewEpoch(wanting(asked(1, true), asked(4, false)), view(promised)))
+        assertThat(reconfig.needsNewEpoch(pending(requested(1, true), requested(4, false)), view(promised)))
                 .as("an observer").isFalse();
     }
 }
