@@ -193,7 +193,7 @@ public final class Server implements AutoCloseable {
     }
 
     private void onSettingsChanged(SettingValues values) {
-        clients.connectionsPerAddress(values.get(Settings.MAX_CLIENT_CNXNS));
+        clients.setConnectionsPerAddress(values.get(Settings.MAX_CLIENT_CNXNS));
     }
 
     private int clientPort() {
@@ -201,7 +201,7 @@ public final class Server implements AutoCloseable {
     }
 
     private void clientPort(int port) {
-        clients.follow(port);
+        clients.moveTo(port);
     }
 
     /** Returns the loop that owns the member. */
@@ -209,7 +209,7 @@ public final class Server implements AutoCloseable {
         return loop;
     }
 
-    private HttpServer.Pages pages(LoopGateway ask, String adminToken) {
+    private HttpServer.Handler pages(LoopGateway ask, String adminToken) {
         var metrics = new MetricsPage();
         metrics.addTiming("fsynctime", fsyncNs);
         metrics.addCounter("peer_messages_unwritable",
@@ -221,7 +221,7 @@ public final class Server implements AutoCloseable {
                 Map.of("/v1/handover", AdminCommands.handOver(member::handOver), "/v1/reconfig", membership::reconfig,
                         "/v1/level", membership::raiseLevel, "/v1/recover",
                         new RecoverCommand(this::recover)::recover, "/v1/settings", new SettingsCommand(live)::set));
-        return new HttpServer.Pages() {
+        return new HttpServer.Handler() {
             @Override
             public void get(String path, Consumer<HttpServer.Answer> answer) {
                 pages.get(path, (status, type, text) -> answer.accept(new HttpServer.Answer(status, type, text)));

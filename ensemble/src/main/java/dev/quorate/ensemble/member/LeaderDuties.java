@@ -75,7 +75,7 @@ final class LeaderDuties implements RoleDuties {
 
     @Override
     public void reportSessions(long nowMs) {
-        leadership.touch(clients.heard(nowMs), nowMs);
+        leadership.touch(clients.takeLocalReport(nowMs), nowMs);
         if (driver.peer().hasFreshQuorum()) {
             clients.lease().renew(driver.peer().quorumHeardMs());
         }

@@ -48,7 +48,7 @@ final class LearnerDuties implements RoleDuties {
     @Override
     public void reportSessions(long nowMs) {
         if (synced) {
-            sendToLeader(clients.report(nowMs));
+            sendToLeader(clients.takeReport(nowMs));
         }
     }
 

@@ -6,7 +6,7 @@ import dev.quorate.ensemble.member.catchup.LogRepairSource;
 import dev.quorate.ensemble.member.catchup.SnapshotReceiver;
 import dev.quorate.ensemble.member.catchup.SnapshotTaker;
 import dev.quorate.ensemble.member.client.ClientTable;
-import dev.quorate.ensemble.member.client.Syncs;
+import dev.quorate.ensemble.member.client.SyncRequests;
 import dev.quorate.ensemble.member.health.DiskPressure;
 import dev.quorate.ensemble.member.health.SlowDiskDetector;
 import dev.quorate.ensemble.member.leader.Leadership;
@@ -110,7 +110,7 @@ public final class Member implements Loop.Handler {
         replica = new Replica(this::onWatchEvent, settings.levels());
         diskPressure = new DiskPressure(settings.id(), disk.incarnation());
         var forwarder = new Forwarder(new Origin(settings.id(), disk.incarnation(), disk.boot()));
-        var syncs = new Syncs();
+        var syncs = new SyncRequests();
         clients = new ClientTable(settings, clock, forwarder, syncs, replica, diskPressure);
         requests = new PendingRequests(forwarder, syncs, clients, replica);
 
@@ -230,7 +230,7 @@ public final class Member implements Loop.Handler {
     }
 
     private void onWatchEvent(WatchEvent event) {
-        clients.fired(event);
+        clients.onWatchEvent(event);
     }
 
     private void execute(Effect effect) {

@@ -98,7 +98,7 @@ final class PeerMessageHandler implements Transport.Listener {
             }
             case Message.TouchAck ack -> {
                 if (isLeaderLink(link)) {
-                    clients.lease().acknowledged(ack.round());
+                    clients.lease().onAcknowledged(ack.round());
                     diskPressure.setRejectingWrites(ack.refusing());
                 }
             }

@@ -2,7 +2,7 @@ package dev.quorate.ensemble.member;
 
 import dev.quorate.ensemble.member.client.Client;
 import dev.quorate.ensemble.member.client.ClientTable;
-import dev.quorate.ensemble.member.client.Syncs;
+import dev.quorate.ensemble.member.client.SyncRequests;
 import dev.quorate.ensemble.member.replica.Forwarder;
 import dev.quorate.ensemble.member.replica.Replica;
 import dev.quorate.ensemble.tree.model.Outcome;
@@ -12,11 +12,11 @@ import java.util.List;
 /** The writes and syncs that arrived at this member and wait for the leader. Completes them as the tree advances. */
 final class PendingRequests {
     private final Forwarder forwarder;
-    private final Syncs syncs;
+    private final SyncRequests syncs;
     private final ClientTable clients;
     private final Replica replica;
 
-    PendingRequests(Forwarder forwarder, Syncs syncs, ClientTable clients, Replica replica) {
+    PendingRequests(Forwarder forwarder, SyncRequests syncs, ClientTable clients, Replica replica) {
         this.forwarder = forwarder;
         this.syncs = syncs;
         this.clients = clients;
@@ -52,9 +52,9 @@ final class PendingRequests {
             forwarder.onChangeDone(done.seq(), zxid, done.result());
         }
         if (outcome instanceof Outcome.SessionClosed closed) {
-            clients.sessionLeft(closed.sessionId());
+            clients.onSessionLeft(closed.sessionId());
         } else if (!local && outcome instanceof Outcome.SessionAttached attached) {
-            clients.sessionLeft(attached.sessionId());
+            clients.onSessionLeft(attached.sessionId());
         }
         releaseSyncs(zxid);
     }
@@ -66,13 +66,13 @@ final class PendingRequests {
 
     /** The leader answered a sync. The sync completes as soon as {@code zxid} is applied here. */
     void onSyncAnswered(long token, long zxid) {
-        syncs.answered(token, zxid);
+        syncs.onLeaderReply(token, zxid);
         releaseSyncs(replica.tree().lastZxid());
     }
 
     private void releaseSyncs(long appliedZxid) {
         for (Client client = syncs.releaseNext(appliedZxid); client != null; client = syncs.releaseNext(appliedZxid)) {
-            clients.released(client);
+            clients.onSyncReleased(client);
         }
     }
 }

@@ -75,10 +75,10 @@ final class RoleManager {
         }
         if (!hasSamePathToLeader(previous, next)) {
             requests.rewind();
-            clients.reportAgain();
+            clients.onLeaderLinkChanged();
         }
         addressBook.setInSync(next.inSync());
-        clients.serving(next.inSync());
+        clients.setServing(next.inSync());
     }
 
     void onActivated(Effect.Activated activated) {

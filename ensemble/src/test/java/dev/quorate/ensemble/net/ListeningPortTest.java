@@ -44,17 +44,17 @@ class ListeningPortTest {
     @Test
     void movesFromOneAddressToTheWildcardOnTheSamePort() {
         loop.execute(() -> port.moveTo(new InetSocketAddress(number)));
-        await().ignoreExceptions().until(() -> isReached("127.0.0.2", number));
+        await().ignoreExceptions().until(() -> isReachable("127.0.0.2", number));
     }
 
     @Test
     void movesToAnotherPort() throws IOException {
         int other = TestPeer.addresses(1).getFirst().getPort();
         loop.execute(() -> port.moveTo(other));
-        await().ignoreExceptions().until(() -> isReached("127.0.0.1", other));
+        await().ignoreExceptions().until(() -> isReachable("127.0.0.1", other));
     }
 
-    private static boolean isReached(String host, int number) throws IOException {
+    private static boolean isReachable(String host, int number) throws IOException {
         try (var socket = new Socket(InetAddress.getByName(host), number)) {
             return socket.isConnected();
         }

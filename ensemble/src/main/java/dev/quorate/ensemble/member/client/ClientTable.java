@@ -45,12 +45,12 @@ public final class ClientTable implements ClientListener {
     private final SessionHandshake handshake;
     private final RequestPipeline.Services pipelineServices;
 
-    public ClientTable(MemberSettings settings, Clock clock, Forwarder forwarder, Syncs syncs, Replica replica,
+    public ClientTable(MemberSettings settings, Clock clock, Forwarder forwarder, SyncRequests syncs, Replica replica,
             DiskPressure diskPressure) {
         this(settings, clock, forwarder, syncs, replica, diskPressure, LoggerFactory.getLogger(ClientTable.class));
     }
 
-    ClientTable(MemberSettings settings, Clock clock, Forwarder forwarder, Syncs syncs, Replica replica,
+    ClientTable(MemberSettings settings, Clock clock, Forwarder forwarder, SyncRequests syncs, Replica replica,
             DiskPressure diskPressure, Logger log) {
         this.settings = settings;
         this.clock = clock;
@@ -130,7 +130,7 @@ public final class ClientTable implements ClientListener {
     }
 
     /** Sends the event if its session is connected to this member. */
-    public void fired(WatchEvent event) {
+    public void onWatchEvent(WatchEvent event) {
         Client client = bySession.get(event.sessionId());
         if (client != null) {
             client.output().sendWatchEvent(event);
@@ -138,12 +138,12 @@ public final class ClientTable implements ClientListener {
     }
 
     /** Continues with the requests of a client whose sync was released. */
-    public void released(Client client) {
+    public void onSyncReleased(Client client) {
         client.pipeline().drain();
     }
 
     /** Disconnects a session that was closed or has moved, unless it still awaits the reply to its own CloseSession. */
-    public void sessionLeft(long sessionId) {
+    public void onSessionLeft(long sessionId) {
         Client client = bySession.get(sessionId);
         if (client != null && !client.pipeline().isClosingSession()) {
             close(client);
@@ -161,22 +161,22 @@ public final class ClientTable implements ClientListener {
     }
 
     /** Includes all unconfirmed session activity in the next report, after the link to the leader has changed. */
-    public void reportAgain() {
+    public void onLeaderLinkChanged() {
         liveness.onLeaderLinkChanged(bySession.values());
     }
 
     /** Returns the message that reports to a remote leader the sessions active since the last report. */
-    public Message.Touch report(long nowMs) {
+    public Message.Touch takeReport(long nowMs) {
         return liveness.takeReport(diskPressure.isLow(), nowMs);
     }
 
     /** Returns the sessions active since the last report. Used when this member is the leader. */
-    public long[] heard(long nowMs) {
+    public long[] takeLocalReport(long nowMs) {
         return liveness.takeLocalReport(nowMs);
     }
 
     /** Sets whether this member is in sync with a quorum. Reads wait while it is not. */
-    public void serving(boolean inSync) {
+    public void setServing(boolean inSync) {
         if (serving.update(inSync, clock.monotonicMs())) {
             List.copyOf(byConnection.values()).forEach(client -> client.pipeline().drain());
         }

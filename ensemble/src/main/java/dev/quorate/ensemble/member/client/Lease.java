@@ -31,7 +31,7 @@ public final class Lease {
     }
 
     /** The leader acknowledged all reports up to this round. */
-    public void acknowledged(long ackedRound) {
+    public void onAcknowledged(long ackedRound) {
         for (Report report = reports.peek(); report != null && report.round() <= ackedRound; report = reports.peek()) {
             reports.poll();
             long sentAtMs = report.sentAtMs();

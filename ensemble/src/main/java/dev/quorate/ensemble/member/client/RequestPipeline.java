@@ -52,11 +52,11 @@ final class RequestPipeline {
      *
      * @param closer closes a client and removes it from the member
      */
-    record Services(MemberSettings settings, Forwarder forwarder, Syncs syncs, Replica replica, ReadScheduler reads,
+    record Services(MemberSettings settings, Forwarder forwarder, SyncRequests syncs, Replica replica, ReadScheduler reads,
             DiskPressure diskPressure, ServingState serving, RefusalLog refusals, Consumer<Client> closer) {}
 
     /** A queued request. It receives the outcome of a write, or the release of a sync. */
-    private final class Pending implements OutcomeCallback, Syncs.Sync {
+    private final class Pending implements OutcomeCallback, SyncRequests.Sync {
         private final int xid;
         private final Request request;
         /** The client's identities when the request arrived. */

@@ -37,8 +37,8 @@ import java.util.concurrent.TimeUnit;
 @SuppressWarnings("FutureReturnValueIgnored") // a failed write closes the channel, and the close is reported
 final class ClientHandler extends ChannelInboundHandlerAdapter {
     private static final int CHUNK_BYTES = 64 << 10;
-    private static final int LOOK_MS = 1_000;
-    private static final int UNHEARD_MS = 2_000;
+    private static final int PROGRESS_CHECK_MS = 1_000;
+    private static final int MAX_BLOCKED_MS = 2_000;
 
     /** The state of the connection, which determines how a packet is interpreted. */
     private enum Phase {
@@ -55,7 +55,7 @@ final class ClientHandler extends ChannelInboundHandlerAdapter {
     private final ClientServer server;
     private final Channel channel;
     private final LoopConnection connection;
-    private final RequestStartTimes arrivals = new RequestStartTimes();
+    private final RequestStartTimes startTimes = new RequestStartTimes();
     private final ArrayDeque<Outgoing> outgoing = new ArrayDeque<>();
     private List<ClientRequest> batch = new ArrayList<>();
     private long batchBytes;
@@ -65,9 +65,9 @@ final class ClientHandler extends ChannelInboundHandlerAdapter {
     private boolean knownToLoop;
     private boolean withReadOnly;
     private boolean awaitingAdmission;
-    private int admissionsAwaited;
-    private boolean watching;
-    private long stuckMs;
+    private int admissionWaitCount;
+    private boolean monitoringProgress;
+    private long stalledMs;
     private long sentBytes;
     /** 0 until the session is established. */
     private volatile long sessionId;
@@ -77,13 +77,13 @@ final class ClientHandler extends ChannelInboundHandlerAdapter {
     ClientHandler(ClientServer server, Channel channel, String remoteAddress) {
         this.server = server;
         this.channel = channel;
-        this.connection = new LoopConnection(this, server.unread(), remoteAddress);
+        this.connection = new LoopConnection(this, server.outputBudget(), remoteAddress);
     }
 
     /** Registers the new connection and starts the handshake timeout. */
-    void opened() {
-        server.unread().entered(connection);
-        channel.closeFuture().addListener(closed -> connection.closed());
+    void onOpened() {
+        server.outputBudget().register(connection);
+        channel.closeFuture().addListener(closed -> connection.onClosed());
         int timeoutMs = server.limits().connections().handshakeTimeoutMs();
         channel.eventLoop().schedule(() -> {
             if (phase == Phase.NEW) {
@@ -107,7 +107,7 @@ final class ClientHandler extends ChannelInboundHandlerAdapter {
         try {
             switch (phase) {
                 case NEW -> connect(packet);
-                case CONNECTING, CONNECTED -> add(packet);
+                case CONNECTING, CONNECTED -> addRequest(packet);
                 case ANSWERING, CLOSING -> packet.skipBytes(packet.readableBytes());
             }
         } finally {
@@ -118,7 +118,7 @@ final class ClientHandler extends ChannelInboundHandlerAdapter {
     @Override
     public void channelReadComplete(ChannelHandlerContext context) {
         submit();
-        regulate();
+        updateAutoRead();
     }
 
     @Override
@@ -126,9 +126,9 @@ final class ClientHandler extends ChannelInboundHandlerAdapter {
         if (channel.isWritable()) {
             drain();
         } else {
-            watchProgress();
+            monitorProgress();
         }
-        regulate();
+        updateAutoRead();
     }
 
     /** Closes a half-closed connection, unless the client is waiting for the answer to a four-letter word. */
@@ -143,7 +143,7 @@ final class ClientHandler extends ChannelInboundHandlerAdapter {
     public void channelInactive(ChannelHandlerContext context) {
         phase = Phase.CLOSING;
         outgoing.clear();
-        giveBack(outstanding);
+        releaseRequests(outstanding);
         if (knownToLoop) {
             server.loop().execute(() -> server.clients().onDisconnected(connection));
         }
@@ -184,7 +184,7 @@ final class ClientHandler extends ChannelInboundHandlerAdapter {
     }
 
     /** Closes the connection, because a client that missed a reply must neither wait for it nor receive later ones. */
-    private void failed(Throwable cause) {
+    private void closeOnError(Throwable cause) {
         server.log().onInternalError(connection.remoteAddress(), cause);
         phase = Phase.CLOSING;
         channel.close();
@@ -199,11 +199,11 @@ final class ClientHandler extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /** Resumes reading after {@link ConnectionAdmission#await}. Any thread may call this. */
+    /** Resumes reading after {@link RequestAdmission#await}. Any thread may call this. */
     void resumeLater() {
         channel.eventLoop().execute(() -> {
             awaitingAdmission = false;
-            regulate();
+            updateAutoRead();
         });
     }
 
@@ -213,7 +213,7 @@ final class ClientHandler extends ChannelInboundHandlerAdapter {
     }
 
     /** Tells the loop that the client has consumed enough output for its reads to resume. */
-    void drained() {
+    void onOutputDrained() {
         server.loop().execute(() -> server.clients().onDrained(connection));
     }
 
@@ -222,7 +222,7 @@ final class ClientHandler extends ChannelInboundHandlerAdapter {
         var limits = server.limits().connections();
         if (sharedLimit) {
             warn(Cause.GLOBAL_UNREAD_BYTES,
-                    "the unread output of all clients exceeds " + limits.maxUnreadInAllBytes() + " bytes");
+                    "the unread output of all clients exceeds " + limits.maxTotalUnreadBytes() + " bytes");
         } else {
             warn(Cause.CONNECTION_UNREAD_BYTES, "its unread output exceeds " + limits.maxUnreadBytes() + " bytes");
         }
@@ -237,7 +237,7 @@ final class ClientHandler extends ChannelInboundHandlerAdapter {
                 request.sessionId(), request.password().toArray()));
     }
 
-    private void add(ByteBuf packet) throws MalformedPacketException {
+    private void addRequest(ByteBuf packet) throws MalformedPacketException {
         batchBytes += packet.readableBytes();
         var decoded = ClientCodec.decodeRequest(packet);
         batch.add(new ClientRequest(decoded.xid(), decoded.request()));
@@ -252,43 +252,43 @@ final class ClientHandler extends ChannelInboundHandlerAdapter {
         batch = new ArrayList<>(Math.min(requests.size(), 64));
         outstanding += requests.size();
         outstandingBytes += batchBytes;
-        server.admission().take(requests.size(), batchBytes);
+        server.admission().acquire(requests.size(), batchBytes);
         server.traffic().packetsReceived.add(requests.size());
-        arrivals.add(requests.size(), System.nanoTime());
+        startTimes.add(requests.size(), System.nanoTime());
         batchBytes = 0;
         server.loop().execute(() -> server.clients().onRequests(connection, requests));
     }
 
     private void acceptOrClose(Outgoing.Batch output) {
         try {
-            accept(output);
+            acceptOutput(output);
         } catch (Throwable failed) { // includes OutOfMemoryError, which this client's reply caused
-            failed(failed);
+            closeOnError(failed);
         }
     }
 
-    private void accept(Outgoing.Batch output) {
-        giveBack(Math.min(output.credit(), outstanding));
+    private void acceptOutput(Outgoing.Batch output) {
+        releaseRequests(Math.min(output.credit(), outstanding));
         if (phase == Phase.CLOSING) {
             return;
         }
         outgoing.addAll(output.items());
         drain();
         if (outgoing.size() > server.limits().connections().maxQueued()) {
-            cutOff(Cause.QUEUED_OUTPUT, outgoing.size() + " replies and events are queued for it, more than "
+            evict(Cause.QUEUED_OUTPUT, outgoing.size() + " replies and events are queued for it, more than "
                     + server.limits().connections().maxQueued());
         }
-        regulate();
+        updateAutoRead();
     }
 
-    private void giveBack(int requests) {
+    private void releaseRequests(int requests) {
         if (requests == 0) {
             return;
         }
         long bytes = requests == outstanding ? outstandingBytes : outstandingBytes / outstanding * requests;
         outstanding -= requests;
         outstandingBytes -= bytes;
-        server.admission().give(requests, bytes);
+        server.admission().release(requests, bytes);
     }
 
     /** Encodes and writes queued output in chunks while the channel is writable. */
@@ -307,7 +307,7 @@ final class ClientHandler extends ChannelInboundHandlerAdapter {
             int size = out.readableBytes();
             var written = channel.writeAndFlush(out).addListener(done -> {
                 sentBytes += size;
-                connection.sent(bytes);
+                connection.onSent(bytes);
             });
             if (last) {
                 written.addListener(ChannelFutureListener.CLOSE);
@@ -340,7 +340,7 @@ final class ClientHandler extends ChannelInboundHandlerAdapter {
             }
             case Outgoing.Reply reply -> {
                 ClientCodec.encodeReply(reply.xid(), reply.zxid(), reply.response(), out);
-                server.traffic().latencyNs().record(nowNs - arrivals.next(nowNs));
+                server.traffic().latencyNs().record(nowNs - startTimes.takeOldest(nowNs));
                 server.traffic().packetsSent.increment();
             }
             case Outgoing.Event event -> {
@@ -352,26 +352,26 @@ final class ClientHandler extends ChannelInboundHandlerAdapter {
     }
 
     /** Starts or stops reading from the socket according to the limits. */
-    private void regulate() {
+    private void updateAutoRead() {
         boolean atOwnLimit = outstanding >= server.limits().requests().perConnection();
         if (atOwnLimit && reportedThrottling.add(Cause.CONNECTION_OUTSTANDING)) {
             warn(Cause.CONNECTION_OUTSTANDING, "it has " + outstanding + " outstanding requests");
         }
-        boolean room = !atOwnLimit && outgoing.isEmpty() && channel.isWritable() && phase != Phase.CONNECTING;
-        if (room && phase == Phase.CONNECTED && server.admission().isFullFor(outstanding)) {
-            room = false;
+        boolean shouldRead = !atOwnLimit && outgoing.isEmpty() && channel.isWritable() && phase != Phase.CONNECTING;
+        if (shouldRead && phase == Phase.CONNECTED && server.admission().isFullFor(outstanding)) {
+            shouldRead = false;
             if (!awaitingAdmission) {
                 awaitingAdmission = true;
-                admissionsAwaited++;
+                admissionWaitCount++;
                 reportSharedRequestLimit();
                 server.admission().await(this, outstanding);
                 if (outstanding == 0) {
-                    watchAdmission();
+                    monitorAdmission();
                 }
             }
         }
-        if (channel.config().isAutoRead() != room) {
-            channel.config().setAutoRead(room);
+        if (channel.config().isAutoRead() != shouldRead) {
+            channel.config().setAutoRead(shouldRead);
         }
     }
 
@@ -392,14 +392,14 @@ final class ClientHandler extends ChannelInboundHandlerAdapter {
      * At twice the shared limit no connection is read, not even for pings. If that lasts, this disconnects the client
      * with the most outstanding requests, so that the other sessions do not expire.
      */
-    private void watchAdmission() {
-        int awaited = admissionsAwaited;
+    private void monitorAdmission() {
+        int waitCount = admissionWaitCount;
         channel.eventLoop().schedule(() -> {
-            if (awaitingAdmission && admissionsAwaited == awaited && channel.isActive()) {
-                server.unread().cutOffBusiest();
-                watchAdmission();
+            if (awaitingAdmission && admissionWaitCount == waitCount && channel.isActive()) {
+                server.outputBudget().evictBusiest();
+                monitorAdmission();
             }
-        }, UNHEARD_MS, TimeUnit.MILLISECONDS);
+        }, MAX_BLOCKED_MS, TimeUnit.MILLISECONDS);
     }
 
     /** Any thread may call this. The value may be stale. */
@@ -412,46 +412,46 @@ final class ClientHandler extends ChannelInboundHandlerAdapter {
      * are not read meanwhile. A client without progress is disconnected after the timeout, or sooner if its requests
      * help to block all other clients.
      */
-    private void watchProgress() {
-        if (watching) {
+    private void monitorProgress() {
+        if (monitoringProgress) {
             return;
         }
-        watching = true;
+        monitoringProgress = true;
         int limitMs = server.limits().connections().slowTimeoutMs();
-        int lookMs = Math.min(LOOK_MS, limitMs);
-        long takenBefore = takenBytes();
+        int checkMs = Math.min(PROGRESS_CHECK_MS, limitMs);
+        long acceptedBefore = acceptedBytes();
         channel.eventLoop().schedule(() -> {
-            watching = false;
-            boolean takes = takenBytes() != takenBefore;
-            stuckMs = takes ? 0 : stuckMs + lookMs;
-            if (takes && phase == Phase.CONNECTED) {
+            monitoringProgress = false;
+            boolean progressed = acceptedBytes() != acceptedBefore;
+            stalledMs = progressed ? 0 : stalledMs + checkMs;
+            if (progressed && phase == Phase.CONNECTED) {
                 server.loop().execute(() -> server.clients().onReadProgress(connection));
             }
             if (!channel.isActive() || channel.isWritable()) {
-                stuckMs = 0;
-            } else if (stuckMs >= limitMs) {
-                cutOff(Cause.SLOW_READER, "it has read nothing for " + stuckMs + " ms");
-            } else if (!takes && outstanding > 0 && server.admission().isFullFor(0)) {
-                cutOff(Cause.BLOCKS_OTHER_CLIENTS,
-                        "it has read nothing for " + stuckMs + " ms, and outstanding requests block all clients");
+                stalledMs = 0;
+            } else if (stalledMs >= limitMs) {
+                evict(Cause.SLOW_READER, "it has read nothing for " + stalledMs + " ms");
+            } else if (!progressed && outstanding > 0 && server.admission().isFullFor(0)) {
+                evict(Cause.BLOCKS_OTHER_CLIENTS,
+                        "it has read nothing for " + stalledMs + " ms, and outstanding requests block all clients");
             } else {
-                watchProgress();
+                monitorProgress();
             }
-        }, lookMs, TimeUnit.MILLISECONDS);
+        }, checkMs, TimeUnit.MILLISECONDS);
     }
 
     /** Returns the total number of bytes that the socket has accepted. */
-    private long takenBytes() {
+    private long acceptedBytes() {
         var buffer = channel.unsafe().outboundBuffer();
         return sentBytes + (buffer == null ? 0 : buffer.currentProgress());
     }
 
     /** Any thread may call this. */
-    void cutOffLater(Cause cause, String reason) {
-        channel.eventLoop().execute(() -> cutOff(cause, reason));
+    void evictLater(Cause cause, String reason) {
+        channel.eventLoop().execute(() -> evict(cause, reason));
     }
 
-    private void cutOff(Cause cause, String reason) {
+    private void evict(Cause cause, String reason) {
         server.traffic().slowClosed.increment();
         warn(cause, reason);
         phase = Phase.CLOSING;

@@ -13,11 +13,11 @@ public record ClientLimits(Connections connections, Requests requests) {
      *     disconnected
      * @param maxQueued the number of queued replies and events above which a client is disconnected
      * @param maxUnreadBytes the size of unread output above which a client's reads wait
-     * @param maxUnreadInAllBytes the size of all clients' unread output above which every client with unread output has
+     * @param maxTotalUnreadBytes the size of all clients' unread output above which every client with unread output has
      *     its reads delayed; above twice this size, the client with the most is disconnected
      */
     public record Connections(int perAddress, int total, int handshakeTimeoutMs, int slowTimeoutMs, int maxQueued,
-            long maxUnreadBytes, long maxUnreadInAllBytes) {}
+            long maxUnreadBytes, long maxTotalUnreadBytes) {}
 
     /**
      * Limits on requests. A connection at its own limit is not read. At a shared limit, no connection with outstanding

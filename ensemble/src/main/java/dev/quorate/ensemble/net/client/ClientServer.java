@@ -30,17 +30,17 @@ public final class ClientServer implements AutoCloseable {
     private final ClientLimits limits;
     private final Executor loop;
     private final ClientListener clients;
-    private final Words words;
-    private final Traffic traffic = new Traffic();
-    private final ConnectionAdmission admission;
-    private final OutboundBufferBudget unread;
+    private final FourLetterWordHandler words;
+    private final ClientPortCounters traffic = new ClientPortCounters();
+    private final RequestAdmission admission;
+    private final OutboundBufferBudget outputBudget;
     private final ClientPortLog log;
     private final Map<InetAddress, Integer> perAddress = new ConcurrentHashMap<>();
     private volatile int connectionsPerAddress;
     private final ListeningPort port;
 
     /** Answers four-letter words. */
-    public interface Words {
+    public interface FourLetterWordHandler {
         /** @param reply receives the complete answer, on any thread; the connection is then closed */
         void answer(String word, Consumer<String> reply);
     }
@@ -49,19 +49,19 @@ public final class ClientServer implements AutoCloseable {
      * @param loop runs tasks on the member's loop, in order
      * @param clients receives client events on the loop
      */
-    public ClientServer(Network network, ClientLimits limits, Executor loop, ClientListener clients, Words words) {
+    public ClientServer(Network network, ClientLimits limits, Executor loop, ClientListener clients, FourLetterWordHandler words) {
         this(network, limits, loop, clients, words, LoggerFactory.getLogger(ClientServer.class));
     }
 
-    ClientServer(Network network, ClientLimits limits, Executor loop, ClientListener clients, Words words, Logger log) {
+    ClientServer(Network network, ClientLimits limits, Executor loop, ClientListener clients, FourLetterWordHandler words, Logger log) {
         this.log = new ClientPortLog(log);
         this.limits = limits;
         this.connectionsPerAddress = limits.connections().perAddress();
         this.loop = loop;
         this.clients = clients;
         this.words = words;
-        this.admission = new ConnectionAdmission(limits.requests());
-        this.unread = new OutboundBufferBudget(limits.connections().maxUnreadInAllBytes());
+        this.admission = new RequestAdmission(limits.requests());
+        this.outputBudget = new OutboundBufferBudget(limits.connections().maxTotalUnreadBytes());
         this.port = new ListeningPort("clients",
                 new ServerBootstrap().group(network.clients()).channel(network.serverChannel())
                         .option(ChannelOption.SO_BACKLOG, BACKLOG).childOption(ChannelOption.TCP_NODELAY, true)
@@ -88,7 +88,7 @@ public final class ClientServer implements AutoCloseable {
     }
 
     /** Moves to another port of the same address. Open connections stay open. Runs on the loop. */
-    public void follow(int number) {
+    public void moveTo(int number) {
         port.moveTo(number);
     }
 
@@ -97,11 +97,11 @@ public final class ClientServer implements AutoCloseable {
      *
      * @param limit the maximum number of connections from one address; 0 for no limit
      */
-    public void connectionsPerAddress(int limit) {
+    public void setConnectionsPerAddress(int limit) {
         connectionsPerAddress = limit;
     }
 
-    public Traffic traffic() {
+    public ClientPortCounters traffic() {
         return traffic;
     }
 
@@ -128,16 +128,16 @@ public final class ClientServer implements AutoCloseable {
         return clients;
     }
 
-    Words words() {
+    FourLetterWordHandler words() {
         return words;
     }
 
-    ConnectionAdmission admission() {
+    RequestAdmission admission() {
         return admission;
     }
 
-    OutboundBufferBudget unread() {
-        return unread;
+    OutboundBufferBudget outputBudget() {
+        return outputBudget;
     }
 
     ClientPortLog log() {
@@ -155,10 +155,10 @@ public final class ClientServer implements AutoCloseable {
                 channel.close();
                 return;
             }
-            channel.closeFuture().addListener(closed -> leave(from));
+            channel.closeFuture().addListener(closed -> release(from));
             var handler = new ClientHandler(ClientServer.this, channel, withoutZone(from));
             channel.pipeline().addLast(new ClientFrames(limits.requests().maxPacketBytes()), handler);
-            handler.opened();
+            handler.onOpened();
         }
 
         private boolean tryAdmit(InetAddress from) {
@@ -171,7 +171,7 @@ public final class ClientServer implements AutoCloseable {
             }
             int limit = connectionsPerAddress;
             if (perAddress.merge(from, 1, Integer::sum) > limit && limit > 0) {
-                leave(from);
+                release(from);
                 log.warn(Cause.CONNECTIONS_PER_ADDRESS, withoutZone(from), 0,
                         "the limit of " + limit + " connections from one address is reached");
                 return false;
@@ -179,7 +179,7 @@ public final class ClientServer implements AutoCloseable {
             return true;
         }
 
-        private void leave(InetAddress from) {
+        private void release(InetAddress from) {
             traffic.connections.decrementAndGet();
             perAddress.computeIfPresent(from, (address, count) -> count == 1 ? null : count - 1);
         }

@@ -22,16 +22,16 @@ final class LoopConnection implements ClientConnection {
     private int credit;
     /** Delayed reads are reported once per connection. */
     private boolean delayReported;
-    private final OutboundBufferBudget all;
+    private final OutboundBufferBudget budget;
     private final AtomicLong unreadBytes = new AtomicLong();
     /** Whether the loop waits to be notified that the output has drained. */
-    private volatile boolean awaited;
-    private volatile boolean cut;
-    private volatile boolean gone;
+    private volatile boolean drainAwaited;
+    private volatile boolean evicted;
+    private volatile boolean closed;
 
-    LoopConnection(ClientHandler handler, OutboundBufferBudget all, String remoteAddress) {
+    LoopConnection(ClientHandler handler, OutboundBufferBudget budget, String remoteAddress) {
         this.handler = handler;
-        this.all = all;
+        this.budget = budget;
         this.remoteAddress = remoteAddress;
     }
 
@@ -54,20 +54,20 @@ final class LoopConnection implements ClientConnection {
 
     @Override
     public boolean isFull() {
-        if (!holdsTooMuch()) {
+        if (!exceedsOutputLimit()) {
             return false;
         }
-        awaited = true;
+        drainAwaited = true;
         if (!delayReported) {
             delayReported = true;
-            handler.onReadsDelayed(all.isOver());
+            handler.onReadsDelayed(budget.isExceeded());
         }
-        return holdsTooMuch(); // the client may have read its output in the meantime
+        return exceedsOutputLimit(); // the client may have read its output in the meantime
     }
 
-    private boolean holdsTooMuch() {
+    private boolean exceedsOutputLimit() {
         long bytes = unreadBytes.get() + queuedBytes;
-        return bytes > (all.isOver() ? 0 : handler.maxUnreadBytes());
+        return bytes > (budget.isExceeded() ? 0 : handler.maxUnreadBytes());
     }
 
     /** Returns the size of the output that the client has not read, excluding the loop's current batch. */
@@ -81,32 +81,32 @@ final class LoopConnection implements ClientConnection {
     }
 
     /** Records that the socket accepted this much output. Runs on the channel's thread. */
-    void sent(long bytes) {
-        if (gone) {
+    void onSent(long bytes) {
+        if (closed) {
             return;
         }
         unreadBytes.addAndGet(-bytes);
-        all.add(-bytes);
-        if (awaited && unreadBytes.get() <= (all.isOver() ? 0 : handler.maxUnreadBytes())) {
-            awaited = false;
-            handler.drained();
+        budget.add(-bytes);
+        if (drainAwaited && unreadBytes.get() <= (budget.isExceeded() ? 0 : handler.maxUnreadBytes())) {
+            drainAwaited = false;
+            handler.onOutputDrained();
         }
     }
 
     /** Runs on the channel's thread. */
-    void closed() {
-        gone = true;
-        all.left(this, unreadBytes.getAndSet(0));
+    void onClosed() {
+        closed = true;
+        budget.unregister(this, unreadBytes.getAndSet(0));
     }
 
     /** Disconnects the client because of a shared limit. Any thread may call this. */
-    void cutOff(ClientPortLog.Cause cause, String reason) {
-        cut = true;
-        handler.cutOffLater(cause, reason);
+    void evict(ClientPortLog.Cause cause, String reason) {
+        evicted = true;
+        handler.evictLater(cause, reason);
     }
 
-    boolean isCut() {
-        return cut;
+    boolean isEvicted() {
+        return evicted;
     }
 
     @Override
@@ -122,7 +122,7 @@ final class LoopConnection implements ClientConnection {
             return;
         }
         unreadBytes.addAndGet(queuedBytes);
-        all.add(gone ? queuedBytes - unreadBytes.getAndSet(0) : queuedBytes);
+        budget.add(closed ? queuedBytes - unreadBytes.getAndSet(0) : queuedBytes);
         queuedBytes = 0;
         var batch = new Outgoing.Batch(queued, credit);
         queued = new ArrayList<>(Math.min(queued.size(), 64));

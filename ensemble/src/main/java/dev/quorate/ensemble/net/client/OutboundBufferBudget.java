@@ -12,13 +12,13 @@ import java.util.concurrent.atomic.AtomicLong;
  * answered. Above twice the limit, the clients with the most unread output are disconnected one at a time. Thread-safe.
  */
 final class OutboundBufferBudget {
-    private static final long BETWEEN_CUTS_NS = 1_000_000_000;
+    private static final long EVICTION_INTERVAL_NS = 1_000_000_000;
 
     private final long maxBytes;
     private final AtomicLong bytes = new AtomicLong();
     private final Set<LoopConnection> connections = ConcurrentHashMap.newKeySet();
-    private final AtomicBoolean cutting = new AtomicBoolean();
-    private final AtomicLong cutNs = new AtomicLong(System.nanoTime() - BETWEEN_CUTS_NS);
+    private final AtomicBoolean evicting = new AtomicBoolean();
+    private final AtomicLong lastEvictionNs = new AtomicLong(System.nanoTime() - EVICTION_INTERVAL_NS);
 
     OutboundBufferBudget(long maxBytes) {
         this.maxBytes = maxBytes;
@@ -28,48 +28,48 @@ final class OutboundBufferBudget {
         return bytes.get();
     }
 
-    void entered(LoopConnection connection) {
+    void register(LoopConnection connection) {
         connections.add(connection);
     }
 
     /** Removes a closed connection and its unread output. */
-    void left(LoopConnection connection, long freed) {
+    void unregister(LoopConnection connection, long freed) {
         connections.remove(connection);
-        if (connection.isCut()) {
-            cutting.set(false);
+        if (connection.isEvicted()) {
+            evicting.set(false);
         }
         add(-freed);
     }
 
     /** Adjusts the total by a positive or negative number of bytes. */
-    void add(long more) {
-        if (bytes.addAndGet(more) > 2 * maxBytes && cutting.compareAndSet(false, true)) {
+    void add(long deltaBytes) {
+        if (bytes.addAndGet(deltaBytes) > 2 * maxBytes && evicting.compareAndSet(false, true)) {
             connections.stream().max(Comparator.comparingLong(LoopConnection::unreadBytes))
-                    .ifPresentOrElse(this::cutOff, () -> cutting.set(false));
+                    .ifPresentOrElse(this::evict, () -> evicting.set(false));
         }
     }
 
-    private void cutOff(LoopConnection worst) {
-        worst.cutOff(Cause.MOST_UNREAD_BYTES, "it has " + worst.unreadBytes() + " of the " + bytes
+    private void evict(LoopConnection largest) {
+        largest.evict(Cause.MOST_UNREAD_BYTES, "it has " + largest.unreadBytes() + " of the " + bytes
                 + " unread bytes of all clients, which exceed twice the limit of " + maxBytes);
-        if (!connections.contains(worst)) {
-            cutting.set(false); // it has closed already, possibly before it was marked as evicted
+        if (!connections.contains(largest)) {
+            evicting.set(false); // it has closed already, possibly before it was marked as evicted
         }
     }
 
     /** Disconnects the client with the most outstanding requests, at most once per second. */
-    void cutOffBusiest() {
+    void evictBusiest() {
         long nowNs = System.nanoTime();
-        long lastNs = cutNs.get();
-        if (nowNs - lastNs < BETWEEN_CUTS_NS || !cutNs.compareAndSet(lastNs, nowNs)) {
+        long lastNs = lastEvictionNs.get();
+        if (nowNs - lastNs < EVICTION_INTERVAL_NS || !lastEvictionNs.compareAndSet(lastNs, nowNs)) {
             return;
         }
         connections.stream().max(Comparator.comparingInt(LoopConnection::outstanding)).ifPresent(busiest -> busiest
-                .cutOff(Cause.BLOCKS_OTHER_CLIENTS,
+                .evict(Cause.BLOCKS_OTHER_CLIENTS,
                         "its " + busiest.outstanding() + " outstanding requests are the most, and all clients are blocked"));
     }
 
-    boolean isOver() {
+    boolean isExceeded() {
         return bytes.get() > maxBytes;
     }
 }

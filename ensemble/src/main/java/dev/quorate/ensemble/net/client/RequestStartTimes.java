@@ -10,28 +10,28 @@ final class RequestStartTimes {
     private final ArrayDeque<Batch> batches = new ArrayDeque<>();
 
     private static final class Batch {
-        final long atNs;
-        int left;
+        final long arrivedNs;
+        int remaining;
 
-        Batch(long atNs, int left) {
-            this.atNs = atNs;
-            this.left = left;
+        Batch(long arrivedNs, int remaining) {
+            this.arrivedNs = arrivedNs;
+            this.remaining = remaining;
         }
     }
 
-    void add(int requests, long atNs) {
-        batches.add(new Batch(atNs, requests));
+    void add(int requests, long arrivedNs) {
+        batches.add(new Batch(arrivedNs, requests));
     }
 
     /** Removes and returns the oldest arrival time, or returns {@code nowNs} if there is none. */
-    long next(long nowNs) {
+    long takeOldest(long nowNs) {
         var oldest = batches.peek();
         if (oldest == null) {
             return nowNs;
         }
-        if (--oldest.left == 0) {
+        if (--oldest.remaining == 0) {
             batches.remove();
         }
-        return oldest.atNs;
+        return oldest.arrivedNs;
     }
 }

@@ -71,12 +71,12 @@ public final class HttpServer implements AutoCloseable {
 
     private final RateLimitedLog warnings;
     private final Network network;
-    private final Pages pages;
+    private final Handler handler;
     private final EvictingConnectionLimit connections = new EvictingConnectionLimit(MAX_CONNECTIONS);
     private @Nullable Channel listening;
 
     /** Produces the responses. */
-    public interface Pages {
+    public interface Handler {
         /**
          * Handles a GET or HEAD request.
          *
@@ -101,14 +101,14 @@ public final class HttpServer implements AutoCloseable {
         }
     }
 
-    public HttpServer(Network network, Pages pages) {
-        this(network, pages, LOG);
+    public HttpServer(Network network, Handler handler) {
+        this(network, handler, LOG);
     }
 
-    HttpServer(Network network, Pages pages, Logger log) {
+    HttpServer(Network network, Handler handler, Logger log) {
         this.warnings = new RateLimitedLog(log);
         this.network = network;
-        this.pages = pages;
+        this.handler = handler;
     }
 
     /**
@@ -120,7 +120,7 @@ public final class HttpServer implements AutoCloseable {
      */
     public InetSocketAddress listen(InetSocketAddress address) throws IOException {
         var bound = new ServerBootstrap().group(network.clients()).channel(network.serverChannel())
-                .option(ChannelOption.SO_REUSEADDR, true).childHandler(new Accepting()).bind(address)
+                .option(ChannelOption.SO_REUSEADDR, true).childHandler(new Initializer()).bind(address)
                 .awaitUninterruptibly();
         if (!bound.isSuccess()) {
             throw new IOException("Cannot listen for HTTP on " + address + ": " + bound.cause().getMessage(),
@@ -165,7 +165,7 @@ public final class HttpServer implements AutoCloseable {
         }
     }
 
-    private final class Accepting extends ChannelInitializer<Channel> {
+    private final class Initializer extends ChannelInitializer<Channel> {
         @Override
         protected void initChannel(Channel channel) {
             var evicted = connections.add(channel);
@@ -176,12 +176,12 @@ public final class HttpServer implements AutoCloseable {
                     .setMaxHeaderSize(MAX_HEADER_BYTES);
             channel.pipeline().addLast(new ReadTimeoutHandler(IDLE_MS, TimeUnit.MILLISECONDS),
                     new HttpServerCodec(limits), new HttpServerKeepAliveHandler(),
-                    new BodyAggregator(), new FlowControlHandler(), new Requests());
+                    new BodyAggregator(), new FlowControlHandler(), new RequestHandler());
         }
     }
 
     @SuppressWarnings("FutureReturnValueIgnored") // a failed write closes the channel
-    private final class Requests extends SimpleChannelInboundHandler<FullHttpRequest> {
+    private final class RequestHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
         private boolean receivedRequest;
 
         @Override
@@ -203,9 +203,9 @@ public final class HttpServer implements AutoCloseable {
             var path = request.uri().split("\\?", 2)[0];
             Consumer<Answer> answer = page -> context.executor().execute(() -> write(context, page, head));
             if (head || request.method().equals(HttpMethod.GET)) {
-                pages.get(path, answer);
+                handler.get(path, answer);
             } else if (request.method().equals(HttpMethod.POST)) {
-                pages.post(path, bearer(request), request.content().toString(StandardCharsets.UTF_8), answer);
+                handler.post(path, bearer(request), request.content().toString(StandardCharsets.UTF_8), answer);
             } else {
                 write(context, Answer.line(405, "Only GET, HEAD and POST are supported"), false);
             }

@@ -10,7 +10,7 @@ class ClientLeaseTest extends ClientRig {
     @Test
     void latePingIsAnsweredAfterTheLeaderAcknowledgesTheTouch() {
         RecordedConnection connection = connect();
-        clients.lease().acknowledged(clients.report(clock.nowMs).round());
+        clients.lease().onAcknowledged(clients.takeReport(clock.nowMs).round());
         clock.nowMs += TIMEOUT_MS * 2 / 3;
         clients.lease().renew(clock.nowMs);
         send(connection, new Request.Ping());
@@ -20,7 +20,7 @@ class ClientLeaseTest extends ClientRig {
         send(connection, new Request.Ping());
         clients.tick();
         assertThat(connection.replies()).hasSize(1);
-        clients.lease().acknowledged(clients.report(clock.nowMs).round());
+        clients.lease().onAcknowledged(clients.takeReport(clock.nowMs).round());
         clients.tick();
         clients.tick();
         assertThat(connection.replies()).as("every deferred ping is answered once").hasSize(3);
@@ -31,7 +31,7 @@ class ClientLeaseTest extends ClientRig {
     @Test
     void clientIsDisconnectedWhenItsSessionMayHaveExpired() {
         RecordedConnection connection = connect();
-        clients.serving(false);
+        clients.setServing(false);
         clock.nowMs += TIMEOUT_MS * 2 / 3;
         clients.tick();
         assertThat(connection.closed).isFalse();
@@ -45,7 +45,7 @@ class ClientLeaseTest extends ClientRig {
         RecordedConnection connection = connect();
         clock.nowMs += TIMEOUT_MS / 2;
         send(connection, new Request.Ping());
-        clients.lease().acknowledged(clients.report(clock.nowMs).round());
+        clients.lease().onAcknowledged(clients.takeReport(clock.nowMs).round());
         clock.nowMs += TIMEOUT_MS * 2 / 3;
         clients.tick();
         send(connection, new Request.Ping());
@@ -63,8 +63,8 @@ class ClientLeaseTest extends ClientRig {
         clock.nowMs += 100;
         send(connection, new Request.Ping());
         clock.nowMs += 100;
-        assertThat(clients.heard(clock.nowMs)).containsExactly(connection.sessionId);
-        clients.reportAgain();
-        assertThat(clients.report(clock.nowMs).sessions()).containsExactly(connection.sessionId);
+        assertThat(clients.takeLocalReport(clock.nowMs)).containsExactly(connection.sessionId);
+        clients.onLeaderLinkChanged();
+        assertThat(clients.takeReport(clock.nowMs).sessions()).containsExactly(connection.sessionId);
     }
 }

@@ -60,7 +60,7 @@ class ClientLimitsTest extends ClientRig {
     @Test
     void writeBehindAReconfigWaitsForIt() {
         ClientTable reconfigurable = new ClientTable(settings(true), clock, forwarder, syncs, replica, diskPressure);
-        reconfigurable.serving(true);
+        reconfigurable.setServing(true);
         RecordedConnection connection = new RecordedConnection();
         reconfigurable.onConnect(connection, 0, TIMEOUT_MS, 0, new byte[16]);
         commitNext();
@@ -82,9 +82,9 @@ class ClientLimitsTest extends ClientRig {
     @Test
     void watchEventUsesTheCurrentIdentities() {
         RecordedConnection connection = connect();
-        clients.serving(false);
+        clients.setServing(false);
         send(connection, new Request.Exists("/s", true), new Request.Auth(0, "digest", Bytes.utf8("joe:secret")));
-        clients.serving(true);
+        clients.setServing(true);
         AuthIdentity joe = new AuthIdentity("digest", "joe:oesAybBun9icKJjQSTRN8OBueSc=");
         RecordedConnection other = connect();
         send(other, new Request.Write(new Command.Create("/s", Bytes.utf8(""), List.of(new Acl(Acl.READ, joe)),

@@ -38,7 +38,7 @@ abstract class ClientRig {
 
     final ManualClock clock = new ManualClock();
     final Forwarder forwarder = new Forwarder(new Origin(1, 7, 1));
-    final Syncs syncs = new Syncs();
+    final SyncRequests syncs = new SyncRequests();
     final Replica replica = new Replica(this::onWatchEvent, FeatureLevels.SUPPORTED);
     final DiskPressure diskPressure = new DiskPressure(1, 7);
     final RecordingLogger log = new RecordingLogger();
@@ -59,7 +59,7 @@ abstract class ClientRig {
     }
 
     void onWatchEvent(WatchEvent event) {
-        clients.fired(event);
+        clients.onWatchEvent(event);
     }
 
     @BeforeEach
@@ -68,7 +68,7 @@ abstract class ClientRig {
                 new Command.Bootstrap(1, "test", new Bytes(new byte[32]),
                         List.of(new ConfigMember(1, 1, true, "127.0.0.1:2888:3888:participant"))));
         commit(TxnCodec.encode(bootstrap));
-        clients.serving(true);
+        clients.setServing(true);
     }
 
     void commit(Payload payload) {
@@ -78,7 +78,7 @@ abstract class ClientRig {
                 forwarder.onApplied(txn.seq(), applied.zxid(), outcome);
             }
             if (outcome instanceof Outcome.SessionClosed closed) {
-                clients.sessionLeft(closed.sessionId());
+                clients.onSessionLeft(closed.sessionId());
             }
         });
     }

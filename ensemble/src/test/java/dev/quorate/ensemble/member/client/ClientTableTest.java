@@ -105,17 +105,17 @@ class ClientTableTest extends ClientRig {
     @Test
     void readsWaitForAQuorumAndKeepTheirOrder() {
         RecordedConnection connection = connect();
-        clients.serving(false);
+        clients.setServing(false);
         send(connection, new Request.Exists("/", false), new Request.Exists("/none", false));
         assertThat(connection.sent).isEmpty();
-        clients.serving(true);
+        clients.setServing(true);
         assertThat(connection.replies()).extracting(RecordedConnection.Reply::xid).containsExactly(1, 2);
     }
 
     @Test
     void clientsAreDisconnectedAfterTheNoQuorumLimit() {
         RecordedConnection connection = connect();
-        clients.serving(false);
+        clients.setServing(false);
         clock.nowMs += 3_900;
         clients.tick();
         assertThat(connection.closed).isFalse();
@@ -131,12 +131,12 @@ class ClientTableTest extends ClientRig {
     void closeAllRefusesNewClientsUntilTheMemberServesAgain() {
         RecordedConnection connection = connect();
         clients.closeAll();
-        clients.serving(false);
+        clients.setServing(false);
         assertThat(connection.closed).isTrue();
         RecordedConnection early = new RecordedConnection();
         clients.onConnect(early, 0, TIMEOUT_MS, 0, new byte[16]);
         assertThat(early.closed).isTrue();
-        clients.serving(true);
+        clients.setServing(true);
         assertThat(connect().closed).isFalse();
     }
 
@@ -153,11 +153,11 @@ class ClientTableTest extends ClientRig {
     }
 
     private void answerSync() {
-        syncs.answered(syncs.takeUnsent().getFirst(), lastZxid);
+        syncs.onLeaderReply(syncs.takeUnsent().getFirst(), lastZxid);
         Client released = syncs.releaseNext(replica.tree().lastZxid());
         assertThat(released).isNotNull();
         if (released != null) {
-            clients.released(released);
+            clients.onSyncReleased(released);
         }
     }
 
@@ -189,10 +189,10 @@ class ClientTableTest extends ClientRig {
         assertThat(ordered()).isEmpty();
         List<Long> tokens = syncs.takeUnsent();
         for (long token : tokens) {
-            syncs.answered(token, lastZxid);
+            syncs.onLeaderReply(token, lastZxid);
         }
         for (Client next = syncs.releaseNext(lastZxid); next != null; next = syncs.releaseNext(lastZxid)) {
-            clients.released(next);
+            clients.onSyncReleased(next);
         }
         assertThat(ordered()).hasSize(1);
         commit(submitted.remove());
@@ -244,11 +244,11 @@ class ClientTableTest extends ClientRig {
     @Test
     void writeIsHeldBehindAReadThatWaitsForAQuorum() {
         RecordedConnection connection = connect();
-        clients.serving(false);
+        clients.setServing(false);
         send(connection, new Request.Exists("/a", false), create("/a"));
         forwarder.takeUnsent((firstSeq, payloads) -> submitted.addAll(payloads));
         assertThat(submitted).isEmpty();
-        clients.serving(true);
+        clients.setServing(true);
         commitNext();
         assertThat(connection.replies().get(0).response()).isEqualTo(new Response.Failed(ErrorCode.NO_NODE));
         assertThat(connection.replies().get(1).response()).isEqualTo(new Response.Created("/a"));
@@ -258,7 +258,7 @@ class ClientTableTest extends ClientRig {
     void readBehindAnAppliedWriteIsAnsweredWithoutAQuorum() {
         RecordedConnection connection = connect();
         send(connection, create("/a"), new Request.Exists("/b", false), create("/b"));
-        clients.serving(false);
+        clients.setServing(false);
         commitNext();
         commitNext();
         assertThat(connection.replies()).extracting(RecordedConnection.Reply::xid).containsExactly(1, 2, 3);
@@ -376,20 +376,20 @@ class ClientTableTest extends ClientRig {
     @Test
     void readProgressTouchesTheSession() {
         RecordedConnection connection = connect();
-        assertThat(clients.heard(clock.nowMs)).containsExactly(connection.sessionId);
+        assertThat(clients.takeLocalReport(clock.nowMs)).containsExactly(connection.sessionId);
         clients.onReadProgress(connection);
-        assertThat(clients.heard(clock.nowMs)).containsExactly(connection.sessionId);
+        assertThat(clients.takeLocalReport(clock.nowMs)).containsExactly(connection.sessionId);
         clients.onReadProgress(new RecordedConnection());
-        assertThat(clients.heard(clock.nowMs)).isEmpty();
+        assertThat(clients.takeLocalReport(clock.nowMs)).isEmpty();
     }
 
     @Test
     void touchIsReportedOnceAndAgainAfterALeaderChange() {
         RecordedConnection connection = connect();
-        assertThat(clients.heard(clock.nowMs)).containsExactly(connection.sessionId);
-        assertThat(clients.heard(clock.nowMs)).isEmpty();
-        clients.reportAgain();
-        assertThat(clients.heard(clock.nowMs)).containsExactly(connection.sessionId);
+        assertThat(clients.takeLocalReport(clock.nowMs)).containsExactly(connection.sessionId);
+        assertThat(clients.takeLocalReport(clock.nowMs)).isEmpty();
+        clients.onLeaderLinkChanged();
+        assertThat(clients.takeLocalReport(clock.nowMs)).containsExactly(connection.sessionId);
     }
 
     @Test

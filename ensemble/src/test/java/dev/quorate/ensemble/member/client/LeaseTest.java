@@ -18,7 +18,7 @@ class LeaseTest {
     void countsFromWhenTheAcknowledgedReportWasSent() {
         long round = lease.addReport(1000, List.of());
         lease.addReport(1900, List.of());
-        lease.acknowledged(round);
+        lease.onAcknowledged(round);
         assertThat(lease.hasLapsed(0, 3000, 3000)).isFalse();
         assertThat(lease.hasLapsed(0, 3000, 3001)).isTrue();
     }
@@ -33,7 +33,7 @@ class LeaseTest {
     void reportsToThePreviousLeaderAreDiscarded() {
         long round = lease.addReport(1000, List.of());
         lease.discardReports();
-        lease.acknowledged(round);
+        lease.onAcknowledged(round);
         assertThat(lease.hasLapsed(0, 3000, 2001)).isTrue();
     }
 
@@ -57,7 +57,7 @@ class LeaseTest {
         lease.renew(1000);
         session.confirm(1500);
         lease.revokeUnconfirmed(session);
-        lease.acknowledged(lease.addReport(1700, List.of()));
+        lease.onAcknowledged(lease.addReport(1700, List.of()));
         assertThat(lease.hasLapsed(session, 3000, 3000)).isFalse();
         assertThat(lease.hasLapsed(session, 3000, 3001)).isTrue();
     }
@@ -66,7 +66,7 @@ class LeaseTest {
     void sessionCountsFromTheLastReportThatIncludedIt() {
         SessionLease touched = new SessionLease(0);
         SessionLease silent = new SessionLease(0);
-        lease.acknowledged(lease.addReport(1000, List.of(touched)));
+        lease.onAcknowledged(lease.addReport(1000, List.of(touched)));
         assertThat(lease.hasLapsed(touched, 3000, 3000)).isFalse();
         assertThat(lease.hasLapsed(touched, 3000, 3001)).isTrue();
         assertThat(lease.hasLapsed(silent, 3000, 2001)).as("session that was not reported").isTrue();

@@ -54,7 +54,7 @@ class RefusalLogTest extends ClientRig {
     @Test
     void lossOfQuorumIsLoggedForOpenAndNewConnections() {
         RecordedConnection connection = connect();
-        clients.serving(false);
+        clients.setServing(false);
         clock.nowMs += 10_001;
         clients.tick();
         assertWarned(connection, "Disconnected", "10000 ms (quorate.noQuorumLimitMs)");

@@ -33,8 +33,8 @@ import org.junit.jupiter.api.Test;
 class ClientServerTest {
     private static final int EXISTS = 3;
     private static final int PER_CONNECTION = 10;
-    private static final int IN_ALL = 25;
-    private static final long ALL_UNREAD_BYTES = 32 << 20;
+    private static final int GLOBAL_LIMIT = 25;
+    private static final long TOTAL_UNREAD_BYTES = 32 << 20;
     private static final Response MEGABYTE = new Response.Data(new Bytes(new byte[1 << 20]),
             new Stat(0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0));
 
@@ -196,10 +196,10 @@ class ClientServerTest {
             int expected = (i + 1) * 9;
             await().untilAsserted(() -> assertThat(clients.xids).hasSize(expected));
         }
-        var modest = session();
-        send(modest, 1, 1);
+        var quiet = session();
+        send(quiet, 1, 1);
         await().untilAsserted(() -> assertThat(clients.xids).hasSize(28));
-        send(modest, 2, 1);
+        send(quiet, 2, 1);
         send(session(), 1, 9);
         send(session(), 1, 9);
         await().untilAsserted(() -> assertThat(clients.xids).hasSize(46));
@@ -210,8 +210,8 @@ class ClientServerTest {
         assertThat(clients.xids).hasSize(50);
         clients.hold = false;
         loop.submit(clients::answerAll).get();
-        assertThat(replyOf(modest).xid()).isEqualTo(1);
-        assertThat(replyOf(modest).xid()).isEqualTo(2);
+        assertThat(replyOf(quiet).xid()).isEqualTo(1);
+        assertThat(replyOf(quiet).xid()).isEqualTo(2);
     }
 
     /** Pings are not read at twice the limit, so all other clients would lose their sessions. */
@@ -224,8 +224,8 @@ class ClientServerTest {
             int expected = (i + 1) * 9;
             await().untilAsserted(() -> assertThat(clients.xids).hasSize(expected));
         }
-        var modest = session();
-        send(modest, 1000, 1);
+        var quiet = session();
+        send(quiet, 1000, 1);
         await().untilAsserted(() -> assertThat(clients.xids).contains(1000));
         assertThat(clients.disconnected).hasValue(1);
         assertWarned("Disconnected client 127.0.0.1 (session 0x", "globalOutstandingLimit or quorate.outstandingBytesLimit");
@@ -268,7 +268,7 @@ class ClientServerTest {
         send(client, 1, 1);
         assertThat(client.receiveSlowly(40_000_000 / 40, Duration.ofMillis(50))).isEqualTo(40_000_000 + 5 + 16);
         assertThat(traffic().slowClosed()).isZero();
-        assertThat(clients.signsOfLife).hasPositiveValue();
+        assertThat(clients.progressReports).hasPositiveValue();
     }
 
     @Test
@@ -291,10 +291,10 @@ class ClientServerTest {
     void stalledClientsAreDisconnectedEarlyWhenTheyBlockOthers() throws Exception {
         listen(100, 100, 60_000);
         clients.hold = true;
-        for (int i = 1; i <= 2 * IN_ALL / PER_CONNECTION; i++) {
-            var worst = open(new RawClient(address, 4096));
-            assertThat(worst.handshake()).isPositive();
-            send(worst, 1, PER_CONNECTION);
+        for (int i = 1; i <= 2 * GLOBAL_LIMIT / PER_CONNECTION; i++) {
+            var stalled = open(new RawClient(address, 4096));
+            assertThat(stalled.handshake()).isPositive();
+            send(stalled, 1, PER_CONNECTION);
             int expected = i * PER_CONNECTION;
             await().untilAsserted(() -> assertThat(clients.xids).hasSize(expected));
         }
@@ -309,8 +309,8 @@ class ClientServerTest {
     void clientWithTheMostUnreadOutputIsDisconnectedAtTheSharedLimit() throws Exception {
         listen(100, 100, 60_000);
         session();
-        var worst = open(new RawClient(address, 4096));
-        assertThat(worst.handshake()).isPositive();
+        var stalled = open(new RawClient(address, 4096));
+        assertThat(stalled.handshake()).isPositive();
         var other = open(new RawClient(address, 4096));
         assertThat(other.handshake()).isPositive();
         var connections = clients.connections;
@@ -327,7 +327,7 @@ class ClientServerTest {
         for (int xid = 1; xid <= 8; xid++) {
             assertThat(replyOf(other).xid()).isEqualTo(xid);
         }
-        await().untilAsserted(() -> assertThat(server().unread().bytes()).isZero());
+        await().untilAsserted(() -> assertThat(server().outputBudget().bytes()).isZero());
         await().untilAsserted(() -> assertThat(clients.drained).hasPositiveValue());
         assertThat(traffic().slowClosed()).isEqualTo(1);
         assertWarned("Disconnected client 127.0.0.1 (session 0x", "quorate.unreadBytesLimit");
@@ -371,7 +371,7 @@ class ClientServerTest {
         listen(100, 100);
         var client = client();
         client.sendBytes("mntr\n".getBytes(StandardCharsets.US_ASCII));
-        client.endOutput();
+        client.shutdownOutput();
         session(); // once this handshake completes, the server has seen the half-close
         await().untilAsserted(() -> assertThat(heldWords).hasSize(1));
         heldWords.getFirst().accept("late answer");
@@ -381,7 +381,7 @@ class ClientServerTest {
     @Test
     void halfClosedSessionIsDisconnected() throws IOException {
         listen(100, 100);
-        session().endOutput();
+        session().shutdownOutput();
         await().untilAsserted(() -> assertThat(clients.disconnected).hasValue(1));
     }
 
@@ -489,8 +489,8 @@ class ClientServerTest {
 
     private void listen(int perAddress, int total, int slowTimeoutMs) throws IOException {
         var limits = new ClientLimits(
-                new ClientLimits.Connections(perAddress, total, 300, slowTimeoutMs, 2000, 16 << 20, ALL_UNREAD_BYTES),
-                new ClientLimits.Requests(1_048_575, PER_CONNECTION, IN_ALL, 1 << 20));
+                new ClientLimits.Connections(perAddress, total, 300, slowTimeoutMs, 2000, 16 << 20, TOTAL_UNREAD_BYTES),
+                new ClientLimits.Requests(1_048_575, PER_CONNECTION, GLOBAL_LIMIT, 1 << 20));
         server = new ClientServer(network, limits, loop, clients, this::answerWord, log);
         address = server.listen(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
     }
@@ -545,7 +545,7 @@ class ClientServerTest {
         return server;
     }
 
-    private Traffic traffic() {
+    private ClientPortCounters traffic() {
         return server().traffic();
     }
 }

@@ -16,7 +16,7 @@ final class FakeClients implements ClientListener {
     final List<Integer> xids = new CopyOnWriteArrayList<>();
     final AtomicInteger disconnected = new AtomicInteger();
     final AtomicInteger drained = new AtomicInteger();
-    final AtomicInteger signsOfLife = new AtomicInteger();
+    final AtomicInteger progressReports = new AtomicInteger();
     volatile Response response = new Response.Done();
     volatile boolean hold;
     volatile boolean refuseSessions;
@@ -64,7 +64,7 @@ final class FakeClients implements ClientListener {
 
     @Override
     public void onReadProgress(ClientConnection connection) {
-        signsOfLife.incrementAndGet();
+        progressReports.incrementAndGet();
     }
 
     @Override

@@ -70,14 +70,14 @@ public final class RawClient implements AutoCloseable {
     }
 
     /** Half-closes the connection. Replies can still be received. */
-    void endOutput() throws IOException {
+    void shutdownOutput() throws IOException {
         socket.shutdownOutput();
     }
 
     /** Half-closes the connection and reads until the server closes it. */
     public void awaitClose() throws IOException {
         try {
-            endOutput();
+            shutdownOutput();
             in.transferTo(OutputStream.nullOutputStream());
         } catch (SocketException closed) {
             // The server resets the connection if it has unread input.
@@ -100,11 +100,11 @@ public final class RawClient implements AutoCloseable {
     }
 
     /** Reads the next packet in pieces, pausing after each, and returns its length. */
-    int receiveSlowly(int pieceBytes, Duration rest) throws IOException, InterruptedException {
+    int receiveSlowly(int pieceBytes, Duration pause) throws IOException, InterruptedException {
         int length = in.readInt();
         for (int left = length; left > 0; left -= Math.min(left, pieceBytes)) {
             in.readFully(new byte[Math.min(left, pieceBytes)]);
-            Thread.sleep(rest);
+            Thread.sleep(pause);
         }
         return length;
     }

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 class HttpServerTest {
     private final RecordingLogger log = new RecordingLogger();
     private final Network network = new Network(1);
-    private final HttpServer server = new HttpServer(network, new TestPages(), log);
+    private final HttpServer server = new HttpServer(network, new TestHandler(), log);
     private final List<Consumer<HttpServer.Answer>> held = new CopyOnWriteArrayList<>();
     private final HttpClient client = HttpClient.newHttpClient();
     private InetSocketAddress address = new InetSocketAddress(0);
@@ -101,22 +101,22 @@ class HttpServerTest {
 
     @Test
     void idleConnectionsAreEvictedAtTheLimit() throws Exception {
-        List<Socket> strangers = new ArrayList<>();
+        List<Socket> idleSockets = new ArrayList<>();
         try (var used = new Socket(address.getAddress(), address.getPort())) {
             for (int i = 0; i < 3; i++) {
                 for (int j = 0; j < 60; j++) {
-                    var stranger = new Socket(address.getAddress(), address.getPort());
-                    stranger.getOutputStream().write("GET /live".getBytes(StandardCharsets.US_ASCII));
-                    strangers.add(stranger);
+                    var idle = new Socket(address.getAddress(), address.getPort());
+                    idle.getOutputStream().write("GET /live".getBytes(StandardCharsets.US_ASCII));
+                    idleSockets.add(idle);
                 }
                 assertThat(send("GET", "/livez").statusCode()).isEqualTo(200);
                 assertThat(firstLine(used, "/livez")).isEqualTo("HTTP/1.1 200 OK");
             }
-            strangers.getFirst().setSoTimeout(10_000);
-            assertThat(strangers.getFirst().getInputStream().read()).isEqualTo(-1);
+            idleSockets.getFirst().setSoTimeout(10_000);
+            assertThat(idleSockets.getFirst().getInputStream().read()).isEqualTo(-1);
         } finally {
-            for (var stranger : strangers) {
-                stranger.close();
+            for (var idle : idleSockets) {
+                idle.close();
             }
         }
         assertWarned("100 connections");
@@ -155,7 +155,7 @@ class HttpServerTest {
                 && line.startsWith("WARN Refused admin client /127.0.0.1:")));
     }
 
-    private final class TestPages implements HttpServer.Pages {
+    private final class TestHandler implements HttpServer.Handler {
         @Override
         public void get(String path, Consumer<HttpServer.Answer> answer) {
             if (path.equals("/held")) {

@@ -354,15 +354,15 @@ class PeerTransportTest {
             peers.add(new TestPeer(1, List.of(addresses.get(0), slow.address()), KEY).start("c"));
             peers.add(called);
             awaitPair();
-            slow.hold();
+            slow.pause();
             var large = propose(1, 1, 3 << 20);
             peers.get(0).send(2, large);
             await().untilAsserted(() -> {
-                slow.passOn(1);
+                slow.release(1);
                 assertThat(peers.get(1).events).contains("heard 1");
             });
             assertThat(peers.get(1).messages).isEmpty();
-            slow.passOn(1000);
+            slow.release(1000);
             await().untilAsserted(() -> assertThat(peers.get(1).messages).containsExactly(large));
         }
     }

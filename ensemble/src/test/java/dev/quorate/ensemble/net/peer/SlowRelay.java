@@ -28,12 +28,12 @@ final class SlowRelay implements AutoCloseable {
     }
 
     /** Stops forwarding toward the target. */
-    void hold() {
+    void pause() {
         pieces.drainPermits();
     }
 
     /** Forwards this many further pieces of up to 4 KiB. */
-    void passOn(int count) {
+    void release(int count) {
         pieces.release(count);
     }
 
@@ -43,15 +43,15 @@ final class SlowRelay implements AutoCloseable {
                 var near = port.accept();
                 var far = new Socket(target.getAddress(), target.getPort());
                 sockets.addAll(List.of(near, far));
-                Thread.ofVirtual().start(() -> pass(near, far, pieces));
-                Thread.ofVirtual().start(() -> pass(far, near, new Semaphore(Integer.MAX_VALUE)));
+                Thread.ofVirtual().start(() -> forward(near, far, pieces));
+                Thread.ofVirtual().start(() -> forward(far, near, new Semaphore(Integer.MAX_VALUE)));
             }
         } catch (IOException closed) {
             // The test has ended, or the target is down, which the dialer detects itself.
         }
     }
 
-    private static void pass(Socket from, Socket to, Semaphore allowed) {
+    private static void forward(Socket from, Socket to, Semaphore allowed) {
         byte[] piece = new byte[PIECE_BYTES];
         try (from; to) {
             for (int read = from.getInputStream().read(piece); read >= 0; read = from.getInputStream().read(piece)) {

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * The sync requests of this member's clients. A sync first waits for the leader to report its commit zxid, and then
  * for this member to apply that zxid.
  */
-public final class Syncs {
+public final class SyncRequests {
     /** A sync request in a client's pipeline. */
     interface Sync {
         Client client();
@@ -54,7 +54,7 @@ public final class Syncs {
     }
 
     /** Records the leader's reply: the sync may be answered once this member has applied {@code zxid}. */
-    public void answered(long token, long zxid) {
+    public void onLeaderReply(long token, long zxid) {
         Sync sync = awaitingLeader.remove(token);
         if (sync != null) {
             awaitingApply.add(new Answered(zxid, sync));

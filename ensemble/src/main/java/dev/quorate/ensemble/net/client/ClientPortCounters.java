@@ -5,7 +5,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
 
 /** The counters of the client port, for metrics and four-letter words. Any thread may read them. */
-public final class Traffic {
+public final class ClientPortCounters {
     final AtomicInteger connections = new AtomicInteger();
     final LongAdder packetsReceived = new LongAdder();
     final LongAdder packetsSent = new LongAdder();

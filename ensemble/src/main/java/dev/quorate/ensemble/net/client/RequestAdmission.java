@@ -12,7 +12,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * served while others flood the member. At twice the limit, every connection waits. Requests that were already read are
  * always admitted, so each connection can exceed the limit by one socket read.
  */
-final class ConnectionAdmission {
+final class RequestAdmission {
     private final int maxRequests;
     private final long maxBytes;
     private final AtomicInteger requests = new AtomicInteger();
@@ -20,9 +20,9 @@ final class ConnectionAdmission {
     /** Waiting connections that have outstanding requests. They resume below the limit. */
     private final Queue<ClientHandler> waiting = new ConcurrentLinkedQueue<>();
     /** Waiting connections without outstanding requests. They resume below twice the limit. */
-    private final Queue<ClientHandler> waitingWithout = new ConcurrentLinkedQueue<>();
+    private final Queue<ClientHandler> waitingIdle = new ConcurrentLinkedQueue<>();
 
-    ConnectionAdmission(ClientLimits.Requests limits) {
+    RequestAdmission(ClientLimits.Requests limits) {
         this.maxRequests = limits.total();
         this.maxBytes = limits.totalBytes();
     }
@@ -31,12 +31,12 @@ final class ConnectionAdmission {
         return requests.get();
     }
 
-    void take(int count, long size) {
+    void acquire(int count, long size) {
         requests.addAndGet(count);
         bytes.addAndGet(size);
     }
 
-    void give(int count, long size) {
+    void release(int count, long size) {
         requests.addAndGet(-count);
         bytes.addAndGet(-size);
         wake();
@@ -51,23 +51,23 @@ final class ConnectionAdmission {
         return bytes.get() >= maxBytes;
     }
 
-    private boolean isFull(int times) {
-        return requests.get() >= times * (long) maxRequests || bytes.get() >= times * maxBytes;
+    private boolean isFull(int multiple) {
+        return requests.get() >= multiple * (long) maxRequests || bytes.get() >= multiple * maxBytes;
     }
 
     /** Registers a handler that stopped reading because of {@link #isFullFor}. It is resumed on its own thread. */
     void await(ClientHandler handler, int ownRequests) {
-        (ownRequests > 0 ? waiting : waitingWithout).add(handler);
+        (ownRequests > 0 ? waiting : waitingIdle).add(handler);
         wake(); // all requests may have been answered since the check, and then no other call would wake it
     }
 
     private void wake() {
         wake(waiting, 1);
-        wake(waitingWithout, 2);
+        wake(waitingIdle, 2);
     }
 
-    private void wake(Queue<ClientHandler> handlers, int times) {
-        if (handlers.isEmpty() || isFull(times)) {
+    private void wake(Queue<ClientHandler> handlers, int multiple) {
+        if (handlers.isEmpty() || isFull(multiple)) {
             return;
         }
         for (var handler = handlers.poll(); handler != null; handler = handlers.poll()) {

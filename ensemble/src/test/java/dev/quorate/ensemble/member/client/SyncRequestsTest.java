@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-class SyncsTest extends ClientRig {
+class SyncRequestsTest extends ClientRig {
     private final Client client = clients.newClient(new RecordedConnection());
 
-    private final class RecordedSync implements Syncs.Sync {
+    private final class RecordedSync implements SyncRequests.Sync {
         boolean released;
 
         @Override
@@ -32,7 +32,7 @@ class SyncsTest extends ClientRig {
     void syncIsReleasedWhenTheLeadersCommitIsApplied() {
         RecordedSync sync = addSync();
         long token = syncs.takeUnsent().getFirst();
-        syncs.answered(token, 50);
+        syncs.onLeaderReply(token, 50);
         assertThat(syncs.releaseNext(49)).isNull();
         assertThat(sync.released).isFalse();
         assertThat(syncs.releaseNext(50)).isSameAs(client);
@@ -52,7 +52,7 @@ class SyncsTest extends ClientRig {
         addSync();
         addSync();
         List<Long> tokens = syncs.takeUnsent();
-        syncs.answered(tokens.getFirst(), 1);
+        syncs.onLeaderReply(tokens.getFirst(), 1);
         syncs.rewind();
         assertThat(syncs.takeUnsent()).containsExactly(tokens.getLast());
     }
