@@ -13,13 +13,20 @@ import java.util.jar.JarFile;
  * class list is derived from the JDK and the jars, not from a training run, so that every build has the same archive.
  */
 final class ClassArchive {
+    /** Large libraries that a member does not use to start. Archiving them would only cost memory. */
+    private static final List<String> SKIPPED_JARS = List.of("jackson-databind", "netty-handler",
+            "netty-codec-compression");
+
     private ClassArchive() {}
 
-    /** Returns the JDK's default class list, followed by every class in the jars if the product archives those. */
+    /** Returns the JDK's default class list, followed by the classes in the jars if the product archives those. */
     private static List<String> classList(Staged staged, Product product) throws IOException {
         var classes = new ArrayList<>(Files.readAllLines(staged.javaHome().resolve("lib/classlist")));
         if (product.archiveJars()) {
             for (var jar : staged.jars()) {
+                if (SKIPPED_JARS.stream().anyMatch(String.valueOf(jar.getFileName())::startsWith)) {
+                    continue;
+                }
                 try (var contents = new JarFile(jar.toFile())) {
                     contents.stream().map(JarEntry::getName)
                             .filter(name -> name.endsWith(".class") && !name.contains("-")) // no META-INF, no *-info

@@ -31,7 +31,11 @@ record Product(String id, String title, String mainClass, List<String> arguments
             new Product("ensemble", "The server of Quorate, a ZooKeeper-compatible coordination service",
                     "dev.quorate.ensemble.Main", List.of("/etc/quorate/zoo.cfg"), List.of(2181, 2888, 8080), List.of(),
                     // The heap holds the data. Direct buffers for network and disk may use the same amount again.
-                    List.of("-XX:MaxRAMPercentage=45", "-XX:+UseG1GC", "-XX:MaxGCPauseMillis=20"), true),
+                    List.of("-XX:MaxRAMPercentage=45", "-XX:+UseG1GC", "-XX:MaxGCPauseMillis=20",
+                            // Raises the initial heap, which is 8 MB in a small container. Unlike -Xms, this cannot
+                            // conflict with a -Xmx from the user.
+                            "-XX:NewSize=16m"),
+                    true),
             new Product("operator", "The Kubernetes operator of Quorate", "dev.quorate.operator.Main", List.of(),
                     List.of(8081), List.of("java.net.http", "jdk.httpserver"),
                     // The operator is mostly idle, and the C2 compiler would use more memory than its work does.
