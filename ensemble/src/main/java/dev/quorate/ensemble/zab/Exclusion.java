@@ -38,7 +38,7 @@ public sealed interface Exclusion {
     /**
      * The member has a new disk incarnation and is not in sync with a leader.
      *
-     * @param dataLoss see {@link RecoveredState#dataLoss}; null if the member does not know what happened to its former disk
+     * @param dataLoss see {@link RecoveredState#dataLoss}; null if the fate of the former disk is unknown
      * @param voters ids of the voters, a majority of which is needed to elect that leader
      */
     record AwaitingResync(int memberId, @Nullable String dataLoss, List<Integer> voters) implements Exclusion {}
