@@ -10,7 +10,7 @@ import dev.quorate.ensemble.tree.model.Outcome;
 import dev.quorate.ensemble.zab.Effect;
 import dev.quorate.ensemble.zab.Entry;
 import dev.quorate.ensemble.zab.Event;
-import dev.quorate.ensemble.zab.Message;
+import dev.quorate.ensemble.zab.MemberMessage;
 import dev.quorate.ensemble.zab.Payload;
 import dev.quorate.ensemble.zab.Peer;
 import dev.quorate.ensemble.zab.PeerView;
@@ -89,7 +89,7 @@ final class LeaderDuties implements RoleDuties {
         catchUp.releaseSyncedLearners(view.learners());
         diskPressure.updateAsLeader(view);
         leadership.acknowledge(peer.quorumHeardMs(), (learner, link, round) -> transport.send(learner, link,
-                new Message.TouchAck(round, diskPressure.isRejectingWrites())));
+                new MemberMessage.TouchAck(round, diskPressure.isRejectingWrites())));
         handOver.checkDisk(view, nowMs);
         // The hand-over may have ended this leadership. The peer then has no fresh quorum.
         if (peer.hasFreshQuorum() && leadership.mayReconfigure(nowMs) && leadership.reconfigure(peer.view(), nowMs)) {
@@ -98,12 +98,12 @@ final class LeaderDuties implements RoleDuties {
     }
 
     @Override
-    public void onForward(int peer, Message.Forward forward) {
+    public void onForward(int peer, MemberMessage.Forward forward) {
         leadership.order(peer, forward.payloads());
     }
 
     @Override
-    public void onTouch(int peer, long link, Message.Touch touch) {
+    public void onTouch(int peer, long link, MemberMessage.Touch touch) {
         leadership.onTouch(peer, link, touch, clock.monotonicMs());
     }
 
@@ -118,7 +118,7 @@ final class LeaderDuties implements RoleDuties {
         if (route.link() == LOCAL_LINK) {
             requests.onSyncAnswered(route.token(), ready.committedZxid());
         } else {
-            transport.send(route.peer(), route.link(), new Message.SyncReply(route.token(), ready.committedZxid()));
+            transport.send(route.peer(), route.link(), new MemberMessage.SyncReply(route.token(), ready.committedZxid()));
         }
     }
 

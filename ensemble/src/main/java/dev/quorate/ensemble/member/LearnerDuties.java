@@ -3,6 +3,7 @@ package dev.quorate.ensemble.member;
 import dev.quorate.ensemble.member.catchup.CatchUpSender;
 import dev.quorate.ensemble.member.client.ClientTable;
 import dev.quorate.ensemble.member.port.Transport;
+import dev.quorate.ensemble.zab.MemberMessage;
 import dev.quorate.ensemble.zab.Message;
 import dev.quorate.ensemble.zab.PeerView;
 
@@ -39,9 +40,9 @@ final class LearnerDuties implements RoleDuties {
             return;
         }
         requests.forwarder().takeUnsent(() -> catchUp.hasLinkCapacity(leader),
-                (firstSeq, payloads) -> sendToLeader(new Message.Forward(firstSeq, payloads)));
+                (firstSeq, payloads) -> sendToLeader(new MemberMessage.Forward(firstSeq, payloads)));
         for (long token : requests.takeUnsentSyncs()) {
-            sendToLeader(new Message.SyncRequest(token));
+            sendToLeader(new MemberMessage.SyncRequest(token));
         }
     }
 

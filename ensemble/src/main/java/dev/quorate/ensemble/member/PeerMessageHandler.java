@@ -7,6 +7,7 @@ import dev.quorate.ensemble.member.client.ClientTable;
 import dev.quorate.ensemble.member.health.DiskPressure;
 import dev.quorate.ensemble.member.port.Transport;
 import dev.quorate.ensemble.zab.Event;
+import dev.quorate.ensemble.zab.MemberMessage;
 import dev.quorate.ensemble.zab.Message;
 import dev.quorate.ensemble.zab.PeerInfo;
 
@@ -91,20 +92,20 @@ final class PeerMessageHandler implements Transport.Listener {
                 catchUpLog.onReceived(peer, peer == roles.view().leader(), protocol);
                 driver.step(new Event.Received(peer, link, protocol));
             }
-            case Message.Forward forward -> roles.duties().onForward(peer, forward);
-            case Message.Touch touch -> {
+            case MemberMessage.Forward forward -> roles.duties().onForward(peer, forward);
+            case MemberMessage.Touch touch -> {
                 diskPressure.onLearnerReport(peer, touch.lowOnDiskSpace());
                 roles.duties().onTouch(peer, link, touch);
             }
-            case Message.TouchAck ack -> {
+            case MemberMessage.TouchAck ack -> {
                 if (isLeaderLink(link)) {
                     clients.lease().onAcknowledged(ack.round());
                     diskPressure.setRejectingWrites(ack.refusing());
                 }
             }
-            case Message.SyncRequest sync -> roles.duties().onSyncRequest(peer, link, sync.token());
-            case Message.SyncReply reply -> requests.onSyncAnswered(reply.token(), reply.zxid());
-            case Message.SnapshotChunk chunk -> {
+            case MemberMessage.SyncRequest sync -> roles.duties().onSyncRequest(peer, link, sync.token());
+            case MemberMessage.SyncReply reply -> requests.onSyncAnswered(reply.token(), reply.zxid());
+            case MemberMessage.SnapshotChunk chunk -> {
                 if (isLeaderLink(link)) {
                     snapshotReceiver.onChunk(chunk);
                 }

@@ -3,7 +3,7 @@ package dev.quorate.ensemble.member;
 import dev.quorate.ensemble.tree.model.Outcome;
 import dev.quorate.ensemble.zab.Effect;
 import dev.quorate.ensemble.zab.Entry;
-import dev.quorate.ensemble.zab.Message;
+import dev.quorate.ensemble.zab.MemberMessage;
 import java.util.List;
 
 /**
@@ -19,9 +19,9 @@ sealed interface RoleDuties permits LeaderDuties, LearnerDuties {
 
     default void tick(long nowMs) {}
 
-    default void onForward(int peer, Message.Forward forward) {}
+    default void onForward(int peer, MemberMessage.Forward forward) {}
 
-    default void onTouch(int peer, long link, Message.Touch touch) {}
+    default void onTouch(int peer, long link, MemberMessage.Touch touch) {}
 
     default void onSyncRequest(int peer, long link, long token) {}
 

@@ -2,6 +2,7 @@ package dev.quorate.ensemble.wire;
 
 import dev.quorate.ensemble.zab.Entry;
 import dev.quorate.ensemble.zab.InitialMember;
+import dev.quorate.ensemble.zab.MemberMessage;
 import dev.quorate.ensemble.zab.Message;
 import dev.quorate.ensemble.zab.Payload;
 import io.netty.buffer.ByteBuf;
@@ -105,7 +106,7 @@ public final class PeerCodec {
     public static void encode(Message message, ByteBuf out) {
         switch (message) {
             case Message.Protocol protocol -> encodeProtocol(protocol, out);
-            case Message.Shell shell -> encodeShell(shell, out);
+            case MemberMessage shell -> encodeShell(shell, out);
         }
     }
 
@@ -114,14 +115,14 @@ public final class PeerCodec {
         return switch (message) {
             case Message.Propose m -> 16 + sum(m.entries(), e -> ENTRY_HEADER_BYTES + e.payload().size());
             case Message.Records m -> 16 + sum(m.entries(), e -> ENTRY_HEADER_BYTES + e.payload().size());
-            case Message.Forward m -> 16 + sum(m.payloads(), p -> Integer.BYTES + p.size());
-            case Message.Touch m -> 16 + m.sessions().length * Long.BYTES;
-            case Message.SnapshotChunk m -> 32 + m.bytes().size();
+            case MemberMessage.Forward m -> 16 + sum(m.payloads(), p -> Integer.BYTES + p.size());
+            case MemberMessage.Touch m -> 16 + m.sessions().length * Long.BYTES;
+            case MemberMessage.SnapshotChunk m -> 32 + m.bytes().size();
             case Message.BootstrapProposal m -> 16 + m.members().size() * INITIAL_MEMBER_BYTES;
             case Message.InitialMembers m -> 16 + m.members().size() * INITIAL_MEMBER_BYTES;
             case Message.Ballot m -> 32 + m.heard().size() * Integer.BYTES;
             case Message.Protocol unused -> 48;
-            case Message.Shell unused -> 32;
+            case MemberMessage unused -> 32;
         };
     }
 
@@ -168,24 +169,24 @@ public final class PeerCodec {
         }
     }
 
-    private static void encodeShell(Message.Shell message, ByteBuf out) {
+    private static void encodeShell(MemberMessage message, ByteBuf out) {
         switch (message) {
-            case Message.Forward m -> {
+            case MemberMessage.Forward m -> {
                 begin(Kind.FORWARD, out).writeLong(m.firstSeq()).writeInt(m.payloads().size());
                 for (Payload payload : m.payloads()) {
                     writePayload(payload, out);
                 }
             }
-            case Message.Touch m -> {
+            case MemberMessage.Touch m -> {
                 begin(Kind.TOUCH, out).writeLong(m.round()).writeBoolean(m.lowOnDiskSpace()).writeInt(m.sessions().length);
                 for (long session : m.sessions()) {
                     out.writeLong(session);
                 }
             }
-            case Message.TouchAck m -> begin(Kind.TOUCH_ACK, out).writeLong(m.round()).writeBoolean(m.refusing());
-            case Message.SyncRequest m -> begin(Kind.SYNC_REQUEST, out).writeLong(m.token());
-            case Message.SyncReply m -> writeLongs(Kind.SYNC_REPLY, m.token(), m.zxid(), out);
-            case Message.SnapshotChunk m -> {
+            case MemberMessage.TouchAck m -> begin(Kind.TOUCH_ACK, out).writeLong(m.round()).writeBoolean(m.refusing());
+            case MemberMessage.SyncRequest m -> begin(Kind.SYNC_REQUEST, out).writeLong(m.token());
+            case MemberMessage.SyncReply m -> writeLongs(Kind.SYNC_REPLY, m.token(), m.zxid(), out);
+            case MemberMessage.SnapshotChunk m -> {
                 writeLongs(Kind.SNAPSHOT_CHUNK, m.zxid(), m.offset(), out).writeBoolean(m.last());
                 writePayload(m.bytes(), out);
             }
@@ -267,11 +268,11 @@ public final class PeerCodec {
             case COMMIT -> new Message.Commit(in.i64(), in.i64());
             case HEARTBEAT -> new Message.Heartbeat(in.i64(), in.i64());
             case HEARTBEAT_ACK -> new Message.HeartbeatAck(in.i64(), in.i64());
-            case FORWARD -> new Message.Forward(in.i64(), in.list(Integer.BYTES, PeerReader::payload));
-            case TOUCH -> new Message.Touch(in.i64(), in.bool(), in.longs());
-            case TOUCH_ACK -> new Message.TouchAck(in.i64(), in.bool());
-            case SYNC_REQUEST -> new Message.SyncRequest(in.i64());
-            case SYNC_REPLY -> new Message.SyncReply(in.i64(), in.i64());
+            case FORWARD -> new MemberMessage.Forward(in.i64(), in.list(Integer.BYTES, PeerReader::payload));
+            case TOUCH -> new MemberMessage.Touch(in.i64(), in.bool(), in.longs());
+            case TOUCH_ACK -> new MemberMessage.TouchAck(in.i64(), in.bool());
+            case SYNC_REQUEST -> new MemberMessage.SyncRequest(in.i64());
+            case SYNC_REPLY -> new MemberMessage.SyncReply(in.i64(), in.i64());
             case SNAPSHOT_CHUNK -> snapshotChunk(in);
             case HAND_OVER -> new Message.HandOver(in.i64(), in.i32());
             case FETCH -> new Message.Fetch(in.i64(), in.i64());
@@ -292,6 +293,6 @@ public final class PeerCodec {
         long zxid = in.i64();
         long offset = in.i64();
         boolean last = in.bool();
-        return new Message.SnapshotChunk(zxid, offset, in.payload(), last);
+        return new MemberMessage.SnapshotChunk(zxid, offset, in.payload(), last);
     }
 }

@@ -6,7 +6,7 @@ import java.util.List;
  * A message between members. {@link Peer} handles the {@link Protocol} messages. The {@code member} package handles the
  * others, which use the same links and therefore stay in order with them.
  */
-public sealed interface Message {
+public sealed interface Message permits Message.Protocol, MemberMessage {
 
     /** A message of the Zab protocol. */
     sealed interface Protocol extends Message {}
@@ -137,46 +137,4 @@ public sealed interface Message {
 
     /** Answers a {@link Fetch} with one batch of the log entries directly after {@code afterZxid}, possibly empty. */
     record Records(long afterZxid, List<Entry> entries) implements Repairing {}
-
-    /** A message between the shells. */
-    sealed interface Shell extends Message {}
-
-    /**
-     * Learner to leader: writes of this origin, with consecutive sequence numbers. The origin's id, incarnation and
-     * boot number are in the payloads.
-     */
-    record Forward(long firstSeq, List<Payload> payloads) implements Shell {}
-
-    /**
-     * Learner to leader: sessions whose clients were heard since the last report. Answered by {@link TouchAck}.
-     *
-     * @param lowOnDiskSpace whether the learner is short of room on its disk
-     */
-    record Touch(long round, boolean lowOnDiskSpace, long[] sessions) implements Shell {
-        @Override
-        public String toString() {
-            return "Touch[" + round + ", " + sessions.length + " sessions]";
-        }
-    }
-
-    /**
-     * Leader to learner: the report of this round has been taken into account.
-     *
-     * @param refusing whether no quorum has room on its disks, so that writes which grow the data are not taken
-     */
-    record TouchAck(long round, boolean refusing) implements Shell {}
-
-    /** Learner to leader: a client wants a sync. */
-    record SyncRequest(long token) implements Shell {}
-
-    /** Leader to learner: the sync may be answered as soon as {@code zxid} is applied. */
-    record SyncReply(long token, long zxid) implements Shell {}
-
-    /**
-     * Leader to learner: a piece of the snapshot, in order from offset 0.
-     *
-     * @param zxid where the snapshot is exact
-     * @param last whether this is the last piece
-     */
-    record SnapshotChunk(long zxid, long offset, Payload bytes, boolean last) implements Shell {}
 }

@@ -27,6 +27,7 @@ import dev.quorate.ensemble.wire.TxnCodec;
 import dev.quorate.ensemble.zab.ConfigMember;
 import dev.quorate.ensemble.zab.Entry;
 import dev.quorate.ensemble.zab.InitialMember;
+import dev.quorate.ensemble.zab.MemberMessage;
 import dev.quorate.ensemble.zab.Message;
 import dev.quorate.ensemble.zab.Payload;
 import dev.quorate.ensemble.zab.PeerInfo;
@@ -170,13 +171,13 @@ class MemberTest {
     /** Returns the sequence numbers of the writes that were forwarded on a link. */
     private List<Long> forwarded(long link) {
         return transport.sent.stream().filter(sent -> sent.link == link).map(Sent::message)
-                .filter(Message.Forward.class::isInstance).map(Message.Forward.class::cast)
+                .filter(MemberMessage.Forward.class::isInstance).map(MemberMessage.Forward.class::cast)
                 .flatMap(forward -> forward.payloads().stream()).map(TxnCodec::seq).toList();
     }
 
     private Payload lastForwarded() {
-        return transport.sent.stream().map(Sent::message).filter(Message.Forward.class::isInstance)
-                .map(Message.Forward.class::cast).toList().getLast().payloads().getLast();
+        return transport.sent.stream().map(Sent::message).filter(MemberMessage.Forward.class::isInstance)
+                .map(MemberMessage.Forward.class::cast).toList().getLast().payloads().getLast();
     }
 
     private RecordedConnection connect() {
@@ -198,7 +199,7 @@ class MemberTest {
         unlink(2, 1);
         link(2, 2);
         receive(2, 2, new Message.Lead(1, true, 1, SECOND), new Message.NewEpoch(1), new Message.Snap(1),
-                new Message.SnapshotChunk(FIRST, 0, snapshotOf(bootstrap), true), new Message.Diff(1, FIRST),
+                new MemberMessage.SnapshotChunk(FIRST, 0, snapshotOf(bootstrap), true), new Message.Diff(1, FIRST),
                 propose(1, SECOND, write), new Message.NewLeader(1, SECOND), new Message.UpToDate(1, FIRST));
         assertThat(member.status().tree().appliedZxid()).isEqualTo(SECOND);
         assertThat(first.closed).as("the outcome of its request is unknown").isTrue();
@@ -224,8 +225,8 @@ class MemberTest {
         link(3, 3);
         receive(2, 2, new Message.Lead(1, true, 1, SECOND), new Message.NewEpoch(1), new Message.Snap(1));
         // Member 3 is a former leader with a slow disk, so its chunk arrives late.
-        receive(3, 3, new Message.SnapshotChunk(FIRST, 0, new Payload(new byte[]{0, 0}), false));
-        receive(2, 2, new Message.SnapshotChunk(FIRST, 0, snapshotOf(bootstrap), true));
+        receive(3, 3, new MemberMessage.SnapshotChunk(FIRST, 0, new Payload(new byte[]{0, 0}), false));
+        receive(2, 2, new MemberMessage.SnapshotChunk(FIRST, 0, snapshotOf(bootstrap), true));
         assertThat(transport.sent.getLast().message()).isEqualTo(new Message.SyncFrom(1, FIRST, false));
     }
 
@@ -391,7 +392,7 @@ class MemberTest {
         receive(2, 2, new Message.Lead(1, true, 1, SECOND), new Message.NewEpoch(1), new Message.Snap(1));
         clock.nowMs += 70;
         Payload write = TxnCodec.encode(new Txn(new Origin(2, 102, 1), 1, Caller.ENSEMBLE, new Command.Delete("/a", -1)));
-        receive(2, 2, new Message.SnapshotChunk(FIRST, 0, snapshotOf(bootstrap), true), new Message.Diff(1, FIRST),
+        receive(2, 2, new MemberMessage.SnapshotChunk(FIRST, 0, snapshotOf(bootstrap), true), new Message.Diff(1, FIRST),
                 propose(1, SECOND, write), new Message.NewLeader(1, SECOND), new Message.UpToDate(1, FIRST));
         unlink(2, 2);
         link(3, 3);

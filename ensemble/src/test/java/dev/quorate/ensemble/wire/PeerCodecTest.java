@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.quorate.ensemble.zab.Entry;
 import dev.quorate.ensemble.zab.InitialMember;
+import dev.quorate.ensemble.zab.MemberMessage;
 import dev.quorate.ensemble.zab.Message;
 import dev.quorate.ensemble.zab.Payload;
 import io.netty.buffer.ByteBuf;
@@ -30,9 +31,9 @@ class PeerCodecTest {
             new Message.HeartbeatAck(8, 1), new Message.Electable(8), new Message.HandOver(8, 3),
             new Message.Fetch(5, 9),
             new Message.Records(5, List.of(new Entry(6, 2, PAYLOAD))),
-            new Message.Forward(4, List.of(PAYLOAD, PAYLOAD)),
-            new Message.TouchAck(3, true), new Message.SyncRequest(2), new Message.SyncReply(2, 11),
-            new Message.SnapshotChunk(6, 1 << 20, PAYLOAD, true));
+            new MemberMessage.Forward(4, List.of(PAYLOAD, PAYLOAD)),
+            new MemberMessage.TouchAck(3, true), new MemberMessage.SyncRequest(2), new MemberMessage.SyncReply(2, 11),
+            new MemberMessage.SnapshotChunk(6, 1 << 20, PAYLOAD, true));
 
     private static ByteBuf encoded(Message message) {
         ByteBuf out = Unpooled.buffer();
@@ -47,9 +48,9 @@ class PeerCodecTest {
             assertThat(bytes.readableBytes()).as("%s", message).isLessThanOrEqualTo(PeerCodec.sizeHint(message));
             assertThat(PeerCodec.decode(bytes)).isEqualTo(message);
         }
-        Message.Touch touch = new Message.Touch(5, true, new long[]{1, Long.MAX_VALUE});
+        MemberMessage.Touch touch = new MemberMessage.Touch(5, true, new long[]{1, Long.MAX_VALUE});
         assertThat(PeerCodec.decode(encoded(touch))).isInstanceOfSatisfying(
-                Message.Touch.class,
+                MemberMessage.Touch.class,
                 t -> assertThat(t.sessions()).isEqualTo(touch.sessions()));
     }
 
@@ -59,8 +60,8 @@ class PeerCodecTest {
         kinds.addAll(List.of(Message.ToLearner.class.getPermittedSubclasses()));
         kinds.addAll(List.of(Message.ToLeader.class.getPermittedSubclasses()));
         kinds.addAll(List.of(Message.Repairing.class.getPermittedSubclasses()));
-        kinds.addAll(List.of(Message.Shell.class.getPermittedSubclasses()));
-        kinds.remove(Message.Touch.class);
+        kinds.addAll(List.of(MemberMessage.class.getPermittedSubclasses()));
+        kinds.remove(MemberMessage.Touch.class);
         assertThat(MESSAGES).extracting(Message::getClass).containsExactlyInAnyOrderElementsOf(List.copyOf(kinds)
                 .stream().<Class<? extends Message>>map(c -> c.asSubclass(Message.class)).toList());
     }

@@ -1,6 +1,7 @@
 package dev.quorate.sim.member;
 
 import dev.quorate.ensemble.member.port.Transport;
+import dev.quorate.ensemble.zab.MemberMessage;
 import dev.quorate.ensemble.zab.Message;
 import dev.quorate.ensemble.zab.PeerInfo;
 import dev.quorate.sim.check.InvariantViolation;
@@ -86,7 +87,7 @@ final class CheckedTransport implements Transport {
 
         @Override
         public void onMessage(int peer, long link, Message message) {
-            if (message instanceof Message.Touch touch) {
+            if (message instanceof MemberMessage.Touch touch) {
                 context.sessions().onTouch(member, touch.sessions(), context.scheduler().nowNs());
             }
             listener.onMessage(peer, link, message);

@@ -5,6 +5,7 @@ import dev.quorate.ensemble.member.port.Transport;
 import dev.quorate.ensemble.zab.Effect;
 import dev.quorate.ensemble.zab.Entry;
 import dev.quorate.ensemble.zab.Event;
+import dev.quorate.ensemble.zab.MemberMessage;
 import dev.quorate.ensemble.zab.Message;
 import dev.quorate.ensemble.zab.Payload;
 import dev.quorate.ensemble.zab.PeerView;
@@ -134,7 +135,7 @@ public final class CatchUpSender {
             transport.disconnect(transfer.peer, transfer.link, "No intact snapshot to send yet; taking one");
             return;
         }
-        transport.send(transfer.peer, transfer.link, new Message.SnapshotChunk(zxid, offset, bytes, last));
+        transport.send(transfer.peer, transfer.link, new MemberMessage.SnapshotChunk(zxid, offset, bytes, last));
         transfer.position = offset + bytes.size();
         if (!last) {
             readNextOrWait(token, transfer);

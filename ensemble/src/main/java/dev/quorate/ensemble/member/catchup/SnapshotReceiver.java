@@ -5,7 +5,7 @@ import dev.quorate.ensemble.member.replica.Replica;
 import dev.quorate.ensemble.tree.DataTree;
 import dev.quorate.ensemble.zab.Configuration;
 import dev.quorate.ensemble.zab.Event;
-import dev.quorate.ensemble.zab.Message;
+import dev.quorate.ensemble.zab.MemberMessage;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,7 +37,7 @@ public final class SnapshotReceiver {
         }
 
         /** Counts the chunk if it is the next one. Chunks left over from an earlier transfer are rejected. */
-        boolean accept(Message.SnapshotChunk chunk) {
+        boolean accept(MemberMessage.SnapshotChunk chunk) {
             if (chunk.offset() == 0 && receivedBytes == 0) {
                 zxid = chunk.zxid();
             }
@@ -67,7 +67,7 @@ public final class SnapshotReceiver {
         }
     }
 
-    public void onChunk(Message.SnapshotChunk chunk) {
+    public void onChunk(MemberMessage.SnapshotChunk chunk) {
         Transfer current = transfer;
         if (current == null || !current.accept(chunk)) {
             return;

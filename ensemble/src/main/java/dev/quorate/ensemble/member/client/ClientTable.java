@@ -12,7 +12,7 @@ import dev.quorate.ensemble.tree.model.ErrorCode;
 import dev.quorate.ensemble.tree.model.Request;
 import dev.quorate.ensemble.tree.model.Response;
 import dev.quorate.ensemble.tree.model.WatchEvent;
-import dev.quorate.ensemble.zab.Message;
+import dev.quorate.ensemble.zab.MemberMessage;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -166,7 +166,7 @@ public final class ClientTable implements ClientListener {
     }
 
     /** Returns the message that reports to a remote leader the sessions active since the last report. */
-    public Message.Touch takeReport(long nowMs) {
+    public MemberMessage.Touch takeReport(long nowMs) {
         return liveness.takeReport(diskPressure.isLow(), nowMs);
     }
 

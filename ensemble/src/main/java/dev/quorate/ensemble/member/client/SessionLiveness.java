@@ -3,7 +3,7 @@ package dev.quorate.ensemble.member.client;
 import dev.quorate.ensemble.member.port.Clock;
 import dev.quorate.ensemble.member.replica.Replica;
 import dev.quorate.ensemble.tree.model.Response;
-import dev.quorate.ensemble.zab.Message;
+import dev.quorate.ensemble.zab.MemberMessage;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -76,9 +76,9 @@ final class SessionLiveness {
     }
 
     /** Builds the report for a remote leader. The sessions are confirmed when the leader acknowledges it. */
-    Message.Touch takeReport(boolean lowOnDiskSpace, long nowMs) {
+    MemberMessage.Touch takeReport(boolean lowOnDiskSpace, long nowMs) {
         List<SessionLease> sessions = touched.stream().map(Client::lease).toList();
-        return new Message.Touch(lease.addReport(nowMs, sessions), lowOnDiskSpace, takeSessionIds());
+        return new MemberMessage.Touch(lease.addReport(nowMs, sessions), lowOnDiskSpace, takeSessionIds());
     }
 
     /** Returns the active sessions on the leader itself, where they are confirmed at once. */

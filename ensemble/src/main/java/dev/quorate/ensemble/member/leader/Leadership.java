@@ -13,7 +13,7 @@ import dev.quorate.ensemble.tree.model.Session;
 import dev.quorate.ensemble.tree.model.Txn;
 import dev.quorate.ensemble.wire.TxnCodec;
 import dev.quorate.ensemble.zab.ConfigMember;
-import dev.quorate.ensemble.zab.Message;
+import dev.quorate.ensemble.zab.MemberMessage;
 import dev.quorate.ensemble.zab.Payload;
 import dev.quorate.ensemble.zab.PeerView;
 import java.util.ArrayDeque;
@@ -187,7 +187,7 @@ public final class Leadership {
     }
 
     /** Handles a learner's report of its active sessions. */
-    public void onTouch(int peer, long link, Message.Touch report, long nowMs) {
+    public void onTouch(int peer, long link, MemberMessage.Touch report, long nowMs) {
         touch(report.sessions(), nowMs);
         reports.add(new Report(peer, link, report.round(), nowMs));
     }

@@ -1,6 +1,7 @@
 package dev.quorate.ensemble.net.peer;
 
 import dev.quorate.ensemble.zab.Entry;
+import dev.quorate.ensemble.zab.MemberMessage;
 import dev.quorate.ensemble.zab.Message;
 import dev.quorate.ensemble.zab.Payload;
 import java.util.ArrayList;
@@ -15,7 +16,7 @@ final class PeerMessages {
 
     /** Whether the message carries data that a learner writes to its disk. */
     static boolean isHistory(Message message) {
-        return message instanceof Message.Propose || message instanceof Message.SnapshotChunk;
+        return message instanceof Message.Propose || message instanceof MemberMessage.SnapshotChunk;
     }
 
     /** Returns the approximate size of the encoded message in bytes. */
@@ -27,17 +28,17 @@ final class PeerMessages {
             }
             return bytes;
         }
-        if (message instanceof Message.Forward forward) {
+        if (message instanceof MemberMessage.Forward forward) {
             long bytes = FIXED_BYTES;
             for (Payload payload : forward.payloads()) {
                 bytes += PER_ITEM_BYTES + payload.size();
             }
             return bytes;
         }
-        if (message instanceof Message.SnapshotChunk chunk) {
+        if (message instanceof MemberMessage.SnapshotChunk chunk) {
             return FIXED_BYTES + chunk.bytes().size();
         }
-        if (message instanceof Message.Touch touch) {
+        if (message instanceof MemberMessage.Touch touch) {
             return FIXED_BYTES + 8L * touch.sessions().length;
         }
         return FIXED_BYTES;
@@ -64,7 +65,7 @@ final class PeerMessages {
             }
             return parts;
         }
-        if (message instanceof Message.Forward forward) {
+        if (message instanceof MemberMessage.Forward forward) {
             var parts = new ArrayList<Message>();
             var payloads = forward.payloads();
             for (int from = 0; from < payloads.size();) {
@@ -72,7 +73,7 @@ final class PeerMessages {
                 for (long bytes = 0; to < payloads.size() && (to == from || bytes < maxBytes); to++) {
                     bytes += PER_ITEM_BYTES + payloads.get(to).size();
                 }
-                parts.add(new Message.Forward(forward.firstSeq() + from, payloads.subList(from, to)));
+                parts.add(new MemberMessage.Forward(forward.firstSeq() + from, payloads.subList(from, to)));
                 from = to;
             }
             return parts;

@@ -15,7 +15,7 @@ import dev.quorate.ensemble.tree.model.Origin;
 import dev.quorate.ensemble.tree.model.Txn;
 import dev.quorate.ensemble.wire.SnapshotCodec;
 import dev.quorate.ensemble.zab.ConfigMember;
-import dev.quorate.ensemble.zab.Message;
+import dev.quorate.ensemble.zab.MemberMessage;
 import dev.quorate.ensemble.zab.Payload;
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;
@@ -53,7 +53,7 @@ class SnapshotReceiverTest {
         assertThat(replica.tree().znodeCount()).isGreaterThan(slices * Replica.ZNODES_PER_SLICE);
     }
 
-    private static Message.SnapshotChunk snapshot(int znodes) {
+    private static MemberMessage.SnapshotChunk snapshot(int znodes) {
         var tree = new DataTree(event -> {}, FeatureLevels.SUPPORTED);
         var origin = new Origin(1, 77, 1);
         var members = List.of(new ConfigMember(1, 11, true, "a:2888:3888:participant;0.0.0.0:2181"));
@@ -65,6 +65,6 @@ class SnapshotReceiverTest {
         var writer = new SnapshotCodec.Writer();
         tree.startSnapshot(writer);
         tree.continueSnapshot(Integer.MAX_VALUE);
-        return new Message.SnapshotChunk(znodes + 1, 0, new Payload(writer.take()), true);
+        return new MemberMessage.SnapshotChunk(znodes + 1, 0, new Payload(writer.take()), true);
     }
 }

@@ -18,7 +18,7 @@ import dev.quorate.ensemble.wire.MalformedPacketException;
 import dev.quorate.ensemble.wire.TxnCodec;
 import dev.quorate.ensemble.zab.ConfigMember;
 import dev.quorate.ensemble.zab.Entry;
-import dev.quorate.ensemble.zab.Message;
+import dev.quorate.ensemble.zab.MemberMessage;
 import dev.quorate.ensemble.zab.Payload;
 import dev.quorate.ensemble.zab.Zxid;
 import java.util.ArrayList;
@@ -180,8 +180,8 @@ class LeadershipTest {
     @Test
     void reportIsAcknowledgedOnlyAfterAQuorumAnswersALaterHeartbeat() {
         Leadership leadership = newLeadership(0);
-        leadership.onTouch(2, 20, new Message.Touch(1, false, new long[0]), 100);
-        leadership.onTouch(3, 30, new Message.Touch(5, false, new long[0]), 200);
+        leadership.onTouch(2, 20, new MemberMessage.Touch(1, false, new long[0]), 100);
+        leadership.onTouch(3, 30, new MemberMessage.Touch(5, false, new long[0]), 200);
         List<Long> acknowledged = new ArrayList<>();
         leadership.acknowledge(99, (peer, link, round) -> acknowledged.add(round));
         assertThat(acknowledged).as("the leader may have been deposed").isEmpty();

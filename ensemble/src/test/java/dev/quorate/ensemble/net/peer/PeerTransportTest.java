@@ -8,6 +8,7 @@ import dev.quorate.ensemble.member.rollback.DiskWatermark;
 import dev.quorate.ensemble.member.port.Transport.Directory;
 import dev.quorate.ensemble.member.port.Transport.PeerAddress;
 import dev.quorate.ensemble.zab.Entry;
+import dev.quorate.ensemble.zab.MemberMessage;
 import dev.quorate.ensemble.zab.Message;
 import dev.quorate.ensemble.zab.Payload;
 import dev.quorate.ensemble.zab.Zxid;
@@ -139,11 +140,11 @@ class PeerTransportTest {
     void messagesForAStaleLinkAreDropped() throws IOException {
         startPair(null);
         peers.get(0).onLoop(() -> {
-            peers.get(0).transport.send(2, peers.get(0).link(2) + 1, new Message.SyncRequest(1));
+            peers.get(0).transport.send(2, peers.get(0).link(2) + 1, new MemberMessage.SyncRequest(1));
             return 0;
         });
-        peers.get(0).send(2, new Message.SyncRequest(2));
-        await().untilAsserted(() -> assertThat(peers.get(1).messages).containsExactly(new Message.SyncRequest(2)));
+        peers.get(0).send(2, new MemberMessage.SyncRequest(2));
+        await().untilAsserted(() -> assertThat(peers.get(1).messages).containsExactly(new MemberMessage.SyncRequest(2)));
     }
 
     @Test
@@ -307,8 +308,8 @@ class PeerTransportTest {
                 socket.getOutputStream().write(bytes);
             }
         }
-        peers.get(1).send(1, new Message.SyncRequest(3));
-        await().untilAsserted(() -> assertThat(peers.get(0).messages).containsExactly(new Message.SyncRequest(3)));
+        peers.get(1).send(1, new MemberMessage.SyncRequest(3));
+        await().untilAsserted(() -> assertThat(peers.get(0).messages).containsExactly(new MemberMessage.SyncRequest(3)));
         assertThat(peers.get(0).events).doesNotContain("down 2");
     }
 
