@@ -39,7 +39,7 @@ public final class FileStorage implements Storage {
     private int ticks;
     /** Set by the loop and cleared by the log thread. */
     private volatile boolean markIsDue;
-    private @Nullable QuarantinedData setAside;
+    private @Nullable QuarantinedData quarantined;
 
     private FileStorage(
             LogExecutor executor, Consumer<Runnable> loop, StorageSettings settings, RecoveredDataDir dataDir,
@@ -47,7 +47,7 @@ public final class FileStorage implements Storage {
         this.executor = executor;
         this.loop = loop;
         this.dataDir = dataDir;
-        setAside = dataDir.quarantined();
+        quarantined = dataDir.quarantined();
         batchBytes = settings.limits().batchBytes();
         this.reader = reader;
         work = new WorkQueue(executor, this::appendBatch, this::fail);
@@ -104,7 +104,7 @@ public final class FileStorage implements Storage {
 
     @Override
     public @Nullable QuarantinedData quarantinedData() {
-        return setAside;
+        return quarantined;
     }
 
     @Override
@@ -214,8 +214,8 @@ public final class FileStorage implements Storage {
             store().saveEpochs(acceptedEpoch, currentEpoch);
             notifyListener(to -> to.onEpochsSaved(generation));
         });
-        if (setAside != null && currentEpoch != identity().recovered().currentEpoch()) {
-            setAside = null;
+        if (quarantined != null && currentEpoch != identity().recovered().currentEpoch()) {
+            quarantined = null;
             submit("clear the quarantine", () -> store().forgetQuarantine());
         }
     }
@@ -260,9 +260,9 @@ public final class FileStorage implements Storage {
     }
 
     @Override
-    public void saveInitialMembers(String clusterId, List<InitialMember> founding) {
+    public void saveInitialMembers(String clusterId, List<InitialMember> initialMembers) {
         submit("save the initial members", () -> {
-            store().saveInitialMembers(clusterId, founding);
+            store().saveInitialMembers(clusterId, initialMembers);
             notifyListener(Listener::onInitialMembersSaved);
         });
     }

@@ -37,7 +37,7 @@ final class ResponseWriter {
             }
             case Response.Ephemerals ephemerals -> JuteWriter.strings(ephemerals.paths(), out);
             case Response.ChildrenNumber number -> out.writeInt(number.count());
-            case Response.WhoAmI who -> whoAmI(who, out);
+            case Response.WhoAmI whoAmI -> whoAmI(whoAmI, out);
             case Response.Synced synced -> JuteWriter.string(synced.path(), out);
             case Response.WatchAdded added -> out.writeInt(0);
             case Response.Multi multi -> multi(multi, out);
@@ -77,11 +77,11 @@ final class ResponseWriter {
     }
 
     /** Writes only the user name of a digest identity, never the hash. */
-    private static void whoAmI(Response.WhoAmI who, ByteBuf out) {
+    private static void whoAmI(Response.WhoAmI whoAmI, ByteBuf out) {
         int countAt = out.writerIndex();
         out.writeInt(0);
         int count = 0;
-        for (AuthIdentity identity : who.identities()) {
+        for (AuthIdentity identity : whoAmI.identities()) {
             if (!identity.scheme().equals(AuthIdentity.SUPER.scheme())) {
                 int colon = identity.scheme().equals("digest") ? identity.id().indexOf(':') : -1;
                 JuteWriter.string(identity.scheme(), out);

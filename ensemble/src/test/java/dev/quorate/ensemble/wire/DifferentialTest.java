@@ -70,8 +70,8 @@ class DifferentialTest {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3})
-    void everyReplyAndEventMatchesZooKeeper(long seed, @TempDir Path folder) throws Exception {
-        try (ReferenceServer reference = new ReferenceServer(folder)) {
+    void everyReplyAndEventMatchesZooKeeper(long seed, @TempDir Path dir) throws Exception {
+        try (ReferenceServer reference = new ReferenceServer(dir)) {
             apply(new Command.Bootstrap(1, "c", Bytes.utf8("key"), List.of(new ConfigMember(1, 1, true, ""))));
             Outcome session = apply(new Command.CreateSession(30_000));
             caller = new Caller(((Outcome.SessionCreated) session).sessionId(),

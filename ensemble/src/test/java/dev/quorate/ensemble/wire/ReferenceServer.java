@@ -23,10 +23,10 @@ final class ReferenceServer implements AutoCloseable {
     private final DataInputStream in;
     private final DataOutputStream out;
 
-    ReferenceServer(Path folder) throws IOException, InterruptedException {
+    ReferenceServer(Path dir) throws IOException, InterruptedException {
         System.setProperty("zookeeper.forceSync", "no");
         System.setProperty("zookeeper.admin.enableServer", "false");
-        ZooKeeperServer server = new ZooKeeperServer(folder.toFile(), folder.toFile(), 3_000);
+        ZooKeeperServer server = new ZooKeeperServer(dir.toFile(), dir.toFile(), 3_000);
         factory = ServerCnxnFactory.createFactory(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 10);
         factory.startup(server);
         socket = new Socket(InetAddress.getLoopbackAddress(), factory.getLocalPort());

@@ -21,7 +21,7 @@ public sealed interface Response {
             case Ephemerals all -> FIXED_BYTES + bytes(all.paths());
             case AclResult result ->
                 FIXED_BYTES + bytes(result.acl().stream().map(line -> line.identity().id()).toList());
-            case WhoAmI who -> FIXED_BYTES + bytes(who.identities().stream().map(AuthIdentity::id).toList());
+            case WhoAmI whoAmI -> FIXED_BYTES + bytes(whoAmI.identities().stream().map(AuthIdentity::id).toList());
             case Created created -> FIXED_BYTES + created.path().length();
             case CreatedWithStat created -> FIXED_BYTES + created.path().length();
             case Synced synced -> FIXED_BYTES + synced.path().length();

@@ -17,7 +17,7 @@ class PeerWatermarkFileTest {
     private static final DiskWatermark THIRD = new DiskWatermark(3, 33, 1, 10, 0);
 
     @TempDir
-    private Path folder;
+    private Path dir;
 
     @Test
     void readReturnsTheLastWrite() throws IOException {
@@ -32,16 +32,16 @@ class PeerWatermarkFileTest {
     void unchangedWatermarksAreNotWrittenAgain() throws IOException {
         PeerWatermarkFile file = file();
         file.write(List.of(SECOND));
-        Files.delete(folder.resolve("lives"));
+        Files.delete(dir.resolve("lives"));
         file.write(List.of(SECOND));
-        assertThat(folder).isEmptyDirectory();
+        assertThat(dir).isEmptyDirectory();
     }
 
     /** A falsely high watermark would make a healthy member quarantine its data. */
     @Test
     void corruptionDropsOnlyTheAffectedRecords() throws IOException {
         file().write(List.of(SECOND, THIRD));
-        Path path = folder.resolve("lives");
+        Path path = dir.resolve("lives");
         byte[] whole = Files.readAllBytes(path);
         for (int at = 0; at < whole.length; at++) {
             boolean inFirst = at < whole.length / 2;
@@ -55,6 +55,6 @@ class PeerWatermarkFileTest {
     }
 
     private PeerWatermarkFile file() {
-        return new PeerWatermarkFile(new NioDisk(unusedNs -> {}), folder.toString());
+        return new PeerWatermarkFile(new NioDisk(unusedNs -> {}), dir.toString());
     }
 }
