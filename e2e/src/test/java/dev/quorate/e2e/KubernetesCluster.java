@@ -122,7 +122,7 @@ final class KubernetesCluster implements Cluster {
     }
 
     @Override
-    public String ask(String pod, String path) {
+    public String adminGet(String pod, String path) {
         return client.raw("/api/v1/namespaces/" + namespace + "/pods/" + pod + ":" + ADMIN_PORT + "/proxy" + path);
     }
 
@@ -225,7 +225,7 @@ final class KubernetesCluster implements Cluster {
 
     /** Changes the Corefile and restarts CoreDNS. */
     @Override
-    public boolean cacheNames(Duration remembered) {
+    public boolean setDnsCache(Duration remembered) {
         if (nodes.spare().isEmpty()) {
             return false;
         }

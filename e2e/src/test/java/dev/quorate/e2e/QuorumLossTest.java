@@ -89,7 +89,7 @@ class QuorumLossTest {
     }
 
     static List<Integer> voters(Cluster cluster) throws Exception {
-        return new ObjectMapper().readTree(cluster.ask("zk-2", "/v1/status")).path("voters").valueStream()
+        return new ObjectMapper().readTree(cluster.adminGet("zk-2", "/v1/status")).path("voters").valueStream()
                 .map(JsonNode::asInt).toList();
     }
 

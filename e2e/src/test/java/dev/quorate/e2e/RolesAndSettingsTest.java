@@ -209,7 +209,7 @@ class RolesAndSettingsTest {
     /** Returns an empty object if the member does not answer. */
     private JsonNode status(String pod) {
         try {
-            return JSON.readTree(cluster.ask(pod, "/v1/status"));
+            return JSON.readTree(cluster.adminGet(pod, "/v1/status"));
         } catch (IOException | RuntimeException unanswered) {
             return JSON.createObjectNode();
         }

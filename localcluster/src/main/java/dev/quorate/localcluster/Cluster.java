@@ -5,99 +5,99 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * A Kubernetes with the operator in it, as a scenario sees it. A scenario reads and writes through the client and
- * does with this object only what no API call does; it does not know which cluster it has.
+ * A Kubernetes that runs the operator, as a scenario sees it. A scenario uses the client for everything that the API
+ * can do, and this interface for the rest. It does not know whether the cluster is real.
  */
 public interface Cluster extends AutoCloseable {
-    /** For everything that the API has. It may do all that an administrator may. */
+    /** A client with administrator rights. */
     KubernetesClient client();
 
-    /** The namespace that the operator watches, made for this cluster object. */
+    /** The namespace that the operator watches. */
     String namespace();
 
     /** The image that an Ensemble names to get the server of this build. */
     String image();
 
-    /** The same image under another name, to be upgraded to. */
+    /** The same image under another tag, as the target of an upgrade. */
     default String nextImage() {
         return image() + "-next";
     }
 
-    /** The server of the release before, once {@link #startOlderOperator} found one. */
+    /** The previous release's server image, available after {@link #startOlderOperator}. */
     default String olderImage() {
         return image() + "-before";
     }
 
-    /** kill -9 of the process of a pod's container; the pod stays. */
+    /** Sends SIGKILL to the process of a Pod's container. The Pod stays. */
     void killProcess(String pod);
 
     /**
-     * A connect string by which a client in this very process reaches the pods.
+     * A connect string that a client in this JVM can use.
      *
-     * @param pods names of pods that serve clients
+     * @param pods the names of the member Pods
      */
     String connectString(List<String> pods);
 
-    /** The answer of a pod to GET on its admin port, for example {@code /v1/status}; fails when there is none. */
-    String ask(String pod, String path);
+    /** Returns the body of a GET on a Pod's admin port, or throws if the Pod does not answer. */
+    String adminGet(String pod, String path);
 
-    /** Starts the operator anew after {@link #stopOperator()}. */
+    /** Starts the operator. */
     void startOperator();
 
-    /** Ends the operator at once, wherever it is in its work; everything else goes on. */
+    /** Kills the operator, whatever it is doing. */
     void stopOperator();
 
-    /** Ends the operator that is at work as a crash would; returns when another one is. */
+    /** Kills the active operator, and waits until another one is active. */
     void replaceOperator();
 
-    /** Takes the operator out of the cluster and puts it in again; what belongs to Ensembles stays. */
+    /** Uninstalls and reinstalls the operator. The Ensembles' objects stay. */
     void reinstallOperator();
 
-    /** Puts an operator with another setting in the place of the one that runs; returns when the new one is there. */
+    /** Replaces the operator by this build's with a changed setting, and waits until it runs. */
     void upgradeOperator();
 
     /**
-     * Starts the operator of the release before instead of this one, for {@link #upgradeOperator()} to follow.
+     * Starts the previous release's operator, which {@link #upgradeOperator()} can then replace.
      *
-     * @return whether there is a release before
+     * @return false if this cluster has no previous release
      */
     boolean startOlderOperator();
 
-    /** Starts one more operator, which knows nothing of the first: both are at work, as when a lease changes hands. */
+    /** Starts a second, independent operator. Both are active, as can happen when a Lease changes hands. */
     void startSecondOperator();
 
-    /** Ends what {@link #startSecondOperator()} started. */
+    /** Stops the second operator. */
     void stopSecondOperator();
 
-    /** Nobody reaches the API server for this long; returns when it is back. Members and their clients go on. */
-    void cutOffApi(Duration away) throws InterruptedException;
+    /** Makes the API server unreachable for this long. Members and clients are not affected. */
+    void cutOffApi(Duration outage) throws InterruptedException;
 
     /**
-     * The cluster's DNS remembers an answer for this long from now on, also that there is none.
+     * Makes the cluster's DNS cache positive and negative answers for this long.
      *
-     * @return whether it has a DNS that a scenario may change
+     * @return false if the cluster has no DNS that a scenario may change
      */
-    boolean cacheNames(Duration remembered);
+    boolean setDnsCache(Duration ttl);
 
-    /** Has volumes of 1Gi for members whose StorageClass has no provisioner; skips the test where it can't. */
+    /** Provides 1Gi volumes for a StorageClass without a provisioner, or skips the test if it cannot. */
     void offerVolumes(String storageClass);
 
-    /** The nodes that a scenario may empty or take away; none where there is but one, or where they are not its own. */
+    /** The nodes that a scenario may drain or take down. Empty on a single node and on an existing cluster. */
     List<String> spareNodes();
 
-    /** The machine of a spare node stands still, with all that runs on it, until {@link #thaw}. */
+    /** Freezes a spare node until {@link #thaw}. */
     void freeze(String node);
 
-    /** Lets a frozen node go on. */
+    /** Resumes a frozen node. */
     void thaw(String node);
 
-    /** The machine of a spare node is killed, with all that runs on it. */
+    /** Kills a spare node and everything on it. */
     void switchOff(String node);
 
-    /** Starts a node again that was switched off, with what its disk holds. */
+    /** Restarts a killed node with its disk intact. */
     void switchOn(String node);
 
-    /** Takes away all that this object made; nothing it started is left. */
+    /** Stops and deletes everything that this object created. */
     @Override
     void close();
 }

@@ -23,12 +23,12 @@ import java.util.List;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** A cluster of this JVM and the processes that it starts. */
+/** An imitation of Kubernetes: API server, kubelet and operator run in this JVM, and members are child processes. */
 public final class LocalCluster implements Cluster {
     private static final String NAMESPACE = "default";
     private static final int CLIENT_PORT = 2181;
     private static final int ADMIN_PORT = 8080;
-    /** The kubelet and the scenarios go on without an answer. */
+    /** The kubelet and the scenarios handle failed calls themselves. */
     private static final int OWN_RETRIES = 3;
     private static final int OPERATORS_RETRIES = Config.DEFAULT_REQUEST_RETRY_BACKOFFLIMIT;
 
@@ -46,10 +46,9 @@ public final class LocalCluster implements Cluster {
     }
 
     /**
-     * Starts the API server and the kubelet and defines the Ensemble kind; the operator is not there yet.
+     * Starts the API server and the kubelet, and installs the CRD. The operator is started separately.
      *
-     * @param folder for all objects and everything that pods and claims write; a cluster started on it again goes on
-     * where it ended
+     * @param folder holds all objects and volumes; a later cluster on the same folder continues with them
      */
     public static LocalCluster start(Path folder) throws IOException {
         var api = ApiServer.start(Files.createDirectories(folder).resolve("objects.json"));
@@ -92,7 +91,7 @@ public final class LocalCluster implements Cluster {
     }
 
     @Override
-    public String ask(String pod, String path) {
+    public String adminGet(String pod, String path) {
         var uri = URI.create("http://" + address(pod) + ":" + ADMIN_PORT + path);
         try {
             return http
@@ -164,22 +163,22 @@ public final class LocalCluster implements Cluster {
     }
 
     @Override
-    public void cutOffApi(Duration away) throws InterruptedException {
-        api.shut();
+    public void cutOffApi(Duration outage) throws InterruptedException {
+        api.unreachable();
         try {
-            Thread.sleep(away);
+            Thread.sleep(outage);
         } finally {
             api.open();
         }
     }
 
-    /** Names stand in a file of hosts. */
+    /** Names are resolved from a hosts file. */
     @Override
-    public boolean cacheNames(Duration remembered) {
+    public boolean setDnsCache(Duration ttl) {
         return false;
     }
 
-    /** Every claim gets a volume. */
+    /** Every PVC gets a volume anyway. */
     @Override
     public void offerVolumes(String storageClass) {}
 
@@ -224,10 +223,10 @@ public final class LocalCluster implements Cluster {
     }
 
     private String address(String pod) {
-        var found = client.pods().inNamespace(NAMESPACE).withName(pod).get();
-        if (found == null || found.getStatus().getPodIP() == null) {
-            throw new IllegalStateException("pod " + pod + " has no address yet");
+        var current = client.pods().inNamespace(NAMESPACE).withName(pod).get();
+        if (current == null || current.getStatus().getPodIP() == null) {
+            throw new IllegalStateException("Pod " + pod + " has no address yet");
         }
-        return found.getStatus().getPodIP();
+        return current.getStatus().getPodIP();
     }
 }

@@ -8,9 +8,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Every image of the repository {@code quorate/ensemble} stands for the server of this build, and there are no others:
- * the classes of this very process, in a JVM with the flags that start soonest and take little memory, since a few
- * members share one small machine.
+ * Maps every tag of {@code quorate/ensemble} to this build's server, and knows no other image. The JVM flags favor a
+ * fast start and a small heap, because several members share one machine.
  */
 final class LocalImages implements Images {
     private static final String REPOSITORY = "quorate/ensemble:";

@@ -7,34 +7,34 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** An operator in this very process, with a client of its own. */
+/** An operator in this JVM, with its own client. */
 final class RunningOperator {
     private static final Logger LOG = LoggerFactory.getLogger(RunningOperator.class);
 
     private final KubernetesClient client;
     private final Operator operator;
-    private final AtomicBoolean ended;
+    private final AtomicBoolean stopped;
 
-    private RunningOperator(KubernetesClient client, Operator operator, AtomicBoolean ended) {
+    private RunningOperator(KubernetesClient client, Operator operator, AtomicBoolean stopped) {
         this.client = client;
         this.operator = operator;
-        this.ended = ended;
+        this.stopped = stopped;
     }
 
     static RunningOperator start(KubernetesClient client, Settings settings) {
-        var ended = new AtomicBoolean();
+        var stopped = new AtomicBoolean();
         var operator = Operator.start(client, settings, cause -> {
-            if (!ended.get()) {
-                LOG.error("The operator can't watch the API server any more", cause);
+            if (!stopped.get()) {
+                LOG.error("The operator can no longer watch the API server", cause);
             }
         });
-        return new RunningOperator(client, operator, ended);
+        return new RunningOperator(client, operator, stopped);
     }
 
-    /** Ends it in the middle of whatever it does. */
+    /** Stops the operator as a crash would. */
     void crash() {
-        ended.set(true);
-        client.close(); // first: from here on it can write no more
+        stopped.set(true);
+        client.close(); // Closed first, so that the operator cannot write while it stops.
         operator.close();
     }
 }

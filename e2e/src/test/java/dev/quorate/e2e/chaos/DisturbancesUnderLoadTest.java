@@ -266,7 +266,7 @@ class DisturbancesUnderLoadTest {
     @Test
     @Order(14)
     void membersFindEachOtherDespiteStaleDnsRecords() {
-        assumeTrue(cluster.cacheNames(LONG_DNS_CACHE), "skipped: this cluster has no DNS of its own");
+        assumeTrue(cluster.setDnsCache(LONG_DNS_CACHE), "skipped: this cluster has no DNS of its own");
         try {
             duringRollingUpdate("a rolling update with a DNS cache of 30 s", "8", () -> {});
             ensemble.outage("all Pods deleted with a DNS cache of 30 s", () -> {
@@ -276,7 +276,7 @@ class DisturbancesUnderLoadTest {
                 ensemble.awaitSettled(3);
             });
         } finally {
-            cluster.cacheNames(DEFAULT_DNS_CACHE);
+            cluster.setDnsCache(DEFAULT_DNS_CACHE);
         }
     }
 

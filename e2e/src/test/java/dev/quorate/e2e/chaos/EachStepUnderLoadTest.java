@@ -2,7 +2,7 @@ package dev.quorate.e2e.chaos;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorate.e2e.failpoint.TroubledOperators;
+import dev.quorate.e2e.failpoint.FaultyOperators;
 import dev.quorate.localcluster.LocalCluster;
 import java.nio.file.Path;
 import java.util.List;
@@ -32,13 +32,13 @@ class EachStepUnderLoadTest {
 
     @Test
     void operatorIsKilledAfterEachChange() throws Exception {
-        scaleAndRestart("the operator killed after each change", TroubledOperators::dying);
+        scaleAndRestart("the operator killed after each change", FaultyOperators::crashingAfterEachChange);
     }
 
     @Test
     void everyUpdateHitsAConflict() throws Exception {
         scaleAndRestart("a conflict at each update",
-                (server, members, isDone) -> TroubledOperators.inConflict(server, isDone));
+                (server, members, isDone) -> FaultyOperators.withConflicts(server, isDone));
     }
 
     private void scaleAndRestart(String what, Operators operators) throws Exception {

@@ -246,7 +246,7 @@ final class LoadedEnsemble implements AutoCloseable {
 
     private JsonNode memberStatus(String pod) {
         try {
-            return JSON.readTree(cluster.ask(pod, "/v1/status"));
+            return JSON.readTree(cluster.adminGet(pod, "/v1/status"));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -34,7 +34,7 @@ class CuratorTest {
     }
 
     @Test
-    void aLeaderLatchHasOneLeaderAndPassesOn() throws Exception {
+    void leaderLatchElectsOneLeaderAndFailsOver() throws Exception {
         try (var first = client(1);
                 var second = client(2);
                 var two = new LeaderLatch(second, "/latch", "two")) {
@@ -51,7 +51,7 @@ class CuratorTest {
     }
 
     @Test
-    void aMutexIsHeldByOneAndMayBeTakenAgainByItsHolder() throws Exception {
+    void mutexIsExclusiveAndReentrant() throws Exception {
         try (var first = client(1); var second = client(3)) {
             var mine = new InterProcessMutex(first, "/mutex");
             var theirs = new InterProcessMutex(second, "/mutex");
@@ -66,7 +66,7 @@ class CuratorTest {
     }
 
     @Test
-    void aLockIsHandedOnWhenItsHolderIsKilled() throws Exception {
+    void lockIsReleasedWhenItsHolderIsKilled() throws Exception {
         var holder = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-XX:TieredStopAtLevel=1", "-cp",
                 EnsembleProcesses.ownClassPath(), LockHolder.class.getName(), ensemble.connectString(), "/killed",
@@ -101,7 +101,7 @@ class CuratorTest {
     }
 
     @Test
-    void aPersistentNodeIsMadeAgainWhenItIsDeleted() throws Exception {
+    void persistentNodeIsRecreatedAfterDeletion() throws Exception {
         try (var first = client(1);
                 var second = client(3);
                 var node = new PersistentNode(first, CreateMode.EPHEMERAL, false, "/persistent",

@@ -6,7 +6,8 @@ import org.apache.curator.framework.recipes.locks.InterProcessMutex;
 import org.apache.curator.retry.RetryOneTime;
 
 /**
- * Takes a lock, says so, and holds it until it is killed: {@code LockHolder CONNECT_STRING PATH SESSION_TIMEOUT_MS}.
+ * A process that acquires a lock, prints "held", and waits to be killed: {@code LockHolder CONNECT_STRING PATH
+ * SESSION_TIMEOUT_MS}.
  */
 final class LockHolder {
     private LockHolder() {}

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** The Java client of ZooKeeper 3.9.5. */
+/** The unmodified Java client of ZooKeeper 3.9.5 works against three members. */
 @ExtendWith(SharedEnsemble.class)
 @SuppressWarnings("try") // an interrupt while a client is closed fails the test, as it should
 @Tag("smoke")
@@ -57,7 +57,7 @@ class ZooKeeperClientTest {
     }
 
     @Test
-    void aWriteAtOneMemberIsReadAtAnotherAfterSync() throws Exception {
+    void writeIsVisibleOnAnotherMemberAfterSync() throws Exception {
         try (var writer = connect(1); var reader = connect(2)) {
             writer.create("/shared", bytes("value"), Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
             sync(reader, "/shared");
@@ -66,7 +66,7 @@ class ZooKeeperClientTest {
     }
 
     @Test
-    void anEphemeralGoesWhenItsSessionIsClosedAndWatchersAreTold() throws Exception {
+    void closingASessionDeletesItsEphemeralsAndFiresWatches() throws Exception {
         try (var watcher = connect(2)) {
             var gone = new CountDownLatch(1);
             try (var owner = connect(1)) {
@@ -85,7 +85,7 @@ class ZooKeeperClientTest {
     }
 
     @Test
-    void aChildrenWatchFiresOnceForEachTimeItIsSet() throws Exception {
+    void childWatchFiresOnce() throws Exception {
         try (var watcher = connect(1); var writer = connect(3)) {
             writer.create("/parent", bytes(""), Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
             sync(watcher, "/parent");
@@ -111,7 +111,7 @@ class ZooKeeperClientTest {
     }
 
     @Test
-    void aMultiHappensWholeOrNotAtAll() throws Exception {
+    void multiIsAtomic() throws Exception {
         try (var client = connect(1)) {
             client.create("/multi", bytes(""), Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
             assertThatThrownBy(() -> client
@@ -126,7 +126,7 @@ class ZooKeeperClientTest {
     }
 
     @Test
-    void aPersistentRecursiveWatchSeesEveryChangeBelow() throws Exception {
+    void persistentRecursiveWatchSeesEveryChange() throws Exception {
         try (var watcher = connect(1); var writer = connect(2)) {
             var events = new CopyOnWriteArrayList<String>();
             watcher.addWatch("/tree", event -> events.add(event.getType() + " " + event.getPath()),
@@ -143,7 +143,7 @@ class ZooKeeperClientTest {
     }
 
     @Test
-    void aSessionIsResumedAtAnotherMemberWithItsEphemerals() throws Exception {
+    void sessionResumesOnAnotherMemberWithItsEphemerals() throws Exception {
         try (var owner = connect(1)) {
             owner.create("/resumed", bytes(""), Ids.OPEN_ACL_UNSAFE, CreateMode.EPHEMERAL);
             try (var resumed = new ZooKeeper(ensemble.member(2).clientAddress(), SESSION_TIMEOUT_MS, event -> {},
@@ -157,7 +157,7 @@ class ZooKeeperClientTest {
     }
 
     @Test
-    void aDigestAclKeepsOthersOut() throws Exception {
+    void digestAclKeepsOthersOut() throws Exception {
         try (var owner = connect(1); var other = connect(1)) {
             owner.addAuthInfo("digest", bytes("user:secret"));
             owner.create("/private", bytes("secret"), Ids.CREATOR_ALL_ACL, CreateMode.PERSISTENT);

@@ -10,39 +10,39 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** An operator that is killed after some of its calls. */
+/** Runs an operator and kills it after a given number of API calls. */
 final class CrashingOperator {
     private CrashingOperator() {}
 
     /**
-     * Lets one work until it is killed, or all is done.
+     * Runs an operator until it is killed or the work is done.
      *
-     * @return the call that was its last one; null if it lived to the end
+     * @return its last call, or null if it finished the work
      */
     static @Nullable String work(String server, FaultInjectingProxy.Rules rules, BooleanSupplier isDone)
             throws Exception {
-        try (var door = FaultInjectingProxy.open(server, rules); var connection = ModelCluster.connect(door.url())) {
+        try (var proxy = FaultInjectingProxy.open(server, rules); var connection = ModelCluster.connect(proxy.url())) {
             var killed = new CompletableFuture<Void>();
-            var running = CompletableFuture.runAsync(() -> run(connection, door, killed), Thread::startVirtualThread);
+            var running = CompletableFuture.runAsync(() -> run(connection, proxy, killed), Thread::startVirtualThread);
             try {
                 await().atMost(ModelCluster.SETTLED_WITHIN)
-                        .until(() -> door.lastCall().isDone() || isDone.getAsBoolean() || running.isDone());
+                        .until(() -> proxy.lastCall().isDone() || isDone.getAsBoolean() || running.isDone());
             } finally {
                 killed.complete(null);
             }
-            String lastCall = door.lastCall().getNow(null);
-            connection.close(); // dead: it can neither write nor read any more
+            String lastCall = proxy.lastCall().getNow(null);
+            connection.close(); // From here on the operator can neither read nor write.
             running.get(30, TimeUnit.SECONDS);
             return lastCall;
         }
     }
 
-    private static void run(KubernetesClient connection, FaultInjectingProxy door, CompletableFuture<Void> killed) {
+    private static void run(KubernetesClient connection, FaultInjectingProxy proxy, CompletableFuture<Void> killed) {
         try (var operator = Operator.start(connection, ModelCluster.SETTINGS, expected -> {})) {
             killed.join();
         } catch (OperatorException failed) {
-            // While it starts the door shuts, or what the one before did last turns out to have been all.
-            if (!killed.isDone() && !door.shuts()) {
+            // A start may fail because the proxy cut it off, or because its predecessor had already finished the work.
+            if (!killed.isDone() && !proxy.awaitCutOff()) {
                 throw failed;
             }
         }

@@ -17,47 +17,47 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * The whole life of an Ensemble, with something going wrong at each change that the operator makes. Side by side: while
- * one test waits to try again, the other has the processor.
+ * Runs an Ensemble's whole life cycle with a failure at each change that the operator makes. The tests run
+ * concurrently, because each mostly waits for retries.
  */
 @Execution(ExecutionMode.CONCURRENT)
 @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
 class EachChangeTest {
-    /** Shorter than the time after which an operator looks again without a cause. */
+    /** Shorter than the operator's periodic resync. */
     private static final Duration SOON = Duration.ofSeconds(20);
 
-    /** Each test has Pods of its own addresses. */
+    /** Gives each test its own range of Pod addresses. */
     private static final AtomicInteger NETWORKS = new AtomicInteger();
 
-    /** Whatever the operator changes, it fails at first: the operator looks again soon, and gets through. */
+    /** Every change fails once. The operator must retry soon and succeed. */
     @ParameterizedTest
     @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "NONE")
-    void everyStoryGetsThrough(FaultInjectingProxy.Failure failure, @TempDir Path folder) throws Exception {
+    void lifeCycleCompletesWhenEveryCallFailsOnce(FaultInjectingProxy.Failure failure, @TempDir Path folder) throws Exception {
         try (var cluster = ModelCluster.start(folder, "127.79." + NETWORKS.getAndIncrement());
-                var door = FaultInjectingProxy.open(cluster.url(), FaultInjectingProxy.Rules.failing(failure));
-                var connection = ModelCluster.connect(door.url());
+                var proxy = FaultInjectingProxy.open(cluster.url(), FaultInjectingProxy.Rules.failing(failure));
+                var connection = ModelCluster.connect(proxy.url());
                 var operator = Operator.start(connection, ModelCluster.SETTINGS, lost -> {})) {
             assertThat(operator.httpPort()).isEmpty();
-            new LifecycleScenarios(cluster).wholeLife((what, isDone) -> reach(door, what, isDone));
-            assertThat(door.latestReport()).isLessThan(SOON);
-            assertThat(door.latestReport().isPositive()).isEqualTo(failure != FaultInjectingProxy.Failure.UNREADABLE);
+            new LifecycleScenarios(cluster).runAll((what, isDone) -> reach(proxy, what, isDone));
+            assertThat(proxy.slowestStatusRetry()).isLessThan(SOON);
+            assertThat(proxy.slowestStatusRetry().isPositive()).isEqualTo(failure != FaultInjectingProxy.Failure.UNREADABLE);
         }
     }
 
-    private static void reach(FaultInjectingProxy door, String what, BooleanSupplier reached) {
-        int before = door.failures();
-        door.nextChapter();
+    private static void reach(FaultInjectingProxy proxy, String what, BooleanSupplier reached) {
+        int before = proxy.failures();
+        proxy.resetFailures();
         await(what).atMost(ModelCluster.SETTLED_WITHIN).until(reached::getAsBoolean);
-        assertThat(door.failures()).as("failures until it was " + what).isGreaterThan(before + 5);
+        assertThat(proxy.failures()).as("failures until " + what).isGreaterThan(before + 5);
     }
 
-    /** Each state that one operator can leave behind is one that another goes on from. */
+    /** An operator can continue from every state that a killed one leaves behind. */
     @Test
-    void operatorsThatDieAfterOneChangeSeeEveryStoryThrough(@TempDir Path folder) throws Exception {
+    void lifeCycleCompletesWhenEachOperatorDiesAfterOneChange(@TempDir Path folder) throws Exception {
         try (var cluster = ModelCluster.start(folder, "127.78.0")) {
-            new LifecycleScenarios(cluster).wholeLife((what, isDone) -> assertThat(
-                    TroubledOperators.dying(cluster.url(), cluster.members()::state, isDone))
-                    .as("operators until it was " + what).isGreaterThan(10));
+            new LifecycleScenarios(cluster).runAll((what, isDone) -> assertThat(
+                    FaultyOperators.crashingAfterEachChange(cluster.url(), cluster.members()::state, isDone))
+                    .as("operators until " + what).isGreaterThan(10));
         }
     }
 }

@@ -31,23 +31,23 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Stands between an operator and the API server. It shuts for good after a number of calls: the last one reaches the
- * server, its answer does not reach the operator. It can also show the operator old lists, as a real API server may
- * where a list does not ask for the newest state; and let each change, or each look, fail once before it gets through.
+ * An HTTP proxy between an operator and the API server that injects three kinds of fault. It can cut the operator off
+ * after a number of calls; the last call reaches the server, but its response is lost. It can serve stale lists, as a
+ * real API server may. It can also fail each write or read once.
  */
 final class FaultInjectingProxy implements AutoCloseable {
-    /** What fails at first, and how. */
+    /** Which calls fail on their first attempt, and how. */
     enum Failure {
         NONE(0),
-        /** Somebody else has just changed the object. */
+        /** Another client has just changed the object. */
         CONFLICT(409),
-        /** As when a token has just run out; the client library does not try again by itself. */
+        /** As with an expired token. The client library does not retry by itself. */
         UNAUTHORIZED(401),
-        /** The same when the operator looks at a single object, until the next chapter once for each. */
+        /** Reads of single objects fail, once for each object until {@link FaultInjectingProxy#resetFailures}. */
         UNREADABLE(401),
         /** As when etcd has no leader. */
         SERVER_ERROR(500),
-        /** It is carried out, and nobody hears of it. */
+        /** The call takes effect, but its response is lost. */
         LOST_ANSWER(0);
 
         private final int code;
@@ -63,41 +63,43 @@ final class FaultInjectingProxy implements AutoCloseable {
     }
 
     /**
-     * What is let through.
+     * The faults to inject.
      *
-     * @param members tells their state, of which the operator's commands to them leave a trace
+     * @param members returns the members' state, which changes with every admin command
      */
-    record Rules(int calls, boolean countReads, boolean oldLists, String oldVersion, Failure failure,
+    record Rules(int calls, boolean countReads, boolean staleLists, String staleVersion, Failure failure,
             Supplier<String> members) {
-        private Rules(int calls, boolean countReads, boolean oldLists, String oldVersion, Failure failure) {
-            this(calls, countReads, oldLists, oldVersion, failure, () -> "");
+        private Rules(int calls, boolean countReads, boolean staleLists, String staleVersion, Failure failure) {
+            this(calls, countReads, staleLists, staleVersion, failure, () -> "");
         }
 
         static Rules open() {
             return failing(Failure.NONE);
         }
 
-        /** Everything of the kind fails, and gets through the next time. */
+        /** Every matching call fails once and succeeds on retry. */
         static Rules failing(Failure failure) {
             return new Rules(Integer.MAX_VALUE, false, false, "", failure);
         }
 
         static Rules counting() {
-            return shutAfter(Integer.MAX_VALUE, true);
+            return cutOffAfter(Integer.MAX_VALUE, true);
         }
 
-        /** Without reads, only what changes something counts. */
-        static Rules shutAfter(int calls, boolean countReads) {
+        /** Cuts the operator off after this many calls. Only changes count, unless {@code countReads} is set. */
+        static Rules cutOffAfter(int calls, boolean countReads) {
             return new Rules(calls, countReads, false, "", Failure.NONE);
         }
 
-        /** Commands to members do not pass here: it shuts before the change that follows one. */
-        Rules orAfterACommand(Supplier<String> state) {
-            return new Rules(calls, countReads, oldLists, oldVersion, failure, state);
+        /** Admin commands bypass the proxy, so it cuts off at the first change after one. */
+        Rules orAfterCommand(Supplier<String> state) {
+            return new Rules(calls, countReads, staleLists, staleVersion, failure, state);
         }
 
-        /** The first list of everything but Ensembles is as empty as at the given version, and news of it come late. */
-        static Rules old(String version) {
+        /**
+         * The first list of each kind but Ensembles is empty, as at the given version, and watch events are delayed.
+         */
+        static Rules stale(String version) {
             return new Rules(Integer.MAX_VALUE, false, true, version, Failure.NONE);
         }
     }
@@ -112,45 +114,45 @@ final class FaultInjectingProxy implements AutoCloseable {
 
     private final String server;
     private final Rules rules;
-    private final String membersAtFirst;
+    private final String initialMemberState;
     private final HttpServer http;
     private final HttpClient client = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
     private final AtomicInteger counted = new AtomicInteger();
-    private final AtomicInteger shownOld = new AtomicInteger();
+    private final AtomicInteger staleListsServed = new AtomicInteger();
     private final CompletableFuture<String> lastCall = new CompletableFuture<>();
     private final Set<String> listed = ConcurrentHashMap.newKeySet();
     private final AtomicInteger failures = new AtomicInteger();
     private final Map<String, Long> failed = new ConcurrentHashMap<>();
-    private final AtomicLong latestReportNs = new AtomicLong();
+    private final AtomicLong slowestStatusRetryNs = new AtomicLong();
 
     private FaultInjectingProxy(String server, Rules rules, HttpServer http) {
         this.server = server;
         this.rules = rules;
-        this.membersAtFirst = rules.members().get();
+        this.initialMemberState = rules.members().get();
         this.http = http;
     }
 
     static FaultInjectingProxy open(String server, Rules rules) throws IOException {
-        var door = new FaultInjectingProxy(server, rules,
+        var proxy = new FaultInjectingProxy(server, rules,
                 HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0));
-        door.http.createContext("/", door::pass);
-        door.http.setExecutor(door.threads);
-        door.http.start();
-        return door;
+        proxy.http.createContext("/", proxy::pass);
+        proxy.http.setExecutor(proxy.threads);
+        proxy.http.start();
+        return proxy;
     }
 
     String url() {
         return "http://127.0.0.1:" + http.getAddress().getPort();
     }
 
-    /** Its method and its object; there when the door has shut. */
+    /** Completes with the last call's method and object when the operator is cut off. */
     CompletableFuture<String> lastCall() {
         return lastCall;
     }
 
-    /** Whether it does so by now: calls beside the last one are refused before that one is through. */
-    boolean shuts() {
+    /** Waits briefly for the cut-off. Concurrent calls are refused before the last one has completed. */
+    boolean awaitCutOff() {
         try {
             lastCall.get(10, TimeUnit.SECONDS);
             return true;
@@ -162,14 +164,14 @@ final class FaultInjectingProxy implements AutoCloseable {
         }
     }
 
-    /** How many calls there were; reads, watches included, where the rules count them. */
+    /** The number of calls so far. Reads and watches count only if the rules say so. */
     int counted() {
         return counted.get();
     }
 
-    /** How many old lists the operator was shown. */
-    int shownOld() {
-        return shownOld.get();
+    /** The number of stale lists served. */
+    int staleListsServed() {
+        return staleListsServed.get();
     }
 
     /** How many calls were made to fail. */
@@ -177,14 +179,14 @@ final class FaultInjectingProxy implements AutoCloseable {
         return failures.get();
     }
 
-    /** From now on everything fails again at first. */
-    void nextChapter() {
+    /** Makes every call fail once more. */
+    void resetFailures() {
         failed.clear();
     }
 
-    /** The longest time after which a status whose change failed came again. */
-    Duration latestReport() {
-        return Duration.ofNanos(latestReportNs.get());
+    /** The longest time until a failed status update was retried. */
+    Duration slowestStatusRetry() {
+        return Duration.ofNanos(slowestStatusRetryNs.get());
     }
 
     @Override
@@ -197,11 +199,11 @@ final class FaultInjectingProxy implements AutoCloseable {
     private void pass(HttpExchange exchange) throws IOException {
         try (exchange) {
             if ("websocket".equalsIgnoreCase(exchange.getRequestHeaders().getFirst("Upgrade"))) {
-                exchange.sendResponseHeaders(200, -1); // tells the client to watch over plain HTTP
+                exchange.sendResponseHeaders(200, -1); // Makes the client watch over plain HTTP.
                 return;
             }
             if (isChange(exchange)) {
-                shutAfterACommand();
+                cutOffAfterCommand();
             }
             if (lastCall.isDone()) {
                 return;
@@ -217,7 +219,7 @@ final class FaultInjectingProxy implements AutoCloseable {
                 answer(exchange, sent, last);
             } finally {
                 if (last) {
-                    // Also when it broke on its way: nobody gets through any more.
+                    // The operator is cut off even if this call failed.
                     lastCall.complete(call(exchange, sent));
                 }
             }
@@ -226,14 +228,14 @@ final class FaultInjectingProxy implements AutoCloseable {
         }
     }
 
-    private void shutAfterACommand() {
+    private void cutOffAfterCommand() {
         String members = rules.members().get();
-        if (!members.equals(membersAtFirst)) {
+        if (!members.equals(initialMemberState)) {
             lastCall.complete("a command to the members: " + members);
         }
     }
 
-    /** After an Event or a trial, whoever comes next finds everything as it was. */
+    /** Events and dry runs change nothing that the next operator reads. */
     private static boolean isChange(HttpExchange exchange) {
         return !exchange.getRequestMethod().equals("GET") && !exchange.getRequestURI().getPath().contains("/events")
                 && !String.valueOf(exchange.getRequestURI().getQuery()).contains("dryRun=");
@@ -249,9 +251,9 @@ final class FaultInjectingProxy implements AutoCloseable {
             }
             return;
         }
-        if (isOld(exchange)) {
-            shownOld.incrementAndGet();
-            send(exchange, 200, oldList(exchange).getBytes(StandardCharsets.UTF_8));
+        if (isStale(exchange)) {
+            staleListsServed.incrementAndGet();
+            send(exchange, 200, staleList(exchange).getBytes(StandardCharsets.UTF_8));
             return;
         }
         HttpResponse<InputStream> answer = client.send(forwarded(exchange, sent), BodyHandlers.ofInputStream());
@@ -279,13 +281,13 @@ final class FaultInjectingProxy implements AutoCloseable {
     private boolean fails(HttpExchange exchange, byte[] sent) throws IOException {
         String method = exchange.getRequestMethod();
         String path = exchange.getRequestURI().getPath();
-        boolean may = switch (rules.failure()) {
+        boolean matches = switch (rules.failure()) {
             case NONE -> false;
             case CONFLICT -> method.equals("PUT") || method.equals("PATCH");
             case UNREADABLE -> method.equals("GET") && OBJECT.matcher(path).find();
             case UNAUTHORIZED, SERVER_ERROR, LOST_ANSWER -> !method.equals("GET");
         };
-        if (!may) {
+        if (!matches) {
             return false;
         }
         String change = call(exchange, sent);
@@ -295,11 +297,11 @@ final class FaultInjectingProxy implements AutoCloseable {
             return true;
         }
         if (rules.failure() == Failure.UNREADABLE) {
-            failed.put(change, failedNs); // a round looks at many: they would hardly ever all get through
+            failed.put(change, failedNs); // A reconcile reads many objects and would hardly ever get past all of them.
             return false;
         }
         if (path.endsWith("/status")) {
-            latestReportNs.accumulateAndGet(System.nanoTime() - failedNs, Math::max);
+            slowestStatusRetryNs.accumulateAndGet(System.nanoTime() - failedNs, Math::max);
         }
         return false;
     }
@@ -315,9 +317,9 @@ final class FaultInjectingProxy implements AutoCloseable {
         return String.valueOf(exchange.getRequestURI().getQuery()).contains("watch=true");
     }
 
-    /** A list that does not ask for the newest state. */
-    private boolean isOld(HttpExchange exchange) {
-        return rules.oldLists() && exchange.getRequestMethod().equals("GET") && !isWatch(exchange)
+    /** True for the first list of a kind that allows a stale answer. */
+    private boolean isStale(HttpExchange exchange) {
+        return rules.staleLists() && exchange.getRequestMethod().equals("GET") && !isWatch(exchange)
                 && String.valueOf(exchange.getRequestURI().getQuery()).contains("resourceVersion=0")
                 && KINDS.containsKey(plural(exchange)) && listed.add(plural(exchange));
     }
@@ -327,18 +329,18 @@ final class FaultInjectingProxy implements AutoCloseable {
         return matcher.find() ? matcher.group(1) : "";
     }
 
-    private String oldList(HttpExchange exchange) {
+    private String staleList(HttpExchange exchange) {
         String[] kind = KINDS.getOrDefault(plural(exchange), " ").split(" ");
         return "{\"kind\":\"%sList\",\"apiVersion\":\"%s\",\"metadata\":{\"resourceVersion\":\"%s\"},\"items\":[]}"
-                .formatted(kind[1], kind[0], rules.oldVersion());
+                .formatted(kind[1], kind[0], rules.staleVersion());
     }
 
     private void stream(HttpExchange exchange, InputStream body) throws IOException, InterruptedException {
         exchange.sendResponseHeaders(200, 0);
         var out = exchange.getResponseBody();
         out.flush();
-        if (rules.oldLists()) {
-            // The news takes a while, as it does from a server that lags behind.
+        if (rules.staleLists()) {
+            // Imitates an API server that lags.
             Thread.sleep(LATE_BY_MS);
         }
         var buffer = new byte[8192];

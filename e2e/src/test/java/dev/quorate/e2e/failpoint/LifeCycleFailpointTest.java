@@ -24,25 +24,25 @@ import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /**
- * The operator is killed after some of its calls while it changes an Ensemble in one way or another; another one, which
- * nobody disturbs, goes on. {@code -Dquorate.calls.step=1} takes all calls; {@link EachChangeTest} always does, but
- * lets nobody go on undisturbed.
+ * Kills the operator after every n-th call of a change, and lets an undisturbed operator finish. {@code
+ * -Dquorate.calls.step=1} covers every call. {@link EachChangeTest} always covers every call, but disturbs every
+ * operator.
  */
 @Execution(ExecutionMode.CONCURRENT)
 class LifeCycleFailpointTest {
-    /** Each test has Pods of its own addresses. */
+    /** Gives each test its own range of Pod addresses. */
     private static final AtomicInteger NETWORKS = new AtomicInteger();
 
     private static final int STEP = Integer.getInteger("quorate.calls.step",
             Boolean.getBoolean("quorate.full") ? 13 : 29);
 
     private ModelCluster cluster;
-    private LifecycleScenarios stories;
+    private LifecycleScenarios scenarios;
 
     @BeforeEach
     void start(@TempDir Path folder) throws Exception {
         cluster = ModelCluster.start(folder, "127.76." + NETWORKS.getAndIncrement());
-        stories = new LifecycleScenarios(cluster);
+        scenarios = new LifecycleScenarios(cluster);
         cluster.finish(cluster::isSettled);
     }
 
@@ -52,14 +52,14 @@ class LifeCycleFailpointTest {
     }
 
     @Test
-    void killedInTheMiddleOfAScaleAndStartedAgainItReachesTheNumber() throws Exception {
+    void scaleSurvivesAnOperatorCrash() throws Exception {
         boolean died = true;
         for (int calls = 1; died; calls += STEP) {
             boolean diedGrowing = diesInScale(5, calls);
             died = diesInScale(3, calls) || diedGrowing;
         }
-        assertThat(cluster.members().losses()).isEmpty();
-        assertThat(cluster.kubelet().foundings()).hasSize(1);
+        assertThat(cluster.members().quorumLosses()).isEmpty();
+        assertThat(cluster.kubelet().bootstraps()).hasSize(1);
     }
 
     private boolean diesInScale(int replicas, int calls) throws Exception {
@@ -70,7 +70,7 @@ class LifeCycleFailpointTest {
     }
 
     @Test
-    void killedInTheMiddleOfARollAndStartedAgainItRestartsEveryMember() throws Exception {
+    void rollingUpdateSurvivesAnOperatorCrash() throws Exception {
         boolean died = true;
         for (int calls = 1; died; calls += STEP) {
             String image = "model:" + calls;
@@ -78,123 +78,123 @@ class LifeCycleFailpointTest {
             assertThat(cluster.pods()).as("killed after call " + calls).hasSize(3)
                     .allMatch(pod -> pod.getSpec().getContainers().getFirst().getImage().equals(image));
         }
-        assertThat(cluster.members().losses()).isEmpty();
+        assertThat(cluster.members().quorumLosses()).isEmpty();
     }
 
     @Test
     @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
-    void killedInTheMiddleOfAReplacementAndStartedAgainItReplacesOneByOne() throws Exception {
+    void replacementSurvivesAnOperatorCrash() throws Exception {
         int replaced = 1;
         boolean died = true;
         for (int calls = 1; died; calls += STEP) {
-            int asked = replaced++;
-            stories.replace(asked);
-            died = disturbed(() -> stories.isWhole(List.of(asked)), calls);
-            assertThat(cluster.members().voters()).as("killed after call " + calls).hasSize(3).doesNotContain(asked);
+            int replacedId = replaced++;
+            scenarios.replace(replacedId);
+            died = disturbed(() -> scenarios.isSettledWithout(List.of(replacedId)), calls);
+            assertThat(cluster.members().voters()).as("killed after call " + calls).hasSize(3).doesNotContain(replacedId);
             assertThat(cluster.pods()).hasSize(3);
         }
-        assertThat(cluster.members().losses()).isEmpty();
-        assertThat(cluster.kubelet().foundings()).hasSize(1);
+        assertThat(cluster.members().quorumLosses()).isEmpty();
+        assertThat(cluster.kubelet().bootstraps()).hasSize(1);
     }
 
     @Test
     @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
-    void killedInTheMiddleOfARecoveryAndStartedAgainItMakesTheEnsembleWhole() throws Exception {
+    void recoverySurvivesAnOperatorCrash() throws Exception {
         boolean died = true;
         for (int calls = 1; died; calls += STEP) {
-            List<Integer> lost = stories.loseQuorum();
-            stories.giveUp(lost);
-            died = disturbed(() -> stories.isWhole(lost), calls);
+            List<Integer> lost = scenarios.loseQuorum();
+            scenarios.authorizeRecovery(lost);
+            died = disturbed(() -> scenarios.isSettledWithout(lost), calls);
             assertThat(cluster.members().voters()).as("killed after call " + calls).hasSize(3);
         }
-        assertThat(cluster.kubelet().foundings()).hasSize(1);
+        assertThat(cluster.kubelet().bootstraps()).hasSize(1);
     }
 
     @Test
     @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
-    void killedWhileVolumesGrowAndStartedAgainItGrowsAll() throws Exception {
+    void volumeExpansionSurvivesAnOperatorCrash() throws Exception {
         boolean died = true;
         for (int calls = 1; died; calls += STEP) {
             String size = 10 + calls + "Gi";
-            died = disturbed(LifecycleScenarios.on(3, StorageSpec.of(size, null, null)), calls);
-            assertThat(stories.volumes(size, null)).as("killed after call " + calls).isEqualTo(3);
+            died = disturbed(LifecycleScenarios.withStorage(3, StorageSpec.of(size, null, null)), calls);
+            assertThat(scenarios.volumes(size, null)).as("killed after call " + calls).isEqualTo(3);
         }
     }
 
     @Test
     @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
-    void killedInTheMiddleOfAMoveToAnotherStorageClassAndStartedAgainItMovesAll() throws Exception {
+    void storageClassMoveSurvivesAnOperatorCrash() throws Exception {
         boolean died = true;
         for (int calls = 1; died; calls += STEP) {
             String className = "class-" + calls;
-            died = disturbed(LifecycleScenarios.on(3, StorageSpec.of(null, className, null)), calls);
+            died = disturbed(LifecycleScenarios.withStorage(3, StorageSpec.of(null, className, null)), calls);
             assertThat(cluster.pods()).as("killed after call " + calls).hasSize(3);
-            assertThat(stories.volumes(null, className)).isEqualTo(3);
+            assertThat(scenarios.volumes(null, className)).isEqualTo(3);
         }
-        assertThat(cluster.members().losses()).isEmpty();
-        assertThat(cluster.kubelet().foundings()).hasSize(1);
+        assertThat(cluster.members().quorumLosses()).isEmpty();
+        assertThat(cluster.kubelet().bootstraps()).hasSize(1);
     }
 
     @Test
     @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
-    void killedWhileAnEnsembleIsMadeAgainAndStartedAgainItGoesOnWithItsData() throws Exception {
+    void recreationSurvivesAnOperatorCrash() throws Exception {
         boolean died = true;
         for (int calls = 1; died; calls += STEP) {
-            stories.makeAgain(ModelCluster.ensemble(3, "model:0"));
+            scenarios.recreate(ModelCluster.ensemble(3, "model:0"));
             died = disturbed(cluster::isSettled, calls);
             assertThat(cluster.pods()).as("killed after call " + calls).hasSize(3);
         }
-        assertThat(stories.claims()).hasSize(3);
-        assertThat(cluster.kubelet().foundings()).hasSize(1);
+        assertThat(scenarios.pvcs()).hasSize(3);
+        assertThat(cluster.kubelet().bootstraps()).hasSize(1);
     }
 
-    /** It can't know whether its command was carried out. */
+    /** The killed operator cannot know whether its command took effect. */
     @Test
-    void killedBeforeARecoveryIsAnsweredItIsFinishedByTheNextOne() {
-        List<Integer> lost = stories.loseQuorum();
+    void nextOperatorFinishesAnUnansweredRecovery() {
+        List<Integer> lost = scenarios.loseQuorum();
         var killed = new CountDownLatch(1);
         cluster.kubelet().answerRecoveriesAfter(killed);
-        stories.giveUp(lost);
+        scenarios.authorizeRecovery(lost);
         try (var connection = ModelCluster.connect(cluster.url());
                 var operator = Operator.start(connection, ModelCluster.SETTINGS, expected -> {})) {
             assertThat(operator.httpPort()).isEmpty();
             await().atMost(ModelCluster.SETTLED_WITHIN).until(() -> cluster.members().voters().size() == 1);
-            connection.close(); // dead: it can neither write nor read any more
+            connection.close(); // From here on the operator can neither read nor write.
         }
         killed.countDown();
-        cluster.finish(() -> stories.isWhole(lost));
+        cluster.finish(() -> scenarios.isSettledWithout(lost));
         assertThat(cluster.members().voters()).hasSize(3);
     }
 
     @Test
-    void membersRunOnWhileNobodyKnowsWhoseClaimsTheyHave() {
+    void membersKeepRunningWhilePvcsDisagreeOnTheClusterId() {
         List<Pod> before = cluster.pods();
         cluster.client().persistentVolumeClaims().inNamespace("default").withName("data-zk-1")
-                .edit(claim -> new PersistentVolumeClaimBuilder(claim).editMetadata()
+                .edit(pvc -> new PersistentVolumeClaimBuilder(pvc).editMetadata()
                         .addToAnnotations("quorate.dev/cluster-id", "another").endMetadata().build());
         cluster.finish(() -> cluster.client().resources(Ensemble.class).inNamespace("default").withName("zk").get()
-                .getStatus().conditions().stream().anyMatch(told -> told.reason().equals("ClaimsDisagree")));
+                .getStatus().conditions().stream().anyMatch(condition -> condition.reason().equals("ClaimsDisagree")));
         assertThat(cluster.pods()).extracting(pod -> pod.getMetadata().getUid())
                 .containsExactlyElementsOf(before.stream().map(pod -> pod.getMetadata().getUid()).toList());
     }
 
     @Test
-    void theLevelIsRaisedStepByStepWhenAllMembersKnowIt() {
+    void featureLevelIsRaisedStepByStep() {
         cluster.change(
                 ensemble -> ensemble.setSpec(new EnsembleSpec(3, 7, "model:0", StorageSpec.defaults(), null, null,
                         null, false, 600, 0, HealSpec.defaults(), null, null)));
         cluster.finish(() -> cluster.members().level() == ModelMembers.SUPPORTED_LEVEL);
-        assertThat(cluster.members().losses()).isEmpty();
+        assertThat(cluster.members().quorumLosses()).isEmpty();
     }
 
-    /** One change during which the operator dies after the given number of calls; false if it lived to the end. */
+    /** Applies a change and kills the operator after this many calls. Returns false if it finished first. */
     private boolean disturbed(Ensemble changed, int calls) throws Exception {
         cluster.change(ensemble -> ensemble.setSpec(changed.getSpec()));
         return disturbed(cluster::isSettled, calls);
     }
 
     private boolean disturbed(BooleanSupplier isDone, int calls) throws Exception {
-        boolean died = CrashingOperator.work(cluster.url(), FaultInjectingProxy.Rules.shutAfter(calls, false),
+        boolean died = CrashingOperator.work(cluster.url(), FaultInjectingProxy.Rules.cutOffAfter(calls, false),
                 isDone) != null;
         cluster.finish(isDone);
         return died;

@@ -14,53 +14,53 @@ import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** What happens to an Ensemble in its life besides being scaled and rolled, and whether it was seen through. */
+/** The changes in an Ensemble's life cycle, with checks that each one completed. */
 record LifecycleScenarios(ModelCluster cluster) {
-    /** Sees to it that what was asked for comes to pass. */
-    interface Reach {
-        void reach(String what, BooleanSupplier isDone) throws Exception;
+    /** Runs operators until a change is complete. */
+    interface Driver {
+        void driveUntil(String what, BooleanSupplier isDone) throws Exception;
     }
 
-    /** All there is in the life of an Ensemble that was just created, one thing after the other. */
-    void wholeLife(Reach operators) throws Exception {
-        operators.reach("founded", cluster::isSettled);
+    /** Takes a new Ensemble through every kind of change. */
+    void runAll(Driver operators) throws Exception {
+        operators.driveUntil("bootstrapped", cluster::isSettled);
         spec(ModelCluster.ensemble(5, "model:0"));
-        operators.reach("scaled", cluster::isSettled);
+        operators.driveUntil("scaled", cluster::isSettled);
         assertThat(cluster.members().voters()).hasSize(5);
         spec(ModelCluster.ensemble(5, "model:1"));
-        operators.reach("rolled", cluster::isSettled);
+        operators.driveUntil("updated", cluster::isSettled);
         assertThat(cluster.pods()).hasSize(5).allMatch(
                 pod -> pod.getSpec().getContainers().getFirst().getImage().equals("model:1"));
-        spec(on(3, StorageSpec.of("20Gi", null, null)));
-        operators.reach("made smaller, with larger volumes", cluster::isSettled);
+        spec(withStorage(3, StorageSpec.of("20Gi", null, null)));
+        operators.driveUntil("scaled down, with larger volumes", cluster::isSettled);
         assertThat(volumes("20Gi", null)).isEqualTo(3);
         int replaced = cluster.members().voters().iterator().next();
         replace(replaced);
-        operators.reach("without a member that was to be replaced", () -> isWhole(List.of(replaced)));
+        operators.driveUntil("a member is replaced", () -> isSettledWithout(List.of(replaced)));
         assertThat(cluster.pods()).hasSize(3);
-        spec(on(3, StorageSpec.of("20Gi", "another", null)));
-        operators.reach("moved to another StorageClass", cluster::isSettled);
+        spec(withStorage(3, StorageSpec.of("20Gi", "another", null)));
+        operators.driveUntil("moved to another StorageClass", cluster::isSettled);
         assertThat(volumes(null, "another")).isEqualTo(3);
-        assertThat(cluster.members().losses()).isEmpty();
-        makeAgain(on(3, StorageSpec.of("20Gi", "another", null)));
-        operators.reach("made again", cluster::isSettled);
+        assertThat(cluster.members().quorumLosses()).isEmpty();
+        recreate(withStorage(3, StorageSpec.of("20Gi", "another", null)));
+        operators.driveUntil("recreated", cluster::isSettled);
         List<Integer> lost = loseQuorum();
-        giveUp(lost);
-        operators.reach("whole after the loss of a quorum", () -> isWhole(lost));
-        assertThat(cluster.kubelet().foundings()).hasSize(1);
+        authorizeRecovery(lost);
+        operators.driveUntil("recovered from a lost quorum", () -> isSettledWithout(lost));
+        assertThat(cluster.kubelet().bootstraps()).hasSize(1);
     }
 
     private void spec(Ensemble like) {
         cluster.change(ensemble -> ensemble.setSpec(like.getSpec()));
     }
 
-    static Ensemble on(int replicas, StorageSpec storage) {
+    static Ensemble withStorage(int replicas, StorageSpec storage) {
         Ensemble ensemble = ModelCluster.ensemble(replicas, "model:0");
         ensemble.setSpec(EnsembleSpec.of(replicas, "model:0", storage));
         return ensemble;
     }
 
-    /** Asks for another member in the place of this one. */
+    /** Requests the replacement of a member. */
     void replace(int id) {
         cluster.change(ensemble -> {
             var annotations = new TreeMap<>(ensemble.getMetadata().getAnnotations());
@@ -69,7 +69,7 @@ record LifecycleScenarios(ModelCluster cluster) {
         });
     }
 
-    /** All voters but one are gone with their volumes; their ids. */
+    /** Deletes all voters but one, with their PVCs, and returns their ids. */
     List<Integer> loseQuorum() {
         List<Integer> lost = cluster.members().voters().stream().sorted().skip(1).toList();
         lost.forEach(id -> {
@@ -80,8 +80,8 @@ record LifecycleScenarios(ModelCluster cluster) {
         return lost;
     }
 
-    /** Consents to go on without them. */
-    void giveUp(List<Integer> lost) {
+    /** Authorizes recovery without these members. */
+    void authorizeRecovery(List<Integer> lost) {
         cluster.change(ensemble -> {
             EnsembleSpec spec = ensemble.getSpec();
             ensemble.setSpec(new EnsembleSpec(spec.replicas(), spec.maxVoters(), spec.image(), spec.storage(), null,
@@ -89,30 +89,33 @@ record LifecycleScenarios(ModelCluster cluster) {
         });
     }
 
-    /** An annotation makes no new generation: a status that is settled may be from before, but then it names them. */
-    boolean isWhole(List<Integer> lost) {
+    /**
+     * True once the Ensemble is settled without these members. An annotation does not change the generation, so a
+     * settled status may be stale; it then still lists them.
+     */
+    boolean isSettledWithout(List<Integer> lost) {
         return cluster.isSettledWithout(lost) && cluster.members().voters().stream().noneMatch(lost::contains);
     }
 
-    /** Deletes the Ensemble and creates one of the same name on its claims. */
-    void makeAgain(Ensemble again) {
+    /** Deletes the Ensemble and creates one of the same name on its PVCs. */
+    void recreate(Ensemble again) {
         cluster.client().resource(again).delete();
         await().atMost(ModelCluster.SETTLED_WITHIN).until(() -> cluster.pods().isEmpty());
         cluster.client().resource(again).create();
     }
 
-    /** All claims, those that are kept of former members included. */
-    List<PersistentVolumeClaim> claims() {
+    /** All PVCs, including those retained from removed members. */
+    List<PersistentVolumeClaim> pvcs() {
         return cluster.client().persistentVolumeClaims().inNamespace("default").list().getItems();
     }
 
-    /** How many members have a volume of this size and this class; null stands for any. */
+    /** The number of members whose PVC has this size and class. Null matches any. */
     long volumes(@Nullable String size, @Nullable String className) {
         List<String> used = cluster.pods().stream().map(pod -> "data-" + pod.getMetadata().getName()).toList();
-        return claims().stream().filter(claim -> used.contains(claim.getMetadata().getName()))
+        return pvcs().stream().filter(pvc -> used.contains(pvc.getMetadata().getName()))
                 .map(PersistentVolumeClaim::getSpec)
-                .filter(claim -> size == null
-                        || new Quantity(size).equals(claim.getResources().getRequests().get("storage")))
-                .filter(claim -> className == null || className.equals(claim.getStorageClassName())).count();
+                .filter(pvc -> size == null
+                        || new Quantity(size).equals(pvc.getResources().getRequests().get("storage")))
+                .filter(pvc -> className == null || className.equals(pvc.getStorageClassName())).count();
     }
 }

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What one ensemble costs the API server and the operator does not depend on how many others there are. */
+/** The API calls that one Ensemble costs do not depend on the number of Ensembles. */
 @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
 @Tag("timed")
 class ManyEnsemblesTest {
@@ -39,20 +39,20 @@ class ManyEnsemblesTest {
     private static final int FEW = 20;
     private static final int MANY = 200;
 
-    /** Lists and watches that may begin anew whenever they like. */
+    /** Allows for lists and watches, which can restart at any time. */
     private static final int WATCHES = 20;
 
-    /** A look at caches that lag costs a call now and then. */
-    private static final double SAME = 2;
+    /** Allows for the extra calls that a lagging cache causes. */
+    private static final double TOLERANCE = 2;
 
     private final HttpClient http = HttpClient.newHttpClient();
 
     @Test
-    void theCostOfAnEnsembleStaysFlat(@TempDir Path folder) throws Exception {
+    void apiCallsPerEnsembleStayConstant(@TempDir Path folder) throws Exception {
         try (var api = ApiServer.start(folder.resolve("objects.json"));
                 var client = ModelCluster.connect(api.url());
-                var door = FaultInjectingProxy.open(api.url(), FaultInjectingProxy.Rules.counting());
-                var connection = ModelCluster.connect(door.url());
+                var proxy = FaultInjectingProxy.open(api.url(), FaultInjectingProxy.Rules.counting());
+                var connection = ModelCluster.connect(proxy.url());
                 var kubelet = new StubKubelet(client, "127.75")) {
             client.resource(Serialization.unmarshal(Ensemble.definitionYaml(), CustomResourceDefinition.class))
                     .create();
@@ -60,22 +60,22 @@ class ManyEnsemblesTest {
                     Optional.of(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0)), Duration.ofMillis(200),
                     Duration.ofSeconds(5));
             try (var operator = Operator.start(connection, settings, lost -> {})) {
-                int idle = quietCalls(door);
+                int idle = quietCalls(proxy);
                 create(client, 0, FEW);
-                int few = quietCalls(door);
+                int few = quietCalls(proxy);
                 create(client, FEW, MANY);
-                int many = quietCalls(door);
+                int many = quietCalls(proxy);
                 double costOfFew = (few - idle) / (double) FEW;
                 double costOfMore = (many - few) / (double) (MANY - FEW);
                 System.out.printf("calls of an ensemble: %.1f among %d, %.1f among %d%n", costOfFew, FEW, costOfMore,
                         MANY);
-                assertThat(costOfMore).isLessThan(costOfFew * SAME);
+                assertThat(costOfMore).isLessThan(costOfFew * TOLERANCE);
 
                 double roundsBefore = metric(operator, "quorate_operator_reconcile_seconds_count");
                 touch(client);
                 await().atMost(LIMIT).until(() -> metric(operator, "quorate_operator_reconcile_seconds_count")
                         - roundsBefore >= MANY);
-                assertThat(quietCalls(door) - many).as("calls of %d rounds in which nothing is to be done", MANY)
+                assertThat(quietCalls(proxy) - many).as("calls of %d reconciles that have nothing to do", MANY)
                         .isLessThan(WATCHES);
             }
         }
@@ -96,7 +96,7 @@ class ManyEnsemblesTest {
         return ensemble.getStatus() != null && ModelCluster.isSettled(ensemble.getStatus());
     }
 
-    /** Wakes a round of each. */
+    /** Triggers a reconcile of every Ensemble. */
     private static void touch(KubernetesClient client) {
         client.resources(Ensemble.class).inNamespace("default").list().getItems()
                 .forEach(ensemble -> Clusters.edit(client.resource(ensemble), live -> {
@@ -105,11 +105,11 @@ class ManyEnsemblesTest {
                 }));
     }
 
-    /** The calls so far, once no more come. */
-    private static int quietCalls(FaultInjectingProxy door) {
+    /** Waits until the calls stop, and returns their number. */
+    private static int quietCalls(FaultInjectingProxy proxy) {
         var last = new int[]{-1};
         await().atMost(LIMIT).pollDelay(Duration.ZERO).pollInterval(QUIET).until(() -> {
-            int now = door.counted();
+            int now = proxy.counted();
             boolean quiet = now == last[0];
             last[0] = now;
             return quiet;

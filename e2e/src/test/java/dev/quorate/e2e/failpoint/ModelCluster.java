@@ -30,12 +30,12 @@ import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
-/** An API server, a kubelet that runs Pods as members of a model, and one Ensemble of three; no operator. */
+/** An API server, a {@link ModelKubelet} and one Ensemble of three members. Tests start their own operators. */
 final class ModelCluster implements AutoCloseable {
     static final Settings SETTINGS = Settings.forNamespaces("default");
     static final Duration SETTLED_WITHIN = Duration.ofMinutes(2);
 
-    /** Shared, since each one learns anew how to read and write every kind. */
+    /** Shared, because each instance has to introspect every kind again. */
     private static final KubernetesSerialization SERIALIZATION = new KubernetesSerialization();
 
     private final ApiServer api;
@@ -48,7 +48,7 @@ final class ModelCluster implements AutoCloseable {
         this.kubelet = kubelet;
     }
 
-    /** @param network the first three numbers of the addresses of Pods, for this cluster alone */
+    /** @param network the first three octets of this cluster's Pod addresses */
     static ModelCluster start(Path folder, String network) throws IOException {
         ApiServer api = ApiServer.start(Files.createDirectories(folder).resolve("objects"));
         KubernetesClient client = connect(api.url());
@@ -66,7 +66,7 @@ final class ModelCluster implements AutoCloseable {
         return ensemble;
     }
 
-    /** A client that is told of every failure at once. */
+    /** A client that does not retry. */
     static KubernetesClient connect(String url) {
         return new KubernetesClientBuilder().withKubernetesSerialization(SERIALIZATION)
                 .withConfig(new ConfigBuilder().withAutoConfigure(false).withMasterUrl(url)
@@ -90,7 +90,7 @@ final class ModelCluster implements AutoCloseable {
         return kubelet.members();
     }
 
-    /** Those that stay: who is done with leaves its Pods to end by themselves. */
+    /** The Pods that are not terminating. The operator does not wait for the others to go. */
     List<Pod> pods() {
         return client.pods().inNamespace("default").list().getItems().stream()
                 .filter(pod -> pod.getMetadata().getDeletionTimestamp() == null).toList();
@@ -103,12 +103,12 @@ final class ModelCluster implements AutoCloseable {
         });
     }
 
-    /** Whether all is as the spec says, by the word of an operator that has seen this spec. */
+    /** True if the status reports the current spec as reached. */
     boolean isSettled() {
         return isSettledWithout(List.of());
     }
 
-    /** The same, where the status names none of these members. */
+    /** Like {@link #isSettled()}, and the status lists none of these members. */
     boolean isSettledWithout(List<Integer> former) {
         var ensemble = client.resources(Ensemble.class).inNamespace("default").withName("zk").get();
         var status = ensemble.getStatus();
@@ -117,14 +117,14 @@ final class ModelCluster implements AutoCloseable {
                 && status.members().stream().noneMatch(member -> former.contains(member.id())) && isSettled(status);
     }
 
-    /** Whether there is nothing to do now; the members of the model know a level that comes into force later. */
+    /** True if nothing is left to do now. The model members support a feature level that is raised later. */
     static boolean isSettled(EnsembleStatus status) {
         return status.conditions().stream().anyMatch(condition -> condition.type().equals("Progressing")
                 && condition.status() == Condition.Status.False
                 && Set.of("Settled", "LevelSettling").contains(condition.reason()));
     }
 
-    /** Lets an operator that nobody disturbs work until it is done. */
+    /** Runs an undisturbed operator until the work is done. */
     void finish(BooleanSupplier isDone) {
         try (var connection = connect(api.url()); var operator = Operator.start(connection, SETTINGS, lost -> {})) {
             assertThat(operator.httpPort()).isEmpty();

@@ -29,8 +29,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
- * Runs every Pod at once, as a member that founds its ensemble with all others, takes part in changes of the members,
- * and answers how it is. It notes when a quorum is missing.
+ * Runs every Pod at once as a model member, which bootstraps, reconfigures and answers the admin API. It records each
+ * loss of quorum.
  */
 final class ModelKubelet implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(ModelKubelet.class.getName());
@@ -44,22 +44,22 @@ final class ModelKubelet implements AutoCloseable {
     private final ScheduledExecutorService timer = Executors
             .newSingleThreadScheduledExecutor(Thread.ofPlatform().name("model-kubelet").daemon().factory());
     private final Map<String, HttpServer> servers = new ConcurrentHashMap<>();
-    private final Map<String, String> clusterByClaim = new ConcurrentHashMap<>();
-    private final List<String> foundings = new CopyOnWriteArrayList<>();
+    private final Map<String, String> clusterIdByPvc = new ConcurrentHashMap<>();
+    private final List<String> bootstraps = new CopyOnWriteArrayList<>();
     private final ModelMembers members = new ModelMembers();
     private volatile CountDownLatch recoveryMayBeAnswered = new CountDownLatch(0);
 
-    /** @param network the first three numbers of the addresses of Pods, for this kubelet alone */
+    /** @param network the first three octets of this kubelet's Pod addresses */
     ModelKubelet(KubernetesClient client, String network) {
         this.client = client;
         this.network = network;
         var node = client.resource(new NodeBuilder().withNewMetadata().withName(NODE).endMetadata().build()).create();
         client.resource(new NodeBuilder(node).withNewStatus().addNewCondition().withType("Ready").withStatus("True")
                 .endCondition().endStatus().build()).updateStatus();
-        var unused = timer.scheduleWithFixedDelay(this::look, 0, PERIOD_MS, TimeUnit.MILLISECONDS);
+        var unused = timer.scheduleWithFixedDelay(this::sync, 0, PERIOD_MS, TimeUnit.MILLISECONDS);
     }
 
-    /** What a member has done when it is asked to go on alone is answered only after this. */
+    /** Delays the response to a recovery, which has already taken effect, until the latch opens. */
     void answerRecoveriesAfter(CountDownLatch event) {
         recoveryMayBeAnswered = event;
     }
@@ -72,12 +72,12 @@ final class ModelKubelet implements AutoCloseable {
         }
     }
 
-    /** The clusters that members founded, one entry for each time. */
-    List<String> foundings() {
-        return List.copyOf(foundings);
+    /** The cluster id of each bootstrap so far. */
+    List<String> bootstraps() {
+        return List.copyOf(bootstraps);
     }
 
-    /** Who the members are, by their own word. */
+    /** The model ensemble. */
     ModelMembers members() {
         return members;
     }
@@ -88,26 +88,26 @@ final class ModelKubelet implements AutoCloseable {
         servers.values().forEach(server -> server.stop(0));
     }
 
-    private void look() {
+    private void sync() {
         try {
             List<Pod> pods = client.pods().list().getItems();
             client.persistentVolumeClaims().list().getItems().forEach(this::provision);
             pods.forEach(this::run);
-            found(pods);
+            bootstrap(pods);
             members.running(pods.stream().filter(pod -> servers.containsKey(pod.getMetadata().getUid()))
                     .map(pod -> Integer.valueOf(env(pod).get("QUORATE_ID"))).toList());
-        } catch (KubernetesClientException again) {
-            // Something changed under its hands, or the API server is gone: it looks again.
+        } catch (KubernetesClientException concurrent) {
+            // An object changed concurrently, or the API server is down. The next round retries.
         } catch (RuntimeException failed) {
-            LOG.log(Level.ERROR, "looks again", failed); // the timer would end
+            LOG.log(Level.ERROR, "Sync failed; retrying", failed); // An exception would cancel the timer.
         }
     }
 
-    /** A volume is as large as anybody wants it. */
-    private void provision(PersistentVolumeClaim claim) {
-        var wanted = claim.getSpec().getResources().getRequests();
-        if (claim.getStatus() == null || !wanted.equals(claim.getStatus().getCapacity())) {
-            client.resource(claim).editStatus(now -> new PersistentVolumeClaimBuilder(now).withNewStatus()
+    /** Every volume gets the requested size. */
+    private void provision(PersistentVolumeClaim pvc) {
+        var wanted = pvc.getSpec().getResources().getRequests();
+        if (pvc.getStatus() == null || !wanted.equals(pvc.getStatus().getCapacity())) {
+            client.resource(pvc).editStatus(now -> new PersistentVolumeClaimBuilder(now).withNewStatus()
                     .withPhase("Bound").withCapacity(wanted).endStatus().build());
         }
     }
@@ -133,7 +133,7 @@ final class ModelKubelet implements AutoCloseable {
         }
     }
 
-    /** Before that its container lacks a variable. */
+    /** Until then the container lacks a required variable. */
     private boolean isAdmitted(Pod pod) {
         return client.configMaps().inNamespace(pod.getMetadata().getNamespace()).withName(DesiredState.admission(pod))
                 .get() != null;
@@ -147,18 +147,18 @@ final class ModelKubelet implements AutoCloseable {
         return env;
     }
 
-    /** Unanimous: all founders run, each with an empty disk, none told that it was founded before. */
-    private void found(List<Pod> pods) {
+    /** Bootstraps if all initial members run with empty disks and none was told that the ensemble exists. */
+    private void bootstrap(List<Pod> pods) {
         boolean all = pods.size() == MEMBERS
                 && pods.stream().allMatch(pod -> servers.containsKey(pod.getMetadata().getUid()));
         boolean empty = all && pods.stream().map(pod -> env(pod).get("QUORATE_CLAIM_UID"))
-                .noneMatch(clusterByClaim::containsKey);
+                .noneMatch(clusterIdByPvc::containsKey);
         boolean told = pods.stream().anyMatch(pod -> "true".equals(env(pod).get("QUORATE_FOUNDED")));
         if (empty && !told) {
             var clusters = pods.stream().map(pod -> env(pod).get("QUORATE_CLUSTER_ID")).distinct().toList();
-            foundings.add(String.join(" and ", clusters));
-            members.found(MEMBERS);
-            pods.forEach(pod -> clusterByClaim.put(env(pod).get("QUORATE_CLAIM_UID"),
+            bootstraps.add(String.join(" and ", clusters));
+            members.bootstrap(MEMBERS);
+            pods.forEach(pod -> clusterIdByPvc.put(env(pod).get("QUORATE_CLAIM_UID"),
                     env(pod).get("QUORATE_CLUSTER_ID")));
         }
     }
@@ -167,7 +167,7 @@ final class ModelKubelet implements AutoCloseable {
         try {
             var server = HttpServer.create(new InetSocketAddress(address, ADMIN_PORT), 0);
             int id = Integer.parseInt(env(pod).get("QUORATE_ID"));
-            answer(server, "/v1/status", body -> new ModelMembers.Answer(200, status(env(pod))));
+            answer(server, "/v1/status", body -> new ModelMembers.Response(200, status(env(pod))));
             answer(server, "/v1/reconfig", members::reconfig);
             answer(server, "/v1/level", members::raiseLevel);
             answer(server, "/v1/handover", body -> members.handOver(id));
@@ -183,7 +183,7 @@ final class ModelKubelet implements AutoCloseable {
         }
     }
 
-    private static void answer(HttpServer server, String path, Function<String, ModelMembers.Answer> answers) {
+    private static void answer(HttpServer server, String path, Function<String, ModelMembers.Response> answers) {
         server.createContext(path, exchange -> {
             try (exchange) {
                 var body = new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8);
@@ -196,11 +196,11 @@ final class ModelKubelet implements AutoCloseable {
     }
 
     private String status(Map<String, String> env) {
-        String claim = Objects.requireNonNull(env.get("QUORATE_CLAIM_UID"));
+        String pvc = Objects.requireNonNull(env.get("QUORATE_CLAIM_UID"));
         String told = Objects.requireNonNull(env.get("QUORATE_CLUSTER_ID"));
-        if ("true".equals(env.get("QUORATE_FOUNDED")) && !foundings.isEmpty()) {
-            clusterByClaim.putIfAbsent(claim, told); // learns from the others
+        if ("true".equals(env.get("QUORATE_FOUNDED")) && !bootstraps.isEmpty()) {
+            clusterIdByPvc.putIfAbsent(pvc, told); // It catches up from the others.
         }
-        return members.status(Integer.parseInt(env.get("QUORATE_ID")), told, clusterByClaim.containsKey(claim));
+        return members.status(Integer.parseInt(env.get("QUORATE_ID")), told, clusterIdByPvc.containsKey(pvc));
     }
 }

@@ -10,26 +10,26 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
-/** The members of a model ensemble: one configuration, changed at once, as the admin port shows it. */
+/** A model of an ensemble as the admin API shows it: one configuration, which changes instantly. */
 final class ModelMembers {
     private static final ObjectMapper JSON = new ObjectMapper();
 
-    /** Of the build that all of them run. */
+    /** The highest feature level that the model members support. */
     static final int SUPPORTED_LEVEL = 3;
 
     private final SortedSet<Integer> voters = new TreeSet<>();
     private final SortedSet<Integer> observers = new TreeSet<>();
     private final Set<Integer> running = new TreeSet<>();
-    private final List<String> losses = new ArrayList<>();
+    private final List<String> quorumLosses = new ArrayList<>();
     private int highestId;
     private long version;
     private int level = 1;
     private int leader;
 
-    /** What a command is answered. */
-    record Answer(int code, String body) {}
+    /** An HTTP response. */
+    record Response(int code, String body) {}
 
-    synchronized void found(int members) {
+    synchronized void bootstrap(int members) {
         for (int id = 1; id <= members; id++) {
             voters.add(id);
         }
@@ -41,21 +41,21 @@ final class ModelMembers {
         return Set.copyOf(voters);
     }
 
-    /** Another one after each command that was carried out. */
+    /** Changes with every successful command. */
     synchronized String state() {
         return "version " + version + ", leader " + leader;
     }
 
-    /** Each time that a founded ensemble had no quorum. */
-    synchronized List<String> losses() {
-        return List.copyOf(losses);
+    /** One entry for each time that the bootstrapped ensemble had no quorum. */
+    synchronized List<String> quorumLosses() {
+        return List.copyOf(quorumLosses);
     }
 
     synchronized void running(Collection<Integer> ids) {
         running.clear();
         running.addAll(ids);
         if (!voters.isEmpty() && !hasQuorum()) {
-            losses.add(voters + " vote, " + running + " run");
+            quorumLosses.add(voters + " vote, " + running + " run");
         }
         if (!running.contains(leader) || !voters.contains(leader)) {
             leader = voters.stream().filter(running::contains).findFirst().orElse(0);
@@ -66,40 +66,40 @@ final class ModelMembers {
         return voters.stream().filter(running::contains).count() > voters.size() / 2;
     }
 
-    synchronized Answer handOver(int asked) {
+    synchronized Response handOver(int asked) {
         if (asked != leader) {
-            return new Answer(409, "{\"error\":\"this member does not lead\"}");
+            return new Response(409, "{\"error\":\"this member does not lead\"}");
         }
         leader = voters.stream().filter(id -> id != asked && running.contains(id)).findFirst().orElse(asked);
-        return new Answer(202, "{}");
+        return new Response(202, "{}");
     }
 
     synchronized int level() {
         return level;
     }
 
-    synchronized Answer raiseLevel(String body) {
+    synchronized Response raiseLevel(String body) {
         int asked = parse(body).path("level").asInt();
         if (asked != level + 1 || asked > SUPPORTED_LEVEL) {
-            return new Answer(400, "{\"error\":\"the level is " + level + "\"}");
+            return new Response(400, "{\"error\":\"the level is " + level + "\"}");
         }
         level = asked;
         version++;
-        return new Answer(200, "{}");
+        return new Response(200, "{}");
     }
 
-    /** The member that is asked goes on alone where no quorum is left; asked again, it has done so. */
-    synchronized Answer recover(int asked, String body) {
+    /** Makes the addressed member the only voter if no quorum is left. A repeated request succeeds. */
+    synchronized Response recover(int asked, String body) {
         var lost = new TreeSet<Integer>();
         parse(body).path("lost").forEach(id -> lost.add(id.asInt()));
         var left = new TreeSet<>(voters);
         left.addAll(observers);
         if (!left.removeAll(lost)) {
-            return new Answer(200, "{}");
+            return new Response(200, "{}");
         }
         if (hasQuorum() || !voters.contains(asked) || !running.containsAll(left)
                 || lost.stream().anyMatch(running::contains)) {
-            return new Answer(409, "{\"error\":\"a quorum may be left\"}");
+            return new Response(409, "{\"error\":\"a quorum may be left\"}");
         }
         voters.clear();
         voters.add(asked);
@@ -108,13 +108,13 @@ final class ModelMembers {
         observers.addAll(left);
         leader = asked;
         version++;
-        return new Answer(200, "{}");
+        return new Response(200, "{}");
     }
 
-    synchronized Answer reconfig(String body) {
+    synchronized Response reconfig(String body) {
         JsonNode asked = parse(body);
         if (Long.parseLong(asked.path("fromVersion").asText().substring(2), 16) != version) {
-            return new Answer(409, "{\"error\":\"the members were changed in between\"}");
+            return new Response(409, "{\"error\":\"the members were changed in between\"}");
         }
         var nextVoters = new TreeSet<>(voters);
         var nextObservers = new TreeSet<>(observers);
@@ -123,7 +123,7 @@ final class ModelMembers {
             int id = Integer.parseInt(text.substring("server.".length(), text.indexOf('=')));
             boolean given = id <= highestId && !voters.contains(id) && !observers.contains(id);
             if (given || !running.contains(id)) {
-                return new Answer(400, "{\"error\":\"number " + id + " can't be a member\"}");
+                return new Response(400, "{\"error\":\"number " + id + " can't be a member\"}");
             }
             (text.contains(":observer") ? nextObservers : nextVoters).add(id);
             (text.contains(":observer") ? nextVoters : nextObservers).remove(id);
@@ -138,7 +138,7 @@ final class ModelMembers {
         observers.addAll(nextObservers);
         highestId = Math.max(highestId, Math.max(voters.last(), observers.isEmpty() ? 0 : observers.last()));
         version++;
-        return new Answer(200, "{}");
+        return new Response(200, "{}");
     }
 
     private static JsonNode parse(String body) {
@@ -149,7 +149,7 @@ final class ModelMembers {
         }
     }
 
-    /** As {@code /v1/status} shows it. */
+    /** The body of {@code /v1/status}. */
     synchronized String status(int id, String cluster, boolean hasData) {
         boolean member = voters.contains(id) || observers.contains(id);
         boolean inSync = hasData && hasQuorum() && (member || id > highestId);

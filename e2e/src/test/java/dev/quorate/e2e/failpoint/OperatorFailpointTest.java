@@ -29,6 +29,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/** Wherever the operator is killed during a bootstrap, its successor finishes it and exactly one ensemble results. */
 @Execution(ExecutionMode.CONCURRENT)
 class OperatorFailpointTest {
     private static final boolean FULL = Boolean.getBoolean("quorate.full");
@@ -38,45 +39,45 @@ class OperatorFailpointTest {
     @TempDir
     Path folder;
 
-    /** Each round has Pods of its own addresses. */
+    /** Gives each round its own range of Pod addresses. */
     private static final AtomicInteger NETWORKS = new AtomicInteger();
 
     private int round;
 
-    /** Two at a time, each with every second call. */
+    /** Two invocations run concurrently, and each covers every second call. */
     @ParameterizedTest
     @ValueSource(ints = {1, 2})
-    void killedAfterEachCallAndStartedAgainItFoundsOneEnsemble(int first) throws Exception {
+    void crashAfterAnyCallBootstrapsOneEnsemble(int first) throws Exception {
         killedAfterEachCall(first, false);
-        assertThat(round).as("places to die at").isGreaterThan(FULL ? 5 : 1);
+        assertThat(round).as("crash points").isGreaterThan(FULL ? 5 : 1);
     }
 
     @ParameterizedTest
     @ValueSource(ints = {1, 2})
     @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
-    void startedAgainWithOldListsItFoundsOneEnsemble(int first) throws Exception {
+    void restartWithStaleListsBootstrapsOneEnsemble(int first) throws Exception {
         killedAfterEachCall(first, true);
     }
 
-    private void killedAfterEachCall(int first, boolean oldLists) throws Exception {
-        for (int calls = first; bootstrap(calls, oldLists); calls += FULL ? 2 : 20) {
-            assertThat(calls).as("a bootstrap ends").isLessThan(500);
+    private void killedAfterEachCall(int first, boolean staleLists) throws Exception {
+        for (int calls = first; bootstrap(calls, staleLists); calls += FULL ? 2 : 20) {
+            assertThat(calls).as("the bootstrap finishes").isLessThan(500);
         }
     }
 
-    /** One bootstrap during which the operator dies after the given number of calls; false if it lived to the end. */
-    private boolean bootstrap(int calls, boolean oldLists) throws Exception {
+    /** Runs one bootstrap and kills the operator after this many calls. Returns false if it finished first. */
+    private boolean bootstrap(int calls, boolean staleLists) throws Exception {
         try (var api = ApiServer.start(Files.createDirectories(folder.resolve("round" + ++round)).resolve("objects"));
                 var client = ModelCluster.connect(api.url())) {
             client.resource(Serialization.unmarshal(Ensemble.definitionYaml(), CustomResourceDefinition.class))
                     .create();
-            String oldVersion = client.pods().inNamespace("default").list().getMetadata().getResourceVersion();
+            String staleVersion = client.pods().inNamespace("default").list().getMetadata().getResourceVersion();
             try (var kubelet = new ModelKubelet(client, network())) {
                 client.resource(ensemble()).create();
-                boolean died = CrashingOperator.work(api.url(), FaultInjectingProxy.Rules.shutAfter(calls, FULL),
+                boolean died = CrashingOperator.work(api.url(), FaultInjectingProxy.Rules.cutOffAfter(calls, FULL),
                         () -> isSettled(client)) != null;
                 secondOperator(api,
-                        oldLists && died ? FaultInjectingProxy.Rules.old(oldVersion) : FaultInjectingProxy.Rules.open(),
+                        staleLists && died ? FaultInjectingProxy.Rules.stale(staleVersion) : FaultInjectingProxy.Rules.open(),
                         client);
                 verify(client, kubelet, calls);
                 return died;
@@ -92,26 +93,26 @@ class OperatorFailpointTest {
     private static void secondOperator(ApiServer api, FaultInjectingProxy.Rules rules, KubernetesClient client)
             throws IOException {
         var lost = new AtomicReference<@Nullable Throwable>();
-        try (var door = FaultInjectingProxy.open(api.url(), rules);
-                var connection = ModelCluster.connect(door.url());
+        try (var proxy = FaultInjectingProxy.open(api.url(), rules);
+                var connection = ModelCluster.connect(proxy.url());
                 var operator = Operator.start(connection, SETTINGS, lost::set)) {
             await().atMost(SETTLED_WITHIN).until(() -> isSettled(client));
-            assertThat(door.shownOld() > 0).as("old lists were shown").isEqualTo(rules.oldLists());
+            assertThat(proxy.staleListsServed() > 0).as("stale lists were served").isEqualTo(rules.staleLists());
             assertThat(lost.get()).as("why it stopped watching").isNull();
         }
     }
 
     private static void verify(KubernetesClient client, ModelKubelet kubelet, int calls) {
         var uid = client.resource(ensemble()).get().getMetadata().getUid();
-        assertThat(kubelet.foundings()).as("foundings, killed after call " + calls).containsExactly(uid);
+        assertThat(kubelet.bootstraps()).as("bootstraps, killed after call " + calls).containsExactly(uid);
         assertThat(names(client.pods().inNamespace("default").list().getItems())).containsExactly("zk-1", "zk-2",
                 "zk-3");
         assertThat(client.persistentVolumeClaims().inNamespace("default").list().getItems()).hasSize(3)
-                .allMatch(claim -> uid.equals(claim.getMetadata().getAnnotations().get("quorate.dev/cluster-id")));
+                .allMatch(pvc -> uid.equals(pvc.getMetadata().getAnnotations().get("quorate.dev/cluster-id")));
         assertThat(names(client.secrets().inNamespace("default").list().getItems())).containsExactly("zk-binding",
                 "zk-credentials");
         assertThat(names(client.configMaps().inNamespace("default").list().getItems()))
-                .as("its own, and one a Pod").hasSize(4);
+                .as("the configuration, and one for each Pod").hasSize(4);
     }
 
     private static List<String> names(List<? extends HasMetadata> objects) {

@@ -19,10 +19,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
-/**
- * Runs every Pod as the only member of an ensemble, which serves at once: for many ensembles, of which nothing is
- * asked.
- */
+/** Runs every Pod as a single-member ensemble that serves at once and answers only status requests. */
 final class StubKubelet implements AutoCloseable {
     private static final String NODE = "model";
     private static final int PERIOD_MS = 500;
@@ -32,17 +29,17 @@ final class StubKubelet implements AutoCloseable {
     private final KubernetesClient client;
     private final String network;
     private final ScheduledExecutorService timer = Executors
-            .newSingleThreadScheduledExecutor(Thread.ofPlatform().name("crowd-kubelet").daemon().factory());
+            .newSingleThreadScheduledExecutor(Thread.ofPlatform().name("stub-kubelet").daemon().factory());
     private final Map<String, HttpServer> servers = new ConcurrentHashMap<>();
 
-    /** @param network the first two numbers of the addresses of Pods */
+    /** @param network the first two octets of the Pod addresses */
     StubKubelet(KubernetesClient client, String network) {
         this.client = client;
         this.network = network;
         var node = client.resource(new NodeBuilder().withNewMetadata().withName(NODE).endMetadata().build()).create();
         client.resource(new NodeBuilder(node).withNewStatus().addNewCondition().withType("Ready").withStatus("True")
                 .endCondition().endStatus().build()).updateStatus();
-        var unused = timer.scheduleWithFixedDelay(this::look, 0, PERIOD_MS, TimeUnit.MILLISECONDS);
+        var unused = timer.scheduleWithFixedDelay(this::sync, 0, PERIOD_MS, TimeUnit.MILLISECONDS);
     }
 
     @Override
@@ -51,12 +48,12 @@ final class StubKubelet implements AutoCloseable {
         servers.values().forEach(server -> server.stop(0));
     }
 
-    private void look() {
+    private void sync() {
         for (Pod pod : client.pods().list().getItems()) {
             try {
                 run(pod);
-            } catch (KubernetesClientException again) {
-                // Something changed under its hands: it looks again.
+            } catch (KubernetesClientException concurrent) {
+                // An object changed concurrently. The next round retries.
             }
         }
     }
@@ -85,7 +82,7 @@ final class StubKubelet implements AutoCloseable {
                     .filter(variable -> variable.getName().equals("QUORATE_CLUSTER_ID")).findFirst().orElseThrow()
                     .getValue();
             var members = new ModelMembers();
-            members.found(1);
+            members.bootstrap(1);
             members.running(List.of(1));
             server.createContext("/v1/status", exchange -> {
                 try (exchange) {

@@ -1,6 +1,6 @@
 /**
- * The operator is killed after each of its calls in turn, and shown old lists: whatever happens, one ensemble is
- * founded and becomes Ready. Members are a model here; how real ones behave is told by the scenarios.
+ * Kills the operator, or fails its API calls, at each step of each change. The members are a model here; the scenarios
+ * use real ones.
  */
 @NullMarked
 package dev.quorate.e2e.failpoint;

@@ -8,11 +8,11 @@ import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
 
-/** The admin port changes the members, through whichever of them is asked. */
-@DisabledIfSystemProperty(named = "quorate.test.server", matches = "zookeeper", disabledReason = "it has no such port")
-class AdminReconfigTest extends Reconfigurable {
+/** Any member accepts a reconfig through the admin API. */
+@DisabledIfSystemProperty(named = "quorate.test.server", matches = "zookeeper", disabledReason = "ZooKeeper has no such API")
+class AdminReconfigTest extends MembershipTestBase {
     @Test
-    void aMemberIsReplacedAndTheLeaderHandsOver() throws Exception {
+    void removedLeaderHandsOver() throws Exception {
         var leader = ensemble.leader();
         var follower = ensemble.members().stream().filter(member -> !member.equals(leader)).findFirst().orElseThrow();
         try (var client = new ZooKeeperAdminClient(follower)) {
@@ -28,8 +28,8 @@ class AdminReconfigTest extends Reconfigurable {
             assertThat(follower.status().orElseThrow()).contains(joiner.serverLine().split("=", 2)[1])
                     .doesNotContain("{\"id\":" + leader.id() + ",\"role\"");
             await().atMost(ZooKeeperAdminClient.LIMIT).ignoreExceptions()
-                    .until(() -> !ensembleWithout(leader).equals(leader));
-            var handedOver = post(ensembleWithout(leader), "/v1/handover", "", TOKEN);
+                    .until(() -> !leaderOtherThan(leader).equals(leader));
+            var handedOver = post(leaderOtherThan(leader), "/v1/handover", "", TOKEN);
             assertThat(handedOver.statusCode()).as(handedOver.body()).isEqualTo(202);
             await().atMost(ZooKeeperAdminClient.LIMIT).ignoreExceptions().until(
                     () -> client.client.setData("/zookeeper/quota", new byte[0], -1).getVersion() >= 0);
@@ -38,7 +38,7 @@ class AdminReconfigTest extends Reconfigurable {
     }
 
     @Test
-    void aLoneMemberIsGivenAnAddressAndGrows() throws Exception {
+    void standaloneMemberGetsAnAddressAndGrows() throws Exception {
         ensemble.close();
         ensemble = start(1);
         var lone = ensemble.member(1);
@@ -58,7 +58,7 @@ class AdminReconfigTest extends Reconfigurable {
     }
 
     @Test
-    void whatCanNotBeIsRefusedWithASentence() throws Exception {
+    void invalidRequestsAreRefusedWithAnExplanation() throws Exception {
         var any = ensemble.member(2);
         assertThat(post(any, "/v1/reconfig", "{\"remove\":[3],\"fromVersion\":7}", TOKEN).body())
                 .contains("\"code\":\"BadVersion\"").contains("read configVersion at /v1/status");
@@ -69,8 +69,8 @@ class AdminReconfigTest extends Reconfigurable {
         assertThat(post(any, "/v1/level", "{\"level\":5}", TOKEN).body()).contains("raised by one");
     }
 
-    /** The member that leads now, among those that are left. */
-    private MemberProcess ensembleWithout(MemberProcess removed) {
+    /** The current leader, other than the removed member. */
+    private MemberProcess leaderOtherThan(MemberProcess removed) {
         return ensemble.members().stream().filter(member -> !member.equals(removed))
                 .filter(member -> member.role().filter("leader"::equals).isPresent()).findFirst().orElseThrow();
     }

@@ -18,9 +18,9 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /** Curator's reconfiguration builder and its ensemble tracker, and zkCli. */
 @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
-class CuratorReconfigTest extends Reconfigurable {
+class CuratorReconfigTest extends MembershipTestBase {
     @Test
-    void aTrackerFollowsTheMembersToWhereTheyAre() throws Exception {
+    void ensembleTrackerFollowsAReconfig() throws Exception {
         try (var client = client(ensemble.member(1))) {
             var joiner = ensemble.join();
             await().atMost(ZooKeeperAdminClient.LIMIT).pollInterval(Duration.ofMillis(100)).until(() -> {
@@ -54,7 +54,7 @@ class CuratorReconfigTest extends Reconfigurable {
         }
     }
 
-    /** What zkCli prints when these lines are typed in. */
+    /** Types these lines into zkCli and returns its output. */
     private String zkCli(String... lines) throws IOException, InterruptedException {
         var process = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-XX:TieredStopAtLevel=1", "-cp", EnsembleProcesses.ownClassPath(),

@@ -24,9 +24,9 @@ import org.apache.zookeeper.ZooDefs.Ids;
 import org.apache.zookeeper.data.Stat;
 import org.junit.jupiter.api.Test;
 
-/** ZooKeeper's {@code reconfig} operation by ZooKeeper's own clients. */
-class ReconfigTest extends Reconfigurable {
-    private static final boolean OURS = ServerKind.chosen() == ServerKind.QUORATE;
+/** ZooKeeper's {@code reconfig} operation, sent by ZooKeeper's own client. */
+class ReconfigTest extends MembershipTestBase {
+    private static final boolean QUORATE = ServerKind.chosen() == ServerKind.QUORATE;
 
     @Test
     void threeMembersBecomeFiveAndThreeAgain() throws Exception {
@@ -59,7 +59,7 @@ class ReconfigTest extends Reconfigurable {
     }
 
     @Test
-    void theLeaderIsReplacedInOneStep() throws Exception {
+    void leaderIsReplacedInOneStep() throws Exception {
         var leader = ensemble.leader();
         var follower = follower(leader);
         try (var admin = ZooKeeperAdminClient.superuser(follower); var other = new ZooKeeperAdminClient(follower)) {
@@ -70,14 +70,14 @@ class ReconfigTest extends Reconfigurable {
             await().atMost(ZooKeeperAdminClient.LIMIT).ignoreExceptions()
                     .until(() -> other.client.setData(path, bytes("1"), -1).getVersion() > 0);
             assertThat(admin.config()).contains(joiner.serverLine()).doesNotContain("server." + leader.id() + "=");
-            if (OURS) {
+            if (QUORATE) {
                 assertThat(other.wasDisconnected()).as("a client of a member that stays").isFalse();
             }
         }
     }
 
     @Test
-    void allMembersStartAgainWithWhatTheyDecidedAndNotWithTheirFiles() throws Exception {
+    void storedConfigurationWinsOverZooCfgAfterARestart() throws Exception {
         var joiner = ensemble.join();
         try (var admin = ZooKeeperAdminClient.superuser(ensemble.member(2))) {
             admin.change(joiner.serverLine(), null);
@@ -97,13 +97,13 @@ class ReconfigTest extends Reconfigurable {
                     "server.4", "version");
             joined.client.create("/again", bytes(""), Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
         }
-        if (OURS) {
+        if (QUORATE) {
             assertThat(Files.readString(joiner.log())).contains("as the ensemble has decided");
         }
     }
 
     @Test
-    void rolesAndAddressesChangeUnderTheSameNumber() throws Exception {
+    void roleChangesUnderTheSameId() throws Exception {
         var leader = ensemble.leader();
         try (var admin = ZooKeeperAdminClient.superuser(leader)) {
             var follower = follower(leader);
@@ -116,7 +116,7 @@ class ReconfigTest extends Reconfigurable {
     }
 
     @Test
-    void aMemberListensOnTheClientPortThatItIsGiven() throws Exception {
+    void memberMovesToItsNewClientPort() throws Exception {
         var leader = ensemble.leader();
         var moved = follower(leader);
         try (var admin = ZooKeeperAdminClient.superuser(leader); var before = new ZooKeeperAdminClient(moved)) {
@@ -127,7 +127,7 @@ class ReconfigTest extends Reconfigurable {
                 assertThat(after.config()).isEqualTo(before.config());
             }
             assertThat(before.wasDisconnected()).isFalse();
-            if (OURS) {
+            if (QUORATE) {
                 await().atMost(ZooKeeperAdminClient.LIMIT).until(() -> !isListenedOn(moved.clientAddress()));
             }
         }
@@ -143,7 +143,7 @@ class ReconfigTest extends Reconfigurable {
     }
 
     @Test
-    void allMembersAreNamedInTheBulkForm() throws Exception {
+    void bulkFormReplacesTheConfiguration() throws Exception {
         try (var admin = ZooKeeperAdminClient.superuser(ensemble.leader())) {
             var observer = ensemble.members().getLast().equals(ensemble.leader())
                     ? ensemble.member(1)
@@ -161,8 +161,8 @@ class ReconfigTest extends Reconfigurable {
     }
 
     @Test
-    void whatIsRefusedIsRefusedWithZooKeepersErrors() throws Exception {
-        try (var admin = ZooKeeperAdminClient.superuser(ensemble.leader()); var nobody = new ZooKeeperAdminClient(ensemble.leader())) {
+    void invalidRequestsGetZooKeepersErrors() throws Exception {
+        try (var admin = ZooKeeperAdminClient.superuser(ensemble.leader()); var anonymous = new ZooKeeperAdminClient(ensemble.leader())) {
             var before = admin.config();
             var two = ensemble.member(2).serverLine();
             assertThatThrownBy(() -> admin.client.reconfigure(two, null, null, 7, null))
@@ -180,7 +180,7 @@ class ReconfigTest extends Reconfigurable {
                     .isInstanceOf(KeeperException.BadArgumentsException.class);
             assertThatThrownBy(() -> admin.client.reconfigure("server.8=127.0.0.1:1:2;3,server.9=127.0.0.1:4:5;6",
                     "2,3", null, -1, null)).isInstanceOf(KeeperException.NewConfigNoQuorum.class);
-            assertThatThrownBy(() -> nobody.client.reconfigure(two, null, null, -1, null))
+            assertThatThrownBy(() -> anonymous.client.reconfigure(two, null, null, -1, null))
                     .isInstanceOf(KeeperException.NoAuthException.class);
             assertThat(admin.config()).isEqualTo(before);
         }
@@ -190,13 +190,13 @@ class ReconfigTest extends Reconfigurable {
         return ensemble.members().stream().filter(member -> !member.equals(leader)).findFirst().orElseThrow();
     }
 
-    /** ZooKeeper disconnects its clients when the leader goes, and the answer is lost. */
+    /** ZooKeeper disconnects its clients when the leader is removed, so the reply is lost. */
     private static void changeUnlessDisconnected(ZooKeeperAdminClient admin, String joining, String leaving) throws Exception {
         await().atMost(ZooKeeperAdminClient.LIMIT).pollInterval(Duration.ofMillis(100)).until(() -> {
             try {
                 return admin.config().contains(joining) || !admin.change(joining, leaving).isEmpty();
             } catch (org.awaitility.core.ConditionTimeoutException | KeeperException.ConnectionLossException lost) {
-                if (OURS) {
+                if (QUORATE) {
                     throw lost;
                 }
                 return false;

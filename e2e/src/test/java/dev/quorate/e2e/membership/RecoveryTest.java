@@ -15,12 +15,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
-/** After most voters are lost for good, one that is left goes on with the data it has, when it is asked to. */
-@DisabledIfSystemProperty(named = "quorate.test.server", matches = "zookeeper", disabledReason = "it can't do that")
+/** After a permanent loss of quorum, {@code /v1/recover} lets one surviving member continue with its data. */
+@DisabledIfSystemProperty(named = "quorate.test.server", matches = "zookeeper", disabledReason = "ZooKeeper has no recovery")
 @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
-class RecoveryTest extends Reconfigurable {
+class RecoveryTest extends MembershipTestBase {
     @Test
-    void theLastOfThreeGoesOnWithItsDataAndTheEnsembleGrowsAgain() throws Exception {
+    void lastOfThreeRecoversWithItsDataAndGrowsAgain() throws Exception {
         var last = ensemble.member(3);
         try (var client = new ZooKeeperAdminClient(last)) {
             create(client, "/kept", "1");
@@ -34,7 +34,7 @@ class RecoveryTest extends Reconfigurable {
 
             var done = recover(last, "[1,2]");
             assertThat(done).startsWith("200").contains(last.serverLine()).doesNotContain("server.1=", "server.2=");
-            assertThat(recover(last, "[1,2]")).as("whoever did not hear the answer asks again").isEqualTo(done);
+            assertThat(recover(last, "[1,2]")).as("a repeated request").isEqualTo(done);
             assertThat(client.client.getData("/kept", false, null)).isEqualTo("1".getBytes(UTF_8));
 
             var lines = ensemble.join().serverLine() + "\",\"" + ensemble.join().serverLine();
@@ -49,9 +49,9 @@ class RecoveryTest extends Reconfigurable {
         }
     }
 
-    /** They were cut off with their clients, went on as a quorum, and committed what nobody else has. */
+    /** The two were partitioned with their clients, kept a quorum, and committed writes that the survivor lacks. */
     @Test
-    void twoThatWereGivenUpComeBackAndWinNothing() throws Exception {
+    void membersDeclaredLostCannotOverrideTheRecovery() throws Exception {
         var leader = ensemble.awaitLeader(ZooKeeperAdminClient.LIMIT);
         var last = ensemble.members().stream().filter(member -> !member.equals(leader)).findFirst().orElseThrow();
         var others = ensemble.members().stream().filter(member -> !member.equals(last)).toList();
@@ -59,7 +59,7 @@ class RecoveryTest extends Reconfigurable {
             create(before, "/kept", "1");
         }
         last.pause();
-        // What is sent to it until then it would still find in its socket.
+        // Until the leader drops the link, the paused member would still find proposals in its socket buffer.
         await().atMost(ZooKeeperAdminClient.LIMIT).ignoreExceptions().until(() -> !ensemble.leader().status().orElseThrow()
                 .split("\"learners\":")[1].contains("{\"id\":" + last.id() + ","));
         try (var theirs = new ZooKeeperAdminClient(others.getFirst())) {
@@ -88,7 +88,7 @@ class RecoveryTest extends Reconfigurable {
     }
 
     @Test
-    void whoIsNotLostIsWaitedForAndObserves() throws Exception {
+    void recoveryWaitsForMembersThatAreNotDeclaredLost() throws Exception {
         var last = ensemble.member(3);
         var observer = ensemble.join();
         var line = observer.serverLine().replace(":participant", ":observer");
@@ -110,7 +110,7 @@ class RecoveryTest extends Reconfigurable {
     }
 
     @Test
-    void anObserverGoesOnWhenNoVoterIsLeft() throws Exception {
+    void observerRecoversWhenNoVoterIsLeft() throws Exception {
         var observer = ensemble.join();
         var line = observer.serverLine().replace(":participant", ":observer");
         await().atMost(ZooKeeperAdminClient.LIMIT).pollInterval(Duration.ofMillis(100)).until(() -> post(ensemble.member(1),
@@ -134,13 +134,13 @@ class RecoveryTest extends Reconfigurable {
         client.client.create(path, data.getBytes(UTF_8), Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
     }
 
-    /** The process is killed and its folder deleted. */
+    /** Kills the member and deletes its directory. */
     private static void lose(MemberProcess member) throws IOException {
         member.kill();
         DataFolders.delete(member.folder());
     }
 
-    private static void assertRefused(MemberProcess member, String lost, String code, String says) throws Exception {
-        assertThat(recover(member, lost)).startsWith("409").contains("\"code\":\"" + code + "\"").contains(says);
+    private static void assertRefused(MemberProcess member, String lost, String code, String message) throws Exception {
+        assertThat(recover(member, lost)).startsWith("409").contains("\"code\":\"" + code + "\"").contains(message);
     }
 }

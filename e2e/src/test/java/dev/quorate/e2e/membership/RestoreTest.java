@@ -18,24 +18,24 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
-/** Volumes were put back from a backup: under new claims nobody votes with them, until somebody consents. */
-@DisabledIfSystemProperty(named = "quorate.test.server", matches = "zookeeper", disabledReason = "it can't do that")
+/** Volumes restored from a backup have new PVC UIDs. Their members do not vote until a recovery is authorized. */
+@DisabledIfSystemProperty(named = "quorate.test.server", matches = "zookeeper", disabledReason = "ZooKeeper does not detect restores")
 @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
-class RestoreTest extends Reconfigurable {
+class RestoreTest extends MembershipTestBase {
     @BeforeEach
-    void writeUnderTheFirstClaims() throws Exception {
-        startUnder("first", 1, 2, 3);
+    void writeOnTheOriginalPvcs() throws Exception {
+        restartOnPvcs("first", 1, 2, 3);
         ensemble.awaitServing(ZooKeeperAdminClient.LIMIT);
         try (var client = new ZooKeeperAdminClient(ensemble.member(1))) {
             client.client.create("/kept", "1".getBytes(UTF_8), Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
-            // The other two are a quorum, but it is the second that goes on.
+            // Members 1 and 3 are a quorum, but the tests recover member 2, which must have the write.
             DataFolders.awaitPeerWatermark(data(1), 2, client.client.exists("/kept", false).getCzxid());
         }
     }
 
     @Test
-    void anEnsembleThatWasRestoredAsAWholeGoesOnWhenOneMemberIsAskedTo() throws Exception {
-        startUnder("second", 1, 2, 3);
+    void fullyRestoredEnsembleRecoversFromOneMember() throws Exception {
+        restartOnPvcs("second", 1, 2, 3);
         var chosen = ensemble.member(2);
         for (var member : ensemble.members()) {
             awaitStatus(member.id(), "\"setAside\":\\{");
@@ -56,13 +56,13 @@ class RestoreTest extends Reconfigurable {
         try (var client = new ZooKeeperAdminClient(ensemble.member(3))) {
             assertThat(client.client.getData("/kept", false, null)).isEqualTo("1".getBytes(UTF_8));
         }
-        startUnder("second", 1, 2, 3);
+        restartOnPvcs("second", 1, 2, 3);
         ensemble.awaitServing(ZooKeeperAdminClient.LIMIT);
     }
 
     @Test
-    void whoStillHasItsOwnDataGoesOnInstead() throws Exception {
-        startUnder("second", 2, 3);
+    void memberWithItsOriginalDataIsPreferred() throws Exception {
+        restartOnPvcs("second", 2, 3);
         var survivor = ensemble.member(1);
         await().atMost(ZooKeeperAdminClient.LIMIT).ignoreExceptions()
                 .until(() -> recover(ensemble.member(2), "[]").contains("member 1 has data"));
@@ -73,8 +73,8 @@ class RestoreTest extends Reconfigurable {
     }
 
     @Test
-    void aQuorumThatServesRefillsWhoeverWasRestored() throws Exception {
-        startUnder("second", 2);
+    void servingQuorumResynchronizesARestoredMember() throws Exception {
+        restartOnPvcs("second", 2);
         var restored = ensemble.member(2);
         awaitStatus(restored.id(), "\"inSync\":true");
         assertThat(recover(restored, "[1]")).startsWith("409").contains("QuorumLeft");
@@ -83,17 +83,17 @@ class RestoreTest extends Reconfigurable {
         awaitStatus(restored.id(), "\"stayOutReason\":null");
     }
 
-    /** A busy machine may leave one question unanswered. */
+    /** Retries, because a request can time out on a busy machine. */
     private static String status(MemberProcess member) {
         return await().atMost(ZooKeeperAdminClient.LIMIT).until(member::status, Optional::isPresent).orElseThrow();
     }
 
-    /** These members are killed, and started on volumes that are the same in all but their claims. */
-    private void startUnder(String claims, Integer... ids) throws IOException {
+    /** Restarts these members on the same data, but with other PVC UIDs. */
+    private void restartOnPvcs(String uidPrefix, Integer... ids) throws IOException {
         var members = List.of(ids).stream().map(ensemble::member).toList();
         members.forEach(MemberProcess::close);
         for (var member : members) {
-            member.setPvcUid(claims + member.id());
+            member.setPvcUid(uidPrefix + member.id());
             member.start();
         }
     }

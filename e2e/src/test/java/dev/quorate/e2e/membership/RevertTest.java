@@ -15,14 +15,14 @@ import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Volumes are reverted in place: nothing on them or around them shows it, but the other members remember. */
-@DisabledIfSystemProperty(named = "quorate.test.server", matches = "zookeeper", disabledReason = "it can't do that")
-class RevertTest extends Reconfigurable {
+/** Volumes are reverted in place. Only the watermarks that other members keep can reveal this. */
+@DisabledIfSystemProperty(named = "quorate.test.server", matches = "zookeeper", disabledReason = "ZooKeeper does not detect this")
+class RevertTest extends MembershipTestBase {
     @TempDir
     private Path snapshots;
 
     @Test
-    void whoForgotAWriteFormsNoQuorumWithWhoMissedIt() throws Exception {
+    void revertedMemberFormsNoQuorumWithOneThatMissedTheSameWrite() throws Exception {
         takeSnapshot(2);
         DataFolders.awaitPeerWatermark(data(3), 2, create(2, "/seen"));
         ensemble.member(3).kill();
@@ -41,7 +41,7 @@ class RevertTest extends Reconfigurable {
 
     @Test
     @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
-    void twoThatElectedEachOtherDoNotTakeTheDataOfTheThird() throws Exception {
+    void twoRevertedMembersDoNotOverwriteTheThird() throws Exception {
         revertTwoBehindTheThird();
         ensemble.member(3).start();
         awaitStatus(1, "\"setAside\":\\{");
@@ -52,7 +52,7 @@ class RevertTest extends Reconfigurable {
 
     @Test
     @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
-    void whoWasRemovedMeanwhileStopsNobody() throws Exception {
+    void rollbackReportFromARemovedMemberIsIgnored() throws Exception {
         revertTwoBehindTheThird();
         assertThat(post(ensemble.member(1), "/v1/reconfig", "{\"remove\":[3]}", TOKEN).statusCode()).isEqualTo(200);
         ensemble.member(3).start();
@@ -62,7 +62,7 @@ class RevertTest extends Reconfigurable {
         assertThat(children(2)).contains("apart", "after");
     }
 
-    /** The third is down, and alone in having /seen; the others go on, and have /apart. */
+    /** Afterward member 3 is down and alone has /seen. Members 1 and 2 continue and have /apart. */
     private void revertTwoBehindTheThird() throws Exception {
         takeSnapshot(1, 2);
         long zxid = create(3, "/seen");
@@ -74,7 +74,7 @@ class RevertTest extends Reconfigurable {
         create(1, "/apart");
     }
 
-    /** At one moment, of members that run on afterwards: their boot numbers will show nothing. */
+    /** Copies the data of paused members, which then keep running, so their boot counts do not reveal the revert. */
     private void takeSnapshot(int... ids) throws IOException {
         for (int id : ids) {
             ensemble.member(id).pause();

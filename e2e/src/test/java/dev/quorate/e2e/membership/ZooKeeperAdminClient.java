@@ -18,7 +18,7 @@ import org.apache.zookeeper.data.Stat;
 import org.apache.zookeeper.server.auth.DigestAuthenticationProvider;
 import org.jspecify.annotations.Nullable;
 
-/** ZooKeeper's own admin client, connected to one member, with what it saw. */
+/** ZooKeeper's own admin client, connected to one member. It records its connection events. */
 final class ZooKeeperAdminClient implements AutoCloseable {
     static final String SUPER_USER = "super:secret";
     static final Duration LIMIT = Duration.ofSeconds(60);
@@ -47,7 +47,7 @@ final class ZooKeeperAdminClient implements AutoCloseable {
         return admin;
     }
 
-    /** For zoo.cfg: who the superuser is. */
+    /** The superuser's digest, for zoo.cfg. */
     static String superDigest() {
         try {
             return DigestAuthenticationProvider.generateDigest(SUPER_USER);
@@ -65,7 +65,7 @@ final class ZooKeeperAdminClient implements AutoCloseable {
         return Long.parseLong(lines.substring(lines.lastIndexOf('=') + 1), 16);
     }
 
-    /** The incremental form, as soon as those that join are in sync. */
+    /** Runs an incremental reconfig, and retries until the joining members are in sync. */
     String change(@Nullable String joining, @Nullable String leaving) {
         var changed = new String[1];
         await().atMost(LIMIT).pollInterval(Duration.ofMillis(100)).until(() -> {

@@ -1,7 +1,7 @@
 /**
- * Changes of the members by unmodified ZooKeeper clients and by the admin API, on real processes. What must hold on
- * Apache ZooKeeper too is run against it with {@code -Dtest.jvm.args=-Dquorate.test.server=zookeeper}, which proves the
- * tests.
+ * Membership changes on real processes, by ZooKeeper's clients and by the admin API. {@code
+ * -Dtest.jvm.args=-Dquorate.test.server=zookeeper} runs the portable tests against Apache ZooKeeper, which validates
+ * them.
  */
 @org.jspecify.annotations.NullMarked
 package dev.quorate.e2e.membership;

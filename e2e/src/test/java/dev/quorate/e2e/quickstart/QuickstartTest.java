@@ -14,7 +14,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a new user meets first: members that come up, a file that is applied again, and an end that leaves nothing. */
+/** The quickstart starts members, applies an edited file, and leaves no process behind after Ctrl-C. */
 class QuickstartTest {
     private static final Duration LIMIT = Duration.ofSeconds(60);
 
@@ -30,7 +30,7 @@ class QuickstartTest {
     }
 
     private Process start(Path file) throws IOException {
-        // A build that runs in the background ignores interrupts, and so would all that it starts.
+        // A background build ignores SIGINT, and its children would inherit that.
         return new ProcessBuilder("env", "--default-signal=INT",
                 ProcessHandle.current().info().command().orElse("java"), "-XX:+UseSerialGC",
                 "-XX:TieredStopAtLevel=1", "--sun-misc-unsafe-memory-access=allow",
@@ -41,7 +41,7 @@ class QuickstartTest {
     }
 
     @Test
-    void aFileIsAppliedAgainAndAnInterruptLeavesNothingRunning() throws Exception {
+    void editedFileIsAppliedAndInterruptStopsEverything() throws Exception {
         var example = Files.readString(Path.of("../docs/examples/ensemble.yaml"));
         var file = Files.writeString(folder.resolve("ensemble.yaml"), example);
         var quickstart = start(file);
@@ -51,7 +51,7 @@ class QuickstartTest {
             Files.writeString(file, example.replace("replicas: 3", "replica: 3"));
             awaitOutput("not applied: " + file + ": spec has no field replica");
             Files.writeString(file, example.replace("replicas: 3", "replicas: 3\n  config: {snapCount: \"5\"}"));
-            awaitOutput("Waits: spec.config: ");
+            awaitOutput("Waiting: spec.config: ");
             Files.writeString(file, example.replace("replicas: 3", "replicas: 1"));
             awaitOutput("applied again");
             awaitOutput(" gone");

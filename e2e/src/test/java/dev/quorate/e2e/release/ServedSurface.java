@@ -40,7 +40,7 @@ final class ServedSurface {
             status.conditions().forEach(condition -> lines.add("condition-type " + condition.type()));
 
             String leader = Objects.requireNonNull(status.leader());
-            lines.addAll(metrics("member-metric ", cluster.ask(leader, "/metrics")));
+            lines.addAll(metrics("member-metric ", cluster.adminGet(leader, "/metrics")));
             mntr(cluster.connectString(List.of(leader))).lines()
                     .forEach(line -> lines.add("mntr-key " + line.split("\t")[0]));
             var url = URI.create("http://127.0.0.1:" + operator.httpPort().orElseThrow() + "/metrics").toURL();

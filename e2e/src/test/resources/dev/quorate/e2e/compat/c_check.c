@@ -1,4 +1,4 @@
-/* What programs do with the C client, against a running ensemble: c_check CONNECT_STRING. Exits with 0 when all holds. */
+/* Exercises the C client against a running ensemble: c_check CONNECT_STRING. Exits with 0 if all checks pass. */
 #include <pthread.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -84,7 +84,7 @@ static void ephemeral_goes_with_its_session(zhandle_t *client, const char *hosts
     int connected = 0, gone = 0;
     zhandle_t *owner = connect_to(hosts, &connected);
     HOLDS(create(owner, "/c/ephemeral", ZOO_EPHEMERAL) == ZOK);
-    HOLDS(zoo_set(client, "/c", "", 0, -1) == ZOK); /* this member has seen all that came before, too */
+    HOLDS(zoo_set(client, "/c", "", 0, -1) == ZOK); /* so this member has applied all earlier writes */
     HOLDS(zoo_wexists(client, "/c/ephemeral", on_deletion, &gone, NULL) == ZOK);
     HOLDS(zookeeper_close(owner) == ZOK);
     await(&gone);

@@ -1,4 +1,4 @@
-// What programs do with the Go client, against a running ensemble: go_check CONNECT_STRING. Exits with 0 when all holds.
+// Exercises the Go client against a running ensemble: go_check CONNECT_STRING. Exits with 0 if all checks pass.
 package main
 
 import (

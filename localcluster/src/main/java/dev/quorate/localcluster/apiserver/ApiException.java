@@ -3,7 +3,7 @@ package dev.quorate.localcluster.apiserver;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
-/** A refused request, told to the client as a {@code Status} object with Kubernetes' code, reason and wording. */
+/** A refused request. The client gets a {@code Status} object with Kubernetes' code, reason and wording. */
 final class ApiException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

@@ -18,10 +18,10 @@ import java.util.Map;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 
-/** The HTTP door: reads a request, finds who answers it, writes the answer. Listens on loopback on a free port. */
+/** An in-memory imitation of the Kubernetes API server. It listens on a free loopback port and routes requests. */
 public final class ApiServer implements AutoCloseable {
     static {
-        // Without it the JDK's server waits for a delayed acknowledgment between head and body of an answer: 40 ms.
+        // Otherwise a delayed TCP acknowledgment adds 40 ms between the headers and the body of a response.
         System.setProperty("sun.net.httpserver.nodelay", "true");
     }
 
@@ -33,7 +33,7 @@ public final class ApiServer implements AutoCloseable {
     private final Discovery discovery = new Discovery(types);
     private final GarbageCollector collector = new GarbageCollector(store, types, resources);
     private volatile ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
-    private volatile boolean shut;
+    private volatile boolean unreachable;
     private final HttpServer http;
 
     private final SavedObjects saved;
@@ -47,9 +47,9 @@ public final class ApiServer implements AutoCloseable {
     }
 
     /**
-     * Starts a server with the namespaces {@code default} and {@code kube-system} and what is in the file.
+     * Starts a server with the saved objects and the namespaces {@code default} and {@code kube-system}.
      *
-     * @param file keeps all objects from one server to the next; its folder must be there
+     * @param file persists all objects across restarts; its directory must exist
      */
     public static ApiServer start(Path file) throws IOException {
         var server = new ApiServer(HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0),
@@ -68,9 +68,9 @@ public final class ApiServer implements AutoCloseable {
         return "http://127.0.0.1:" + http.getAddress().getPort();
     }
 
-    /** Breaks off every request and watch and answers none until {@link #open()}; all objects stay. */
-    public void shut() {
-        shut = true;
+    /** Aborts all requests and watches, and answers none until {@link #open()}. The objects stay. */
+    public void unreachable() {
+        unreachable = true;
         var running = threads;
         threads = Executors.newVirtualThreadPerTaskExecutor();
         running.shutdownNow();
@@ -78,10 +78,10 @@ public final class ApiServer implements AutoCloseable {
 
     /** Answers again. */
     public void open() {
-        shut = false;
+        unreachable = false;
     }
 
-    /** Ends every watch and listens no more. */
+    /** Closes all watches and stops listening. */
     @Override
     public void close() {
         threads.shutdownNow();
@@ -120,11 +120,11 @@ public final class ApiServer implements AutoCloseable {
 
     private void handle(HttpExchange exchange) throws IOException {
         try (exchange) {
-            if (shut) {
+            if (unreachable) {
                 return;
             }
             if ("websocket".equalsIgnoreCase(exchange.getRequestHeaders().getFirst("Upgrade"))) {
-                exchange.sendResponseHeaders(200, -1); // tells the client to watch over plain HTTP
+                exchange.sendResponseHeaders(200, -1); // Makes the client watch over plain HTTP.
                 return;
             }
             try {
@@ -150,7 +150,7 @@ public final class ApiServer implements AutoCloseable {
             throw new ApiException(404, "NotFound", "the server could not find the requested resource");
         }
         var request = Request.of(exchange);
-        var review = Reviews.answer(request);
+        var review = AccessReviews.answer(request);
         if (review.isPresent()) {
             send(exchange, 201, review.get());
             return;

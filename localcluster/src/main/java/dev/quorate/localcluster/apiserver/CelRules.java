@@ -21,14 +21,13 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rules under {@code x-kubernetes-validations}, with CEL's standard functions and macros and its extension for
- * strings. Kubernetes' own libraries (quantities, URLs, addresses) are not there; a rule that uses one is refused
- * when it is first met.
+ * Evaluates {@code x-kubernetes-validations} with CEL's standard functions, macros and string extension. Kubernetes'
+ * own libraries (quantities, URLs, IP addresses) are missing, and a rule that uses one fails at first use.
  */
 final class CelRules {
     private static final Cel CEL = environment(SimpleType.DYN);
-    /** Of a map of texts it is known what is compared with what. */
-    private static final Cel OF_TEXTS = environment(MapType.create(SimpleType.STRING, SimpleType.STRING));
+    /** Types {@code self} as a map of strings, which comparisons of its values need. */
+    private static final Cel STRING_MAP = environment(MapType.create(SimpleType.STRING, SimpleType.STRING));
 
     private final Map<String, CelRuntime.Program> programs = new ConcurrentHashMap<>();
 
@@ -43,10 +42,10 @@ final class CelRules {
     /**
      * Evaluates one rule.
      *
-     * @param old the value before the update, null at creation: a rule that names oldSelf is skipped then
-     * @return the sentence of a rule that is broken, or that can't be evaluated
+     * @param old the value before the update; null at creation, when rules that use oldSelf are skipped
+     * @return the message if the rule is violated or cannot be evaluated
      */
-    Optional<String> broken(JsonNode rule, JsonNode self, @Nullable JsonNode old) {
+    Optional<String> violation(JsonNode rule, JsonNode self, @Nullable JsonNode old) {
         var text = rule.path("rule").asText();
         if (old == null && text.contains("oldSelf")) {
             return Optional.empty();
@@ -58,7 +57,7 @@ final class CelRules {
         }
         boolean texts = self.isObject() && self.valueStream().allMatch(JsonNode::isTextual);
         try {
-            if (Boolean.TRUE.equals(program(texts ? OF_TEXTS : CEL, text).eval(variables))) {
+            if (Boolean.TRUE.equals(program(texts ? STRING_MAP : CEL, text).eval(variables))) {
                 return Optional.empty();
             }
             if (rule.has("messageExpression")) {
@@ -72,7 +71,7 @@ final class CelRules {
     }
 
     private CelRuntime.Program program(Cel cel, String text) {
-        return programs.computeIfAbsent((cel.equals(OF_TEXTS) ? "texts: " : "") + text, key -> {
+        return programs.computeIfAbsent((cel.equals(STRING_MAP) ? "texts: " : "") + text, key -> {
             try {
                 return cel.createProgram(cel.compile(text).getAst());
             } catch (CelValidationException | CelEvaluationException malformed) {

@@ -11,10 +11,7 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The structural schema of a custom resource: takes unknown fields away, fills defaults in, and says what is wrong
- * with an object.
- */
+/** The structural schema of a custom resource. It prunes unknown fields, applies defaults and validates objects. */
 final class CustomSchema {
     private static final Set<String> SERVED_BY_API = Set.of("apiVersion", "kind", "metadata");
 
@@ -34,15 +31,15 @@ final class CustomSchema {
         return listKeys;
     }
 
-    /** Alters the object: unknown fields go, defaults come. */
+    /** Prunes unknown fields and applies defaults, in place. */
     void complete(ObjectNode object) {
         completeFields(object, root, true);
     }
 
     /**
-     * What the schema and its rules find wrong.
+     * Returns the violations of the schema and its rules.
      *
-     * @param old the object as stored, null at creation
+     * @param old the stored object, or null at creation
      */
     List<String> errors(JsonNode object, @Nullable JsonNode old) {
         var errors = new ArrayList<String>();
@@ -104,7 +101,7 @@ final class CustomSchema {
             var shown = value.isContainerNode()
                     ? "Invalid value: \"" + (value.isObject() ? "object" : "array") + "\""
                     : "Invalid value: " + value;
-            rules.broken(rule, value, old).ifPresent(
+            rules.violation(rule, value, old).ifPresent(
                     message -> errors.add((where.isEmpty() ? "<nil>" : where) + ": " + shown + ": " + message));
         }
     }

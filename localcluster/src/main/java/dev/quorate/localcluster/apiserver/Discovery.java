@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
-/** What clients ask to find out what is served. */
+/** Serves API discovery: the version, the groups and their resources. */
 final class Discovery {
     private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
 
@@ -16,7 +16,7 @@ final class Discovery {
         this.types = types;
     }
 
-    /** The answer for a path that names no resource, or empty when that is none of these. */
+    /** Returns the response for a discovery path, or empty for any other path. */
     Optional<ObjectNode> answer(String path) {
         var parts = List.of(path.substring(1).split("/"));
         return switch (parts.size() + parts.getFirst()) {

@@ -23,7 +23,7 @@ final class Fields {
     static final String ITEM = ".";
 
     private static final ObjectMapper JSON = new ObjectMapper();
-    /** Set by the server; nobody owns them. */
+    /** The server sets these, and no manager owns them. */
     private static final Set<String> UNOWNED_METADATA = Set.of("name", "namespace", "uid", "resourceVersion",
             "generation",
             "creationTimestamp", "managedFields", "deletionTimestamp", "deletionGracePeriodSeconds", "generateName",
@@ -35,7 +35,7 @@ final class Fields {
         return new TreeSet<>(Fields::compare);
     }
 
-    /** Step by step; a path comes right before those that it begins. */
+    /** Orders paths step by step, so that a path directly precedes its extensions. */
     private static int compare(List<String> one, List<String> other) {
         for (int i = 0; i < one.size() && i < other.size(); i++) {
             int order = one.get(i).compareTo(other.get(i));
@@ -46,39 +46,39 @@ final class Fields {
         return Integer.compare(one.size(), other.size());
     }
 
-    /** Every leaf that the object states. */
+    /** Returns the path of every leaf of the object. */
     static NavigableSet<List<String>> of(JsonNode object, ListKeys keys) {
-        var found = newSet();
+        var paths = newSet();
         object.properties().forEach(field -> {
             var name = field.getKey();
             if (name.equals("metadata")) {
                 field.getValue().properties().stream().filter(inner -> !UNOWNED_METADATA.contains(inner.getKey()))
                         .forEach(inner -> collect(inner.getValue(), List.of("f:metadata", "f:" + inner.getKey()), keys,
-                                found));
+                                paths));
             } else if (!name.equals("apiVersion") && !name.equals("kind")) {
-                collect(field.getValue(), List.of("f:" + name), keys, found);
+                collect(field.getValue(), List.of("f:" + name), keys, paths);
             }
         });
-        return found;
+        return paths;
     }
 
-    private static void collect(JsonNode value, List<String> path, ListKeys keys, Set<List<String>> found) {
+    private static void collect(JsonNode value, List<String> path, ListKeys keys, Set<List<String>> paths) {
         var names = names(path);
         var listKeys = keys.keysOf(names);
         if (value.isObject() && !value.isEmpty()) {
             value.properties()
-                    .forEach(field -> collect(field.getValue(), plus(path, "f:" + field.getKey()), keys, found));
+                    .forEach(field -> collect(field.getValue(), plus(path, "f:" + field.getKey()), keys, paths));
         } else if (value.isArray() && listKeys.isPresent()) {
             for (var item : value) {
                 var itemPath = plus(path, "k:" + ListKeys.keyOf(item, listKeys.get()));
-                found.add(plus(itemPath, ITEM));
+                paths.add(plus(itemPath, ITEM));
                 item.properties().forEach(
-                        field -> collect(field.getValue(), plus(itemPath, "f:" + field.getKey()), keys, found));
+                        field -> collect(field.getValue(), plus(itemPath, "f:" + field.getKey()), keys, paths));
             }
         } else if (value.isArray() && keys.isSet(names)) {
-            value.forEach(item -> found.add(plus(path, "v:" + item)));
+            value.forEach(item -> paths.add(plus(path, "v:" + item)));
         } else {
-            found.add(path);
+            paths.add(path);
         }
     }
 
@@ -95,16 +95,16 @@ final class Fields {
     }
 
     static NavigableSet<List<String>> fromFieldsV1(JsonNode node) {
-        var found = newSet();
-        unnest(node, List.of(), found);
-        return found;
+        var paths = newSet();
+        unnest(node, List.of(), paths);
+        return paths;
     }
 
-    private static void unnest(JsonNode node, List<String> path, Set<List<String>> found) {
+    private static void unnest(JsonNode node, List<String> path, Set<List<String>> paths) {
         if (node.isEmpty() && !path.isEmpty()) {
-            found.add(path);
+            paths.add(path);
         }
-        node.properties().forEach(step -> unnest(step.getValue(), plus(path, step.getKey()), found));
+        node.properties().forEach(step -> unnest(step.getValue(), plus(path, step.getKey()), paths));
     }
 
     /** The value at a path, or a missing node. */
@@ -120,7 +120,7 @@ final class Fields {
         return node;
     }
 
-    /** Takes a field away, and the objects and lists that become empty by it. */
+    /** Removes a field, and any object or list that becomes empty. */
     static void remove(ObjectNode object, List<String> path) {
         var target = path.getLast().equals(ITEM) ? path.subList(0, path.size() - 1) : path;
         var parentPath = target.subList(0, target.size() - 1);
@@ -148,7 +148,7 @@ final class Fields {
                 .anyMatch(other -> other.size() >= prefix.size() && other.subList(0, prefix.size()).equals(prefix));
     }
 
-    /** Names alone, for looking up how a list merges. */
+    /** The field names of a path, without list keys. */
     static List<String> names(List<String> path) {
         return path.stream().filter(step -> step.startsWith("f:")).map(step -> step.substring(2)).toList();
     }

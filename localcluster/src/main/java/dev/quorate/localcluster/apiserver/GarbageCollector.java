@@ -11,10 +11,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Deletes, on its own thread, every object whose owners are all gone: those of an object that was deleted, and an
- * object that was written with owners that never were or no longer are. An owner counts by its uid.
- */
+/** Deletes, on its own thread, every object whose owners no longer exist. Owners are matched by UID. */
 final class GarbageCollector implements AutoCloseable {
     private final Store store;
     private final ResourceTypes types;
@@ -26,7 +23,7 @@ final class GarbageCollector implements AutoCloseable {
         this.store = store;
         this.types = types;
         this.resources = resources;
-        store.follow(changes::add);
+        store.addListener(changes::add);
         this.thread = Thread.ofVirtual().name("garbage-collector").start(this::run);
     }
 

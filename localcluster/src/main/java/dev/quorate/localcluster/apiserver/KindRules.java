@@ -8,10 +8,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/**
- * What the API server does for single kinds: defaults that others rely on, names, fields that can't change, the grace
- * period of pods.
- */
+/** Behavior of specific built-in kinds: defaults, name validation, immutable fields and the grace period of Pods. */
 final class KindRules {
     private static final long DEFAULT_GRACE_SECONDS = 30;
     private static final Pattern SUBDOMAIN = Pattern
@@ -63,7 +60,7 @@ final class KindRules {
             }
             case "persistentvolumeclaims" -> {
                 setDefault(spec, "volumeMode", "Filesystem");
-                ClaimRules.complete(object, store);
+                PvcRules.complete(object, store);
                 object.withObjectProperty("status").put("phase", "Pending");
             }
             case "customresourcedefinitions.apiextensions.k8s.io" -> {
@@ -80,7 +77,7 @@ final class KindRules {
         }
     }
 
-    /** Plain text of a Secret becomes data, as for every write of one. */
+    /** Converts a Secret's {@code stringData} into {@code data}. */
     static void encodeStringData(ObjectNode object) {
         if (object.remove("stringData") instanceof ObjectNode plain) {
             plain.properties().forEach(text -> object.withObjectProperty("data").put(text.getKey(),
@@ -88,7 +85,7 @@ final class KindRules {
         }
     }
 
-    /** Refuses changes of what can't change. */
+    /** Refuses changes of immutable fields. */
     static void checkUpdate(Target target, ObjectNode old, ObjectNode changed, Store store) {
         if (old.path("immutable").asBoolean()
                 && !(old.path("data").equals(changed.path("data")) && changed.path("immutable").asBoolean())) {
@@ -96,7 +93,7 @@ final class KindRules {
                     "data: Forbidden: field is immutable when `immutable` is set");
         }
         if (target.type().is("", "PersistentVolumeClaim")) {
-            ClaimRules.checkUpdate(target, old, changed, store);
+            PvcRules.checkUpdate(target, old, changed, store);
         }
         if (target.type().is("", "Pod") && !fixedPart(old.path("spec")).equals(fixedPart(changed.path("spec")))) {
             throw ApiException.invalid(target.type(), target.name(),
@@ -116,10 +113,7 @@ final class KindRules {
                         "schedulingGates"));
     }
 
-    /**
-     * How long an object stays after its deletion: a pod that was bound to a node, until the kubelet says that it
-     * ended; all else not at all.
-     */
+    /** The grace period of a deletion. Only a running Pod that is bound to a node has one. */
     static long graceSeconds(ResourceType type, ObjectNode object, JsonNode options) {
         if (!type.is("", "Pod") || !object.path("spec").has("nodeName")) {
             return 0;

@@ -11,9 +11,8 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Who owns which field: {@code metadata.managedFields}, and server-side apply by it. An applied field belongs to its
- * applier; what the applier no longer states and nobody else owns goes away; an update takes over the fields that it
- * changes.
+ * Implements {@code metadata.managedFields} and server-side apply. A manager owns the fields that it applies. A field
+ * is removed when its last owner omits it. An update takes over the fields that it changes.
  */
 final class ManagedFields {
     /** A writer: its name, Apply or Update, and the sub-resource it writes ("" for the object itself). */
@@ -85,7 +84,7 @@ final class ManagedFields {
         shares.forEach(share -> (share.owner().equals(owner) ? former : others).addAll(share.fields()));
         List<List<String>> abandoned = former.descendingSet().stream()
                 .filter(path -> !Fields.covers(stated, path) && !Fields.covers(others, path)).toList();
-        // Whole items first: without its keys an item is not found any more.
+        // Remove whole items first, because an item without its keys cannot be looked up.
         abandoned.stream().filter(path -> path.getLast().equals(Fields.ITEM))
                 .forEach(path -> Fields.remove(result, path));
         abandoned.stream().filter(path -> !path.getLast().equals(Fields.ITEM))

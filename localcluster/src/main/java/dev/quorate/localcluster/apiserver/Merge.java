@@ -7,8 +7,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Puts a patch onto an object: JSON merge patch (RFC 7386), and the merge by list keys that strategic patches and
- * server-side apply share.
+ * Applies patches: JSON merge patch (RFC 7386), and the merge by list keys that strategic merge patches and server-side
+ * apply share.
  */
 final class Merge {
     private Merge() {}

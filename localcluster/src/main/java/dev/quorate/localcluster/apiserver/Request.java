@@ -15,10 +15,10 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * One request taken apart.
+ * A parsed API request.
  *
- * @param segments the path's parts after the API version
- * @param contentType without parameters, empty where there is none
+ * @param segments the path segments after the API version
+ * @param contentType without parameters; empty if the request has none
  */
 record Request(String method, String group, String version, List<String> segments, Map<String, String> query,
         String contentType,
@@ -47,7 +47,7 @@ record Request(String method, String group, String version, List<String> segment
         return query.getOrDefault(name, "");
     }
 
-    /** Who writes, for the ownership of fields. */
+    /** The field manager of this request. */
     String fieldManager() {
         return query.getOrDefault("fieldManager", userAgent);
     }
@@ -69,7 +69,7 @@ record Request(String method, String group, String version, List<String> segment
         }
     }
 
-    /** The body as an object without fields whose value is null: no kind of ours tells null from absent. */
+    /** The body as an object, with null fields removed. No served kind distinguishes null from absent. */
     ObjectNode object() {
         if (json() instanceof ObjectNode object) {
             dropNulls(object);

@@ -3,16 +3,16 @@ package dev.quorate.localcluster.apiserver;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One kind that is served.
+ * A kind that the API server serves.
  *
- * @param group API group, empty for the core group
- * @param version the one served version
+ * @param group the API group; empty for the core group
+ * @param version the only served version
  * @param plural the name in paths
  * @param kind the name in objects
- * @param namespaced false for cluster-wide kinds
- * @param hasStatus whether status is a sub-resource, which writes to the object itself leave alone
- * @param schema the schema of a custom resource, null for a built-in kind
- * @param scale where its number of replicas is, null where it has no sub-resource for that
+ * @param namespaced false for cluster-scoped kinds
+ * @param hasStatus whether status is a subresource, which writes to the object ignore
+ * @param schema the schema of a custom resource; null for a built-in kind
+ * @param scale the paths of the scale subresource; null if there is none
  */
 record ResourceType(String group, String version, String plural, String kind, boolean namespaced, boolean hasStatus,
         @Nullable CustomSchema schema, ScaleSubresource.@Nullable Paths scale) {
@@ -25,7 +25,7 @@ record ResourceType(String group, String version, String plural, String kind, bo
         return group.isEmpty() ? plural : plural + "." + group;
     }
 
-    /** Of built-in kinds that Kubernetes' schema merges by key, or the schema's of a custom resource. */
+    /** The merge keys of this kind's lists. */
     ListKeys listKeys() {
         return schema == null ? ListKeys.BUILT_IN : schema.listKeys();
     }

@@ -6,7 +6,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentSkipListMap;
 
-/** The kinds that are served: the built-in ones that an operator meets, and one for each CustomResourceDefinition. */
+/** The served kinds: the built-in ones that the operator uses, and one for each CRD. */
 final class ResourceTypes {
     private final ConcurrentSkipListMap<String, ResourceType> types = new ConcurrentSkipListMap<>();
 
@@ -51,7 +51,7 @@ final class ResourceTypes {
         return types.values();
     }
 
-    /** Begins to serve what a CustomResourceDefinition describes; a later one replaces it. */
+    /** Serves the kind that a CRD defines, replacing an earlier definition. */
     void define(JsonNode definition) {
         var spec = definition.path("spec");
         for (var version : spec.path("versions")) {

@@ -11,9 +11,8 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Create, update, patch and delete with the rules that every kind shares: resource versions, generations,
- * sub-resources, field ownership, preconditions, finalizers. What belongs to single kinds stands in {@link
- * KindRules}.
+ * Create, update, patch and delete, with the rules that all kinds share: resource versions, generations, subresources,
+ * field ownership, preconditions and finalizers. {@link KindRules} has the rules of specific kinds.
  */
 final class Resources {
     static final String STATUS = "status";
@@ -53,7 +52,7 @@ final class Resources {
             if (store.get(named.key()).isPresent()) {
                 throw ApiException.alreadyExists(named.type(), named.name());
             }
-            var created = begin(named, object);
+            var created = initialize(named, object);
             ManagedFields.update(skeleton(named), created, new Owner(request.fieldManager(), "Update", ""),
                     named.type());
             return write(named, created, request);
@@ -122,12 +121,12 @@ final class Resources {
             throw ApiException.conflict(target.type(), target.name(), "uid mismatch: the object does not exist");
         }
         applied.withObjectProperty("metadata").put("name", target.name());
-        var created = begin(target, ManagedFields.apply(skeleton(target), without(applied, target.type().hasStatus()),
+        var created = initialize(target, ManagedFields.apply(skeleton(target), without(applied, target.type().hasStatus()),
                 owner, force, target.type()));
         return write(target, created, request);
     }
 
-    /** Of an applied object, the part that the sub-resource (or the object without it) may write. */
+    /** The part of an applied object that the addressed subresource may write. */
     private static ObjectNode scoped(Target target, ObjectNode applied, ObjectNode old) {
         if (target.subresource().isEmpty()) {
             return without(applied, target.type().hasStatus());
@@ -215,7 +214,7 @@ final class Resources {
 
     private ObjectNode update(Target target, ObjectNode old, ObjectNode object, @Nullable Owner owner,
             Request request) {
-        var changed = settled(target, old, object);
+        var changed = withServerFields(target, old, object);
         if (owner != null) {
             ManagedFields.update(old, changed, owner, target.type());
         }
@@ -225,8 +224,8 @@ final class Resources {
         return write(target, changed, request);
     }
 
-    /** The new object with what a client can't write taken from the old one. */
-    private ObjectNode settled(Target target, ObjectNode old, ObjectNode object) {
+    /** The new object, with server-owned fields copied from the old one. */
+    private ObjectNode withServerFields(Target target, ObjectNode old, ObjectNode object) {
         boolean statusOnly = target.subresource().equals(STATUS);
         var changed = statusOnly ? old.deepCopy() : object.deepCopy();
         if (statusOnly || target.type().hasStatus()) {
@@ -265,8 +264,8 @@ final class Resources {
         return object.deepCopy().without(List.of("metadata", STATUS));
     }
 
-    /** What an object has before its first write. */
-    private ObjectNode begin(Target target, ObjectNode object) {
+    /** Sets the server-owned fields of a new object. */
+    private ObjectNode initialize(Target target, ObjectNode object) {
         if (target.type().namespaced() && store.get(new Store.Key("namespaces", "", target.namespace())).isEmpty()) {
             throw new ApiException(404, "NotFound", "namespaces \"" + target.namespace() + "\" not found");
         }

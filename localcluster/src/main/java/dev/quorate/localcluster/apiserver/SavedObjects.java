@@ -13,14 +13,11 @@ import java.util.List;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
-/**
- * Keeps all objects in one file, written anew soon after each change, so that a server started on it later goes on
- * where this one ended.
- */
+/** Persists all objects in one file, which is rewritten soon after each change. A later server continues from it. */
 final class SavedObjects implements AutoCloseable {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final long GATHER_MS = 100;
-    /** It rests so many times as long as it wrote: a file of many objects is written less often. */
+    /** The pause after a write, as a multiple of its duration, so that a large file is written less often. */
     private static final int RESTS = 20;
 
     private final Store store;
@@ -31,11 +28,11 @@ final class SavedObjects implements AutoCloseable {
     SavedObjects(Store store, Path file) {
         this.store = store;
         this.file = file;
-        store.follow(change -> changed.release());
+        store.addListener(change -> changed.release());
         this.thread = Thread.ofVirtual().name("saved-objects").start(this::run);
     }
 
-    /** The objects in a file, definitions of kinds first; none where there is no file. */
+    /** Reads the saved objects, CRDs first. A missing file holds none. */
     static List<ObjectNode> read(Path file) throws IOException {
         var objects = new ArrayList<ObjectNode>();
         if (Files.exists(file)) {

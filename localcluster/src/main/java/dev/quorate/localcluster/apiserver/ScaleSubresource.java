@@ -5,7 +5,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.quorate.localcluster.apiserver.Resources.Target;
 
-/** The number of replicas as an object of its own, by which {@code kubectl scale} and autoscalers change it. */
+/** The scale subresource, through which {@code kubectl scale} and autoscalers set the number of replicas. */
 final class ScaleSubresource {
     /** Where the numbers are in the object: JSON pointers; empty where there is none. */
     record Paths(String specReplicas, String statusReplicas, String labelSelector) {

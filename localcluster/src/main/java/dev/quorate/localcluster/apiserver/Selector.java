@@ -5,10 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
 
-/**
- * The two selectors of a list or watch: {@code labelSelector} and {@code fieldSelector}, and the label selector that
- * stands in objects.
- */
+/** Evaluates label and field selectors, from a request's query or from an object. */
 final class Selector {
     private Selector() {}
 

@@ -15,8 +15,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All objects with one counter of resource versions, and the recent changes for watches. A stored object is never
- * altered: writers store a changed copy. Callers that read and then write hold this object's monitor.
+ * Holds all objects, one resource version counter, and the recent changes for watches. Stored objects are immutable. A
+ * caller that reads and then writes must hold this object's monitor.
  */
 final class Store {
     private static final int HISTORY = 10_000;
@@ -35,7 +35,7 @@ final class Store {
         }
     }
 
-    /** One write: what was there before, what is there after; one of them may be missing. */
+    /** One write. {@code before} is null for a creation, and {@code after} for a deletion. */
     record Change(long version, Key key, @Nullable ObjectNode before, @Nullable ObjectNode after) {}
 
     private final TreeMap<Key, ObjectNode> objects = new TreeMap<>();
@@ -78,13 +78,13 @@ final class Store {
         return object;
     }
 
-    /** Puts an object back as an earlier server kept it, resource version and all. */
+    /** Restores a saved object with its resource version. */
     synchronized void restore(Key key, ObjectNode object) {
         objects.put(key, object);
         version = Math.max(version, object.path("metadata").path("resourceVersion").asLong());
     }
 
-    /** Takes an object away; what watches are told is its last state with a new resource version. */
+    /** Removes an object. Watches get its last state under a new resource version. */
     synchronized void remove(Key key) {
         var old = objects.remove(key);
         if (old != null) {
@@ -111,9 +111,9 @@ final class Store {
         watches.remove(queue);
     }
 
-    /** Calls a follower with every change, in order, while the store is held: it must only take a note of it. */
-    void follow(Consumer<Change> follower) {
-        followers.add(follower);
+    /** Calls the listener with every change, in order. It runs under the store's lock and must not block. */
+    void addListener(Consumer<Change> listener) {
+        followers.add(listener);
     }
 
     /** The present time as Kubernetes writes it, in whole seconds. */
@@ -132,6 +132,6 @@ final class Store {
             history.removeFirst();
         }
         watches.forEach(queue -> queue.add(change));
-        followers.forEach(follower -> follower.accept(change));
+        followers.forEach(listener -> listener.accept(change));
     }
 }

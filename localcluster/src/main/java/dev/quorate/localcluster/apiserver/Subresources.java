@@ -5,7 +5,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.quorate.localcluster.apiserver.Resources.Target;
 
-/** Sub-resources that are actions: eviction under disruption budgets, and binding a pod to a node. */
+/** The action subresources of Pods: eviction under disruption budgets, and binding to a node. */
 final class Subresources {
     private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
 
@@ -68,7 +68,7 @@ final class Subresources {
         }
     }
 
-    /** Whether a pod that is not ready may go whatever a budget has left. A budget of none is never healthy. */
+    /** Whether an unready Pod may be evicted regardless of the budget. A budget of zero never counts as healthy. */
     private static boolean costsNothing(JsonNode spec, long healthy, long required) {
         return spec.path("unhealthyPodEvictionPolicy").asText().equals("AlwaysAllow")
                 || (required > 0 && healthy >= required);
@@ -87,7 +87,7 @@ final class Subresources {
                 : Long.parseLong(text);
     }
 
-    /** No budget guards a pod that has not begun, has ended or is ending. */
+    /** No budget protects a Pod that is pending, terminated or terminating. */
     private static boolean isRunning(JsonNode pod) {
         return !pod.path("metadata").has("deletionTimestamp")
                 && pod.path("status").path("phase").asText().equals("Running");

@@ -15,9 +15,9 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One watch: a line of JSON for each change, until the client goes or its {@code timeoutSeconds} are over. An object
- * that begins or ceases to match the selectors is told as added or deleted. Without a resource version it begins with
- * what is there.
+ * Streams one watch as JSON lines, until the client disconnects or {@code timeoutSeconds} pass. An object that starts
+ * or stops matching the selectors is reported as added or deleted. Without a resource version, the watch starts with
+ * the existing objects.
  */
 final class WatchStream {
     private static final long BOOKMARK_EVERY_MS = 5_000;
@@ -71,14 +71,14 @@ final class WatchStream {
         while (System.nanoTime() < end) {
             var change = queue.poll(BOOKMARK_EVERY_MS, TimeUnit.MILLISECONDS);
             if (change != null) {
-                tell(out, change);
+                sendChange(out, change);
             } else if (bookmarks) {
                 bookmark(queue, out);
             }
         }
     }
 
-    private void tell(OutputStream out, Change change) throws IOException {
+    private void sendChange(OutputStream out, Change change) throws IOException {
         if (!change.key().type().equals(target.type().qualifiedPlural())
                 || (!target.namespace().isEmpty() && !change.key().namespace().equals(target.namespace()))) {
             return;
@@ -94,7 +94,7 @@ final class WatchStream {
         }
     }
 
-    /** Says up to which version all is told; so nothing may wait in the queue. */
+    /** Reports the version up to which all changes were sent. The queue must be empty. */
     private void bookmark(BlockingQueue<Change> queue, OutputStream out) throws IOException {
         var mark = JsonNodeFactory.instance.objectNode().put("kind", target.type().kind()).put("apiVersion",
                 target.type().apiVersion());

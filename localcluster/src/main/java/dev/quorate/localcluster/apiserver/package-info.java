@@ -1,11 +1,12 @@
 /**
- * The API server of the local cluster: as much of Kubernetes' API machinery as the operator relies on, over HTTP,
- * from the same rules that the real one follows. Objects are JSON trees; kinds come from a short list and from
- * CustomResourceDefinitions. It has create, read, list with selectors, watch with history, update, the four kinds of
- * patch (server-side apply with field ownership among them), sub-resources, preconditions, finalizers, graceful
- * deletion of pods, garbage collection, evictions under disruption budgets, and for custom resources pruning,
- * defaults, schema validation and CEL rules. It has no authentication, authorization, quota, admission hooks or
+ * The local cluster's API server: the part of Kubernetes' API machinery that the operator relies on.
+ *
+ * <p>It implements CRUD, lists with selectors, watches, all four patch types including server-side apply, subresources,
+ * preconditions, finalizers, graceful Pod deletion, garbage collection and evictions. Custom resources get pruning,
+ * defaults, schema validation and CEL rules. It has no authentication, authorization, quotas, admission webhooks or
  * paging.
+ *
+ * <p>It does not grow beyond what the quickstart needs. New Kubernetes features are tested on a real cluster.
  */
 @org.jspecify.annotations.NullMarked
 package dev.quorate.localcluster.apiserver;

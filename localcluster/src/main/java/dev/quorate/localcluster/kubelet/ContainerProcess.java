@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
-/** One life of a container: a JVM with the server, and when and how it ended. */
+/** One run of a container: the server's JVM, its start time and its exit code. */
 final class ContainerProcess {
     private static final String MAIN = "dev.quorate.ensemble.Main";
     private static final String CONFIG = "/etc/quorate/zoo.cfg";
@@ -25,7 +25,7 @@ final class ContainerProcess {
      * Starts the server as the image's entry point would.
      *
      * @param java the command that runs a JVM with the server on its class path
-     * @param environment variables of the process, beside those of this one
+     * @param environment variables to add to the inherited ones
      */
     static ContainerProcess start(List<String> java, Map<String, String> environment, Container container,
             String address,
@@ -55,14 +55,14 @@ final class ContainerProcess {
         return process.isAlive();
     }
 
-    /** As a container runtime tells it; 128 + the signal's number for a process that a signal ended. */
+    /** The exit code as a container runtime reports it: 128 plus the signal number if a signal killed the process. */
     int exitCode() {
         return process.exitValue();
     }
 
     /** SIGTERM. */
     void terminate() {
-        process.toHandle().destroy(); // Process.destroy would close the pipe that Tether watches, too
+        process.toHandle().destroy(); // Process.destroy would also close the pipe that Tether watches.
     }
 
     /** SIGKILL; returns when the process is gone. */
@@ -70,8 +70,8 @@ final class ContainerProcess {
         process.destroyForcibly().onExit().join();
     }
 
-    /** Waits for the end; kills the process when the limit is over. */
-    void awaitEnd(long limitMs) {
+    /** Waits for the process to exit, and kills it after the limit. */
+    void awaitExit(long limitMs) {
         process.onExit().completeOnTimeout(process, limitMs, TimeUnit.MILLISECONDS).join();
         kill();
     }

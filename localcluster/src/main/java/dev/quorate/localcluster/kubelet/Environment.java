@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 
-/** Environment variables of containers, from values, fields of the pod and ConfigMaps. */
+/** Resolves a container's environment variables from literal values, Pod fields and ConfigMaps. */
 final class Environment {
     private final KubernetesClient client;
 
@@ -17,8 +17,8 @@ final class Environment {
         this.client = client;
     }
 
-    /** @throws Volumes.NotYet when something that a variable names is not there */
-    Map<String, String> of(Pod pod, Container container, String address) throws Volumes.NotYet {
+    /** @throws Volumes.NotYet if a variable refers to a missing object */
+    Map<String, String> of(Pod pod, Container container, String address) throws Volumes.MissingDependency {
         var variables = new TreeMap<String, String>();
         for (EnvVar variable : container.getEnv()) {
             var from = variable.getValueFrom();
@@ -33,10 +33,10 @@ final class Environment {
         return variables;
     }
 
-    private String value(Pod pod, ConfigMapKeySelector from) throws Volumes.NotYet {
+    private String value(Pod pod, ConfigMapKeySelector from) throws Volumes.MissingDependency {
         var map = client.configMaps().inNamespace(pod.getMetadata().getNamespace()).withName(from.getName()).get();
         if (map == null || map.getData() == null || !map.getData().containsKey(from.getKey())) {
-            throw new Volumes.NotYet("CreateContainerConfigError", "couldn't find key " + from.getKey()
+            throw new Volumes.MissingDependency("CreateContainerConfigError", "couldn't find key " + from.getKey()
                     + " in ConfigMap " + pod.getMetadata().getNamespace() + "/" + from.getName());
         }
         return map.getData().get(from.getKey());

@@ -14,9 +14,9 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * The cluster's DNS: a hosts file for {@code -Djdk.net.hosts.file}, which the JDK opens anew for each look-up. It has
- * what Kubernetes would answer: a Service's name stands for its ready pods (all pods where it publishes the unready
- * ones), and a pod with a host name in a Service's subdomain has a name of its own under it.
+ * The cluster's DNS: a file for {@code -Djdk.net.hosts.file}, which the JDK reads again for each lookup. A Service's
+ * name resolves to its ready Pods, or to all of them if it publishes unready addresses. A Pod with a hostname in a
+ * Service's subdomain also has its own name.
  */
 final class HostsFile {
     private final Path file;
@@ -31,7 +31,7 @@ final class HostsFile {
         return file;
     }
 
-    /** Writes the file anew when a name or an address changed; readers see the old or the new one, whole. */
+    /** Replaces the file atomically if a name or an address changed. */
     synchronized void write(Collection<Service> services, Collection<Pod> pods) throws IOException {
         var lines = new ArrayList<String>();
         lines.add("127.0.0.1 localhost " + ownName());
@@ -71,7 +71,7 @@ final class HostsFile {
                 .anyMatch(condition -> condition.getType().equals("Ready") && condition.getStatus().equals("True"));
     }
 
-    /** The JDK asks for the machine's own name now and then, and with a hosts file it asks nobody else. */
+    /** The JDK sometimes resolves the machine's own name, and uses only the hosts file for it. */
     private static String ownName() {
         try {
             return InetAddress.getLocalHost().getHostName();

@@ -3,17 +3,17 @@ package dev.quorate.localcluster.kubelet;
 import io.fabric8.kubernetes.api.model.Container;
 import java.util.List;
 
-/** What stands for a container's image: the command that runs a JVM with the right classes. */
+/** Maps a container image to the command that runs it as a local JVM. */
 @FunctionalInterface
 public interface Images {
     /**
-     * The command up to the main class: the JVM, its flags, its class path.
+     * Returns the command up to the main class: the JVM, its flags and its class path.
      *
-     * @throws Missing when nothing stands for the image
+     * @throws Missing if the image is unknown
      */
     List<String> command(Container container) throws Missing;
 
-    /** There is no such image; a kubelet tries again and again to pull it. */
+    /** The image is unknown. The kubelet keeps retrying the pull. */
     final class Missing extends Exception {
         private static final long serialVersionUID = 1L;
 

@@ -20,22 +20,21 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * The one node of the local cluster, {@value #NODE}: runs every pod of every namespace, and is scheduler, volume
- * binder and DNS as well.
+ * The local cluster's only node, {@value #NODE}. It runs every Pod, and is also scheduler, volume provisioner and DNS.
  */
 public final class Kubelet implements AutoCloseable {
     /** The name of the node. */
     public static final String NODE = "local";
 
-    /** A member ends within 2 s of SIGTERM; the first of a build may write its archive of classes then. */
+    /** A member exits within 2 s of SIGTERM; this leaves a margin for a busy machine. */
     private static final long SHUT_DOWN_MS = 10_000;
 
     private static final System.Logger LOG = System.getLogger(Kubelet.class.getName());
 
     private final KubernetesClient client;
-    private final Addresses addresses;
+    private final PodAddresses addresses;
     private final HostsFile hosts;
-    private final Claims claims;
+    private final VolumeProvisioner claims;
     private final PodRunner.Node node;
     private final Map<String, PodRunner> runners = new ConcurrentHashMap<>();
     private final SharedIndexInformer<Service> services;
@@ -45,10 +44,10 @@ public final class Kubelet implements AutoCloseable {
 
     private Kubelet(KubernetesClient client, Path folder, Images images) throws IOException {
         this.client = client;
-        this.addresses = Addresses.reserve();
+        this.addresses = PodAddresses.reserve();
         Files.createDirectories(folder);
         this.hosts = new HostsFile(folder.resolve("hosts"));
-        this.claims = new Claims(client, folder.resolve("claims"), NODE);
+        this.claims = new VolumeProvisioner(client, folder.resolve("claims"), NODE);
         this.node = new PodRunner.Node(client, addresses, new Volumes(client, claims), hosts, images, folder);
         this.services = client.services().inAnyNamespace().runnableInformer(0);
         this.volumeClaims = client.persistentVolumeClaims().inAnyNamespace().runnableInformer(0);
@@ -56,9 +55,9 @@ public final class Kubelet implements AutoCloseable {
     }
 
     /**
-     * Registers the node and begins to run pods.
+     * Registers the node and starts running Pods.
      *
-     * @param folder where pods and claims have their files; claims of an earlier run are found again by their uid
+     * @param folder holds the files of Pods and PVCs; the PVCs of an earlier run are matched by UID
      */
     public static Kubelet start(KubernetesClient client, Path folder, Images images) throws IOException {
         var kubelet = new Kubelet(client, folder.toAbsolutePath(), images);
@@ -90,7 +89,7 @@ public final class Kubelet implements AutoCloseable {
         runner.killProcess();
     }
 
-    /** Ends every process, gently at first; the files stay. */
+    /** Stops every process, with SIGTERM first. The files stay. */
     @Override
     public void close() {
         closed = true;
@@ -111,7 +110,7 @@ public final class Kubelet implements AutoCloseable {
             var scheduler = pod.getSpec().getSchedulerName();
             if ((scheduler != null && !scheduler.equals("default-scheduler"))
                     || !pod.getSpec().getSchedulingGates().isEmpty()) {
-                return; // it waits for somebody else
+                return; // The Pod is not for this scheduler, or is gated.
             }
             Thread.ofVirtual().name("bind-" + pod.getMetadata().getName()).start(() -> bind(pod));
             return;
@@ -150,18 +149,18 @@ public final class Kubelet implements AutoCloseable {
         }
     }
 
-    private void grow(PersistentVolumeClaim claim) {
+    private void grow(PersistentVolumeClaim pvc) {
         try {
-            claims.grow(claim);
+            claims.grow(pvc);
         } catch (KubernetesClientException changed) {
-            LOG.log(Level.DEBUG, "claim {0} changed meanwhile: {1}", claim.getMetadata().getName(),
+            LOG.log(Level.DEBUG, "PVC {0} changed concurrently: {1}", pvc.getMetadata().getName(),
                     changed.getMessage());
         }
     }
 
-    private void reclaim(PersistentVolumeClaim claim) {
+    private void reclaim(PersistentVolumeClaim pvc) {
         try {
-            claims.reclaim(claim);
+            claims.reclaim(pvc);
         } catch (IOException failed) {
             throw new UncheckedIOException(failed);
         }

@@ -20,8 +20,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The life of one pod, on a thread of its own: waits for its volumes, runs its container again and again as its
- * restart policy says, asks its probes, reports its status, and ends it when the pod is deleted.
+ * Runs one Pod on its own thread. It waits for the volumes, runs and restarts the container, probes it, reports the
+ * status, and terminates it when the Pod is deleted.
  */
 final class PodRunner {
     private static final System.Logger LOG = System.getLogger(PodRunner.class.getName());
@@ -31,7 +31,7 @@ final class PodRunner {
     private static final long LONGEST_BACKOFF_MS = 30_000;
 
     /** What all pods of a node share. */
-    record Node(KubernetesClient client, Addresses addresses, Volumes volumes, HostsFile hosts, Images images,
+    record Node(KubernetesClient client, PodAddresses addresses, Volumes volumes, HostsFile hosts, Images images,
             Path folder) {}
 
     private final Node node;
@@ -56,12 +56,12 @@ final class PodRunner {
                 .resolve(pod.getMetadata().getName() + "-" + pod.getMetadata().getUid());
     }
 
-    /** Begins, on a platform thread: it waits for processes. */
+    /** Starts the runner on a platform thread, because it blocks on processes. */
     Thread start() {
         return Thread.ofPlatform().daemon().name("pod-" + pod.getMetadata().getName()).start(this::run);
     }
 
-    /** Takes note of a state of the pod. Answers and watch events come on two ways, so an older one may come last. */
+    /** Records a state of the Pod. Responses and watch events race, so an older state is ignored. */
     void update(Pod seen) {
         synchronized (this) {
             if (version(seen) >= version(pod)) {
@@ -84,7 +84,7 @@ final class PodRunner {
         running.kill();
     }
 
-    /** The node goes down: the process is asked to end; nothing is reported any more. */
+    /** Sends SIGTERM because the node shuts down, and stops reporting. */
     void shutDown() {
         nodeGoesDown = true;
         stop();
@@ -99,22 +99,22 @@ final class PodRunner {
         wake.release();
     }
 
-    /** Kills the process where it does not end within the limit. */
+    /** Kills the process if it does not exit within the limit. */
     void close(long limitMs) {
         stop();
         var running = process;
         if (running != null) {
-            running.awaitEnd(limitMs);
+            running.awaitExit(limitMs);
         }
     }
 
     private void run() {
         try {
             Files.createDirectories(folder);
-            while (!isEnding() && runContainer() && mayRestart()) {
+            while (!isTerminating() && runContainer() && mayRestart()) {
                 backOff();
             }
-            while (!closed && isDeleted() && !isGone()) {
+            while (!closed && isDeleted() && !confirmDeletion()) {
                 sleep(RETRY_MS);
             }
         } catch (IOException failed) {
@@ -129,47 +129,47 @@ final class PodRunner {
         }
     }
 
-    /** Tells the API server that the pod has ended; false when that does not answer. */
-    private boolean isGone() {
+    /** Confirms the Pod's deletion to the API server. Returns false if that does not answer. */
+    private boolean confirmDeletion() {
         try {
             node.client().resource(pod).withGracePeriod(0).delete();
             return true;
         } catch (KubernetesClientException unanswered) {
-            LOG.log(Level.DEBUG, "end of pod {0} not told: {1}", pod.getMetadata().getName(), unanswered.getMessage());
+            LOG.log(Level.DEBUG, "Deletion of Pod {0} not confirmed: {1}", pod.getMetadata().getName(), unanswered.getMessage());
             return false;
         }
     }
 
-    /** One life of the container; false when it was never started because the pod ends. */
+    /** Runs the container once. Returns false if the Pod was terminated before it started. */
     private boolean runContainer() throws IOException, InterruptedException {
         var container = pod.getSpec().getContainers().getFirst();
-        while (!isEnding()) {
+        while (!isTerminating()) {
             try {
                 var mounts = node.volumes().mount(pod, container, folder);
                 hasVolumes = true;
                 var environment = new Environment(node.client()).of(pod, container, address);
                 process = ContainerProcess.start(node.images().command(container), environment, container, address,
                         node.hosts().path(), mounts, folder);
-                follow(container, Objects.requireNonNull(process));
+                supervise(container, Objects.requireNonNull(process));
                 return true;
             } catch (Images.Missing missing) {
-                waits(container, "ImagePullBackOff", missing);
-            } catch (Volumes.NotYet missing) {
-                waits(container, missing.reason(), missing);
+                reportWaiting(container, "ImagePullBackOff", missing);
+            } catch (Volumes.MissingDependency missing) {
+                reportWaiting(container, missing.reason(), missing);
             } catch (KubernetesClientException unanswered) {
-                waits(container, "ContainerCreating", unanswered);
+                reportWaiting(container, "ContainerCreating", unanswered);
             }
         }
         return false;
     }
 
-    private void waits(Container container, String reason, Exception why) throws InterruptedException {
+    private void reportWaiting(Container container, String reason, Exception why) throws InterruptedException {
         report("Pending",
-                seen(container, PodStatuses.waiting(reason, Objects.toString(why.getMessage())), false, false));
+                observe(container, PodStatuses.waiting(reason, Objects.toString(why.getMessage())), false, false));
         sleep(RETRY_MS);
     }
 
-    private void follow(Container container, ContainerProcess running) throws InterruptedException {
+    private void supervise(Container container, ContainerProcess running) throws InterruptedException {
         var startedAt = PodStatuses.now();
         var startup = new Prober(container.getStartupProbe(), container, address, nowMs());
         @Nullable
@@ -179,7 +179,7 @@ final class PodRunner {
         while (running.isAlive() && !closed) {
             long now = nowMs();
             if (isDeleted()) {
-                end(running, now);
+                terminate(running, now);
             }
             if (!startup.succeeds()) {
                 startup.run(now);
@@ -194,23 +194,23 @@ final class PodRunner {
             }
             boolean dead = startup.hasGivenUp(now) || (liveness != null && liveness.hasGivenUp(now));
             if (dead && deadlineMs == Long.MAX_VALUE) {
-                end(running, now);
+                terminate(running, now);
             }
             boolean ready = readiness != null && readiness.succeeds() && !isDeleted();
-            report("Running", seen(container, PodStatuses.running(startedAt), startup.succeeds(), ready));
+            report("Running", observe(container, PodStatuses.running(startedAt), startup.succeeds(), ready));
             sleep(TICK_MS);
         }
         if (!closed) {
             deadlineMs = Long.MAX_VALUE;
             var ended = PodStatuses.terminated(running.exitCode(), startedAt);
             report(isDeleted() || mayRestart() ? "Running" : phase(running.exitCode()),
-                    seen(container, ended, false, false));
+                    observe(container, ended, false, false));
             last = ended;
         }
     }
 
-    /** SIGTERM at once, SIGKILL when the grace period is over; called again and again until the process is gone. */
-    private void end(ContainerProcess running, long nowMs) {
+    /** Sends SIGTERM, and SIGKILL after the grace period. Called repeatedly until the process exits. */
+    private void terminate(ContainerProcess running, long nowMs) {
         if (deadlineMs == Long.MAX_VALUE) {
             var metadata = pod.getMetadata();
             var grace = metadata.getDeletionGracePeriodSeconds() == null
@@ -229,8 +229,8 @@ final class PodRunner {
         // The first restart is immediate, as on a real node.
         long waitMs = restarts == 0 ? 0 : Math.min(LONGEST_BACKOFF_MS, FIRST_BACKOFF_MS << Math.min(restarts - 1, 10));
         long end = nowMs() + waitMs;
-        while (nowMs() < end && !isEnding()) {
-            report("Running", seen(container,
+        while (nowMs() < end && !isTerminating()) {
+            report("Running", observe(container,
                     PodStatuses.waiting("CrashLoopBackOff", "back-off " + waitMs + " ms restarting failed container"),
                     false, false));
             sleep(RETRY_MS);
@@ -238,20 +238,20 @@ final class PodRunner {
         restarts++;
     }
 
-    private PodStatuses.Seen seen(Container container, ContainerState state, boolean started, boolean ready) {
+    private PodStatuses.ObservedContainer observe(Container container, ContainerState state, boolean started, boolean ready) {
         var running = process;
-        return new PodStatuses.Seen(container, state, last, restarts, started, ready,
+        return new PodStatuses.ObservedContainer(container, state, last, restarts, started, ready,
                 running == null ? "" : "process://" + running.pid());
     }
 
-    /** Writes the status if it is another than the one last seen. What fails is written at the next turn. */
-    private void report(String phase, PodStatuses.Seen seen) {
+    /** Writes the status if it changed. A failed write is retried in the next round. */
+    private void report(String phase, PodStatuses.ObservedContainer seen) {
         var current = pod;
         var status = PodStatuses.of(current, phase, hasVolumes ? address : null, startTime, seen);
         if (closed || status.equals(current.getStatus())) {
             return;
         }
-        // A merge patch that names the uid: others write to the pod at the same time, and another pod may have its
+        // The merge patch carries the UID, because other clients update the Pod concurrently and a new Pod may have its
         // name by now.
         var patch = new PodBuilder().withNewMetadata().withUid(current.getMetadata().getUid()).endMetadata()
                 .withStatus(status).build();
@@ -287,7 +287,7 @@ final class PodRunner {
         return pod.getMetadata().getDeletionTimestamp() != null;
     }
 
-    private boolean isEnding() {
+    private boolean isTerminating() {
         return closed || isDeleted();
     }
 

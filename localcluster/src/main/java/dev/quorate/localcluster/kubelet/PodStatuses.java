@@ -22,17 +22,17 @@ final class PodStatuses {
     private PodStatuses() {}
 
     /**
-     * What is known of the container now.
+     * The current state of the container.
      *
      * @param state waiting, running or terminated
-     * @param last how its previous life ended, null in the first
+     * @param last how the previous run terminated; null during the first
      */
-    record Seen(Container container, ContainerState state, @Nullable ContainerState last, int restarts, boolean started,
+    record ObservedContainer(Container container, ContainerState state, @Nullable ContainerState last, int restarts, boolean started,
             boolean ready,
             String processId) {}
 
-    /** @param address null before its volumes are there */
-    static PodStatus of(Pod pod, String phase, @Nullable String address, String startTime, Seen seen) {
+    /** @param address null until the Pod's volumes exist */
+    static PodStatus of(Pod pod, String phase, @Nullable String address, String startTime, ObservedContainer seen) {
         var old = pod.getStatus() == null ? List.<PodCondition>of() : pod.getStatus().getConditions();
         var conditions = new ArrayList<PodCondition>();
         conditions.add(condition(old, "PodScheduled", true));
@@ -62,7 +62,7 @@ final class PodStatuses {
         return Instant.now().truncatedTo(ChronoUnit.SECONDS).toString();
     }
 
-    private static ContainerStatus container(Seen seen) {
+    private static ContainerStatus container(ObservedContainer seen) {
         var builder = new ContainerStatusBuilder().withName(seen.container().getName())
                 .withImage(seen.container().getImage())
                 .withImageID(seen.container().getImage()).withContainerID(seen.processId()).withState(seen.state())

@@ -12,9 +12,9 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One httpGet probe of one running container. Until it succeeds it is asked ten times a second, sooner than a real
- * kubelet would; after that every {@code periodSeconds}, and {@code failureThreshold} failures in a row end its
- * success. A probe that a pod does not have succeeds.
+ * One httpGet probe of a running container. It runs ten times a second until it first succeeds, which is faster than a
+ * real kubelet, and then every {@code periodSeconds}. It fails after {@code failureThreshold} consecutive failures. A
+ * probe that the Pod does not define succeeds.
  */
 final class Prober {
     private static final HttpClient HTTP = HttpClient.newBuilder().connectTimeout(Duration.ofSeconds(1)).build();
@@ -44,17 +44,17 @@ final class Prober {
         return succeeds;
     }
 
-    /** True when it never succeeded for so long that all allowed failures are used up. */
+    /** True if the probe used up its allowed failures without ever succeeding. */
     boolean hasGivenUp(long nowMs) {
         return !succeeds && nowMs - startedMs > periodMs * failureThreshold;
     }
 
-    /** Asks when it is time to. */
+    /** Probes if the next attempt is due. */
     void run(long nowMs) throws InterruptedException {
         if (uri == null || nowMs < nextMs) {
             return;
         }
-        if (ask(uri)) {
+        if (request(uri)) {
             succeeds = true;
             failures = 0;
         } else if (succeeds && ++failures >= failureThreshold) {
@@ -63,7 +63,7 @@ final class Prober {
         nextMs = nowMs + (succeeds ? periodMs : Math.min(EAGER_MS, periodMs));
     }
 
-    private boolean ask(URI uri) throws InterruptedException {
+    private boolean request(URI uri) throws InterruptedException {
         try {
             int code = HTTP.send(HttpRequest.newBuilder(uri).timeout(timeout).build(), BodyHandlers.discarding())
                     .statusCode();

@@ -18,14 +18,14 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes a pod's volumes: ConfigMaps and Secrets as files, claims as the folder that they are bound to, everything
- * under the pod's folder.
+ * Materializes a Pod's volumes under its directory: ConfigMaps and Secrets as files, and PVCs as their bound
+ * directories.
  */
 final class Volumes {
     private final KubernetesClient client;
-    private final Claims claims;
+    private final VolumeProvisioner claims;
 
-    Volumes(KubernetesClient client, Claims claims) {
+    Volumes(KubernetesClient client, VolumeProvisioner claims) {
         this.client = client;
         this.claims = claims;
     }
@@ -33,10 +33,10 @@ final class Volumes {
     /**
      * Mounts the volumes of a container.
      *
-     * @return from each mount path to the folder or file that stands for it
-     * @throws NotYet when an object that a volume names is not there
+     * @return the local directory or file for each mount path
+     * @throws MissingDependency if a volume refers to a missing object
      */
-    Map<String, Path> mount(Pod pod, Container container, Path folder) throws IOException, NotYet {
+    Map<String, Path> mount(Pod pod, Container container, Path folder) throws IOException, MissingDependency {
         var mounts = new LinkedHashMap<String, Path>();
         for (var mount : container.getVolumeMounts()) {
             var root = mountOne(pod, mount, folder.resolve("volumes").resolve(mount.getName()));
@@ -45,10 +45,10 @@ final class Volumes {
         return mounts;
     }
 
-    private Path mountOne(Pod pod, VolumeMount mount, Path folder) throws IOException, NotYet {
+    private Path mountOne(Pod pod, VolumeMount mount, Path folder) throws IOException, MissingDependency {
         var volume = pod.getSpec().getVolumes().stream()
                 .filter(candidate -> candidate.getName().equals(mount.getName())).findFirst()
-                .orElseThrow(() -> new NotYet("pod has no volume " + mount.getName()));
+                .orElseThrow(() -> new MissingDependency("pod has no volume " + mount.getName()));
         if (volume.getPersistentVolumeClaim() != null) {
             return claims.bind(pod.getMetadata().getNamespace(), volume.getPersistentVolumeClaim().getClaimName());
         }
@@ -61,14 +61,14 @@ final class Volumes {
         return folder;
     }
 
-    private Map<String, byte[]> files(Pod pod, Volume volume) throws NotYet {
+    private Map<String, byte[]> files(Pod pod, Volume volume) throws MissingDependency {
         var namespace = pod.getMetadata().getNamespace();
         var files = new LinkedHashMap<String, byte[]>();
         if (volume.getConfigMap() != null) {
             var name = volume.getConfigMap().getName();
             var map = client.configMaps().inNamespace(namespace).withName(name).get();
             if (map == null) {
-                throw new NotYet("configmap \"" + name + "\" not found");
+                throw new MissingDependency("configmap \"" + name + "\" not found");
             }
             named(orEmpty(map.getData()), volume.getConfigMap().getItems())
                     .forEach((file, text) -> files.put(file, text.getBytes(StandardCharsets.UTF_8)));
@@ -76,12 +76,12 @@ final class Volumes {
             var name = volume.getSecret().getSecretName();
             var secret = client.secrets().inNamespace(namespace).withName(name).get();
             if (secret == null) {
-                throw new NotYet("secret \"" + name + "\" not found");
+                throw new MissingDependency("secret \"" + name + "\" not found");
             }
             named(orEmpty(secret.getData()), volume.getSecret().getItems())
                     .forEach((file, text) -> files.put(file, Base64.getDecoder().decode(text)));
         }
-        return files; // of an emptyDir there is nothing to write
+        return files; // An emptyDir has no files.
     }
 
     private static Map<String, String> named(Map<String, String> data, List<KeyToPath> items) {
@@ -117,18 +117,18 @@ final class Volumes {
         Files.write(file, lines);
     }
 
-    /** A pod can't start before something else is there; it is tried again. */
-    static final class NotYet extends Exception {
+    /** The Pod cannot start until another object exists. The start is retried. */
+    static final class MissingDependency extends Exception {
         private static final long serialVersionUID = 1L;
 
         private final String reason;
 
-        NotYet(String what) {
+        MissingDependency(String what) {
             this("ContainerCreating", what);
         }
 
-        /** @param reason what Kubernetes calls such a state of the container */
-        NotYet(String reason, String what) {
+        /** @param reason the container's waiting reason in Kubernetes */
+        MissingDependency(String reason, String what) {
             super(what);
             this.reason = reason;
         }

@@ -1,8 +1,7 @@
 /**
- * The node of the local cluster: turns Pods into processes of the real server. A pod gets a loopback address of its
- * own, its volumes as folders, its names in a hosts file that every process reads, and its probes are asked; claims
- * are bound to folders when a pod first uses them. There is no container: the one program is the server, and paths
- * under a mount are rewritten to the pod's folder in its arguments and in the values of its configuration files.
+ * The local cluster's node, which runs Pods as processes of the real server. Each Pod gets its own loopback address,
+ * directories for its volumes, and names in a shared hosts file. There are no containers, so mount paths are rewritten
+ * in the server's arguments and configuration files.
  */
 @org.jspecify.annotations.NullMarked
 package dev.quorate.localcluster.kubelet;

@@ -6,10 +6,9 @@ import java.lang.reflect.InvocationTargetException;
 import java.util.Arrays;
 
 /**
- * The main class of every process started here: {@code Tether MAIN ARGS...} runs {@code MAIN} and ends the process,
- * as a crash would, when its standard input ends. The parent holds the other end of that pipe and never writes to it,
- * so the kernel closes it however the parent ends, a kill included. This needs no operating system call that only one
- * platform has.
+ * The main class of every child process: {@code Tether MAIN ARGS...} runs {@code MAIN}, and halts the JVM when standard
+ * input closes. The parent holds the other end of that pipe, so the kernel closes it however the parent dies. This
+ * works on every platform.
  */
 public final class Tether {
     /** The exit code of a process whose parent went away. */
@@ -34,9 +33,10 @@ public final class Tether {
 
     private static void haltAtEndOfInput() {
         try {
-            System.in.transferTo(OutputStream.nullOutputStream()); // nobody writes; only the end matters
+            // The parent never writes; only the end of the stream matters.
+            System.in.transferTo(OutputStream.nullOutputStream());
         } catch (IOException broken) {
-            // A broken pipe says the same as its end.
+            // A broken pipe also means that the parent is gone.
         }
         Runtime.getRuntime().halt(PARENT_GONE);
     }

@@ -17,7 +17,7 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The file with the Ensemble, applied as {@code kubectl apply --server-side} would do, again after each edit. */
+/** The user's Ensemble manifest. It is applied like {@code kubectl apply --server-side}, and again after each edit. */
 final class EnsembleFile {
     private static final String FIELD_MANAGER = "quickstart";
 
@@ -28,7 +28,7 @@ final class EnsembleFile {
         this.path = path;
     }
 
-    /** True when the file was written since it was last applied; an editor may take it away for a moment. */
+    /** True if the file changed since it was last applied. An editor may remove it briefly. */
     boolean hasChanged() {
         try {
             return !Files.getLastModifiedTime(path).equals(applied);
@@ -40,8 +40,8 @@ final class EnsembleFile {
     /**
      * Applies the file.
      *
-     * @return the Ensemble as the API server took it
-     * @throws Refused with a sentence for the person who wrote the file
+     * @return the Ensemble as the API server stored it
+     * @throws Refused with a message for the file's author
      */
     Ensemble apply(KubernetesClient client, String namespace) throws Refused {
         try {
@@ -72,7 +72,7 @@ final class EnsembleFile {
                 .get("spec");
     }
 
-    /** The API server drops what the definition does not know; {@code kubectl} has it checked, and so does this. */
+    /** Finds a field that the CRD does not define. The API server would drop it silently, while kubectl reports it. */
     private static @Nullable String unknownField(String name, @Nullable Object value,
             @Nullable JSONSchemaProps schema) {
         if (schema == null || Boolean.TRUE.equals(schema.getXKubernetesPreserveUnknownFields())) {

@@ -24,11 +24,9 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** See {@code bin/quickstart --help}. */
+/** The main class of {@code bin/quickstart}: runs an Ensemble on a local cluster and shows its members. */
 @Command(name = "quickstart", mixinStandardHelpOptions = true,
-        description = "Runs an Ensemble on this machine: a Kubernetes API server in memory, the real "
-                + "operator, and the real servers as processes on loopback addresses. Edits of FILE are applied; "
-                + "Ctrl-C ends everything.")
+        description = "Runs an Ensemble on this machine: the real operator and real servers on loopback addresses, " + "under Quorate's own imitation of Kubernetes. Edits of FILE are applied. Ctrl-C stops everything.")
 public final class Quickstart implements Callable<Integer> {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final long REFRESH_MS = 200;
@@ -39,8 +37,7 @@ public final class Quickstart implements Callable<Integer> {
     private Path file = Path.of("");
 
     @Option(names = "--data", paramLabel = "DIR",
-            description = "keep all objects and data in DIR and go on from there at the next start "
-                    + "(default: a temporary folder, removed at the end)")
+            description = "keep all objects and data in DIR and continue from there on the next start " + "(default: a temporary directory, deleted on exit)")
     private @Nullable Path data;
 
     private final Screen screen = new Screen(System.out, isTerminal());
@@ -60,11 +57,11 @@ public final class Quickstart implements Callable<Integer> {
             return BAD_INPUT;
         }
         var folder = data == null ? Files.createTempDirectory("quorate-") : Files.createDirectories(data);
-        // Its own file: the operator's log would tear the table apart.
+        // Log to a file, because the operator's log would break up the table.
         System.setProperty("logback.configurationFile", "dev/quorate/localcluster/quickstart/logback.xml");
         System.setProperty("quorate.log", folder.resolve("operator.log").toString());
         var cluster = LocalCluster.start(folder);
-        Runtime.getRuntime().addShutdownHook(new Thread(() -> end(cluster, folder), "end"));
+        Runtime.getRuntime().addShutdownHook(new Thread(() -> shutDown(cluster, folder), "end"));
         cluster.startOperator();
         var source = new EnsembleFile(file);
         Ensemble ensemble;
@@ -75,7 +72,7 @@ public final class Quickstart implements Callable<Integer> {
             System.err.println("quickstart: " + refused.getMessage());
             return BAD_INPUT;
         }
-        screen.say(file + " applied as Ensemble " + ensemble.getMetadata().getName() + "; data and logs in " + folder);
+        screen.print(file + " applied as Ensemble " + ensemble.getMetadata().getName() + "; data and logs in " + folder);
         follow(cluster, source, ensemble, appliedNanos);
         return 0;
     }
@@ -88,18 +85,18 @@ public final class Quickstart implements Callable<Integer> {
             if (source.hasChanged()) {
                 try {
                     ensemble = source.apply(cluster.client(), cluster.namespace());
-                    screen.say(file + " applied again");
+                    screen.print(file + " applied again");
                 } catch (EnsembleFile.Refused refused) {
-                    screen.say("not applied: " + refused.getMessage());
+                    screen.print("not applied: " + refused.getMessage());
                 }
             }
             var rows = pods(cluster).stream().map(pod -> row(cluster, pod)).toList();
             screen.show(rows);
-            var tell = state(cluster, ensemble, rows.stream().allMatch(Row::answers));
-            if (!tell.equals(told)) {
-                told = tell;
-                if (!tell.isEmpty()) {
-                    screen.say("%s %.1f s after the file was first applied".formatted(tell,
+            var summary = state(cluster, ensemble, rows.stream().allMatch(Row::answers));
+            if (!summary.equals(told)) {
+                told = summary;
+                if (!summary.isEmpty()) {
+                    screen.print("%s %.1f s after the file was first applied".formatted(summary,
                             (System.nanoTime() - appliedNanos) / 1e9));
                 }
             }
@@ -107,8 +104,8 @@ public final class Quickstart implements Callable<Integer> {
     }
 
     /**
-     * What to tell of the ensemble as a whole: how to connect once it is Ready, and why it is not as the file says
-     * where nothing is done about it. After a start on kept data the status is that of the last run until members answer.
+     * Describes the ensemble as a whole: how to connect once it is Ready, or why the operator cannot apply the file.
+     * After a start on existing data, the status is stale until the members answer.
      */
     private static String state(LocalCluster cluster, Ensemble applied, boolean answered) {
         var ensemble = cluster.client().resource(applied).get();
@@ -120,7 +117,7 @@ public final class Quickstart implements Callable<Integer> {
         boolean settled = ready.reason().equals("AllMembersServe");
         var waits = settled || condition(status, "Progressing").status() == Condition.Status.True
                 ? ""
-                : "Waits: " + ready.message() + "\n";
+                : "Waiting: " + ready.message() + "\n";
         return ready.status() == Condition.Status.True && answered
                 ? waits + howToConnect(cluster, status)
                 : waits.strip();
@@ -149,10 +146,10 @@ public final class Quickstart implements Callable<Integer> {
                 .anyMatch(condition -> condition.getType().equals("Ready") && condition.getStatus().equals("True"));
         var name = pod.getMetadata().getName();
         try {
-            JsonNode status = JSON.readTree(cluster.ask(name, "/v1/status"));
+            JsonNode status = JSON.readTree(cluster.adminGet(name, "/v1/status"));
             return new Row(name, status.path("role").asText("?"), status.path("lastLoggedZxid").asText(""), ready);
         } catch (UncheckedIOException | IllegalStateException silent) {
-            return new Row(name, pod.getMetadata().getDeletionTimestamp() == null ? "starting" : "ending", "", ready);
+            return new Row(name, pod.getMetadata().getDeletionTimestamp() == null ? "starting" : "stopping", "", ready);
         } catch (IOException unreadable) {
             return new Row(name, "unreadable", "", ready);
         }
@@ -164,7 +161,7 @@ public final class Quickstart implements Callable<Integer> {
         return console != null && console.isTerminal();
     }
 
-    private void end(LocalCluster cluster, Path folder) {
+    private void shutDown(LocalCluster cluster, Path folder) {
         ended.countDown();
         cluster.close();
         if (data == null) {

@@ -1,12 +1,12 @@
 package dev.quorate.localcluster.quickstart;
 
 /**
- * One line of the table.
+ * One member's row in the quickstart's table.
  *
- * @param pod the member's pod
- * @param role what the member says it is, or why it says nothing
- * @param zxid its last logged zxid, empty where it says none
- * @param ready whether its pod is Ready
+ * @param pod the Pod's name
+ * @param role the role that the member reports, or why it reports none
+ * @param zxid its last logged zxid; empty if unknown
+ * @param ready whether the Pod is Ready
  */
 record Row(String pod, String role, String zxid, boolean ready) {
     static final String FORMAT = "%-20s %-12s %-20s %s";
@@ -16,12 +16,12 @@ record Row(String pod, String role, String zxid, boolean ready) {
         return FORMAT.formatted(pod, role, zxid, ready ? "yes" : "no");
     }
 
-    /** True when the member itself told what stands here. */
+    /** True if the member itself reported this row. */
     boolean answers() {
         return !zxid.isEmpty();
     }
 
-    /** True when a person would call it a change; every write moves a zxid. */
+    /** True if the row changed in more than its zxid, which moves with every write. */
     boolean differs(Row old) {
         return !(pod.equals(old.pod) && role.equals(old.role) && ready == old.ready);
     }

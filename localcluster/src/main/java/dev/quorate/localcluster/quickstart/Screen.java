@@ -7,8 +7,8 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 
 /**
- * Where the table and messages go: a terminal, whose last lines are drawn anew, or anything else, which gets a line
- * for each change.
+ * Prints the table and messages. On a terminal it redraws the table in place; elsewhere it prints a line for each
+ * change.
  */
 final class Screen {
     private final PrintStream out;
@@ -22,7 +22,7 @@ final class Screen {
     }
 
     /** Prints a line that stays, above the table. */
-    void say(String line) {
+    void print(String line) {
         erase();
         out.println(line);
         draw();

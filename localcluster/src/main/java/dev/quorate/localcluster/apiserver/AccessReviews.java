@@ -3,11 +3,11 @@ package dev.quorate.localcluster.apiserver;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.Optional;
 
-/** Questions of a client about its own rights. There is no authorization here, so each answer is yes. */
-final class Reviews {
-    private Reviews() {}
+/** Answers SelfSubjectAccessReviews. There is no authorization, so everything is allowed. */
+final class AccessReviews {
+    private AccessReviews() {}
 
-    /** The answer to a review, or empty when the request is none. */
+    /** Returns the response, or empty if the request is not a review. */
     static Optional<ObjectNode> answer(Request request) {
         if (!request.group().equals("authorization.k8s.io") || !request.method().equals("POST")
                 || request.segments().isEmpty()) {

@@ -22,12 +22,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Each test has three members of its own that let a superuser change them, by ZooKeeper's operation and by the admin
- * port.
- */
+/** Gives each test three members of its own, with a superuser for {@code reconfig} and a token for the admin API. */
 @Timeout(value = 240, unit = TimeUnit.SECONDS)
-abstract class Reconfigurable {
+abstract class MembershipTestBase {
     static final String TOKEN = "the token of this ensemble";
     private static final HttpClient HTTP = HttpClient.newHttpClient();
 
@@ -61,19 +58,19 @@ abstract class Reconfigurable {
         return ensemble.member(id).folder().resolve("data");
     }
 
-    /** Asks often: what a member says must hold from the first moment. */
+    /** Polls fast, because a status must be true from the moment that it is reported. */
     void awaitStatus(int id, String pattern) {
         await().atMost(ZooKeeperAdminClient.LIMIT).pollInterval(Duration.ofMillis(1))
                 .untilAsserted(() -> assertThat(ensemble.member(id).status().orElse("")).containsPattern(pattern));
     }
 
-    /** Status and body of the answer. */
+    /** Requests a recovery, and returns the HTTP status and body. */
     static String recover(MemberProcess member, String lost) throws Exception {
         var answer = post(member, "/v1/recover", "{\"lost\":" + lost + "}", TOKEN);
         return answer.statusCode() + " " + answer.body();
     }
 
-    /** A command of the admin port, and its answer. */
+    /** Posts raw JSON to the admin API, so that tests can check the wire format and send invalid bodies. */
     static HttpResponse<String> post(MemberProcess member, String path, String body, String token) throws Exception {
         return HTTP.send(HttpRequest.newBuilder(member.adminAddress().resolve(path)).timeout(Duration.ofSeconds(40))
                 .header("Authorization", "Bearer " + token).POST(BodyPublishers.ofString(body)).build(),

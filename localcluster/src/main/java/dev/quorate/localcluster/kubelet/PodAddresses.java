@@ -7,11 +7,8 @@ import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 
-/**
- * Loopback addresses 127.X.Y.2 to 127.X.Y.254 of one cluster, which it owns by listening on 127.X.Y.1 as long as it
- * lives.
- */
-final class Addresses implements AutoCloseable {
+/** Allocates Pod addresses from 127.X.Y.2 to 127.X.Y.254. A cluster reserves its range by listening on 127.X.Y.1. */
+final class PodAddresses implements AutoCloseable {
     private static final int LOCK_PORT = 10_250;
     private static final int TRIES = 100;
 
@@ -20,20 +17,20 @@ final class Addresses implements AutoCloseable {
     private final Set<Integer> used = new HashSet<>();
     private int last = 1;
 
-    private Addresses(ServerSocket lock, String prefix) {
+    private PodAddresses(ServerSocket lock, String prefix) {
         this.lock = lock;
         this.prefix = prefix;
     }
 
-    static Addresses reserve() throws IOException {
+    static PodAddresses reserve() throws IOException {
         for (int tried = 0; tried < TRIES; tried++) {
             var random = ThreadLocalRandom.current();
-            // Below 100 are the networks that tests choose without a lock.
+            // Tests use the ranges below 100 without reserving them.
             var prefix = "127." + random.nextInt(100, 250) + "." + random.nextInt(1, 255) + ".";
             var lock = new ServerSocket();
             try {
                 lock.bind(new InetSocketAddress(prefix + "1", LOCK_PORT));
-                return new Addresses(lock, prefix);
+                return new PodAddresses(lock, prefix);
             } catch (IOException taken) {
                 lock.close();
             }
@@ -42,7 +39,7 @@ final class Addresses implements AutoCloseable {
                 "no loopback network 127.X.Y.0/24 can be bound: the local cluster needs Linux, where all of 127.0.0.0/8 is loopback");
     }
 
-    /** An address that no pod has; the one that was free for longest. */
+    /** Returns the address that has been free for longest. */
     synchronized String next() {
         for (int tried = 2; tried < 255; tried++) {
             last = last == 254 ? 2 : last + 1;

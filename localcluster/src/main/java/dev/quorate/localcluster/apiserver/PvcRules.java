@@ -6,17 +6,17 @@ import dev.quorate.localcluster.apiserver.Resources.Target;
 import io.fabric8.kubernetes.api.model.Quantity;
 import java.math.BigDecimal;
 
-/** What the API server does for volume claims: the class of one that names none, and by how much they may change. */
-final class ClaimRules {
+/** Defaulting and validation of PVCs: the default StorageClass, and the limits of resizing. */
+final class PvcRules {
     private static final String CLASSES = "storageclasses.storage.k8s.io";
     private static final String CLASS = "storageClassName";
     private static final String DEFAULT = "storageclass.kubernetes.io/is-default-class";
 
-    private ClaimRules() {}
+    private PvcRules() {}
 
     /** Fills in the default class, where the cluster has one. */
-    static void complete(ObjectNode claim, Store store) {
-        var spec = claim.withObjectProperty("spec");
+    static void complete(ObjectNode pvc, Store store) {
+        var spec = pvc.withObjectProperty("spec");
         if (!spec.has(CLASS)) {
             store.list(CLASSES, "").stream()
                     .filter(each -> each.path("metadata").path("annotations").path(DEFAULT).asText().equals("true"))
@@ -24,7 +24,7 @@ final class ClaimRules {
         }
     }
 
-    /** Refuses to shrink a claim, and to grow one that is not bound or whose class does not allow it. */
+    /** Refuses to shrink a PVC, and to expand one that is unbound or whose class forbids it. */
     static void checkUpdate(Target target, JsonNode old, JsonNode changed, Store store) {
         int growth = storage(changed).compareTo(storage(old));
         if (growth < 0) {
@@ -44,8 +44,8 @@ final class ClaimRules {
         }
     }
 
-    private static BigDecimal storage(JsonNode claim) {
+    private static BigDecimal storage(JsonNode pvc) {
         return Quantity.getAmountInBytes(Quantity.parse(
-                claim.path("spec").path("resources").path("requests").path("storage").asText("0")));
+                pvc.path("spec").path("resources").path("requests").path("storage").asText("0")));
     }
 }
