@@ -57,7 +57,8 @@ final class BootstrapLog {
         List<Integer> missing = initialVoters.stream().filter(voter -> voter != id && !links.containsKey(voter))
                 .toList();
         if (!canBootstrap) {
-            log.warn("Waiting for {} s to join the ensemble: no bootstrapped member is connected, unreachable voters {}",
+            log.warn(
+                    "Waiting for {} s to join the ensemble: no bootstrapped member is connected, unreachable voters {}",
                     waitedSeconds, missing);
         } else if (missing.isEmpty()) {
             log.warn("Bootstrap has waited {} s for the initial voters {} to agree: all are connected to this member;"

@@ -75,9 +75,8 @@ public final class PeerAddressBook {
         }
         compared = true;
         if (!seeds.isEmpty() && !inForce.members().equals(seeds.stream().map(this::inForce).toList())) {
-            LOG.warn(
-                    "The ensemble's members are {} (configuration {}). The server lines in the config file, {}, are only"
-                            + " used to find them. Change the members with reconfig or the admin API",
+            LOG.warn("The ensemble's members are {} (configuration {}). The server lines in the config file, {}, are"
+                    + " only used to find them. Change the members with reconfig or the admin API",
                     text(inForce.members()), Zxid.text(inForce.version()), text(seeds));
         }
     }

@@ -38,7 +38,8 @@ final class RoleLog {
             electing = false;
             long durationNs = clock.monotonicNs() - electionStartedNs;
             electionLatency.record(durationNs);
-            log.info("Election finished in {} ms: member {} is the leader, this member is in sync in epoch {} at zxid {}",
+            log.info(
+                    "Election finished in {} ms: member {} is the leader, this member is in sync in epoch {} at zxid {}",
                     TimeUnit.NANOSECONDS.toMillis(durationNs), next.leader(), next.epoch(),
                     Zxid.text(next.lastLoggedZxid()));
         } else if (next.inSync() && !previous.inSync()) {
