@@ -21,7 +21,7 @@ import dev.quorate.ensemble.member.port.DataLoss;
 import dev.quorate.ensemble.member.rollback.DiskRollbackDetector;
 import dev.quorate.ensemble.member.rollback.DiskWatermark;
 import dev.quorate.ensemble.member.rollback.ReplicationState;
-import dev.quorate.ensemble.metrics.Histogram;
+import dev.quorate.ensemble.metrics.Latencies;
 import dev.quorate.ensemble.net.Network;
 import dev.quorate.ensemble.net.client.ClientServer;
 import dev.quorate.ensemble.net.http.HttpServer;
@@ -57,7 +57,7 @@ public final class Server implements AutoCloseable {
     private static final int RESTART_DELAY_MS = 200;
 
     private final BuildInfo build;
-    private final Histogram fsyncNs = new Histogram();
+    private final Latencies latencies = new Latencies();
     private final Network network;
     private final PeerTransport transport;
     private final FileStorage storage;
@@ -94,7 +94,7 @@ public final class Server implements AutoCloseable {
         var random = new SystemRandom();
         // The loop and the member depend on each other. No component posts before the loop exists.
         var loopExecutor = new DeferredExecutor();
-        var files = disk.apply(fsyncNs::record);
+        var files = disk.apply(latencies.fsync::record);
         storage = FileStorage.open(files, new LogThread("log"), loopExecutor::execute, ComponentSettings.storage(config, random));
         var rollbackDetector = new DiskRollbackDetector(
                 DiskWatermark.atStart(config.identity().id(), storage.identity(), random.nextLong()),
@@ -109,7 +109,8 @@ public final class Server implements AutoCloseable {
                 new SystemClock(), random,
                 // Queue the exit behind the member's last messages to its peers.
                 (what, cause) -> network.loop()
-                        .execute(() -> fatal.exit(ExitCode.STORAGE_FAULT, "Disk failure: " + what, cause)));
+                        .execute(() -> fatal.exit(ExitCode.STORAGE_FAULT, "Disk failure: " + what, cause)),
+                latencies);
         loop = new Loop(member, network.loop(), failure -> fatal.exit(ExitCode.forUncaught(failure), "The loop failed", failure));
         loopExecutor.bind(loop::post);
         storage.setListener(member.disk());
@@ -210,8 +211,7 @@ public final class Server implements AutoCloseable {
     }
 
     private HttpServer.Handler pages(LoopGateway ask, String adminToken) {
-        var metrics = new MetricsPage();
-        metrics.addTiming("fsynctime", fsyncNs);
+        var metrics = new MetricsPage(latencies);
         metrics.addCounter("peer_messages_unwritable",
                 "Messages to other members that could not be encoded. Each one closed its connection.",
                 transport.counters()::unwritable);
