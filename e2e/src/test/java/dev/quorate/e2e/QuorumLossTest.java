@@ -89,8 +89,7 @@ class QuorumLossTest {
     }
 
     static List<Integer> voters(Cluster cluster) throws Exception {
-        return new ObjectMapper().readTree(cluster.adminGet("zk-2", "/v1/status")).path("voters").valueStream()
-                .map(JsonNode::asInt).toList();
+        return cluster.memberStatus("zk-2").voters();
     }
 
     static void assertKept(Cluster cluster, String pod) throws Exception {

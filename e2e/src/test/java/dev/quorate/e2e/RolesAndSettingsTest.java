@@ -1,5 +1,6 @@
 package dev.quorate.e2e;
 
+import dev.quorate.admin.MemberStatus;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -48,7 +49,6 @@ class RolesAndSettingsTest {
     private static final String NAME = "zk";
     private static final String ROLE = "quorate.dev/role";
     private static final String WORDS = "4lw.commands.whitelist";
-    private static final ObjectMapper JSON = new ObjectMapper();
 
     private final Cluster cluster;
     private final KubernetesClient client;
@@ -107,8 +107,7 @@ class RolesAndSettingsTest {
     }
 
     private boolean leads(String pod) {
-        var status = status(pod);
-        return status.path("role").asText().equals("leader") && status.path("inSync").asBoolean();
+        return status(pod).filter(status -> status.role() == MemberStatus.Role.LEADER && status.inSync()).isPresent();
     }
 
     @Test
@@ -155,9 +154,8 @@ class RolesAndSettingsTest {
     }
 
     private void awaitSettings(Map<String, String> settings) {
-        JsonNode wanted = JSON.valueToTree(settings);
         await().atMost(LIMIT).pollInterval(Duration.ofMillis(100))
-                .until(() -> names().stream().allMatch(pod -> status(pod).path("settings").equals(wanted)));
+                .until(() -> names().stream().allMatch(pod -> status(pod).filter(status -> status.settings().equals(settings)).isPresent()));
         awaitSettled();
     }
 
@@ -206,12 +204,12 @@ class RolesAndSettingsTest {
         return pods().stream().map(pod -> pod.getMetadata().getUid()).toList();
     }
 
-    /** Returns an empty object if the member does not answer. */
-    private JsonNode status(String pod) {
+    /** Returns empty if the member does not answer. */
+    private Optional<MemberStatus> status(String pod) {
         try {
-            return JSON.readTree(cluster.adminGet(pod, "/v1/status"));
-        } catch (IOException | RuntimeException unanswered) {
-            return JSON.createObjectNode();
+            return Optional.of(cluster.memberStatus(pod));
+        } catch (RuntimeException unanswered) {
+            return Optional.empty();
         }
     }
 

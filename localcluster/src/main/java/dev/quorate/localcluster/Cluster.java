@@ -1,5 +1,8 @@
 package dev.quorate.localcluster;
 
+import dev.quorate.admin.AdminJson;
+import dev.quorate.admin.MemberStatus;
+import dev.quorate.admin.Routes;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import java.time.Duration;
 import java.util.List;
@@ -40,6 +43,11 @@ public interface Cluster extends AutoCloseable {
 
     /** Returns the body of a GET on a Pod's admin port, or throws if the Pod does not answer. */
     String adminGet(String pod, String path);
+
+    /** Returns the status of the member in a Pod, or throws if the Pod does not answer with one. */
+    default MemberStatus memberStatus(String pod) {
+        return AdminJson.readResponse(adminGet(pod, Routes.STATUS), MemberStatus.class);
+    }
 
     /** Starts the operator. */
     void startOperator();

@@ -1,5 +1,8 @@
 package dev.quorate.e2e.process;
 
+import dev.quorate.admin.AdminJson;
+import dev.quorate.admin.MemberStatus;
+import dev.quorate.admin.Routes;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -165,7 +168,7 @@ public final class MemberProcess implements AutoCloseable {
      * The body of {@code GET /v1/status}, or empty if the member does not answer. Apache ZooKeeper has no such route.
      */
     public Optional<String> status() {
-        var request = HttpRequest.newBuilder(adminAddress().resolve("/v1/status"))
+        var request = HttpRequest.newBuilder(adminAddress().resolve(Routes.STATUS))
                 .timeout(Duration.ofMillis(REQUEST_TIMEOUT_MS)).build();
         try {
             var answer = HTTP.send(request, BodyHandlers.ofString());
@@ -176,6 +179,16 @@ public final class MemberProcess implements AutoCloseable {
             Thread.currentThread().interrupt();
             return Optional.empty();
         }
+    }
+
+    /**
+     * Returns the member's status. If it does not answer, this throws an {@link AssertionError}, so that a polled
+     * assertion is retried. If it has exited, the exception ends the polling.
+     */
+    public MemberStatus assertStatus() {
+        checkAlive();
+        String body = status().orElseThrow(() -> new AssertionError("Member " + id + " does not answer"));
+        return AdminJson.readResponse(body, MemberStatus.class);
     }
 
     /**

@@ -1,5 +1,7 @@
 package dev.quorate.e2e.chaos;
 
+import dev.quorate.admin.AdminClient;
+import dev.quorate.admin.RequestRefusedException;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -37,7 +39,7 @@ class FailoverTest {
     private EnsembleWithWriters ensemble;
     private final List<Long> shutdownsMs = new ArrayList<>();
     private final List<Boolean> followedSuccessor = new ArrayList<>();
-    private final HttpClient http = HttpClient.newHttpClient();
+    private final AdminClient admin = new AdminClient();
 
     /** Writes by each writer before the failover, which measure how busy the machine is. */
     private static final int CALM_WRITES = 5;
@@ -70,7 +72,7 @@ class FailoverTest {
 
     @AfterEach
     void stop() throws Exception {
-        http.close();
+        admin.close();
         if (ensemble != null) {
             ensemble.close();
         }
@@ -129,21 +131,15 @@ class FailoverTest {
                 followedSuccessor.add(log.lastIndexOf("FOLLOWING in epoch") > log.lastIndexOf("LEADING in epoch"));
             }
             case COMMAND -> {
-                assertThat(post(leader, "wrong").statusCode()).isEqualTo(401);
+                assertThat(admin.handOver(leader.adminAddress(), "wrong")).failsWithin(EnsembleWithWriters.LIMIT)
+.withThrowableThat().havingCause().isInstanceOfSatisfying(RequestRefusedException.class,
+refused -> assertThat(refused.status()).isEqualTo(401));
                 // On a busy machine both followers can be out of sync for a moment, and the command is refused.
-                await().atMost(EnsembleWithWriters.LIMIT).pollInterval(Duration.ofMillis(20)).untilAsserted(() -> {
-                    HttpResponse<String> answer = post(leader, TOKEN);
-                    assertThat(answer.statusCode()).as(answer.body()).isEqualTo(202);
-                });
+                await().atMost(EnsembleWithWriters.LIMIT).pollInterval(Duration.ofMillis(20)).untilAsserted(() -> assertThat(admin.handOver(leader.adminAddress(), TOKEN))
+.succeedsWithin(EnsembleWithWriters.LIMIT));
                 await().atMost(EnsembleWithWriters.LIMIT).pollInterval(Duration.ofMillis(20)).ignoreExceptions()
                         .until(() -> ensemble.members().leader().id() != leader.id());
             }
         }
-    }
-
-    private HttpResponse<String> post(MemberProcess member, String token) throws IOException, InterruptedException {
-        return http.send(HttpRequest.newBuilder(member.adminAddress().resolve("/v1/handover"))
-                .header("Authorization", "Bearer " + token).POST(HttpRequest.BodyPublishers.noBody()).build(),
-                HttpResponse.BodyHandlers.ofString());
     }
 }

@@ -1,5 +1,9 @@
 package dev.quorate.e2e.chaos;
 
+import dev.quorate.admin.AdminClient;
+import dev.quorate.admin.MemberStatus;
+import dev.quorate.admin.MemberStatus.Role;
+import dev.quorate.admin.ReconfigRequest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -47,8 +51,7 @@ import org.junit.jupiter.api.io.TempDir;
 class FaultsUnderLoadTest {
     private static final double MINUTES = Double.parseDouble(
             System.getProperty("quorate.chaos.minutes", Boolean.getBoolean("quorate.full") ? "1" : "0.5"));
-    private static final ObjectMapper JSON = new ObjectMapper();
-    private static final HttpClient HTTP = HttpClient.newHttpClient();
+    private static final AdminClient ADMIN = new AdminClient(Duration.ofSeconds(1), Duration.ofSeconds(20));
     private static final String TOKEN = "of this test";
     private static final int CLIENTS = 8;
     private static final Duration HEALED_WITHIN = Duration.ofSeconds(90);
@@ -135,7 +138,7 @@ class FaultsUnderLoadTest {
 
     /** Kills the members and reads the committed log from their disks. */
     private List<Entry> committed() throws Exception {
-        long applied = Long.decode(statuses().getFirst().path("appliedZxid").asText());
+        long applied = statuses().getFirst().appliedZxid();
         for (MemberProcess member : ensemble.members()) {
             member.kill();
             keepLog(member);
@@ -210,23 +213,21 @@ class FaultsUnderLoadTest {
     private String reconfigured() throws Exception {
         List<MemberProcess> joining = List.of(ensemble.join(), ensemble.join());
         members.addAll(joining);
-        change("{\"add\":[\"" + joining.get(0).serverLine() + "\",\"" + joining.get(1).serverLine() + "\"]}");
+        change(ReconfigRequest.incremental(joining.stream().map(MemberProcess::serverLine).toList(), List.of()));
         awaitHealed("members " + joining.get(0).id() + " and " + joining.get(1).id() + " joined");
         List<MemberProcess> shuffled = new ArrayList<>(members);
         Collections.shuffle(shuffled, random);
         List<MemberProcess> leaving = shuffled.subList(0, 2);
-        change("{\"remove\":[" + leaving.get(0).id() + "," + leaving.get(1).id() + "]}");
+        change(ReconfigRequest.incremental(List.of(), leaving.stream().map(MemberProcess::id).toList()));
         members.removeAll(leaving);
         leaving.forEach(MemberProcess::kill);
         return "members " + leaving.get(0).id() + " and " + leaving.get(1).id() + " left";
     }
 
     /** Retries until the reconfig succeeds. Repeating a completed reconfig has no effect. */
-    private void change(String body) {
-        await(body + ", seed " + seed).atMost(HEALED_WITHIN).pollInterval(Duration.ofMillis(200)).ignoreExceptions()
-                .until(() -> HTTP.send(HttpRequest.newBuilder(ensemble.leader().adminAddress().resolve("/v1/reconfig"))
-                        .timeout(Duration.ofSeconds(20)).header("Authorization", "Bearer " + TOKEN)
-                        .POST(BodyPublishers.ofString(body)).build(), BodyHandlers.ofString()).statusCode() == 200);
+    private void change(ReconfigRequest request) {
+        await(request + ", seed " + seed).atMost(HEALED_WITHIN).pollInterval(Duration.ofMillis(200)).ignoreExceptions()
+                .until(() -> ADMIN.reconfig(ensemble.leader().adminAddress(), TOKEN, request).get() != null);
     }
 
     private List<InetSocketAddress> addresses() {
@@ -237,22 +238,16 @@ class FaultsUnderLoadTest {
     /** Waits until all members vote, are in sync in the same epoch, and have one leader. */
     private void awaitHealed(String after) {
         await(after + ", seed " + seed).atMost(HEALED_WITHIN).pollInterval(Duration.ofMillis(100)).untilAsserted(() -> {
-            List<JsonNode> all = statuses();
-            assertThat(all).extracting(status -> status.path("role").asText()).containsOnly("leader", "follower")
-                    .containsOnlyOnce("leader");
-            assertThat(all).extracting(status -> status.path("epoch").asLong())
-                    .containsOnly(all.getFirst().path("epoch").asLong());
-            assertThat(all).allMatch(status -> status.path("inSync").asBoolean(), "is in sync");
+            List<MemberStatus> all = statuses();
+            assertThat(all).extracting(MemberStatus::role).containsOnly(Role.LEADER, Role.FOLLOWER)
+                    .containsOnlyOnce(Role.LEADER);
+            assertThat(all).extracting(MemberStatus::epoch).containsOnly(all.getFirst().epoch());
+            assertThat(all).allMatch(MemberStatus::inSync, "is in sync");
         });
     }
 
-    private List<JsonNode> statuses() throws Exception {
-        List<JsonNode> all = new ArrayList<>();
-        for (MemberProcess member : members) {
-            member.checkAlive();
-            all.add(JSON.readTree(member.status().orElse("{}")));
-        }
-        return all;
+    private List<MemberStatus> statuses() {
+        return members.stream().map(MemberProcess::assertStatus).toList();
     }
 
     private void awaitWrites(String after) {
@@ -266,11 +261,8 @@ class FaultsUnderLoadTest {
 
     private void awaitEqual() {
         await("all members are equal").atMost(HEALED_WITHIN).untilAsserted(() -> {
-            List<JsonNode> all = statuses();
-            assertThat(all)
-                    .extracting(status -> status.path("appliedZxid").asText() + " " + status.path("digest").asText())
-                    .containsOnly(
-                            all.getFirst().path("appliedZxid").asText() + " " + all.getFirst().path("digest").asText());
+            List<MemberStatus> all = statuses();
+            assertThat(all.stream().map(status -> status.appliedZxid() + " " + status.digest()).distinct()).hasSize(1);
         });
     }
 }

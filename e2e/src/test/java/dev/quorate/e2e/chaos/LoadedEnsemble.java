@@ -1,5 +1,6 @@
 package dev.quorate.e2e.chaos;
 
+import dev.quorate.admin.MalformedBodyException;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -49,7 +50,6 @@ final class LoadedEnsemble implements AutoCloseable {
     private static final Duration OUTAGE = Duration.ofSeconds(90);
     private static final int CLIENT_PORT = 2181;
     private static final int LOOKUP_INTERVAL_MS = 200;
-    private static final ObjectMapper JSON = new ObjectMapper();
 
     private final Cluster cluster;
     private final KubernetesClient client;
@@ -146,8 +146,8 @@ final class LoadedEnsemble implements AutoCloseable {
             fired.addAll(load.fired());
         }
         await("all members are equal").atMost(LIMIT).until(() -> pods().stream()
-                .map(pod -> memberStatus(pod.getMetadata().getName()))
-                .map(status -> status.path("appliedZxid").asText() + status.path("digest").asText()).distinct()
+                .map(pod -> cluster.memberStatus(pod.getMetadata().getName()))
+                .map(status -> status.appliedZxid() + " " + status.digest()).distinct()
                 .count() == 1);
         System.out.print(scenarios.table(ops));
         System.out.printf("%d operations, %d of unknown outcome, %d events, %d lock acquisitions, %d sessions expired%n",
@@ -209,8 +209,7 @@ final class LoadedEnsemble implements AutoCloseable {
     }
 
     List<Integer> voters() {
-        return memberStatus(pods().getFirst().getMetadata().getName()).path("voters").valueStream().map(JsonNode::asInt)
-                .toList();
+        return cluster.memberStatus(pods().getFirst().getMetadata().getName()).voters();
     }
 
     /** The highest configuration version and epoch that any member reports. */
@@ -219,10 +218,10 @@ final class LoadedEnsemble implements AutoCloseable {
         long epoch = 0;
         for (Pod pod : pods()) {
             try {
-                JsonNode status = memberStatus(pod.getMetadata().getName());
-                version = Math.max(version, Long.decode(status.path("configVersion").asText()));
-                epoch = Math.max(epoch, status.path("epoch").asLong());
-            } catch (UncheckedIOException | IllegalStateException unreachable) {
+                var status = cluster.memberStatus(pod.getMetadata().getName());
+                version = Math.max(version, status.configVersion());
+                epoch = Math.max(epoch, status.epoch());
+            } catch (UncheckedIOException | IllegalStateException | MalformedBodyException unreachable) {
                 // The member is starting or stopping; the others report the same.
             }
         }
@@ -242,14 +241,6 @@ final class LoadedEnsemble implements AutoCloseable {
     int pvcCount() {
         return client.persistentVolumeClaims().inNamespace(cluster.namespace()).withLabel("quorate.dev/ensemble", name)
                 .list().getItems().size();
-    }
-
-    private JsonNode memberStatus(String pod) {
-        try {
-            return JSON.readTree(cluster.adminGet(pod, "/v1/status"));
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
     }
 
     void awaitSettled(int replicas) {

@@ -98,7 +98,7 @@ class ReconfigTest extends MembershipTestBase {
             joined.client.create("/again", bytes(""), Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
         }
         if (QUORATE) {
-            assertThat(Files.readString(joiner.log())).contains("as the ensemble has decided");
+            assertThat(Files.readString(joiner.log())).contains("are only used to find them");
         }
     }
 

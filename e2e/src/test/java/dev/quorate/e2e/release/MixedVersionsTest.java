@@ -1,5 +1,6 @@
 package dev.quorate.e2e.release;
 
+import dev.quorate.admin.MemberStatus;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -41,7 +42,6 @@ class MixedVersionsTest {
     private static final Duration LIMIT = Duration.ofSeconds(90);
     private static final int CLIENTS = 4;
     private static final int SNAP_COUNT = 100;
-    private static final ObjectMapper JSON = new ObjectMapper();
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     Path folder;
@@ -89,7 +89,7 @@ class MixedVersionsTest {
         }
         HistoryChecker.check(ops, events);
         await("equal digests").atMost(LIMIT).untilAsserted(() -> assertThat(statuses().stream()
-                .map(status -> status.required("appliedZxid") + " " + status.required("digest")).distinct()).hasSize(1));
+                .map(status -> status.appliedZxid() + " " + status.digest()).distinct()).hasSize(1));
     }
 
     private void switchVersion(String from, String to) throws Exception {
@@ -149,16 +149,10 @@ class MixedVersionsTest {
 
     private void awaitAllVoting() {
         await("all members vote").atMost(LIMIT).untilAsserted(() -> assertThat(statuses())
-                .allMatch(status -> status.path("inSync").asBoolean() && status.path("stayOutReason").isNull()
-                        && status.path("change").isNull()));
+                .allMatch(status -> status.isServing() && status.change() == null));
     }
 
-    private List<JsonNode> statuses() throws IOException {
-        List<JsonNode> statuses = new ArrayList<>();
-        for (MemberProcess member : ensemble.members()) {
-            member.checkAlive();
-            statuses.add(JSON.readTree(member.status().orElse("{}")));
-        }
-        return statuses;
+    private List<MemberStatus> statuses() {
+        return ensemble.members().stream().map(MemberProcess::assertStatus).toList();
     }
 }

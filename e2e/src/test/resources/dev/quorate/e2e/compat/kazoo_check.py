@@ -1,4 +1,4 @@
-"""What programs do with kazoo, against a running ensemble: kazoo_check.py CONNECT_STRING. Exits with 0 when all of it holds."""
+"""Exercises kazoo against a running ensemble: kazoo_check.py CONNECT_STRING. Exits with 0 if all checks pass."""
 import subprocess
 import sys
 import threading

@@ -1,5 +1,7 @@
 package dev.quorate.localcluster.quickstart;
 
+import dev.quorate.admin.MalformedBodyException;
+import java.util.Locale;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.quorate.crds.Condition;
@@ -28,7 +30,6 @@ import picocli.CommandLine.Parameters;
 @Command(name = "quickstart", mixinStandardHelpOptions = true,
         description = "Runs an Ensemble on this machine: the real operator and real servers on loopback addresses, " + "under Quorate's own imitation of Kubernetes. Edits of FILE are applied. Ctrl-C stops everything.")
 public final class Quickstart implements Callable<Integer> {
-    private static final ObjectMapper JSON = new ObjectMapper();
     private static final long REFRESH_MS = 200;
     private static final int BAD_INPUT = 2;
 
@@ -146,11 +147,12 @@ public final class Quickstart implements Callable<Integer> {
                 .anyMatch(condition -> condition.getType().equals("Ready") && condition.getStatus().equals("True"));
         var name = pod.getMetadata().getName();
         try {
-            JsonNode status = JSON.readTree(cluster.adminGet(name, "/v1/status"));
-            return new Row(name, status.path("role").asText("?"), status.path("lastLoggedZxid").asText(""), ready);
+            var status = cluster.memberStatus(name);
+            return new Row(name, status.role().name().toLowerCase(Locale.ROOT),
+                    "0x" + Long.toHexString(status.lastLoggedZxid()), ready);
         } catch (UncheckedIOException | IllegalStateException silent) {
             return new Row(name, pod.getMetadata().getDeletionTimestamp() == null ? "starting" : "stopping", "", ready);
-        } catch (IOException unreadable) {
+        } catch (MalformedBodyException unreadable) {
             return new Row(name, "unreadable", "", ready);
         }
     }
