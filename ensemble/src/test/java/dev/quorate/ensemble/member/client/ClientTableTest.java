@@ -300,12 +300,12 @@ class ClientTableTest extends ClientRig {
 
     @Test
     void abandonedResumeLeavesThePreviousConnectionOpen() {
-        RecordedConnection kept = connect();
+        RecordedConnection original = connect();
         RecordedConnection abandoned = new RecordedConnection();
-        clients.onConnect(abandoned, 0, TIMEOUT_MS, kept.sessionId, kept.password);
+        clients.onConnect(abandoned, 0, TIMEOUT_MS, original.sessionId, original.password);
         clients.onDisconnected(abandoned);
         commitNext();
-        assertThat(kept.closed).isFalse();
+        assertThat(original.closed).isFalse();
     }
 
     @Test

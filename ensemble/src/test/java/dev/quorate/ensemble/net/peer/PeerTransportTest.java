@@ -360,7 +360,7 @@ class PeerTransportTest {
             peers.get(0).send(2, large);
             await().untilAsserted(() -> {
                 slow.release(1);
-                assertThat(peers.get(1).events).contains("heard 1");
+                assertThat(peers.get(1).events).contains("activity 1");
             });
             assertThat(peers.get(1).messages).isEmpty();
             slow.release(1000);
@@ -375,7 +375,7 @@ class PeerTransportTest {
         peers.get(0).send(2, propose(1, 1, 100));
         await().untilAsserted(() -> assertThat(peers.get(1).messages).hasSize(1));
         peers.get(1).send(1, List.of()); // runs after the first message was processed, so reading is paused
-        assertThat(peers.get(1).events).contains("heard 1");
+        assertThat(peers.get(1).events).contains("activity 1");
         peers.get(0).send(2, propose(2, 1, 100));
         peers.get(1).send(1, propose(1, 1, 100));
         await().untilAsserted(() -> assertThat(peers.get(0).messages).hasSize(1));

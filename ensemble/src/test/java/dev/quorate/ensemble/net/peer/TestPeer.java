@@ -174,7 +174,7 @@ public final class TestPeer implements Listener, AutoCloseable {
 
     @Override
     public void onPartialMessage(int peer, long link) {
-        events.add("heard " + peer);
+        events.add("activity " + peer);
     }
 
     @Override
