@@ -15,11 +15,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * That one of several operators is at work, by a Lease. The framework goes on when it has lost it, so it has to end;
- * and it does not give it back when it ends, though members may need the next one soon.
+ * Elects one active operator through a Lease, and fills two gaps of the framework. The framework keeps running after it
+ * loses the Lease, so this class requests a restart. The framework also keeps the Lease at shutdown, so this class
+ * releases it for the next operator.
  */
 final class LeaderElection {
-    /** An operator that ends is killed after some seconds. */
+    /** The release must finish before Kubernetes kills the terminating Pod. */
     private static final int TIMEOUT_MS = 2_000;
 
     private static final Logger LOG = LoggerFactory.getLogger(LeaderElection.class);
@@ -28,9 +29,9 @@ final class LeaderElection {
     private final Settings.Lease lease;
     private final Consumer<Throwable> onLoss;
     private volatile boolean lost;
-    private volatile boolean leaving;
+    private volatile boolean shuttingDown;
 
-    /** @param onLoss told when another operator may be at work */
+    /** @param onLoss called when another operator may have become active */
     LeaderElection(KubernetesClient client, Settings.Lease lease, Consumer<Throwable> onLoss) {
         this.client = client;
         this.lease = lease;
@@ -40,40 +41,40 @@ final class LeaderElection {
     LeaderElectionConfiguration configuration() {
         return LeaderElectionConfigurationBuilder.aLeaderElectionConfiguration(lease.name())
                 .withLeaseNamespace(lease.namespace()).withIdentity(lease.identity())
-                .withLeaderCallbacks(new LeaderCallbacks(() -> {}, this::stopped, leader -> {})).build();
+                .withLeaderCallbacks(new LeaderCallbacks(() -> {}, this::onStoppedLeading, leader -> {})).build();
     }
 
-    private void stopped() {
-        if (!leaving) {
+    private void onStoppedLeading() {
+        if (!shuttingDown) {
             lost = true;
-            // The election waits for this call, and whoever ends the process waits for the end of the election.
+            // Use another thread: the election waits for this callback, and the shutdown waits for the election.
             Thread.ofPlatform().daemon().name("lease-lost").start(() -> onLoss.accept(
-                    new IllegalStateException("lost the Lease " + lease.name() + ", another one may be at work")));
+                    new IllegalStateException("Lost Lease " + lease.name() + ", so another operator may be active")));
         }
     }
 
-    /** From now on its end is no loss. */
-    void leave() {
-        leaving = true;
+    /** Marks the start of a shutdown, after which the end of the election is not a loss of the Lease. */
+    void beginShutdown() {
+        shuttingDown = true;
     }
 
-    /** Lets the next operator begin. This one must not do anything any more. */
+    /** Lets the next operator take over. This operator must have stopped all work. */
     void release() {
         if (lost) {
             return;
         }
-        var once = new RequestConfigBuilder(client.getConfiguration().getRequestConfig())
+        var noRetries = new RequestConfigBuilder(client.getConfiguration().getRequestConfig())
                 .withRequestRetryBackoffLimit(0).withRequestTimeout(TIMEOUT_MS).build();
         try {
-            client.adapt(NamespacedKubernetesClient.class).withRequestConfig(once).call(this::shorten);
+            client.adapt(NamespacedKubernetesClient.class).withRequestConfig(noRetries).call(this::shorten);
         } catch (KubernetesClientException e) {
-            LOG.debug("The Lease is another one's, or runs out by itself", e);
+            LOG.debug("Failed to release the Lease: another operator holds it, or it will expire", e);
         }
     }
 
-    /** A last renewal may still be on its way, so nothing is read before. */
-    private Lease shorten(KubernetesClient quick) {
-        return quick.leases().inNamespace(lease.namespace()).withName(lease.name()).patch(
+    /** Patches without reading first, because a last renewal may still be in flight. */
+    private Lease shorten(KubernetesClient api) {
+        return api.leases().inNamespace(lease.namespace()).withName(lease.name()).patch(
                 PatchContext.of(PatchType.JSON), """
                         [{"op": "test", "path": "/spec/holderIdentity", "value": "%s"},
                          {"op": "replace", "path": "/spec/leaseDurationSeconds", "value": 1}]"""

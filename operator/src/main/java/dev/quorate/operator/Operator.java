@@ -20,42 +20,44 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 
-/** A running operator. Several may run in one process, each with its own client. */
+/** Starts and stops the parts of an operator. Several operators can run in one process, each with its own client. */
 public final class Operator implements AutoCloseable {
     private static final long FIRST_RETRY_MS = 200;
     private static final double RETRY_FACTOR = 2;
-    /** Rounds that get on may fail one after the other, each at another call: the next one must not take long. */
-    private static final long LAST_RETRY_MS = 10_000;
+    /**
+     * The longest retry delay. It is short, because consecutive reconciliations may each make progress and still fail.
+     */
+    private static final long MAX_RETRY_MS = 10_000;
     private static final Duration SYNC_TIMEOUT = Duration.ofMinutes(2);
-    /** At a time; each has a thread, and with it memory of its own. */
-    private static final int RECONCILIATIONS = 16;
+    /** The limit on concurrent reconciliations. Each needs a thread and its memory. */
+    private static final int MAX_CONCURRENT_RECONCILIATIONS = 16;
 
     private final io.javaoperatorsdk.operator.Operator framework;
     private final Optional<OperatorHttp> http;
-    private final Namespaces missing;
-    private final Optional<LeaderElection> leadership;
+    private final NamespaceAccessMonitor unreadable;
+    private final Optional<LeaderElection> election;
 
     private Operator(io.javaoperatorsdk.operator.Operator framework, Optional<OperatorHttp> http,
-            Namespaces missing, Optional<LeaderElection> leadership) {
+            NamespaceAccessMonitor unreadable, Optional<LeaderElection> election) {
         this.framework = framework;
-        this.leadership = leadership;
+        this.election = election;
         this.http = http;
-        this.missing = missing;
+        this.unreadable = unreadable;
     }
 
     /**
-     * Starts an operator and returns when it watches. The client stays open; it belongs to the caller.
+     * Starts an operator, and returns once it is watching. The caller owns the client and closes it.
      *
-     * @param onLoss told when it has to be started anew: it can't watch any more, or can watch more than it does, or
-     *     another one may be at work
-     * @throws io.javaoperatorsdk.operator.OperatorException if the API server can't be reached or refuses
+     * @param onRestartNeeded called if a watch has failed permanently, another namespace has become readable, or the
+     *     Lease is lost
+     * @throws io.javaoperatorsdk.operator.OperatorException if the API server is unreachable or denies access
      */
-    public static Operator start(KubernetesClient client, Settings settings, Consumer<Throwable> onLoss) {
-        Set<String> readable = Namespaces.readable(client, settings.namespaces());
+    public static Operator start(KubernetesClient client, Settings settings, Consumer<Throwable> onRestartNeeded) {
+        Set<String> readable = NamespaceAccessMonitor.readable(client, settings.namespaces());
         var registry = new CollectorRegistry();
-        var leadership = settings.lease().map(lease -> new LeaderElection(client, lease, onLoss));
+        var election = settings.lease().map(lease -> new LeaderElection(client, lease, onRestartNeeded));
         var framework = new io.javaoperatorsdk.operator.Operator(
-                overrider -> configure(overrider, client, leadership, onLoss));
+                overrider -> configure(overrider, client, election, onRestartNeeded));
         var reconciler = new EnsembleReconciler(client, registry, settings.busyPoll(), settings.settledPoll());
         RegisteredController<Ensemble> controller = framework.register(reconciler,
                 overrider -> configure(overrider, readable));
@@ -63,12 +65,12 @@ public final class Operator implements AutoCloseable {
         try {
             http = settings.http().map(address -> serve(address, registry, framework));
             framework.start();
-            var missing = new TreeSet<>(settings.namespaces());
-            missing.removeAll(readable);
-            return new Operator(framework, http, Namespaces.watch(client, missing, onLoss), leadership);
+            var unreadable = new TreeSet<>(settings.namespaces());
+            unreadable.removeAll(readable);
+            return new Operator(framework, http, NamespaceAccessMonitor.watch(client, unreadable, onRestartNeeded), election);
         } catch (RuntimeException e) {
             http.ifPresent(OperatorHttp::close);
-            abandon(framework, controller);
+            cleanUpFailedStart(framework, controller);
             reconciler.close();
             throw e;
         }
@@ -79,12 +81,14 @@ public final class Operator implements AutoCloseable {
         try {
             return OperatorHttp.start(address, registry, framework.getRuntimeInfo());
         } catch (IOException e) {
-            throw new UncheckedIOException("can't serve health and metrics on " + address, e);
+            throw new UncheckedIOException("Cannot serve health checks and metrics on " + address, e);
         }
     }
 
-    /** The framework stops only what has started as a whole: event sources that came up before one failed go on. */
-    private static void abandon(io.javaoperatorsdk.operator.Operator framework,
+    /**
+     * Cleans up after a failed start. The framework does not stop the event sources that started before the failure.
+     */
+    private static void cleanUpFailedStart(io.javaoperatorsdk.operator.Operator framework,
             RegisteredController<Ensemble> controller) {
         if (controller instanceof Controller<Ensemble> started) {
             started.getEventSourceManager().allEventSources().forEach(source -> source.stop());
@@ -92,23 +96,23 @@ public final class Operator implements AutoCloseable {
         stop(framework);
     }
 
-    /** The framework forgets one of its pools. */
+    /** The framework does not shut down its scheduled executor itself. */
     private static void stop(io.javaoperatorsdk.operator.Operator framework) {
         framework.stop();
         framework.getConfigurationService().getExecutorServiceManager().scheduledExecutorService().shutdownNow();
     }
 
     private static void configure(ConfigurationServiceOverrider overrider, KubernetesClient client,
-            Optional<LeaderElection> leadership, Consumer<Throwable> onLoss) {
+            Optional<LeaderElection> election, Consumer<Throwable> onRestartNeeded) {
         overrider.withInformerStoppedHandler((informer, cause) -> {
             if (cause != null) {
-                onLoss.accept(cause);
+                onRestartNeeded.accept(cause);
             }
         });
         overrider.withKubernetesClient(client).withCloseClientOnStop(false).withCacheSyncTimeout(SYNC_TIMEOUT)
-                .withConcurrentReconciliationThreads(RECONCILIATIONS)
+                .withConcurrentReconciliationThreads(MAX_CONCURRENT_RECONCILIATIONS)
                 .withReconciliationTerminationTimeout(Duration.ZERO);
-        leadership.ifPresent(each -> overrider.withLeaderElectionConfiguration(each.configuration()));
+        election.ifPresent(each -> overrider.withLeaderElectionConfiguration(each.configuration()));
     }
 
     private static void configure(ControllerConfigurationOverrider<Ensemble> overrider, Set<String> namespaces) {
@@ -119,12 +123,12 @@ public final class Operator implements AutoCloseable {
         }
         overrider
                 .withRetry(new GenericRetry().withoutMaxAttempts().setInitialInterval(FIRST_RETRY_MS)
-                        .setIntervalMultiplier(RETRY_FACTOR).setMaxInterval(LAST_RETRY_MS))
-                .withOnUpdateFilter(Operator::asksForSomethingElse);
+                        .setIntervalMultiplier(RETRY_FACTOR).setMaxInterval(MAX_RETRY_MS))
+                .withOnUpdateFilter(Operator::isRelevantUpdate);
     }
 
-    /** The operator's own reports are no news to it. */
-    private static boolean asksForSomethingElse(Ensemble before, Ensemble after) {
+    /** Filters out updates of the status, which the operator itself writes. */
+    private static boolean isRelevantUpdate(Ensemble before, Ensemble after) {
         return !Objects.equals(before.getMetadata().getGeneration(), after.getMetadata().getGeneration())
                 || !Objects.equals(annotations(before), annotations(after))
                 || !Objects.equals(before.getMetadata().getUid(), after.getMetadata().getUid())
@@ -136,18 +140,18 @@ public final class Operator implements AutoCloseable {
         return Objects.requireNonNullElse(ensemble.getMetadata().getAnnotations(), Map.of());
     }
 
-    /** Where health and metrics are served, if they are. */
+    /** Returns the port for health checks and metrics, if there is one. */
     public Optional<Integer> httpPort() {
         return http.map(OperatorHttp::port);
     }
 
-    /** Stops at once. What was half done is found and finished by whoever starts next. */
+    /** Stops immediately. The next operator detects and completes any unfinished step. */
     @Override
     public void close() {
-        missing.close();
+        unreadable.close();
         http.ifPresent(OperatorHttp::close);
-        leadership.ifPresent(LeaderElection::leave);
+        election.ifPresent(LeaderElection::beginShutdown);
         stop(framework);
-        leadership.ifPresent(LeaderElection::release);
+        election.ifPresent(LeaderElection::release);
     }
 }

@@ -12,7 +12,7 @@ import java.net.HttpURLConnection;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 
-/** The operator's own {@code /livez}, {@code /readyz} and {@code /metrics}. */
+/** Serves the operator's {@code /livez}, {@code /readyz} and {@code /metrics}. */
 final class OperatorHttp implements AutoCloseable {
     private final HttpServer server;
 
@@ -24,23 +24,23 @@ final class OperatorHttp implements AutoCloseable {
             throws IOException {
         DefaultExports.register(registry);
         HttpServer server = HttpServer.create(address, 0);
-        server.createContext("/livez", exchange -> answer(exchange, HttpURLConnection.HTTP_OK, "ok\n"));
+        server.createContext("/livez", exchange -> respond(exchange, HttpURLConnection.HTTP_OK, "ok\n"));
         server.createContext("/readyz", exchange -> {
             boolean ready = runtime.isStarted() && runtime.allEventSourcesAreHealthy();
-            answer(exchange, ready ? HttpURLConnection.HTTP_OK : HttpURLConnection.HTTP_UNAVAILABLE,
+            respond(exchange, ready ? HttpURLConnection.HTTP_OK : HttpURLConnection.HTTP_UNAVAILABLE,
                     ready ? "ok\n" : "not watching yet\n");
         });
         server.createContext("/metrics", exchange -> {
             var text = new StringWriter();
             TextFormat.write004(text, registry.metricFamilySamples());
             exchange.getResponseHeaders().set("Content-Type", TextFormat.CONTENT_TYPE_004);
-            answer(exchange, HttpURLConnection.HTTP_OK, text.toString());
+            respond(exchange, HttpURLConnection.HTTP_OK, text.toString());
         });
         server.start();
         return new OperatorHttp(server);
     }
 
-    private static void answer(HttpExchange exchange, int code, String text) throws IOException {
+    private static void respond(HttpExchange exchange, int code, String text) throws IOException {
         try (exchange) {
             byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
             exchange.sendResponseHeaders(code, bytes.length);

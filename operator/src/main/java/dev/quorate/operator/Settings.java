@@ -12,22 +12,22 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Everything about an operator that can be set.
+ * The settings of an operator, apart from logging.
  *
- * @param namespaces where Ensembles are looked after; empty for all namespaces
- * @param lease name of the Lease by which one of several operators is chosen; empty for a single operator
- * @param http where health and metrics are served; empty for nowhere; port 0 for any free one
- * @param busyPoll how often members are asked while something is going on
- * @param settledPoll how often members are asked while all is settled
+ * @param namespaces the namespaces to watch, or empty for all
+ * @param lease the Lease for leader election, or empty for a single operator
+ * @param http the address for health checks and metrics, or empty for none; port 0 selects a free port
+ * @param busyPoll how often members are polled while an ensemble is changing
+ * @param settledPoll how often members are polled while an ensemble is settled
  */
 public record Settings(Set<String> namespaces, Optional<Lease> lease, Optional<InetSocketAddress> http,
         Duration busyPoll, Duration settledPoll) {
     private static final int HTTP_PORT = 8081;
 
     /**
-     * The Lease by which one of several operators is chosen.
+     * The Lease that elects one active operator.
      *
-     * @param identity who this operator is, unlike all others
+     * @param identity the unique name of this operator process
      */
     public record Lease(String namespace, String name, String identity) {}
 
@@ -35,23 +35,24 @@ public record Settings(Set<String> namespaces, Optional<Lease> lease, Optional<I
         namespaces = Set.copyOf(namespaces);
     }
 
-    /** A single operator for the given namespaces, without a port. */
+    /** Returns the settings of a single operator for these namespaces, without an HTTP port. */
     public static Settings forNamespaces(String... namespaces) {
         return new Settings(Set.of(namespaces), Optional.empty(), Optional.empty(), Duration.ofMillis(200),
                 Duration.ofSeconds(5));
     }
 
     /**
-     * Settings from environment variables.
+     * Reads the settings from environment variables.
      * <ul>
-     * <li>{@code QUORATE_NAMESPACES}: names with commas between, or {@code *} for all; default the own namespace
-     * <li>{@code QUORATE_LEASE}: name of the Lease for leader election; default none
-     * <li>{@code QUORATE_HTTP}: {@code host:port} or {@code :port} for health and metrics; default {@code :8081}
-     * <li>{@code QUORATE_BUSY_POLL_MS}, {@code QUORATE_SETTLED_POLL_MS}: how often members are asked; default 200, 5000
+     * <li>{@code QUORATE_NAMESPACES}: comma-separated names, or {@code *} for all; default: the operator's namespace
+     * <li>{@code QUORATE_LEASE}: the name of the Lease for leader election; default: none
+     * <li>{@code QUORATE_HTTP}: {@code host:port} or {@code :port} for health checks and metrics; default: {@code
+     * :8081}
+     * <li>{@code QUORATE_BUSY_POLL_MS}, {@code QUORATE_SETTLED_POLL_MS}: the polling periods; defaults: 200 and 5000
      * </ul>
      *
      * @param ownNamespace the namespace that the operator runs in
-     * @throws IllegalArgumentException with a sentence that says what to write
+     * @throws IllegalArgumentException if a value is invalid; the message gives the expected format
      */
     public static Settings fromEnvironment(Map<String, String> environment, String ownNamespace) {
         String namespaces = environment.getOrDefault("QUORATE_NAMESPACES", ownNamespace).strip();
@@ -61,7 +62,7 @@ public record Settings(Set<String> namespaces, Optional<Lease> lease, Optional<I
                         .collect(Collectors.toCollection(TreeSet::new));
         if (!namespaces.equals("*") && names.isEmpty()) {
             throw new IllegalArgumentException(
-                    "QUORATE_NAMESPACES names no namespace: write names with commas between, or *");
+                    "QUORATE_NAMESPACES is empty: write comma-separated namespaces, or * for all");
         }
         Optional<Lease> lease = Optional.ofNullable(environment.get("QUORATE_LEASE")).filter(name -> !name.isBlank())
                 .map(name -> new Lease(ownNamespace, name,
@@ -84,8 +85,8 @@ public record Settings(Set<String> namespaces, Optional<Lease> lease, Optional<I
         }
     }
 
-    private static Duration millis(Map<String, String> environment, String key, long byDefault) {
-        String text = environment.getOrDefault(key, Long.toString(byDefault));
+    private static Duration millis(Map<String, String> environment, String key, long defaultMs) {
+        String text = environment.getOrDefault(key, Long.toString(defaultMs));
         try {
             long millis = Long.parseLong(text);
             if (millis > 0) {

@@ -1,7 +1,7 @@
 /**
- * The Kubernetes operator that runs ensembles: it observes everything, plans one safe step, performs it, reports, and
- * begins again. It remembers nothing between rounds, so that a crash at any point loses nothing. This package only
- * wires.
+ * Configures and starts the Kubernetes operator. The operator observes an ensemble, plans one safe step, executes it,
+ * reports the status, and repeats. It keeps only caches and timers in memory, so it can crash at any point without
+ * losing work.
  */
 @NullMarked
 package dev.quorate.operator;

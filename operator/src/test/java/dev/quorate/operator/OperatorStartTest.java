@@ -30,11 +30,14 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** An operator that is closed, or can't start, leaves no thread: who embeds it may start it as often as it takes. */
+/**
+ * Tests start, shutdown and leader election. An operator that is closed or fails to start must leave no thread, so that
+ * a program can start it repeatedly.
+ */
 class OperatorStartTest {
     private static final Duration LIMIT = Duration.ofSeconds(30);
     private static final Settings SETTINGS = Settings.forNamespaces("default");
-    private static final Settings ONE_OF_SEVERAL = new Settings(SETTINGS.namespaces(),
+    private static final Settings WITH_LEASE = new Settings(SETTINGS.namespaces(),
             Optional.of(new Settings.Lease("default", "one-at-work", "me")), SETTINGS.http(), SETTINGS.busyPoll(),
             SETTINGS.settledPoll());
     private static final ObjectMapper JSON = new ObjectMapper();
@@ -47,14 +50,14 @@ class OperatorStartTest {
     private String forbidden = "nothing";
     private final ObjectNode lease = JSON.createObjectNode();
 
-    /** An API server that has nothing, and does not show all of it. */
+    /** Starts an API server that has no objects and denies access to some paths. */
     @BeforeEach
     void serve() throws IOException {
         api = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         api.setExecutor(threads);
-        api.createContext("/", this::answer);
+        api.createContext("/", this::respond);
         api.start();
-        // Its own threads are none of the operator's.
+        // The client runs on the test's threads, so they do not count as the operator's.
         client = new KubernetesClientBuilder().withTaskExecutor(threads)
                 .withConfig(new ConfigBuilder().withAutoConfigure(false)
                         .withMasterUrl("http://127.0.0.1:" + api.getAddress().getPort()).withNamespace("default")
@@ -69,21 +72,21 @@ class OperatorStartTest {
         threads.shutdownNow();
     }
 
-    private void answer(HttpExchange exchange) throws IOException {
+    private void respond(HttpExchange exchange) throws IOException {
         if ("websocket".equalsIgnoreCase(exchange.getRequestHeaders().getFirst("Upgrade"))) {
-            exchange.sendResponseHeaders(200, -1); // tells the client to watch over plain HTTP
+            exchange.sendResponseHeaders(200, -1); // Makes the client fall back to a watch over plain HTTP.
             exchange.close();
             return;
         }
         String path = exchange.getRequestURI().getPath();
         if (path.contains("/leases") || path.endsWith("/selfsubjectrulesreviews")) {
-            answerAboutTheLease(exchange);
+            respondToLeaseRequest(exchange);
             return;
         }
         boolean mayRead = path.endsWith(allowed) && !path.contains(forbidden);
         if (mayRead && String.valueOf(exchange.getRequestURI().getQuery()).contains("watch=true")) {
             exchange.sendResponseHeaders(200, 0);
-            exchange.getResponseBody().flush(); // and there is never any news
+            exchange.getResponseBody().flush(); // The watch stays open and sends no event.
             return;
         }
         send(exchange, mayRead ? 200 : 403, mayRead
@@ -100,7 +103,7 @@ class OperatorStartTest {
         }
     }
 
-    private synchronized void answerAboutTheLease(HttpExchange exchange) throws IOException {
+    private synchronized void respondToLeaseRequest(HttpExchange exchange) throws IOException {
         if (exchange.getRequestURI().getPath().endsWith("/selfsubjectrulesreviews")) {
             send(exchange, 201, "{\"status\":{\"resourceRules\":[{\"apiGroups\":[\"*\"],\"resources\":[\"*\"],"
                     + "\"verbs\":[\"*\"]}]}}");
@@ -116,7 +119,7 @@ class OperatorStartTest {
                 send(exchange, 409, "{\"kind\":\"Status\",\"status\":\"Failure\",\"code\":409}");
                 return;
             }
-            leaseHasChanged();
+            incrementLeaseVersion();
         }
         send(exchange, lease.isEmpty() ? 404 : 200, lease.toString());
     }
@@ -125,29 +128,29 @@ class OperatorStartTest {
         return lease.path("spec").path(field).asText();
     }
 
-    private synchronized void anotherOneTakesTheLease() {
+    private synchronized void giveLeaseToAnotherOperator() {
         lease.withObjectProperty("spec").put("holderIdentity", "another");
-        leaseHasChanged();
+        incrementLeaseVersion();
     }
 
-    private void leaseHasChanged() {
+    private void incrementLeaseVersion() {
         lease.withObjectProperty("metadata").put("resourceVersion", Integer.toString(lease.at(VERSION).asInt() + 1));
     }
 
     @Test
-    void closedItLeavesNoThread() {
-        assertThatThreadsEnd(() -> Operator.start(client, SETTINGS, lost -> {}).close());
+    void closedOperatorLeavesNoThread() {
+        assertNoThreadLeaks(() -> Operator.start(client, SETTINGS, lost -> {}).close());
     }
 
     @Test
-    void withoutTheRightToReadPodsItLeavesNoThread() {
+    void startWithoutPermissionToReadPodsLeavesNoThread() {
         allowed = "/ensembles";
-        assertThatThreadsEnd(() -> assertThatThrownBy(() -> Operator.start(client, SETTINGS, lost -> {}))
+        assertNoThreadLeaks(() -> assertThatThrownBy(() -> Operator.start(client, SETTINGS, lost -> {}))
                 .isInstanceOf(OperatorException.class));
     }
 
     @Test
-    void aNamespaceThatItMayNotReadKeepsItFromNoOther() {
+    void forbiddenNamespaceDoesNotBlockTheOthers() {
         forbidden = "/namespaces/gone/";
         Operator.start(client, Settings.forNamespaces("default", "gone"), lost -> {}).close();
         assertThatThrownBy(() -> Operator.start(client, Settings.forNamespaces("gone"), lost -> {}))
@@ -155,38 +158,38 @@ class OperatorStartTest {
     }
 
     @Test
-    void whereItsPortIsTakenItLeavesNoThread() {
+    void startOnAPortInUseLeavesNoThread() {
         var settings = new Settings(SETTINGS.namespaces(), SETTINGS.lease(), Optional.of(api.getAddress()),
                 SETTINGS.busyPoll(), SETTINGS.settledPoll());
-        assertThatThreadsEnd(() -> assertThatThrownBy(() -> Operator.start(client, settings, lost -> {}))
+        assertNoThreadLeaks(() -> assertThatThrownBy(() -> Operator.start(client, settings, lost -> {}))
                 .isInstanceOf(UncheckedIOException.class));
     }
 
     @Test
-    void closedItDoesNotLetTheNextOneWaitForItsLease() {
+    void closedOperatorReleasesItsLease() {
         var lost = new CompletableFuture<Throwable>();
-        var operator = Operator.start(client, ONE_OF_SEVERAL, lost::complete);
+        var operator = Operator.start(client, WITH_LEASE, lost::complete);
         await().atMost(LIMIT).until(() -> lease("holderIdentity").equals("me"));
         operator.close();
         assertThat(lease("leaseDurationSeconds")).isEqualTo("1");
-        assertThat(lost).as("it was told to end").isNotDone();
+        assertThat(lost).as("a requested shutdown is not a loss").isNotDone();
     }
 
-    /** Whoever hears of it ends the process, and a process ends by closing the operator on another thread. */
+    /** In production the callback exits the process, and the shutdown hook closes the operator on another thread. */
     @Test
-    void whoseLeaseAnotherOneHasEnds() {
+    void operatorThatLosesItsLeaseShutsDown() {
         var running = new CompletableFuture<Operator>();
-        var ended = new CompletableFuture<Throwable>();
-        running.complete(Operator.start(client, ONE_OF_SEVERAL,
-                lost -> running.thenAcceptAsync(Operator::close, threads).thenRun(() -> ended.complete(lost)).join()));
+        var closed = new CompletableFuture<Throwable>();
+        running.complete(Operator.start(client, WITH_LEASE,
+                lost -> running.thenAcceptAsync(Operator::close, threads).thenRun(() -> closed.complete(lost)).join()));
         await().atMost(LIMIT).until(() -> lease("holderIdentity").equals("me"));
-        anotherOneTakesTheLease();
-        assertThat(ended).succeedsWithin(LIMIT).asString().contains("one-at-work");
-        assertThat(lease("leaseDurationSeconds")).as("it is not its own any more").isEqualTo("15");
+        giveLeaseToAnotherOperator();
+        assertThat(closed).succeedsWithin(LIMIT).asString().contains("one-at-work");
+        assertThat(lease("leaseDurationSeconds")).as("the new holder's Lease is unchanged").isEqualTo("15");
     }
 
-    /** What is started once in a JVM may stay, as the carriers of virtual threads; so may the threads of the client. */
-    private static void assertThatThreadsEnd(Runnable attempt) {
+    /** Ignores threads that a JVM starts only once, such as carriers of virtual threads, and the client's threads. */
+    private static void assertNoThreadLeaks(Runnable attempt) {
         attempt.run();
         await().until(() -> true);
         Set<Thread> before = new HashSet<>(Thread.getAllStackTraces().keySet());

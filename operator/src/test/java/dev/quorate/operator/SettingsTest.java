@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 class SettingsTest {
     @Test
-    void anEmptyEnvironmentLooksAfterTheOwnNamespace() {
+    void operatorWatchesItsOwnNamespaceByDefault() {
         Settings settings = Settings.fromEnvironment(Map.of(), "own");
         assertThat(settings.namespaces()).containsExactly("own");
         assertThat(settings.lease()).isEmpty();
@@ -25,20 +25,20 @@ class SettingsTest {
     }
 
     @Test
-    void aLeaseIsOfTheOwnNamespace() {
+    void leaseIsInTheOperatorsNamespace() {
         assertThat(Settings.fromEnvironment(Map.of("QUORATE_LEASE", "operator"), "own").lease())
                 .hasValueSatisfying(lease -> assertThat(lease.namespace()).isEqualTo("own"));
     }
 
     @Test
-    void nonsenseIsRefusedWithWhatToWrite() {
-        refused("QUORATE_HTTP", "here");
-        refused("QUORATE_BUSY_POLL_MS", "often");
-        refused("QUORATE_BUSY_POLL_MS", "0");
-        refused("QUORATE_NAMESPACES", " ");
+    void invalidValueIsRejectedWithTheExpectedFormat() {
+        assertRejected("QUORATE_HTTP", "here");
+        assertRejected("QUORATE_BUSY_POLL_MS", "often");
+        assertRejected("QUORATE_BUSY_POLL_MS", "0");
+        assertRejected("QUORATE_NAMESPACES", " ");
     }
 
-    private static void refused(String key, String value) {
+    private static void assertRejected(String key, String value) {
         assertThatThrownBy(() -> Settings.fromEnvironment(Map.of(key, value), "own"))
                 .isInstanceOf(IllegalArgumentException.class).hasMessageContaining(key).hasMessageContaining("write");
     }

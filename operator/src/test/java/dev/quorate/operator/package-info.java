@@ -1,4 +1,4 @@
-/** The shape of the operator, and its settings. */
+/** Tests the operator's architecture, settings, logging and life cycle. */
 @NullMarked
 package dev.quorate.operator;
 

@@ -33,14 +33,17 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Performs exactly one step. Each begins with a look at live state for what must not be decided on old news, and can be
- * repeated after a crash at any point.
+ * Executes one planned step. Each step first checks its preconditions against live state, because the plan may rest on
+ * stale caches. Each step is safe to repeat after a crash at any point.
  */
 public final class Actuator {
-    /** Who the operator is in the managed fields of objects. */
+    /** The operator's name in the managed fields of objects. */
     public static final String FIELD_MANAGER = "quorate-operator";
 
-    /** Labels that follow what members say are managed apart from what the spec says. */
+    /**
+     * The field manager of labels that follow member status. They are managed apart from the fields that follow the
+     * spec.
+     */
     static final String LABELS_MANAGER = "quorate-operator-labels";
 
     private static final int SECRET_BYTES = 32;
@@ -48,110 +51,111 @@ public final class Actuator {
     private final KubernetesClient client;
     private final ApiCalls api;
     private final MemberSteps members;
-    private final PvcAnnotations notes;
+    private final PvcAnnotations pvcAnnotations;
     private final Nodes nodes;
     private final SecureRandom random = new SecureRandom();
     private final ObjectMapper mapper = new ObjectMapper();
 
-    /** The client stays open; it belongs to the caller. */
+    /** The caller owns the clients and closes them. */
     public Actuator(KubernetesClient client, MemberClient admin) {
         this.client = client;
         this.api = new ApiCalls(client);
-        this.notes = new PvcAnnotations(api);
+        this.pvcAnnotations = new PvcAnnotations(api);
         this.nodes = new Nodes(client);
         this.members = new MemberSteps(api, new MemberCommands(client, admin));
     }
 
-    /** Whether the API server does not want what a step makes, now or later. */
+    /** Returns whether the API server rejected an object, so that an immediate retry would fail too. */
     public static boolean isRefusal(KubernetesClientException e) {
         return ApiCalls.isRefusal(e);
     }
 
     /**
-     * Performs the step.
+     * Executes the step.
      *
      * @return whether anything changed
-     * @throws StaleViewException if the step was decided on old news; nothing was done
-     * @throws StepRefusedException if it can't be done now
-     * @throws KubernetesClientException if the API server refused
+     * @throws StaleViewException if the step was planned from stale state and was skipped
+     * @throws StepRefusedException if the step is not possible now
+     * @throws KubernetesClientException if a call to the API server failed
      */
     public boolean perform(Step step, ResourceNames names, Owner owner) {
         return switch (step) {
             case Step.Bootstrap bootstrap -> bootstrap(bootstrap, names, owner);
             case Step.CreateCredentials credentials -> api.create(
-                    Credentials.secret(names, owner, randomText(), randomText()));
+                    Credentials.secret(names, owner, randomSecret(), randomSecret()));
             case Step.StartMembers start -> start(start.starts(), names, owner);
             case Step.ApplyObjects apply -> apply(apply.objects());
             case Step.LowerBudget lower -> lowerBudget(lower, names);
             case Step.CreateObject create -> api.create(create.object());
             case Step.DeleteObject delete -> delete(delete, names);
-            case Step.MarkBootstrapped mark -> markFounded(mark, names, owner);
-            case Step.RecordNodes note -> notes.nodes(note, names);
-            case Step.RecordInputs note -> notes.inputs(note, names, owner);
-            case Step.SetPvcOwners own -> own(own.pvcs(), names);
+            case Step.MarkBootstrapped mark -> markBootstrapped(mark, names, owner);
+            case Step.RecordNodes recording -> pvcAnnotations.recordNodes(recording, names);
+            case Step.RecordInputs recording -> pvcAnnotations.recordInputs(recording, names, owner);
+            case Step.SetPvcOwners own -> setOwners(own.pvcs(), names);
             case Step.LabelPods label -> label(label, names);
-            case Step.AddLearners add -> members.add(add, names, owner);
-            case Step.ChangeMembers change -> members.change(change, names);
+            case Step.AddLearners add -> members.addLearners(add, names, owner);
+            case Step.ChangeMembers change -> members.changeMembers(change, names);
             case Step.RecoverQuorum recover -> members.recover(recover, names);
             case Step.ChangeSettings change -> members.changeSettings(change, names);
             case Step.HandOverLeader handOver -> members.handOver(handOver, names);
             case Step.EvictMember evict -> members.evict(evict, names);
             case Step.RestartBroken restart -> members.restart(restart, names);
             case Step.RestartUnready restart -> members.restart(restart, names);
-            case Step.DeleteRemovedPod end -> members.end(end, names);
-            case Step.MarkPvcsRemoved giveUp -> members.giveUp(giveUp, names);
-            case Step.UnmarkPvcs keep -> members.keep(keep, names);
-            case Step.DeletePvc delete -> members.deleteClaim(delete, names);
-            case Step.ExpandPvc grow -> members.grow(grow, names);
+            case Step.DeleteRemovedPod deletion -> members.deleteRemovedPod(deletion, names);
+            case Step.MarkPvcsRemoved giveUp -> members.markPvcsRemoved(giveUp, names);
+            case Step.UnmarkPvcs unmark -> members.unmarkPvcs(unmark, names);
+            case Step.DeletePvc delete -> members.deletePvc(delete, names);
+            case Step.ExpandPvc expand -> members.expandPvc(expand, names);
             case Step.RaiseFeatureLevel raise -> members.raiseLevel(raise, names);
             case Step.Wait wait -> false;
             case Step.Done done -> false;
         };
     }
 
-    /** Founding is decided on live state only: what a cache has not seen yet would be founded a second time. */
+    /** Checks live state, because a stale cache could otherwise cause a second bootstrap of the same ensemble. */
     private boolean bootstrap(Step.Bootstrap step, ResourceNames names, Owner owner) {
-        Ensemble ensemble = api.live(names, owner);
+        Ensemble ensemble = api.liveEnsemble(names, owner);
         String clusterId = step.identity().clusterId();
         if (clusterId.equals(ApiCalls.annotation(ensemble, Labels.FOUNDED))) {
-            throw new StaleViewException("cluster " + clusterId + " is founded already");
+            throw new StaleViewException("Cluster " + clusterId + " is already bootstrapped");
         }
-        for (PersistentVolumeClaim claim : api.claims(names)) {
-            boolean foreign = !step.identity().equals(ClusterIdentity.of(claim))
-                    && (ApiCalls.annotation(claim, Labels.REMOVED) == null || isFounder(claim, step.identity(), names));
-            if (foreign || clusterId.equals(ApiCalls.annotation(claim, Labels.FOUNDED))) {
-                throw new StaleViewException("claim " + claim.getMetadata().getName() + " was not known");
+        for (PersistentVolumeClaim pvc : api.livePvcs(names)) {
+            boolean foreign = !step.identity().equals(ClusterIdentity.of(pvc))
+                    && (ApiCalls.annotation(pvc, Labels.REMOVED) == null || belongsToInitialMember(pvc, step.identity(), names));
+            if (foreign || clusterId.equals(ApiCalls.annotation(pvc, Labels.FOUNDED))) {
+                throw new StaleViewException("PVC " + pvc.getMetadata().getName() + " was not in the planner's view");
             }
         }
         boolean changed = false;
-        for (PersistentVolumeClaim claim : step.missing()) {
-            changed |= api.create(claim);
+        for (PersistentVolumeClaim pvc : step.missing()) {
+            changed |= api.create(pvc);
         }
         return changed;
     }
 
-    private static boolean isFounder(PersistentVolumeClaim claim, ClusterIdentity identity, ResourceNames names) {
-        return identity.initialMembers().stream().map(names::pvc).anyMatch(claim.getMetadata().getName()::equals);
+    private static boolean belongsToInitialMember(PersistentVolumeClaim pvc, ClusterIdentity identity, ResourceNames names) {
+        return identity.initialMembers().stream().map(names::pvc).anyMatch(pvc.getMetadata().getName()::equals);
     }
 
-    /** A Pod that is refused holds no other one up. */
+    /** Starts the Pods. A rejected Pod does not block the others. */
     private boolean start(List<Start> starts, ResourceNames names, Owner owner) {
-        api.live(names, owner);
+        api.liveEnsemble(names, owner);
         boolean changed = false;
         KubernetesClientException refusal = null;
         for (Start start : starts) {
-            PersistentVolumeClaim claim = client.persistentVolumeClaims().inNamespace(names.namespace())
+            PersistentVolumeClaim pvc = client.persistentVolumeClaims().inNamespace(names.namespace())
                     .withName(start.pvc()).get();
-            if (claim == null || !claim.getMetadata().getUid().equals(start.pvcUid())
-                    || claim.getMetadata().getDeletionTimestamp() != null
-                    || ApiCalls.annotation(claim, Labels.REMOVED) != null
-                    || !Objects.equals(Labels.node(claim), start.pvcNode())) {
-                throw new StaleViewException("claim " + start.pvc() + " has changed");
+            if (pvc == null || !pvc.getMetadata().getUid().equals(start.pvcUid())
+                    || pvc.getMetadata().getDeletionTimestamp() != null
+                    || ApiCalls.annotation(pvc, Labels.REMOVED) != null
+                    || !Objects.equals(Labels.node(pvc), start.pvcNode())) {
+                throw new StaleViewException("PVC " + start.pvc() + " has changed");
             }
-            // Since the decision another operator may have started the member there, and the node may have gone.
+            // Since the plan was made, another operator may have started the member on that node, and the node may have
+            // failed.
             if (start.pvcNode() != null
-                    && nodes.of(start.pvcNode(), claim.getSpec().getVolumeName()) != NodeState.READY) {
-                throw new StaleViewException("node " + start.pvcNode() + " does not answer any more");
+                    && nodes.state(start.pvcNode(), pvc.getSpec().getVolumeName()) != NodeState.READY) {
+                throw new StaleViewException("Node " + start.pvcNode() + " is no longer ready");
             }
             try {
                 changed |= start(start, names.admission(UUID.randomUUID().toString()));
@@ -176,7 +180,7 @@ public final class Actuator {
         }
     }
 
-    /** An object that is refused holds no other one up. */
+    /** Applies the objects. A rejected object does not block the others. */
     private boolean apply(List<HasMetadata> objects) {
         boolean changed = false;
         KubernetesClientException refusal = null;
@@ -194,13 +198,12 @@ public final class Actuator {
         if (refusal != null) {
             throw refusal;
         }
-        return checkedForHeld(changed, held);
+        return failIfOnlyHeldFields(changed, held);
     }
 
-    private static boolean checkedForHeld(boolean changed, List<String> held) {
+    private static boolean failIfOnlyHeldFields(boolean changed, List<String> held) {
         if (!changed && !held.isEmpty()) {
-            throw new StepRefusedException(Reason.FieldHeld, "Somebody else, for example an admission policy, sets "
-                    + String.join(", ", held) + " to another value than the operator does");
+            throw new StepRefusedException(Reason.FieldHeld, "Another writer, such as an admission policy, overrides " + String.join(", ", held) + " with a value that the operator did not set");
         }
         return changed;
     }
@@ -208,18 +211,22 @@ public final class Actuator {
     private boolean lowerBudget(Step.LowerBudget step, ResourceNames names) {
         members.checkVoters(step, names);
         var held = new ArrayList<String>();
-        return checkedForHeld(patch(step.budget(), client.resource(step.budget()).get(), held), held);
+        return failIfOnlyHeldFields(patch(step.budget(), client.resource(step.budget()).get(), held), held);
     }
 
     private boolean apply(HasMetadata object, List<String> held) {
         HasMetadata before = client.resource(object).get();
         if (VoterBudget.isLowered(object, before)) {
-            throw new StaleViewException("the disruption budget stands for more voters by now");
+            throw new StaleViewException("The disruption budget now covers more voters than planned");
         }
         return patch(object, before, held);
     }
 
-    /** @param held takes what is not as desired even now */
+    /**
+     * Applies an object, and returns whether it changed.
+     *
+     * @param held collects the fields that still differ from the desired object
+     */
     private boolean patch(HasMetadata object, @Nullable HasMetadata before, List<String> held) {
         HasMetadata after = client.resource(object).patch(new PatchContext.Builder()
                 .withPatchType(PatchType.SERVER_SIDE_APPLY).withFieldManager(FIELD_MANAGER).withForce(true)
@@ -234,15 +241,15 @@ public final class Actuator {
         HasMetadata live = switch (step.kind()) {
             case "Pod" -> client.pods().inNamespace(names.namespace()).withName(step.name()).get();
             case "ConfigMap" -> client.configMaps().inNamespace(names.namespace()).withName(step.name()).get();
-            default -> throw new IllegalStateException("no rule deletes a " + step.kind());
+            default -> throw new IllegalStateException("No rule deletes a " + step.kind());
         };
         if (live == null || !live.getMetadata().getUid().equals(step.uid())) {
             return false;
         }
         if (live instanceof Pod pod && mayRun(pod)) {
-            throw new StaleViewException("Pod " + step.name() + " may run by now");
+            throw new StaleViewException("Pod " + step.name() + " may be running now");
         }
-        // The version that was just read, and with it the uid, is a precondition.
+        // The resource version is a precondition of the deletion, and it implies the UID.
         client.resource(live).lockResourceVersion(live.getMetadata().getResourceVersion()).delete();
         return true;
     }
@@ -255,51 +262,54 @@ public final class Actuator {
                                 .withName(admission).get() != null);
     }
 
-    /** The Ensemble first: it is what would found again. Claims last: as long as one lacks the mark this is repeated. */
-    private boolean markFounded(Step.MarkBootstrapped step, ResourceNames names, Owner owner) {
+    /**
+     * Marks the Ensemble first, because its mark prevents a second bootstrap. Marks the PVCs last, because the step
+     * repeats while a PVC lacks the mark.
+     */
+    private boolean markBootstrapped(Step.MarkBootstrapped step, ResourceNames names, Owner owner) {
         if (step.ensemble()) {
-            ObjectNode patch = api.annotations(Labels.FOUNDED, step.clusterId());
+            ObjectNode patch = api.annotationPatch(Labels.FOUNDED, step.clusterId());
             ApiCalls.metadata(patch).put("uid", owner.uid());
             client.resources(Ensemble.class).inNamespace(names.namespace()).withName(names.ensemble())
                     .patch(ApiCalls.merge(FIELD_MANAGER), patch.toString());
         }
-        String founded = api.annotations(Labels.FOUNDED, "true").toString();
+        String bootstrappedPatch = api.annotationPatch(Labels.FOUNDED, "true").toString();
         client.pods().inNamespace(names.namespace()).withLabel(Labels.ENSEMBLE, names.ensemble()).list().getItems()
                 .stream().filter(pod -> !"true".equals(ApiCalls.annotation(pod, Labels.FOUNDED)))
-                .forEach(pod -> ApiCalls.unlessGone(
-                        () -> client.resource(pod).patch(ApiCalls.merge(FIELD_MANAGER), founded)));
-        for (String claim : step.pvcs()) {
-            api.patchClaim(names, claim, api.annotations(Labels.FOUNDED, step.clusterId()));
+                .forEach(pod -> ApiCalls.ignoreNotFound(
+                        () -> client.resource(pod).patch(ApiCalls.merge(FIELD_MANAGER), bootstrappedPatch)));
+        for (String pvc : step.pvcs()) {
+            api.patchPvc(names, pvc, api.annotationPatch(Labels.FOUNDED, step.clusterId()));
         }
         return true;
     }
 
-    private boolean own(List<Ownership> claims, ResourceNames names) {
-        for (Ownership ownership : claims) {
+    private boolean setOwners(List<Ownership> ownerships, ResourceNames names) {
+        for (Ownership ownership : ownerships) {
             ObjectNode patch = mapper.createObjectNode();
-            // The list is replaced as a whole, so nobody may have changed it since it was read.
+            // The patch replaces the whole list, so it must fail if the list has changed since it was read.
             ApiCalls.metadata(patch).put("resourceVersion", ownership.resourceVersion());
             var owner = ownership.owner();
             ApiCalls.metadata(patch).set("ownerReferences",
                     mapper.valueToTree(owner == null ? List.of() : List.of(owner)));
-            api.patchClaim(names, ownership.pvc(), patch);
+            api.patchPvc(names, ownership.pvc(), patch);
         }
         return true;
     }
 
     private boolean label(Step.LabelPods step, ResourceNames names) {
         members.checkBudget(step, names);
-        members.checkDismissed(step, names);
+        members.checkFormerVoters(step, names);
         step.labelsByPod().forEach((pod, labels) -> {
             ObjectNode patch = mapper.createObjectNode();
             labels.forEach((label, value) -> ApiCalls.metadata(patch).withObjectProperty("labels").put(label, value));
-            ApiCalls.unlessGone(() -> client.pods().inNamespace(names.namespace()).withName(pod)
+            ApiCalls.ignoreNotFound(() -> client.pods().inNamespace(names.namespace()).withName(pod)
                     .patch(ApiCalls.merge(LABELS_MANAGER), patch.toString()));
         });
         return true;
     }
 
-    private String randomText() {
+    private String randomSecret() {
         byte[] bytes = new byte[SECRET_BYTES];
         random.nextBytes(bytes);
         return Base64.getUrlEncoder().withoutPadding().encodeToString(bytes);

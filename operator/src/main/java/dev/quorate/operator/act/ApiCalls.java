@@ -22,9 +22,9 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** The calls of the API server that several steps are made of. */
+/** API server calls that several steps share. */
 final class ApiCalls {
-    /** What the API server answers to what is well-formed and not allowed. */
+    /** The HTTP status of an object that is well-formed but invalid. */
     static final int UNPROCESSABLE = 422;
 
     private final KubernetesClient client;
@@ -38,39 +38,45 @@ final class ApiCalls {
         return client;
     }
 
-    /** Asks once: a refusal that the client would take for a busy server is an answer, too. */
-    <T> T once(Function<KubernetesClient, T> call) {
-        var once = new RequestConfigBuilder(client.getConfiguration().getRequestConfig())
+    /**
+     * Makes a call without retries. The client would otherwise treat a refusal such as 429 as overload and retry it.
+     */
+    <T> T noRetries(Function<KubernetesClient, T> call) {
+        var noRetries = new RequestConfigBuilder(client.getConfiguration().getRequestConfig())
                 .withRequestRetryBackoffLimit(0).build();
-        return client.adapt(NamespacedKubernetesClient.class).withRequestConfig(once).call(call::apply);
+        return client.adapt(NamespacedKubernetesClient.class).withRequestConfig(noRetries).call(call::apply);
     }
 
-    /** The Ensemble as it is now: for one that is gone nothing is started. */
-    Ensemble live(ResourceNames names, Owner owner) {
+    /**
+     * Reads the live Ensemble.
+     *
+     * @throws StaleViewException if it was deleted or replaced, so that nothing may be started for it
+     */
+    Ensemble liveEnsemble(ResourceNames names, Owner owner) {
         Ensemble ensemble = client.resources(Ensemble.class).inNamespace(names.namespace())
                 .withName(names.ensemble()).get();
         if (ensemble == null || !ensemble.getMetadata().getUid().equals(owner.uid())
                 || ensemble.getMetadata().getDeletionTimestamp() != null) {
-            throw new StaleViewException("Ensemble " + names.ensemble() + " is not there any more");
+            throw new StaleViewException("Ensemble " + names.ensemble() + " was deleted");
         }
         return ensemble;
     }
 
-    /** The claims of an ensemble's members, former ones included, as they are now. */
-    List<PersistentVolumeClaim> claims(ResourceNames names) {
+    /** Lists the live PVCs of an ensemble's current and former members. */
+    List<PersistentVolumeClaim> livePvcs(ResourceNames names) {
         return client.persistentVolumeClaims().inNamespace(names.namespace())
                 .withLabel(Labels.ENSEMBLE, names.ensemble()).list().getItems().stream()
-                .filter(claim -> Labels.memberId(claim, names::pvc).isPresent()).toList();
+                .filter(pvc -> Labels.memberId(pvc, names::pvc).isPresent()).toList();
     }
 
-    /** The claim as it is then; empty where it is gone. */
-    Optional<PersistentVolumeClaim> patchClaim(ResourceNames names, String claim, ObjectNode patch) {
-        return unlessGone(() -> client.persistentVolumeClaims().inNamespace(names.namespace()).withName(claim)
+    /** Patches a PVC and returns the result, or empty if the PVC does not exist. */
+    Optional<PersistentVolumeClaim> patchPvc(ResourceNames names, String pvc, ObjectNode patch) {
+        return ignoreNotFound(() -> client.persistentVolumeClaims().inNamespace(names.namespace()).withName(pvc)
                 .patch(merge(Actuator.FIELD_MANAGER), patch.toString()));
     }
 
-    /** Something that is gone needs no patch. */
-    static <T> Optional<T> unlessGone(Supplier<@Nullable T> patch) {
+    /** Runs a patch, and returns empty if the object does not exist. */
+    static <T> Optional<T> ignoreNotFound(Supplier<@Nullable T> patch) {
         try {
             return Optional.ofNullable(patch.get());
         } catch (KubernetesClientException e) {
@@ -81,7 +87,10 @@ final class ApiCalls {
         }
     }
 
-    /** What exists already was made by an earlier attempt; the next look tells whether it is ours. */
+    /**
+     * Creates an object, and returns false if it exists. An earlier attempt may have created it, and the next
+     * reconciliation checks its owner.
+     */
     boolean create(HasMetadata object) {
         try {
             client.resource(object).create();
@@ -94,20 +103,20 @@ final class ApiCalls {
         }
     }
 
-    /** Whether the API server does not want such an object, now or later. */
+    /** Returns whether the API server rejected an object, so that an immediate retry would fail too. */
     static boolean isRefusal(KubernetesClientException e) {
         return e.getCode() == HttpURLConnection.HTTP_BAD_REQUEST || e.getCode() == HttpURLConnection.HTTP_FORBIDDEN
                 || e.getCode() == UNPROCESSABLE;
     }
 
-    ObjectNode annotations(String key, @Nullable String value) {
+    ObjectNode annotationPatch(String key, @Nullable String value) {
         ObjectNode patch = mapper.createObjectNode();
         metadata(patch).withObjectProperty("annotations").put(key, value);
         return patch;
     }
 
-    /** What a claim asks for. */
-    ObjectNode request(String resource, String quantity) {
+    /** Returns a patch that sets a resource request of a PVC. */
+    ObjectNode resourceRequestPatch(String resource, String quantity) {
         ObjectNode patch = mapper.createObjectNode();
         patch.withObjectProperty("spec").withObjectProperty("resources").withObjectProperty("requests").put(resource,
                 quantity);

@@ -12,8 +12,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * What the API server says of a quota that a new Pod would exceed: {@code exceeded quota: NAME, requested: R=N,..., used:
- * R=N,..., limited: R=N,...}.
+ * Interprets the API server's message about a quota that a new Pod would exceed: {@code exceeded quota: NAME,
+ * requested: R=N,..., used: R=N,..., limited: R=N,...}.
  */
 final class ExceededQuota {
     private static final Pattern MESSAGE = Pattern
@@ -21,8 +21,8 @@ final class ExceededQuota {
 
     private ExceededQuota() {}
 
-    /** Whether it is about a quota that has room for the new Pod as soon as this one is gone. */
-    static boolean hasRoomWithout(Pod gone, String message) {
+    /** Returns whether the message reports a quota that the new Pod will fit into once the given Pod is deleted. */
+    static boolean fitsWithout(Pod replaced, String message) {
         Matcher quota = MESSAGE.matcher(message);
         if (!quota.find()) {
             return false;
@@ -31,31 +31,32 @@ final class ExceededQuota {
         Map<String, BigDecimal> limited = amounts(quota.group(3));
         return amounts(quota.group(1)).entrySet().stream().allMatch(requested -> {
             String resource = requested.getKey();
-            BigDecimal then = used.getOrDefault(resource, BigDecimal.ZERO).subtract(taken(gone, resource))
+            BigDecimal usedAfterward = used.getOrDefault(resource, BigDecimal.ZERO).subtract(usage(replaced, resource))
                     .add(requested.getValue());
-            return then.compareTo(limited.getOrDefault(resource, BigDecimal.ZERO)) <= 0;
+            return usedAfterward.compareTo(limited.getOrDefault(resource, BigDecimal.ZERO)) <= 0;
         });
     }
 
     private static Map<String, BigDecimal> amounts(String list) {
         var amounts = new TreeMap<String, BigDecimal>();
-        for (String each : list.split(",")) {
-            int equals = each.indexOf('=');
+        for (String item : list.split(",")) {
+            int equals = item.indexOf('=');
             if (equals > 0) {
-                amounts.put(each.substring(0, equals).strip(),
-                        Quantity.getAmountInBytes(Quantity.parse(each.substring(equals + 1).strip())));
+                amounts.put(item.substring(0, equals).strip(),
+                        Quantity.getAmountInBytes(Quantity.parse(item.substring(equals + 1).strip())));
             }
         }
         return amounts;
     }
 
-    /** What a Pod takes of a resource as quotas name it, {@code limits.memory} or {@code cpu}, or their number. */
-    private static BigDecimal taken(Pod pod, String resource) {
+    /** Returns a Pod's usage of a quota resource, such as {@code limits.memory}, {@code cpu} or {@code pods}. */
+    private static BigDecimal usage(Pod pod, String resource) {
         if (resource.endsWith("pods")) {
             return BigDecimal.ONE;
         }
         if (resource.endsWith("configmaps")) {
-            return DesiredState.admission(pod) == null ? BigDecimal.ZERO : BigDecimal.ONE; // it goes with the Pod
+            // Its admission ConfigMap is deleted with the Pod.
+            return DesiredState.admission(pod) == null ? BigDecimal.ZERO : BigDecimal.ONE;
         }
         boolean limits = resource.startsWith("limits.");
         String name = resource.substring(resource.indexOf('.') + 1);
@@ -67,10 +68,10 @@ final class ExceededQuota {
         if (container.getResources() == null) {
             return BigDecimal.ZERO;
         }
-        Map<String, Quantity> of = limits
+        Map<String, Quantity> amounts = limits
                 ? container.getResources().getLimits()
                 : container.getResources().getRequests();
-        Quantity amount = Objects.requireNonNullElse(of, Map.<String, Quantity>of()).get(name);
+        Quantity amount = Objects.requireNonNullElse(amounts, Map.<String, Quantity>of()).get(name);
         return amount == null ? BigDecimal.ZERO : Quantity.getAmountInBytes(amount);
     }
 }

@@ -27,7 +27,9 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** The steps by which members come, go and are restarted. Each asks first whether it is still right. */
+/**
+ * Executes the steps that add, remove and restart members. Each step first checks that its preconditions still hold.
+ */
 final class MemberSteps {
     private final ApiCalls api;
     private final MemberCommands commands;
@@ -37,46 +39,51 @@ final class MemberSteps {
         this.commands = commands;
     }
 
-    /** A claim of a cluster that is gone would make it unclear which one the ensemble is. */
-    boolean add(Step.AddLearners step, ResourceNames names, Owner owner) {
-        api.live(names, owner);
-        for (PersistentVolumeClaim claim : api.claims(names)) {
-            if (ApiCalls.annotation(claim, Labels.REMOVED) == null && !step.identity().equals(ClusterIdentity.of(claim))) {
-                throw new StaleViewException("claim " + claim.getMetadata().getName() + " is of another cluster");
+    /** Creates the PVCs of new learners. PVCs of two clusters would make the ensemble's identity ambiguous. */
+    boolean addLearners(Step.AddLearners step, ResourceNames names, Owner owner) {
+        api.liveEnsemble(names, owner);
+        for (PersistentVolumeClaim pvc : api.livePvcs(names)) {
+            if (ApiCalls.annotation(pvc, Labels.REMOVED) == null && !step.identity().equals(ClusterIdentity.of(pvc))) {
+                throw new StaleViewException("PVC " + pvc.getMetadata().getName() + " belongs to another cluster");
             }
         }
         boolean changed = false;
-        for (PersistentVolumeClaim claim : step.pvcs()) {
-            changed |= api.create(claim);
+        for (PersistentVolumeClaim pvc : step.pvcs()) {
+            changed |= api.create(pvc);
         }
         return changed;
     }
 
-    /** Nobody becomes a member whose claim was given up in between. */
-    boolean change(Step.ChangeMembers step, ResourceNames names) {
+    /** Changes the membership, unless a joining member's PVC was deleted or marked as removed in the meantime. */
+    boolean changeMembers(Step.ChangeMembers step, ResourceNames names) {
         for (String name : step.pvcs()) {
-            PersistentVolumeClaim claim = api.client().persistentVolumeClaims().inNamespace(names.namespace())
+            PersistentVolumeClaim pvc = api.client().persistentVolumeClaims().inNamespace(names.namespace())
                     .withName(name).get();
-            if (claim == null || ApiCalls.annotation(claim, Labels.REMOVED) != null
-                    || claim.getMetadata().getDeletionTimestamp() != null) {
-                throw new StaleViewException("claim " + name + " has changed");
+            if (pvc == null || ApiCalls.annotation(pvc, Labels.REMOVED) != null
+                    || pvc.getMetadata().getDeletionTimestamp() != null) {
+                throw new StaleViewException("PVC " + name + " has changed");
             }
         }
         commands.change(step, names);
         return true;
     }
 
-    /** Whoever votes, or is labelled because it soon will, is counted by the disruption budget. */
+    /**
+     * Checks that the lowered disruption budget covers every voter, and every Pod that is labeled as a future voter.
+     */
     void checkVoters(Step.LowerBudget step, ResourceNames names) {
         int counted = VoterBudget.voters(step.budget()).orElseThrow();
         MemberReport now = commands.askLeader(step.leader());
         if (now.committed().changing() || now.committed().voters().size() > counted
                 || labelledVoters(names).size() > counted) {
-            throw new StaleViewException("more members vote by now than the disruption budget would stand for");
+            throw new StaleViewException("There are now more voters than the lowered disruption budget would cover");
         }
     }
 
-    /** The disruption budget is ahead of the labels: one that counts fewer Pods would let several of them go. */
+    /**
+     * Checks that the disruption budget was raised before more Pods are labeled. A budget for fewer Pods would allow
+     * several evictions at once.
+     */
     void checkBudget(Step.LabelPods step, ResourceNames names) {
         if (step.voters().isEmpty()) {
             return;
@@ -86,22 +93,22 @@ final class MemberSteps {
         HasMetadata budget = api.client().policy().v1().podDisruptionBudget().inNamespace(names.namespace())
                 .withName(names.disruptionBudget()).get();
         if (VoterBudget.voters(budget).orElse(0) < voters.size()) {
-            throw new StaleViewException("the disruption budget stands for fewer voters by now");
+            throw new StaleViewException("The disruption budget now covers too few voters");
         }
     }
 
-    /** No budget stands guard over the Pod of a voter without a label. */
-    void checkDismissed(Step.LabelPods step, ResourceNames names) {
+    /** Checks that no voter loses its label, because the disruption budget does not protect unlabeled Pods. */
+    void checkFormerVoters(Step.LabelPods step, ResourceNames names) {
         if (step.leader() == null || step.formerVoters().isEmpty()) {
             return;
         }
         MemberReport.Committed now = commands.askLeader(step.leader()).committed();
         if (now.changing() || now.voters().stream().map(names::pod).anyMatch(step.formerVoters()::contains)) {
-            throw new StaleViewException("one of " + step.formerVoters() + " votes by now, or may soon");
+            throw new StaleViewException("One of " + step.formerVoters() + " is a voter, or may become one");
         }
     }
 
-    /** The Pods that the disruption budget counts. */
+    /** Returns the names of the Pods that the disruption budget counts. */
     private Set<String> labelledVoters(ResourceNames names) {
         return api.client().pods().inNamespace(names.namespace()).withLabel(Labels.ENSEMBLE, names.ensemble())
                 .withLabel(Labels.VOTER, "true").list().getItems().stream().map(Pod::getMetadata)
@@ -114,14 +121,14 @@ final class MemberSteps {
         return true;
     }
 
-    /** The answers that it was decided on may be older than the last such step. */
+    /** The plan may rest on reports from before the previous settings change, so each member is checked again. */
     boolean changeSettings(Step.ChangeSettings step, ResourceNames names) {
         boolean changed = false;
         for (Step.Contact member : step.members()) {
             changed |= commands.changeSettings(member, step.settings(), names);
         }
         if (!changed) {
-            throw new StaleViewException("the settings are changed already");
+            throw new StaleViewException("The settings are already applied");
         }
         return true;
     }
@@ -131,60 +138,59 @@ final class MemberSteps {
         return true;
     }
 
-    /** A Pod that is going already is not taken a second time, nor another one of the same name. */
+    /** Evicts a Pod, unless it is already terminating or was replaced by another Pod of the same name. */
     boolean evict(Step.EvictMember step, ResourceNames names) {
-        Pod present = pod(names, step.pod(), step.uid());
+        Pod current = requirePod(names, step.pod(), step.uid());
         try {
-            checkNext(step.next(), present, names);
+            validateReplacement(step.next(), current, names);
         } catch (KubernetesClientException e) {
             if (!ApiCalls.isRefusal(e)) {
                 throw e;
             }
-            throw new StepRefusedException(Problem.Reason.InvalidSpec, "The API server refuses the Pod that the spec "
-                    + "asks for, so " + step.pod() + " is not restarted: " + e.getStatus().getMessage()
-                    + ". Correct the spec");
+            throw new StepRefusedException(Problem.Reason.InvalidSpec, "The API server rejects the Pod that the spec defines, so " + step.pod() + " is not restarted: " + e.getStatus().getMessage() + ". Correct the spec");
         }
         var eviction = new EvictionBuilder().withNewMetadata().withName(step.pod()).withNamespace(names.namespace())
                 .endMetadata().withDeleteOptions(new DeleteOptionsBuilder().withNewPreconditions()
                         .withUid(step.uid()).endPreconditions().build())
                 .build();
-        boolean evicted = api.once(client -> client.pods().inNamespace(names.namespace()).withName(step.pod())
+        boolean evicted = api.noRetries(client -> client.pods().inNamespace(names.namespace()).withName(step.pod())
                 .evict(eviction));
         if (!evicted) {
-            throw new StepRefusedException(Problem.Reason.EvictionRefused, "The disruption budget does not allow the "
-                    + "restart of " + step.pod() + " now: it waits until all voters are Ready");
+            throw new StepRefusedException(Problem.Reason.EvictionRefused, "The disruption budget does not allow the restart of " + step.pod() + " now. The restart waits until all voters are Ready");
         }
         return true;
     }
 
     /**
-     * The API server checks a new Pod before it finds that its name is taken. The Pod also needs what lets it start.
+     * Dry-runs the creation of the replacement Pod and of its admission ConfigMap. The API server validates a Pod
+     * before it checks whether the name is taken, so a conflict means that the Pod is valid.
      *
-     * @throws KubernetesClientException if it does not want this one, or can't tell: then the present one stays
+     * @throws KubernetesClientException if the API server rejects an object or cannot validate it; the current Pod must
+     *     then stay
      */
-    private void checkNext(Pod next, Pod present, ResourceNames names) {
-        check(next, present);
-        check(DesiredState.admission(names, names.admission("next"), next.getMetadata().getName(), "next"), present);
+    private void validateReplacement(Pod next, Pod current, ResourceNames names) {
+        validate(next, current);
+        validate(DesiredState.admission(names, names.admission("next"), next.getMetadata().getName(), "next"), current);
     }
 
-    private void check(HasMetadata wanted, Pod present) {
-        Optional<KubernetesClientException> objection = objection(wanted);
+    private void validate(HasMetadata object, Pod current) {
+        Optional<KubernetesClientException> objection = dryRun(object);
         if (objection.filter(e -> !ApiCalls.isRefusal(e)).isPresent()) {
-            // Asked in the next round only, all checks and the restart itself would have to come through in a row.
-            objection = objection(wanted);
+            // Retry at once. Otherwise all dry runs and the restart would have to succeed in one later reconciliation.
+            objection = dryRun(object);
         }
-        objection.filter(e -> !ExceededQuota.hasRoomWithout(present, message(e))).ifPresent(e -> {
+        objection.filter(e -> !ExceededQuota.fitsWithout(current, message(e))).ifPresent(e -> {
             throw e;
         });
     }
 
-    private Optional<KubernetesClientException> objection(HasMetadata wanted) {
+    private Optional<KubernetesClientException> dryRun(HasMetadata object) {
         try {
-            api.once(client -> client.resource(wanted).dryRun().create());
+            api.noRetries(client -> client.resource(object).dryRun().create());
             return Optional.empty();
         } catch (KubernetesClientException e) {
-            boolean untold = message(e).contains("does not support dry run");
-            return e.getCode() == HttpURLConnection.HTTP_CONFLICT || untold ? Optional.empty() : Optional.of(e);
+            boolean dryRunUnsupported = message(e).contains("does not support dry run");
+            return e.getCode() == HttpURLConnection.HTTP_CONFLICT || dryRunUnsupported ? Optional.empty() : Optional.of(e);
         }
     }
 
@@ -192,102 +198,107 @@ final class MemberSteps {
         return e.getStatus() == null ? "" : String.valueOf(e.getStatus().getMessage());
     }
 
-    /** In a Pod that is not Ready it may be in sync by now: then the quorum may need it. */
+    /**
+     * Deletes the Pod of a broken member. The member may be in sync although its Pod is not Ready, and then the quorum
+     * may need it.
+     */
     boolean restart(Step.RestartBroken step, ResourceNames names) {
-        Pod pod = unready(step.pod(), step.uid(), step.next(), names);
+        Pod pod = requireUnreadyPod(step.pod(), step.uid(), step.next(), names);
         String ip = pod.getStatus().getPodIP();
         if (!step.newcomer() && ip != null && commands.isInSync(new Contact(step.id(), step.uid(), ip))) {
-            throw new StaleViewException("member " + step.id() + " is in sync by now");
+            throw new StaleViewException("Member " + step.id() + " is in sync now");
         }
         delete(pod);
         return true;
     }
 
-    /** The disruption budget does not stand guard over the quorum here, so the other members are asked. */
+    /** Deletion bypasses the disruption budget, so the other members must confirm that they are in sync. */
     boolean restart(Step.RestartUnready step, ResourceNames names) {
-        Pod pod = unready(step.pod(), step.uid(), step.next(), names);
+        Pod pod = requireUnreadyPod(step.pod(), step.uid(), step.next(), names);
         commands.checkInSync(step.others());
         delete(pod);
         return true;
     }
 
-    /** The Pod that is to make room for the next one. It may be Ready by now: then it is left alone. */
-    private Pod unready(String name, String uid, Pod next, ResourceNames names) {
-        Pod pod = pod(names, name, uid);
+    /**
+     * Returns the live Pod that is to be replaced, after checking that it is still not Ready and that its replacement
+     * is valid.
+     */
+    private Pod requireUnreadyPod(String name, String uid, Pod next, ResourceNames names) {
+        Pod pod = requirePod(names, name, uid);
         boolean ready = pod.getStatus().getConditions().stream()
                 .anyMatch(condition -> condition.getType().equals("Ready") && condition.getStatus().equals("True"));
         if (ready) {
-            throw new StaleViewException("Pod " + name + " is Ready by now");
+            throw new StaleViewException("Pod " + name + " is Ready now");
         }
-        checkNext(next, pod, names);
+        validateReplacement(next, pod, names);
         return pod;
     }
 
-    boolean end(Step.DeleteRemovedPod step, ResourceNames names) {
-        checkNoMembers(List.of(step.id()), step.leader());
-        delete(pod(names, step.pod(), step.uid()));
+    boolean deleteRemovedPod(Step.DeleteRemovedPod step, ResourceNames names) {
+        checkNotMembers(List.of(step.id()), step.leader());
+        delete(requirePod(names, step.pod(), step.uid()));
         return true;
     }
 
-    private Pod pod(ResourceNames names, String name, String uid) {
+    private Pod requirePod(ResourceNames names, String name, String uid) {
         Pod pod = api.client().pods().inNamespace(names.namespace()).withName(name).get();
         if (pod == null || !pod.getMetadata().getUid().equals(uid)
                 || pod.getMetadata().getDeletionTimestamp() != null) {
-            throw new StaleViewException("Pod " + name + " is another one by now");
+            throw new StaleViewException("Pod " + name + " was deleted or replaced");
         }
         return pod;
     }
 
-    /** The version that was just read, and with it the uid, is a precondition. */
+    /** The resource version is a precondition of the deletion, and it implies the UID. */
     private void delete(HasMetadata live) {
         api.client().resource(live).lockResourceVersion(live.getMetadata().getResourceVersion()).delete();
     }
 
-    /** Whoever is a member by now, or may become one by a change under way, keeps its claim. */
-    boolean giveUp(Step.MarkPvcsRemoved step, ResourceNames names) {
-        checkNoMembers(step.ids(), step.leader());
-        step.pvcs().forEach(claim -> api.patchClaim(names, claim,
-                api.annotations(Labels.REMOVED, step.kept() ? Labels.KEPT : Labels.TO_DELETE)));
+    /** Marks PVCs as removed, unless one belongs to a member or a reconfiguration is in progress. */
+    boolean markPvcsRemoved(Step.MarkPvcsRemoved step, ResourceNames names) {
+        checkNotMembers(step.ids(), step.leader());
+        step.pvcs().forEach(pvc -> api.patchPvc(names, pvc,
+                api.annotationPatch(Labels.REMOVED, step.kept() ? Labels.KEPT : Labels.TO_DELETE)));
         return true;
     }
 
-    boolean keep(Step.UnmarkPvcs step, ResourceNames names) {
-        step.pvcs().forEach(claim -> api.patchClaim(names, claim, api.annotations(Labels.REMOVED, null)));
+    boolean unmarkPvcs(Step.UnmarkPvcs step, ResourceNames names) {
+        step.pvcs().forEach(pvc -> api.patchPvc(names, pvc, api.annotationPatch(Labels.REMOVED, null)));
         return true;
     }
 
-    boolean deleteClaim(Step.DeletePvc step, ResourceNames names) {
-        checkNoMembers(List.of(step.id()), step.leader());
-        PersistentVolumeClaim claim = api.client().persistentVolumeClaims().inNamespace(names.namespace())
+    boolean deletePvc(Step.DeletePvc step, ResourceNames names) {
+        checkNotMembers(List.of(step.id()), step.leader());
+        PersistentVolumeClaim pvc = api.client().persistentVolumeClaims().inNamespace(names.namespace())
                 .withName(step.pvc()).get();
-        if (claim == null || !claim.getMetadata().getUid().equals(step.uid())
-                || ApiCalls.annotation(claim, Labels.REMOVED) == null) {
-            throw new StaleViewException("claim " + step.pvc() + " has changed");
+        if (pvc == null || !pvc.getMetadata().getUid().equals(step.uid())
+                || ApiCalls.annotation(pvc, Labels.REMOVED) == null) {
+            throw new StaleViewException("PVC " + step.pvc() + " has changed");
         }
-        delete(claim);
+        delete(pvc);
         return true;
     }
 
-    /** The storage has the last word, and says what it lacks. */
-    boolean grow(Step.ExpandPvc step, ResourceNames names) {
-        PersistentVolumeClaim claim = api.client().persistentVolumeClaims().inNamespace(names.namespace())
+    /**
+     * Raises a PVC's storage request. If the storage class does not allow that, the API server's reason is reported.
+     */
+    boolean expandPvc(Step.ExpandPvc step, ResourceNames names) {
+        PersistentVolumeClaim pvc = api.client().persistentVolumeClaims().inNamespace(names.namespace())
                 .withName(step.pvc()).get();
-        if (claim == null || !claim.getMetadata().getUid().equals(step.uid())
-                || bytes(claim.getSpec().getResources().getRequests().get("storage"))
+        if (pvc == null || !pvc.getMetadata().getUid().equals(step.uid())
+                || bytes(pvc.getSpec().getResources().getRequests().get("storage"))
                         .compareTo(bytes(Quantity.parse(step.size()))) >= 0) {
-            throw new StaleViewException("claim " + step.pvc() + " is another one by now, or has grown");
+            throw new StaleViewException("PVC " + step.pvc() + " was replaced or is already expanded");
         }
         try {
-            api.patchClaim(names, step.pvc(), api.request("storage", step.size()));
+            api.patchPvc(names, step.pvc(), api.resourceRequestPatch("storage", step.size()));
             return true;
         } catch (KubernetesClientException e) {
             if (e.getCode() != HttpURLConnection.HTTP_FORBIDDEN && e.getCode() != ApiCalls.UNPROCESSABLE) {
                 throw e;
             }
-            throw new StepRefusedException(Problem.Reason.VolumeCannotGrow, "Volume claim " + step.pvc()
-                    + " can't grow to " + step.size() + ": " + e.getStatus().getMessage()
-                    + ". Set spec.storage.size back, or "
-                    + "spec.storage.className to a class that allows it, which replaces the members one by one");
+            throw new StepRefusedException(Problem.Reason.VolumeCannotGrow, "PVC " + step.pvc() + " cannot be expanded to " + step.size() + ": " + e.getStatus().getMessage() + ". Revert spec.storage.size, or set spec.storage.className to a class that allows expansion, which replaces the members one by one");
         }
     }
 
@@ -300,10 +311,10 @@ final class MemberSteps {
         return true;
     }
 
-    private void checkNoMembers(List<Integer> ids, Contact leader) {
+    private void checkNotMembers(List<Integer> ids, Contact leader) {
         MemberReport now = commands.askLeader(leader);
         if (now.committed().changing() || ids.stream().anyMatch(now.committed()::contains)) {
-            throw new StaleViewException("one of " + ids + " is a member, or may become one");
+            throw new StaleViewException("One of " + ids + " is a member, or may become one");
         }
     }
 }

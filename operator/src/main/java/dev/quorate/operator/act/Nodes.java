@@ -13,7 +13,7 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/** Nodes as the API server knows them now; from a cache only their zones. They tell whether an old process may still run. */
+/** Reads live Nodes to determine whether a member's previous process may still be running. Only zones are cached. */
 public final class Nodes {
     private static final String OUT_OF_SERVICE = "node.kubernetes.io/out-of-service";
 
@@ -22,23 +22,23 @@ public final class Nodes {
     private final KubernetesClient client;
     private final Map<String, Optional<String>> zones = new ConcurrentHashMap<>();
 
-    /** The client stays open; it belongs to the caller. */
+    /** The caller owns the client and closes it. */
     public Nodes(KubernetesClient client) {
         this.client = client;
     }
 
     /**
-     * What is known of a node.
+     * Returns the state of a node.
      *
-     * @param volume that a process there may use; null where none is known
+     * @param volume the PersistentVolume that a process on the node may use, or null if it is unknown
      */
-    public NodeState of(String name, @Nullable String volume) {
+    public NodeState state(String name, @Nullable String volume) {
         try {
             Node node = client.nodes().withName(name).get();
             if (node == null) {
                 return volume != null && isDetached(volume, name) ? NodeState.READY : NodeState.GONE;
             }
-            return hasEndedWhatIsGone(node) ? NodeState.READY : NodeState.NOT_READY;
+            return hasStoppedDeletedPods(node) ? NodeState.READY : NodeState.NOT_READY;
         } catch (KubernetesClientException e) {
             if (e.getCode() == HttpURLConnection.HTTP_FORBIDDEN) {
                 return NodeState.UNREADABLE;
@@ -48,9 +48,9 @@ public final class Nodes {
     }
 
     /**
-     * Whether Kubernetes took a volume from a node. It does so when the Pod has ended, or by force some minutes after
-     * the node was lost; what still runs there can't write to it any more. That no attachment is there proves nothing
-     * of a volume that never has one, such as a local one.
+     * Returns whether Kubernetes has detached a volume from a node. It does so when the Pod terminates, or by force
+     * some minutes after the node is lost. A surviving process can then no longer write to the volume. A missing
+     * attachment proves nothing for a volume that is never attached, such as a local one.
      */
     private boolean isDetached(String volume, String node) {
         try {
@@ -75,7 +75,7 @@ public final class Nodes {
         return driver != null && !Boolean.FALSE.equals(driver.getSpec().getAttachRequired());
     }
 
-    /** The zone of a node, which is asked for once; empty where it has none, or may not be looked at. */
+    /** Returns the zone of a node, or empty if it has none or cannot be read. The result is cached. */
     public Optional<String> zone(String name) {
         Optional<String> known = zones.get(name);
         if (known != null) {
@@ -96,8 +96,11 @@ public final class Nodes {
         }
     }
 
-    /** Whoever taints a node as out of service has made sure that it is switched off, as Kubernetes demands. */
-    static boolean hasEndedWhatIsGone(Node node) {
+    /**
+     * Returns whether a deleted Pod of this node has certainly stopped. That holds if the node is Ready, or has the
+     * out-of-service taint, which Kubernetes requires to be set only on a node that is shut down.
+     */
+    static boolean hasStoppedDeletedPods(Node node) {
         boolean outOfService = node.getSpec() != null
                 && node.getSpec().getTaints().stream().anyMatch(taint -> OUT_OF_SERVICE.equals(taint.getKey()));
         return outOfService || (node.getStatus() != null && node.getStatus().getConditions().stream().anyMatch(

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What is noted on the claims of members, and what members do not start without. */
+/** Records nodes and Pod inputs in PVC annotations, and admits a Pod once its node is recorded. */
 final class PvcAnnotations {
     private static final Logger LOG = LoggerFactory.getLogger(PvcAnnotations.class);
 
@@ -21,12 +21,12 @@ final class PvcAnnotations {
         this.api = api;
     }
 
-    /** A note that is refused holds no other one up. */
-    boolean nodes(Step.RecordNodes step, ResourceNames names) {
+    /** Records the nodes. A rejected patch does not block the others. */
+    boolean recordNodes(Step.RecordNodes step, ResourceNames names) {
         KubernetesClientException refusal = null;
         for (Step.RecordNodes.Note note : step.notes()) {
             try {
-                node(note, names);
+                recordNode(note, names);
             } catch (KubernetesClientException e) {
                 refusal = e;
             }
@@ -37,40 +37,40 @@ final class PvcAnnotations {
         return true;
     }
 
-    private void node(Step.RecordNodes.Note note, ResourceNames names) {
+    private void recordNode(Step.RecordNodes.Note note, ResourceNames names) {
         ObjectNode patch = patch(Labels.NODE, note.node(), Labels.NODE_CLAIM, note.pvcUid());
-        ApiCalls.metadata(patch).put("uid", note.pvcUid()); // a precondition
-        // Its Pod has a node, so a claim that nobody has deleted by now stays for as long as the Pod.
-        boolean stays = api.patchClaim(names, note.pvc(), patch)
-                .filter(claim -> claim.getMetadata().getDeletionTimestamp() == null).isPresent();
-        if (note.waiting() != null && stays) {
+        ApiCalls.metadata(patch).put("uid", note.pvcUid()); // The UID is a precondition.
+        // The Pod is scheduled, so a PVC that is not terminating now exists at least as long as the Pod.
+        boolean pvcIsLive = api.patchPvc(names, note.pvc(), patch)
+                .filter(pvc -> pvc.getMetadata().getDeletionTimestamp() == null).isPresent();
+        if (note.waiting() != null && pvcIsLive) {
             admit(note.waiting(), names);
         }
     }
 
     private void admit(Step.RecordNodes.Waiting pod, ResourceNames names) {
         api.create(DesiredState.admission(names, pod.admission(), pod.pod(), pod.podUid()));
-        // A node that looked too early looks again after ten seconds, or when it hears of the Pod.
-        ObjectNode patch = api.annotations(Labels.ADMITTED, "true");
+        // A kubelet that missed the ConfigMap retries after 10 seconds, or as soon as the Pod changes.
+        ObjectNode patch = api.annotationPatch(Labels.ADMITTED, "true");
         ApiCalls.metadata(patch).put("uid", pod.podUid());
         try {
             api.client().pods().inNamespace(names.namespace()).withName(pod.pod())
                     .patch(ApiCalls.merge(Actuator.FIELD_MANAGER), patch.toString());
         } catch (KubernetesClientException e) {
-            LOG.debug("{} was not marked, and may start later", pod.pod(), e);
+            LOG.debug("Failed to annotate Pod {} as admitted, so its start may be delayed", pod.pod(), e);
         }
     }
 
-    boolean inputs(Step.RecordInputs step, ResourceNames names, Owner owner) {
-        step.notes().forEach(note -> api.patchClaim(names, note.pvc(), patch(Labels.INPUTS,
+    boolean recordInputs(Step.RecordInputs step, ResourceNames names, Owner owner) {
+        step.notes().forEach(note -> api.patchPvc(names, note.pvc(), patch(Labels.INPUTS,
                 note.inputs() == null ? null : note.inputs().text(), Labels.INPUTS_OF, owner.uid())));
         return true;
     }
 
-    /** Whom a note is for goes with it. */
-    private ObjectNode patch(String key, @Nullable String value, String forKey, String forWhom) {
-        ObjectNode patch = api.annotations(key, value);
-        ApiCalls.metadata(patch).withObjectProperty("annotations").put(forKey, value == null ? null : forWhom);
+    /** Returns a patch that sets or removes an annotation together with the UID of the object that it applies to. */
+    private ObjectNode patch(String key, @Nullable String value, String uidKey, String uid) {
+        ObjectNode patch = api.annotationPatch(key, value);
+        ApiCalls.metadata(patch).withObjectProperty("annotations").put(uidKey, value == null ? null : uid);
         return patch;
     }
 }

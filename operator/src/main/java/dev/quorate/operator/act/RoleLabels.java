@@ -14,41 +14,41 @@ import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Labels Pods with the roles of their members. A label that can't be written costs nothing but itself. */
+/** Labels Pods with the roles of their members. A failure to write a label does not block the reconciliation. */
 public final class RoleLabels {
     private static final Logger LOG = LoggerFactory.getLogger(RoleLabels.class);
 
     private final KubernetesClient client;
     private final ObjectMapper mapper = new ObjectMapper();
 
-    /** The client stays open; it belongs to the caller. */
+    /** The caller owns the client and closes it. */
     public RoleLabels(KubernetesClient client) {
         this.client = client;
     }
 
     /**
-     * Makes the changes in their order. Nobody is called leader while another one still is.
+     * Applies the changes in order. No Pod is labeled as leader while another Pod still has that label.
      *
-     * @return whether the API server took all of them, but for those of Pods that are gone
+     * @return whether all changes succeeded, apart from those of deleted Pods
      */
     public boolean write(List<RoleLabelPlanner.Change> changes, ResourceNames names) {
         return write(changes, change -> write(change, names));
     }
 
-    static boolean write(List<RoleLabelPlanner.Change> changes, Predicate<RoleLabelPlanner.Change> one) {
-        boolean all = true;
-        boolean stillLed = false;
+    static boolean write(List<RoleLabelPlanner.Change> changes, Predicate<RoleLabelPlanner.Change> writer) {
+        boolean allWritten = true;
+        boolean oldLeaderLabeled = false;
         for (RoleLabelPlanner.Change change : changes) {
-            boolean written = !(stillLed && Labels.LEADER.equals(change.role())) && one.test(change);
-            stillLed |= change.wasLeader() && !written;
-            all &= written;
+            boolean written = !(oldLeaderLabeled && Labels.LEADER.equals(change.role())) && writer.test(change);
+            oldLeaderLabeled |= change.wasLeader() && !written;
+            allWritten &= written;
         }
-        return all;
+        return allWritten;
     }
 
     private boolean write(RoleLabelPlanner.Change change, ResourceNames names) {
         ObjectNode patch = mapper.createObjectNode();
-        // With the uid a role can't land on a Pod that was made again meanwhile.
+        // The UID prevents labeling a newer Pod of the same name.
         ApiCalls.metadata(patch).put("uid", change.uid()).withObjectProperty("labels").put(Labels.ROLE, change.role());
         try {
             client.pods().inNamespace(names.namespace()).withName(change.pod())
@@ -56,16 +56,16 @@ public final class RoleLabels {
             return true;
         } catch (KubernetesClientException e) {
             if (e.getCode() == HttpURLConnection.HTTP_NOT_FOUND
-                    || (e.getCode() == HttpURLConnection.HTTP_CONFLICT && isGone(change, names))) {
+                    || (e.getCode() == HttpURLConnection.HTTP_CONFLICT && isReplaced(change, names))) {
                 return true;
             }
-            LOG.warn("{}/{} can't be labelled with its role: {}", names.namespace(), change.pod(), e.getMessage());
+            LOG.warn("Failed to set the role label of Pod {}/{}: {}", names.namespace(), change.pod(), e.getMessage());
             return false;
         }
     }
 
-    /** A conflict may mean another Pod of the same name, or only that somebody else wrote to it at the same time. */
-    private boolean isGone(RoleLabelPlanner.Change change, ResourceNames names) {
+    /** A conflict means either that the Pod was replaced or that another client updated it concurrently. */
+    private boolean isReplaced(RoleLabelPlanner.Change change, ResourceNames names) {
         Pod live = client.pods().inNamespace(names.namespace()).withName(change.pod()).get();
         return live == null || !live.getMetadata().getUid().equals(change.uid());
     }

@@ -1,6 +1,6 @@
 package dev.quorate.operator.act;
 
-/** A step was decided on news that turned out to be old. Nothing was done; the next look decides anew. */
+/** A step was planned from stale state and was skipped. The next reconciliation plans again. */
 public final class StaleViewException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

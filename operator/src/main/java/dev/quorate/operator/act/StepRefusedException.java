@@ -2,7 +2,7 @@ package dev.quorate.operator.act;
 
 import dev.quorate.operator.plan.state.Problem;
 
-/** The step can't be done now: somebody who has a say refused. It is tried again after a while. */
+/** A member, the API server or another writer has refused a step. The step is retried later. */
 public final class StepRefusedException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
@@ -13,7 +13,7 @@ public final class StepRefusedException extends RuntimeException {
         this.problem = new Problem(reason, message);
     }
 
-    /** Who refused, and why. */
+    /** Returns the refusal as the Ensemble's conditions report it. */
     public Problem problem() {
         return problem;
     }

@@ -1,4 +1,4 @@
-/** Performs exactly one step against the API server, and asks members how they are. It decides nothing. */
+/** Executes planned steps against the API server and the members' admin API. It makes no planning decisions. */
 @NullMarked
 package dev.quorate.operator.act;
 

@@ -23,8 +23,8 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Watched copies of everything but Secrets that carries the label of an ensemble. Any change wakes a round of that ensemble. What a
- * cache does not hold is asked for: it may be too new for the cache, or lack the label.
+ * Informer caches of all objects with an ensemble label, except Secrets. Any change triggers a reconciliation of that
+ * ensemble. A lookup that misses the cache goes to the API server, because the object may be new or lack the label.
  */
 final class Caches {
     private static final List<Class<? extends HasMetadata>> KINDS = List.of(Pod.class, PersistentVolumeClaim.class,
@@ -54,12 +54,12 @@ final class Caches {
         return new ArrayList<>(sources.values());
     }
 
-    /** All objects of a kind that carry the ensemble's label, as the cache has them. */
+    /** Returns the cached objects of one kind that have the ensemble's label. */
     <T extends HasMetadata> List<T> all(Class<T> kind, Ensemble ensemble) {
         return source(kind).getSecondaryResources(ensemble).stream().map(kind::cast).toList();
     }
 
-    /** One object of one of the watched kinds: from the cache, or else from the API server. */
+    /** Returns an object of a watched kind from the cache, or else from the API server. */
     <T extends HasMetadata> Optional<T> find(Class<T> kind, String namespace, String name) {
         return source(kind).get(new ResourceID(name, namespace)).<T>map(kind::cast)
                 .or(() -> Optional.ofNullable(client.resources(kind).inNamespace(namespace).withName(name).get()));

@@ -26,35 +26,35 @@ import java.util.function.ToDoubleFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the operator sees of each ensemble, for Prometheus. An ensemble that is gone is not shown any more, and of
- * several operators only the one that is at work shows any.
+ * Exports the state of each ensemble to Prometheus. Deleted ensembles are dropped. Among several operator replicas,
+ * only the active one exports any.
  */
 final class EnsembleMetrics extends Collector implements Collector.Describable {
     private static final String PREFIX = "quorate_ensemble_";
     private static final double MS_PER_SECOND = 1000;
     private static final List<String> LABELS = List.of("namespace", "ensemble");
 
-    /** One number of each ensemble. */
-    private record Shown(String name, String help, ToDoubleFunction<View> value) {}
+    /** A gauge with one value per ensemble. */
+    private record Gauge(String name, String help, ToDoubleFunction<View> value) {}
 
-    private static final List<Shown> NUMBERS = List.of(
-            new Shown("desired_members", "Members that the spec asks for.", View::desired),
-            new Shown("members", "Members that there are, those that are being added included.", View::members),
-            new Shown("ready_members", "Members that are in sync in a quorum and whose Pod is Ready.", View::ready),
-            new Shown("in_sync_members", "Members that are in sync in a quorum by their own word.", View::inSync),
-            new Shown("voters", "Members that vote.", View::voters),
-            new Shown("updated_members",
-                    "Members that run what the spec says now; fewer than there are while a roll goes on.",
+    private static final List<Gauge> GAUGES = List.of(
+            new Gauge("desired_members", "Number of members that the spec requests.", View::desired),
+            new Gauge("members", "Number of members, including those that are joining.", View::members),
+            new Gauge("ready_members", "Number of members that are in sync with a quorum and whose Pod is Ready.", View::ready),
+            new Gauge("in_sync_members", "Number of members that report being in sync with a quorum.", View::inSync),
+            new Gauge("voters", "Number of voters.", View::voters),
+            new Gauge("updated_members",
+                    "Number of members that run the current spec. It is below the number of members during a rolling update.",
                     View::updated),
-            new Shown("leader_id", "The member that leads; 0 while none does.", View::leader));
+            new Gauge("leader_id", "Id of the leader, or 0 if there is none.", View::leader));
 
     /**
-     * What was seen last.
+     * The state of an ensemble at its last reconciliation.
      *
-     * @param leader 0 for none
-     * @param lastLeader who led last; 0 before there was one
-     * @param sinceMs since when the present rule speaks
-     * @param error reason of the last problem that kept a step from being done
+     * @param leader 0 if there is none
+     * @param lastLeader the most recent leader, or 0 if there has been none
+     * @param sinceMs when the planner first selected the current rule
+     * @param error the reason of the last problem that prevented a step
      */
     private record View(int desired, int members, int ready, int inSync, int voters, int updated, int leader,
             int lastLeader, long leaderChanges, String rule, long sinceMs, Map<String, Double> conditions,
@@ -63,45 +63,45 @@ final class EnsembleMetrics extends Collector implements Collector.Describable {
     private final Map<ResourceNames, View> views = new ConcurrentHashMap<>();
     private final LongSupplier clockMs;
 
-    /** @param clockMs the clock that observations are dated by */
+    /** @param clockMs the clock that timestamps the observed state */
     EnsembleMetrics(LongSupplier clockMs) {
         this.clockMs = clockMs;
     }
 
     /**
-     * Takes what came of a round.
+     * Records the result of a reconciliation.
      *
-     * @param failure why the step was not done, where it was not
+     * @param failure why the step was not executed, or empty
      */
-    void report(ObservedState seen, Decision decision, EnsembleStatus status, Optional<Problem> failure, Instant now) {
-        views.compute(seen.names(), (names, before) -> {
-            int leader = leader(seen, status);
+    void report(ObservedState observed, Decision decision, EnsembleStatus status, Optional<Problem> failure, Instant now) {
+        views.compute(observed.names(), (names, before) -> {
+            int leader = leader(observed, status);
             int lastLeader = before == null ? 0 : before.lastLeader();
-            boolean another = leader != 0 && lastLeader != 0 && leader != lastLeader;
-            boolean sameStep = before != null && before.rule().equals(decision.rule());
-            return new View(seen.spec().replicas(), status.replicas(), status.readyMembers(),
-                    (int) seen.freshReports().stream().filter(MemberReport::inSync).count(), voters(seen),
-                    updated(seen),
+            boolean leaderChanged = leader != 0 && lastLeader != 0 && leader != lastLeader;
+            boolean sameRule = before != null && before.rule().equals(decision.rule());
+            return new View(observed.spec().replicas(), status.replicas(), status.readyMembers(),
+                    (int) observed.freshReports().stream().filter(MemberReport::inSync).count(), voters(observed),
+                    updated(observed),
                     leader, leader == 0 ? lastLeader : leader,
-                    (before == null ? 0 : before.leaderChanges()) + (another ? 1 : 0), decision.rule(),
-                    before != null && sameStep ? before.sinceMs() : seen.nowMs(), conditions(status),
+                    (before == null ? 0 : before.leaderChanges()) + (leaderChanged ? 1 : 0), decision.rule(),
+                    before != null && sameRule ? before.sinceMs() : observed.nowMs(), conditions(status),
                     failure.map(problem -> problem.reason().name()).orElse(before == null ? null : before.error()),
                     failure.map(problem -> now.toEpochMilli() / MS_PER_SECOND)
                             .orElse(before == null ? 0.0 : before.errorAtSeconds()));
         });
     }
 
-    private static int leader(ObservedState seen, EnsembleStatus status) {
-        return seen.pods().values().stream().filter(pod -> pod.name().equals(status.leader())).map(ObservedPod::id)
+    private static int leader(ObservedState observed, EnsembleStatus status) {
+        return observed.pods().values().stream().filter(pod -> pod.name().equals(status.leader())).map(ObservedPod::id)
                 .findFirst().orElse(0);
     }
 
-    private static int voters(ObservedState seen) {
-        return IdentityResolver.of(seen).map(identity -> Membership.of(seen, identity).voters().size()).orElse(0);
+    private static int voters(ObservedState observed) {
+        return IdentityResolver.of(observed).map(identity -> Membership.of(observed, identity).voters().size()).orElse(0);
     }
 
-    private static int updated(ObservedState seen) {
-        return (int) seen.pods().values().stream().filter(pod -> pod.ours() && seen.inputHash().equals(pod.inputHash()))
+    private static int updated(ObservedState observed) {
+        return (int) observed.pods().values().stream().filter(pod -> pod.ours() && observed.inputHash().equals(pod.inputHash()))
                 .count();
     }
 
@@ -126,7 +126,7 @@ final class EnsembleMetrics extends Collector implements Collector.Describable {
         return families(sorted());
     }
 
-    /** Names and meanings, where there is no ensemble yet. */
+    /** Describes the metrics even if there is no ensemble yet. */
     @Override
     public List<MetricFamilySamples> describe() {
         return families(Map.of());
@@ -138,20 +138,20 @@ final class EnsembleMetrics extends Collector implements Collector.Describable {
         return sorted;
     }
 
-    private List<MetricFamilySamples> families(Map<ResourceNames, View> of) {
+    private List<MetricFamilySamples> families(Map<ResourceNames, View> byEnsemble) {
         var families = new ArrayList<MetricFamilySamples>();
-        for (Shown number : NUMBERS) {
-            var family = new GaugeMetricFamily(PREFIX + number.name(), number.help(), LABELS);
-            of.forEach((names, view) -> family.addMetric(labels(names), number.value().applyAsDouble(view)));
+        for (Gauge gauge : GAUGES) {
+            var family = new GaugeMetricFamily(PREFIX + gauge.name(), gauge.help(), LABELS);
+            byEnsemble.forEach((names, view) -> family.addMetric(labels(names), gauge.value().applyAsDouble(view)));
             families.add(family);
         }
         var changes = new CounterMetricFamily(PREFIX + "leader_changes",
-                "How often another member leads than the one before, as far as this operator saw it.", LABELS);
-        var conditions = labelled("condition", "1 if the condition is True, 0 if False, -1 if Unknown.", "condition");
-        var step = labelled("step_seconds", "For how long the present rule speaks, wait and done included.", "rule");
-        var error = labelled("last_error_timestamp_seconds",
-                "When a step could not be done for the last time, and why; in seconds since 1970.", "reason");
-        of.forEach((names, view) -> {
+                "Number of leader changes that this operator process has observed.", LABELS);
+        var conditions = gaugeWithLabel("condition", "1 if the condition is True, 0 if False, -1 if Unknown.", "condition");
+        var step = gaugeWithLabel("step_seconds", "Seconds since the planner selected the current rule, including the rules wait and done.", "rule");
+        var error = gaugeWithLabel("last_error_timestamp_seconds",
+                "Time of the last step that failed or was refused, in seconds since the Unix epoch.", "reason");
+        byEnsemble.forEach((names, view) -> {
             changes.addMetric(labels(names), (double) view.leaderChanges());
             view.conditions().forEach((type, value) -> conditions.addMetric(labels(names, type), value));
             step.addMetric(labels(names, view.rule()), (clockMs.getAsLong() - view.sinceMs()) / MS_PER_SECOND);
@@ -164,7 +164,7 @@ final class EnsembleMetrics extends Collector implements Collector.Describable {
         return families;
     }
 
-    private static GaugeMetricFamily labelled(String name, String help, String label) {
+    private static GaugeMetricFamily gaugeWithLabel(String name, String help, String label) {
         return new GaugeMetricFamily(PREFIX + name, help, List.of("namespace", "ensemble", label));
     }
 

@@ -10,7 +10,7 @@ import dev.quorate.operator.plan.RoleLabelPlanner;
 import dev.quorate.operator.plan.state.ObservedState;
 import dev.quorate.operator.plan.state.Problem;
 import dev.quorate.operator.plan.step.Step;
-import dev.quorate.operator.reconcile.Steps.Outcome;
+import dev.quorate.operator.reconcile.StepRunner.Outcome;
 import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
@@ -36,61 +36,64 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One round: observe, plan, act, report. Then it waits for the next event, or looks again by itself after a while. */
+/**
+ * Reconciles an Ensemble: observes its state, plans and executes the next step, and writes the status. The next
+ * reconciliation follows an event or a delay.
+ */
 @ControllerConfiguration(name = EnsembleReconciler.NAME, generationAwareEventProcessing = false,
         fieldManager = Actuator.FIELD_MANAGER)
 public final class EnsembleReconciler implements Reconciler<Ensemble>, AutoCloseable {
     /** The name of the controller. */
     public static final String NAME = "ensemble";
 
-    /** The caches catch up in a moment. */
-    private static final Duration STALE = Duration.ofMillis(100);
+    /** The delay that gives the caches time to catch up. */
+    private static final Duration CACHE_DELAY = Duration.ofMillis(100);
 
-    /** Nothing is to be done now, but soon. */
-    private static final Duration SOON = Duration.ofSeconds(1);
+    /** The delay before a failed role label is retried. */
+    private static final Duration LABEL_RETRY = Duration.ofSeconds(1);
 
     private static final Logger LOG = LoggerFactory.getLogger(EnsembleReconciler.class);
 
-    private final Steps steps;
+    private final StepRunner steps;
     private final RoleLabels roles;
     private final Events events;
     private final OperatorMetrics metrics;
     private final EnsembleMetrics ensembles;
-    private final MemberReports answers;
-    private final MemberStateTimers spells = new MemberStateTimers();
-    private final Secrets secrets;
+    private final MemberPoller poller;
+    private final MemberStateTimers timers = new MemberStateTimers();
+    private final SecretCache secrets;
     private final KubernetesClient client;
-    private @Nullable Observation observation;
+    private @Nullable EnsembleObserver observer;
 
     /**
-     * @param busyPoll how often members are asked while something is going on
-     * @param settledPoll how often they are asked otherwise
+     * @param busyPoll how often members are polled while an ensemble is changing
+     * @param settledPoll how often they are polled otherwise
      */
     public EnsembleReconciler(KubernetesClient client, CollectorRegistry registry, Duration busyPoll,
             Duration settledPoll) {
         this.client = client;
-        this.secrets = new Secrets((namespace, name) -> Optional.ofNullable(
+        this.secrets = new SecretCache((namespace, name) -> Optional.ofNullable(
                 client.secrets().inNamespace(namespace).withName(name).get()), EnsembleReconciler::monotonicMs);
         var admin = new MemberClient();
         this.roles = new RoleLabels(client);
         this.events = new Events(client);
         this.metrics = new OperatorMetrics(registry);
-        this.steps = new Steps(new Actuator(client, admin), metrics);
+        this.steps = new StepRunner(new Actuator(client, admin), metrics);
         this.ensembles = new EnsembleMetrics(EnsembleReconciler::monotonicMs).register(registry);
-        this.answers = new MemberReports(admin, EnsembleReconciler::monotonicMs,
-                new MemberReports.Pace(busyPoll, settledPoll),
+        this.poller = new MemberPoller(admin, EnsembleReconciler::monotonicMs,
+                new MemberPoller.Periods(busyPoll, settledPoll),
                 this::forget);
     }
 
-    /** Ends what asks members. It needs no call where the event sources are stopped. */
+    /** Stops polling members. Stopping the event sources has the same effect. */
     @Override
     public void close() {
-        answers.stop();
+        poller.stop();
     }
 
     private void forget(Ensemble ensemble) {
         ensembles.forget(names(ensemble));
-        spells.forget(ResourceID.fromResource(ensemble));
+        timers.forget(ResourceID.fromResource(ensemble));
         secrets.forget(ResourceID.fromResource(ensemble));
     }
 
@@ -105,89 +108,92 @@ public final class EnsembleReconciler implements Reconciler<Ensemble>, AutoClose
     @Override
     public List<EventSource<?, Ensemble>> prepareEventSources(EventSourceContext<Ensemble> context) {
         var caches = new Caches(context);
-        observation = new Observation(client, caches, secrets, answers, spells, EnsembleReconciler::monotonicMs,
+        observer = new EnsembleObserver(client, caches, secrets, poller, timers, EnsembleReconciler::monotonicMs,
                 System::currentTimeMillis);
         var sources = new ArrayList<>(caches.eventSources());
-        sources.add(answers);
+        sources.add(poller);
         return sources;
     }
 
     @Override
     public UpdateControl<Ensemble> reconcile(Ensemble ensemble, Context<Ensemble> context) {
-        Histogram.Timer round = metrics.startRound();
+        Histogram.Timer timer = metrics.startReconciliation();
         try {
             var id = ResourceID.fromResource(ensemble);
-            ObservedState seen = Objects.requireNonNull(observation, "event sources come first").of(ensemble);
-            if (!answers.isAcquainted(id, seen.pods().values())) {
-                forgetWhatIsGone(ensemble, context);
-                return UpdateControl.<Ensemble>noUpdate().rescheduleAfter(STALE);
+            ObservedState observed = Objects.requireNonNull(observer, "Event sources are not prepared").observe(ensemble);
+            if (!poller.hasInitialReports(id, observed.pods().values())) {
+                forgetIfDeleted(ensemble, context);
+                return UpdateControl.<Ensemble>noUpdate().rescheduleAfter(CACHE_DELAY);
             }
-            boolean labelled = roles.write(RoleLabelPlanner.changes(seen), seen.names());
-            Outcome outcome = steps.next(seen);
+            boolean labeled = roles.write(RoleLabelPlanner.changes(observed), observed.names());
+            Outcome outcome = steps.runNext(observed);
             Instant now = Instant.now().truncatedTo(ChronoUnit.SECONDS);
-            EnsembleStatus status = StatusWriter.status(seen, outcome.reported(), outcome.problem(),
+            EnsembleStatus status = StatusWriter.status(observed, outcome.reported(), outcome.problem(),
                     ensemble.getStatus(), ensemble.getMetadata().getGeneration(), now);
-            answers.follow(id, seen.pods().values(), isAtRest(outcome.decision().step()));
-            ensembles.report(seen, outcome.decision(), status, outcome.problem(), now);
-            forgetWhatIsGone(ensemble, context);
-            boolean reported = report(ensemble, status, context);
+            poller.track(id, observed.pods().values(), isSettled(outcome.decision().step()));
+            ensembles.report(observed, outcome.decision(), status, outcome.problem(), now);
+            forgetIfDeleted(ensemble, context);
+            boolean written = update(ensemble, status, context);
             if (outcome.failure() != null) {
                 throw outcome.failure();
             }
-            Duration next = labelled ? outcome.next() : soonest(outcome.next(), SOON);
-            return UpdateControl.<Ensemble>noUpdate().rescheduleAfter(reported ? next : soonest(next, STALE));
+            Duration next = labeled ? outcome.next() : min(outcome.next(), LABEL_RETRY);
+            return UpdateControl.<Ensemble>noUpdate().rescheduleAfter(written ? next : min(next, CACHE_DELAY));
         } catch (RuntimeException e) {
-            metrics.roundFailed();
+            metrics.onReconciliationFailed();
             throw e;
         } finally {
-            round.observeDuration();
+            timer.observeDuration();
         }
     }
 
-    /** An Ensemble may be deleted in the middle of a round, which then would have it followed again. */
-    private void forgetWhatIsGone(Ensemble ensemble, Context<Ensemble> context) {
+    /**
+     * If the Ensemble was deleted during this reconciliation, drops the state that the reconciliation has just
+     * recreated.
+     */
+    private void forgetIfDeleted(Ensemble ensemble, Context<Ensemble> context) {
         if (context.getPrimaryCache().get(ResourceID.fromResource(ensemble)).isEmpty()) {
-            answers.onResourceDeleted(ensemble);
+            poller.onResourceDeleted(ensemble);
         }
     }
 
-    /** Nothing changes until somebody does something, or a window opens. */
-    private static boolean isAtRest(Step step) {
+    /** Returns whether nothing will change until a user acts or a maintenance window opens. */
+    private static boolean isSettled(Step step) {
         return step instanceof Step.Done || (step instanceof Step.Wait wait
                 && (wait.until().severity() == Problem.Severity.DEFERRED
                         || wait.until().severity() == Problem.Severity.NEEDS_ACTION));
     }
 
-    private static Duration soonest(Duration one, Duration other) {
+    private static Duration min(Duration one, Duration other) {
         return one.compareTo(other) < 0 ? one : other;
     }
 
     /**
-     * An unchanged status is not written.
+     * Writes the status if it has changed.
      *
-     * @return false where somebody else wrote at the same time, and it has to be tried again
+     * @return false if a concurrent update caused a conflict, so that the write must be retried
      */
-    private boolean report(Ensemble ensemble, EnsembleStatus status, Context<Ensemble> context) {
+    private boolean update(Ensemble ensemble, EnsembleStatus status, Context<Ensemble> context) {
         EnsembleStatus before = ensemble.getStatus();
         if (status.equals(before)) {
             return true;
         }
-        var report = new Ensemble();
-        // With the uid a status can't land on an Ensemble that was made again meanwhile.
-        report.setMetadata(new ObjectMetaBuilder().withName(ensemble.getMetadata().getName())
+        var update = new Ensemble();
+        // The UID prevents writing the status to a newer Ensemble of the same name.
+        update.setMetadata(new ObjectMetaBuilder().withName(ensemble.getMetadata().getName())
                 .withNamespace(ensemble.getMetadata().getNamespace()).withUid(ensemble.getMetadata().getUid()).build());
-        report.setStatus(status);
+        update.setStatus(status);
         try {
-            context.resourceOperations().serverSideApplyPrimaryStatus(report);
+            context.resourceOperations().serverSideApplyPrimaryStatus(update);
         } catch (KubernetesClientException e) {
             if (e.getCode() == HttpURLConnection.HTTP_NOT_FOUND || e.getCode() == HttpURLConnection.HTTP_CONFLICT) {
-                LOG.info("{}/{} is gone or was changed meanwhile, nothing is reported",
-                        report.getMetadata().getNamespace(), report.getMetadata().getName());
+                LOG.info("{}/{}: Status not written, because the Ensemble was deleted or changed concurrently",
+                        update.getMetadata().getNamespace(), update.getMetadata().getName());
                 return e.getCode() == HttpURLConnection.HTTP_NOT_FOUND;
             }
             throw e;
         }
-        events.transitions(ensemble, before, status, Instant.now());
+        events.publishTransitions(ensemble, before, status, Instant.now());
         return true;
     }
 }

@@ -21,12 +21,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tells people about transitions of conditions. What happens again is counted on the Event that is there. An Event that
- * can't be written costs nothing but itself.
+ * Publishes condition transitions as Kubernetes Events. A repeated transition increments the count of the existing
+ * Event. A failure to write an Event is only logged.
  */
 final class Events {
     private static final Logger LOG = LoggerFactory.getLogger(Events.class);
-    private static final Set<String> AS_ASKED = Stream.of(Reason.Scaling, Reason.Rolling, Reason.VolumesGrowing,
+    private static final Set<String> EXPECTED_REASONS = Stream.of(Reason.Scaling, Reason.Rolling, Reason.VolumesGrowing,
             Reason.MaintenanceWindow, Reason.LevelSettling).map(Reason::name).collect(Collectors.toUnmodifiableSet());
 
     private final KubernetesClient client;
@@ -35,25 +35,25 @@ final class Events {
         this.client = client;
     }
 
-    /** Writes an Event for each condition whose status or reason changed. */
-    void transitions(Ensemble ensemble, @Nullable EnsembleStatus before, EnsembleStatus after, Instant now) {
+    /** Writes an Event for each condition whose status or reason has changed. */
+    void publishTransitions(Ensemble ensemble, @Nullable EnsembleStatus before, EnsembleStatus after, Instant now) {
         for (Condition condition : after.conditions()) {
             Optional<Condition> old = before == null
                     ? Optional.empty()
                     : before.conditions().stream().filter(other -> other.type().equals(condition.type())).findFirst();
-            if (isNews(old, condition)) {
+            if (shouldPublish(old, condition)) {
                 write(ensemble, condition, now);
             }
         }
     }
 
-    private static boolean isNews(Optional<Condition> old, Condition condition) {
-        // What is being done moves with every step and stands in the log; whether it ended is news.
-        boolean passing = condition.type().equals("Progressing") && condition.status() == Status.True;
-        // That nobody is served yet is none, however often the reason for it changes.
-        boolean notYet = condition.type().equals("Available") && condition.status() != Status.True
+    private static boolean shouldPublish(Optional<Condition> old, Condition condition) {
+        // The reason of Progressing changes with every step, and the log has the steps. Only its end is published.
+        boolean inProgress = condition.type().equals("Progressing") && condition.status() == Status.True;
+        // Available is not published until it becomes True, however often its reason changes.
+        boolean stillUnavailable = condition.type().equals("Available") && condition.status() != Status.True
                 && old.filter(before -> before.status() == Status.True).isEmpty();
-        return !passing && !notYet && (old.isEmpty()
+        return !inProgress && !stillUnavailable && (old.isEmpty()
                 ? condition.status() == Status.True
                 : old.get().status() != condition.status() || !old.get().reason().equals(condition.reason()));
     }
@@ -73,7 +73,7 @@ final class Events {
                         .withMessage(event.getMessage()).withLastTimestamp(now.toString()).build());
             }
         } catch (KubernetesClientException e) {
-            LOG.warn("{} of {} could not be written as an Event: {}", condition.reason(),
+            LOG.warn("Failed to write Event {} for Ensemble {}: {}", condition.reason(),
                     ensemble.getMetadata().getName(), e.getMessage());
         }
     }
@@ -94,12 +94,12 @@ final class Events {
                 .endInvolvedObject().build();
     }
 
-    /** People forward warnings: what they asked for themselves, and what only takes its time, is none. */
+    /** Returns the Event type. Warnings often page someone, so requested changes and expected waits are Normal. */
     static String type(Condition condition) {
-        return isGood(condition) || AS_ASKED.contains(condition.reason()) ? "Normal" : "Warning";
+        return isHealthy(condition) || EXPECTED_REASONS.contains(condition.reason()) ? "Normal" : "Warning";
     }
 
-    private static boolean isGood(Condition condition) {
+    private static boolean isHealthy(Condition condition) {
         return switch (condition.type()) {
             case "Degraded" -> condition.status() == Status.False;
             case "Progressing" -> condition.reason().equals("Settled");

@@ -16,22 +16,24 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * For how long members serve, or do not, and Pods are not Ready, on a clock that nobody sets: the time of day may be
- * another one here than where an object was written. It is all that the operator remembers, and it only ever makes it
- * wait: another operator begins to count anew.
+ * Measures how long members have been serving or not serving, and how long Pods have not been Ready. It uses the
+ * operator's monotonic clock, because timestamps in objects may come from a skewed clock. The timers only delay steps,
+ * so it is safe that a new operator restarts them from zero.
  */
 final class MemberStateTimers {
     /**
-     * @param podUid the Pod that serves; null while none does, since what does not serve may be tried again meanwhile
+     * An uninterrupted period of serving, or of not serving.
+     *
+     * @param podUid the Pod that serves; null while none does, so that restarts of a failing Pod do not reset the timer
      */
-    private record Spell(@Nullable String podUid, long sinceMs) {}
+    private record Period(@Nullable String podUid, long sinceMs) {}
 
-    private final Map<ResourceID, Map<Integer, Spell>> ensembles = new ConcurrentHashMap<>();
+    private final Map<ResourceID, Map<Integer, Period>> ensembles = new ConcurrentHashMap<>();
     private final Map<ResourceID, Map<Integer, Long>> cutOffSinceMs = new ConcurrentHashMap<>();
-    /** By uid of the Pod. */
+    /** Keyed by Ensemble, then by Pod UID. */
     private final Map<ResourceID, Map<String, Long>> unreadySinceMs = new ConcurrentHashMap<>();
 
-    /** For how long a Pod is not Ready; 0 while it is. */
+    /** Returns how long a Pod has not been Ready, or 0 if it is Ready. */
     long unreadyMs(ResourceID ensemble, Pod pod, long nowMs) {
         Map<String, Long> since = unreadySinceMs.computeIfAbsent(ensemble, unknown -> new ConcurrentHashMap<>());
         if (ObservedStateMapper.isReady(pod)) {
@@ -41,36 +43,39 @@ final class MemberStateTimers {
         return nowMs - since.computeIfAbsent(pod.getMetadata().getUid(), unknown -> nowMs);
     }
 
-    /** What is known by member id, the given picture included. */
-    SortedMap<Integer, Long> steadyMs(ResourceID ensemble, ObservedState seen, ClusterIdentity identity) {
-        Membership membership = Membership.of(seen, identity);
+    /**
+     * Updates the timers from the observed state, and returns by member id how long each member has been serving or not
+     * serving.
+     */
+    SortedMap<Integer, Long> steadyMs(ResourceID ensemble, ObservedState observed, ClusterIdentity identity) {
+        Membership membership = Membership.of(observed, identity);
         unreadySinceMs.getOrDefault(ensemble, new HashMap<>()).keySet()
-                .retainAll(seen.pods().values().stream().map(ObservedPod::uid).toList());
-        Map<Integer, Spell> spells = ensembles.computeIfAbsent(ensemble, unknown -> new ConcurrentHashMap<>());
+                .retainAll(observed.pods().values().stream().map(ObservedPod::uid).toList());
+        Map<Integer, Period> periods = ensembles.computeIfAbsent(ensemble, unknown -> new ConcurrentHashMap<>());
         if (membership.known()) {
-            spells.keySet().retainAll(membership.running());
+            periods.keySet().retainAll(membership.running());
         }
         var steadyMs = new TreeMap<Integer, Long>();
         for (int id : membership.running()) {
-            ObservedPod pod = seen.pods().get(id);
-            String podUid = pod != null && Diagnosis.serves(seen, id) ? pod.uid() : null;
-            Spell spell = spells.get(id);
-            if (spell == null || !Objects.equals(spell.podUid(), podUid)) {
-                spell = new Spell(podUid, seen.nowMs());
-                spells.put(id, spell);
+            ObservedPod pod = observed.pods().get(id);
+            String podUid = pod != null && Diagnosis.serves(observed, id) ? pod.uid() : null;
+            Period period = periods.get(id);
+            if (period == null || !Objects.equals(period.podUid(), podUid)) {
+                period = new Period(podUid, observed.nowMs());
+                periods.put(id, period);
             }
-            steadyMs.put(id, seen.nowMs() - spell.sinceMs());
+            steadyMs.put(id, observed.nowMs() - period.sinceMs());
         }
         return steadyMs;
     }
 
-    /** For how long members have looked for a leader without a break while there was one. */
-    SortedMap<Integer, Long> cutOffMs(ResourceID ensemble, ObservedState seen) {
+    /** Returns by member id how long each member has continuously looked for a leader while a leader existed. */
+    SortedMap<Integer, Long> cutOffMs(ResourceID ensemble, ObservedState observed) {
         Map<Integer, Long> since = cutOffSinceMs.computeIfAbsent(ensemble, unknown -> new ConcurrentHashMap<>());
-        since.keySet().removeIf(id -> !Diagnosis.isCutOff(seen, id));
+        since.keySet().removeIf(id -> !Diagnosis.isCutOff(observed, id));
         var cutOffMs = new TreeMap<Integer, Long>();
-        seen.pods().keySet().stream().filter(id -> Diagnosis.isCutOff(seen, id)).forEach(
-                id -> cutOffMs.put(id, seen.nowMs() - since.computeIfAbsent(id, unknown -> seen.nowMs())));
+        observed.pods().keySet().stream().filter(id -> Diagnosis.isCutOff(observed, id)).forEach(
+                id -> cutOffMs.put(id, observed.nowMs() - since.computeIfAbsent(id, unknown -> observed.nowMs())));
         return cutOffMs;
     }
 

@@ -30,23 +30,23 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Translates live objects into what the planner looks at. */
+/** Converts Kubernetes objects into the planner's records. */
 final class ObservedStateMapper {
-    /** States of a container in which it waits for nothing but its turn. */
+    /** Waiting reasons of a container that indicate no problem. */
     private static final Set<String> NORMAL_WAITS = Set.of("ContainerCreating", "PodInitializing");
 
-    /** A large image may take as long. */
+    /** A Pod that has not started after this time is stuck. Pulling a large image can take almost as long. */
     private static final long STUCK_MS = 300_000;
-    private static final int CRASHES = 2;
+    private static final int CRASH_LOOP_RESTARTS = 2;
 
-    /** After as long a life of a container Kubernetes, too, forgets that it crashed before. */
-    private static final Duration SOUND_LIFE = Duration.ofMinutes(10);
+    /** After a container has run this long, Kubernetes also resets its crash back-off. */
+    private static final Duration STABLE_RUN_TIME = Duration.ofMinutes(10);
     private static final Pattern NUMBER = Pattern.compile("[1-9][0-9]{0,8}");
 
     private ObservedStateMapper() {}
 
-    /** Members that somebody asked to replace, by their ids or their Pods' names; what is neither is nobody. */
-    static SortedSet<Integer> replace(HasMetadata ensemble) {
+    /** Returns the members that the replace annotation lists, by id or by Pod name. Other values are ignored. */
+    static SortedSet<Integer> membersToReplace(HasMetadata ensemble) {
         var ids = new TreeSet<Integer>();
         String pod = ensemble.getMetadata().getName() + "-";
         for (String member : Objects.requireNonNullElse(annotation(ensemble, Labels.REPLACE), "").split(",")) {
@@ -58,54 +58,54 @@ final class ObservedStateMapper {
         return ids;
     }
 
-    static ObservedPvc claim(int id, PersistentVolumeClaim claim, Owner owner) {
-        return new ObservedPvc(id, claim.getMetadata().getName(), claim.getMetadata().getUid(),
-                claim.getMetadata().getResourceVersion(), ClusterIdentity.of(claim), annotation(claim, Labels.FOUNDED),
-                annotation(claim, Labels.REMOVED) != null,
-                Labels.TO_DELETE.equals(annotation(claim, Labels.REMOVED)),
-                claim.getMetadata().getDeletionTimestamp() != null,
-                claimOwner(claim, owner), Labels.node(claim), NodeState.NOT_READY,
-                Objects.toString(claim.getSpec().getResources().getRequests().get("storage"), "0"), capacity(claim),
-                className(claim), owner.uid().equals(annotation(claim, Labels.INPUTS_OF))
-                        ? PodInputs.parse(annotation(claim, Labels.INPUTS)).orElse(null)
+    static ObservedPvc pvc(int id, PersistentVolumeClaim pvc, Owner owner) {
+        return new ObservedPvc(id, pvc.getMetadata().getName(), pvc.getMetadata().getUid(),
+                pvc.getMetadata().getResourceVersion(), ClusterIdentity.of(pvc), annotation(pvc, Labels.FOUNDED),
+                annotation(pvc, Labels.REMOVED) != null,
+                Labels.TO_DELETE.equals(annotation(pvc, Labels.REMOVED)),
+                pvc.getMetadata().getDeletionTimestamp() != null,
+                pvcOwner(pvc, owner), Labels.node(pvc), NodeState.NOT_READY,
+                Objects.toString(pvc.getSpec().getResources().getRequests().get("storage"), "0"), capacity(pvc),
+                className(pvc), owner.uid().equals(annotation(pvc, Labels.INPUTS_OF))
+                        ? PodInputs.parse(annotation(pvc, Labels.INPUTS)).orElse(null)
                         : null);
     }
 
-    private static @Nullable String className(PersistentVolumeClaim claim) {
-        String askedFor = annotation(claim, Labels.STORAGE_CLASS);
-        return askedFor == null ? claim.getSpec().getStorageClassName() : askedFor;
+    private static @Nullable String className(PersistentVolumeClaim pvc) {
+        String requested = annotation(pvc, Labels.STORAGE_CLASS);
+        return requested == null ? pvc.getSpec().getStorageClassName() : requested;
     }
 
-    private static @Nullable String capacity(PersistentVolumeClaim claim) {
-        return claim.getStatus() == null || claim.getStatus().getCapacity() == null
+    private static @Nullable String capacity(PersistentVolumeClaim pvc) {
+        return pvc.getStatus() == null || pvc.getStatus().getCapacity() == null
                 ? null
-                : Objects.toString(claim.getStatus().getCapacity().get("storage"), null);
+                : Objects.toString(pvc.getStatus().getCapacity().get("storage"), null);
     }
 
-    static ObservedPvc withNode(ObservedPvc claim, NodeState node) {
-        return new ObservedPvc(claim.id(), claim.name(), claim.uid(), claim.resourceVersion(), claim.identity(),
-                claim.bootstrapMark(), claim.removed(), claim.toDelete(), claim.terminating(), claim.owner(),
-                claim.node(), node,
-                claim.size(), claim.capacity(), claim.className(), claim.inputs());
+    static ObservedPvc withNode(ObservedPvc pvc, NodeState node) {
+        return new ObservedPvc(pvc.id(), pvc.name(), pvc.uid(), pvc.resourceVersion(), pvc.identity(),
+                pvc.bootstrapMark(), pvc.removed(), pvc.toDelete(), pvc.terminating(), pvc.owner(),
+                pvc.node(), node,
+                pvc.size(), pvc.capacity(), pvc.className(), pvc.inputs());
     }
 
-    private static PvcOwner claimOwner(PersistentVolumeClaim claim, Owner owner) {
-        if (owner.controls(claim.getMetadata())) {
+    private static PvcOwner pvcOwner(PersistentVolumeClaim pvc, Owner owner) {
+        if (owner.controls(pvc.getMetadata())) {
             return PvcOwner.THIS_ENSEMBLE;
         }
-        return claim.getMetadata().getOwnerReferences().isEmpty() ? PvcOwner.NONE : PvcOwner.ANOTHER;
+        return pvc.getMetadata().getOwnerReferences().isEmpty() ? PvcOwner.NONE : PvcOwner.ANOTHER;
     }
 
-    /** @param unreadyMs for how long it is not Ready */
+    /** @param unreadyMs how long the Pod has not been Ready */
     static ObservedPod pod(int id, Pod pod, Owner owner, long unreadyMs) {
-        boolean ended = ObservedPod.isTerminal(pod);
+        boolean terminal = ObservedPod.isTerminal(pod);
         boolean terminating = pod.getMetadata().getDeletionTimestamp() != null;
         return new ObservedPod(id, pod.getMetadata().getName(), pod.getMetadata().getUid(), pod.getStatus().getPodIP(),
-                pod.getSpec().getNodeName(), owner.controls(pod.getMetadata()), ended,
-                (ended || terminating) && isStopped(pod), terminating, isReady(pod),
+                pod.getSpec().getNodeName(), owner.controls(pod.getMetadata()), terminal,
+                (terminal || terminating) && isStopped(pod), terminating, isReady(pod),
                 annotation(pod, Labels.INPUT_HASH), config(pod), label(pod, Labels.VOTER), label(pod, Labels.ROLE),
                 unreadyMs, isCrashing(pod), exitCode(pod),
-                terminating ? null : (ended ? rejection(pod) : trouble(pod, unreadyMs)).orElse(null),
+                terminating ? null : (terminal ? rejection(pod) : trouble(pod, unreadyMs)).orElse(null),
                 PodInputs.parse(annotation(pod, Labels.INPUTS)).orElse(null), DesiredState.pvcUid(pod),
                 DesiredState.admission(pod), ObservedPod.hasStarted(pod));
     }
@@ -114,44 +114,47 @@ final class ObservedStateMapper {
         return condition(pod, "Ready", "True").isPresent();
     }
 
-    /** Whether a container has failed more than once, the last time soon after its start, and was not Ready since. */
+    /**
+     * Returns whether a container has failed repeatedly, the last time soon after its start, and has not been Ready
+     * since.
+     */
     private static boolean isCrashing(Pod pod) {
         Optional<Instant> unreadySince = condition(pod, "Ready", "False").map(PodCondition::getLastTransitionTime)
                 .map(Instant::parse);
         return pod.getStatus().getContainerStatuses().stream()
                 .filter(container -> !Boolean.TRUE.equals(container.getReady())
-                        && Objects.requireNonNullElse(container.getRestartCount(), 0) >= CRASHES
-                        && ends(container).findFirst().filter(ObservedStateMapper::endedSoon).isPresent())
+                        && Objects.requireNonNullElse(container.getRestartCount(), 0) >= CRASH_LOOP_RESTARTS
+                        && terminations(container).findFirst().filter(ObservedStateMapper::failedSoonAfterStart).isPresent())
                 .anyMatch(container -> container.getState() == null || container.getState().getRunning() == null
                         || unreadySince
                                 .filter(Instant.parse(container.getState().getRunning().getStartedAt())::isBefore)
                                 .isEmpty());
     }
 
-    /** A node that was switched off tells no times. */
-    private static boolean endedSoon(ContainerStateTerminated failure) {
+    /** The timestamps are missing if the node was powered off. */
+    private static boolean failedSoonAfterStart(ContainerStateTerminated failure) {
         return !Objects.equals(failure.getExitCode(), 0) && failure.getStartedAt() != null
-                && failure.getFinishedAt() != null && Instant.parse(failure.getStartedAt()).plus(SOUND_LIFE)
+                && failure.getFinishedAt() != null && Instant.parse(failure.getStartedAt()).plus(STABLE_RUN_TIME)
                         .isAfter(Instant.parse(failure.getFinishedAt()));
     }
 
-    /** How a container that is not ready ended last. */
+    /** Returns the last exit code of a container that is not ready, or null. */
     private static @Nullable Integer exitCode(Pod pod) {
         return pod.getStatus().getContainerStatuses().stream()
-                .filter(container -> !Boolean.TRUE.equals(container.getReady())).flatMap(ObservedStateMapper::ends)
+                .filter(container -> !Boolean.TRUE.equals(container.getReady())).flatMap(ObservedStateMapper::terminations)
                 .map(ContainerStateTerminated::getExitCode).filter(Objects::nonNull).findFirst().orElse(null);
     }
 
-    /** How a container ended, the last time first. */
-    private static Stream<ContainerStateTerminated> ends(ContainerStatus container) {
+    /** Returns a container's terminations, the latest first. */
+    private static Stream<ContainerStateTerminated> terminations(ContainerStatus container) {
         return Stream.of(container.getState(), container.getLastState()).filter(Objects::nonNull)
                 .map(ContainerState::getTerminated).filter(Objects::nonNull);
     }
 
     /**
-     * Whether the node said that all containers have ended. The phase proves nothing: once a Node is gone, or is
-     * tainted as out of service, the garbage collector of Pods sets Failed by itself while processes live on; and what
-     * the node said before may be old then.
+     * Returns whether the kubelet has reported all containers as terminated. The phase proves nothing: if a Node is
+     * deleted or tainted as out of service, the Pod garbage collector sets Failed while processes may still run. The
+     * kubelet's last report may then be stale too.
      */
     private static boolean isStopped(Pod pod) {
         List<ContainerStatus> containers = pod.getStatus().getContainerStatuses();
@@ -162,37 +165,33 @@ final class ObservedStateMapper {
     }
 
     private static @Nullable String config(Pod pod) {
-        // Others may add volumes of theirs.
+        // Admission webhooks may add other ConfigMap volumes.
         return pod.getSpec().getVolumes().stream().filter(volume -> "config".equals(volume.getName()))
                 .map(Volume::getConfigMap).filter(Objects::nonNull)
                 .map(config -> config.getName()).findFirst().orElse(null);
     }
 
-    /** Why its node did not take a Pod. One that ran has ended for reasons of its own, and is started again at once. */
+    /** Returns why the node rejected a Pod. A Pod that has run was not rejected, and is restarted at once. */
     private static Optional<String> rejection(Pod pod) {
         boolean ran = pod.getStatus().getContainerStatuses().stream().map(ContainerStatus::getState)
                 .anyMatch(state -> state != null && (state.getRunning() != null
                         || (state.getTerminated() != null && state.getTerminated().getStartedAt() != null)));
         return ran || pod.getStatus().getReason() == null
                 ? Optional.empty()
-                : Optional.of("its node " + pod.getSpec().getNodeName() + " does not take it ("
-                        + pod.getStatus().getReason() + "): " + pod.getStatus().getMessage());
+                : Optional.of("node " + pod.getSpec().getNodeName() + " rejected the Pod (" + pod.getStatus().getReason() + "): " + pod.getStatus().getMessage());
     }
 
-    /** Why a Pod can't run, where Kubernetes says so. */
+    /** Returns why a Pod cannot run, if Kubernetes reports a cause. */
     private static Optional<String> trouble(Pod pod, long unreadyMs) {
-        return condition(pod, "PodScheduled", "False").map(scheduled -> "can't be scheduled: " + scheduled.getMessage())
+        return condition(pod, "PodScheduled", "False").map(scheduled -> "cannot be scheduled: " + scheduled.getMessage())
                 .or(() -> isStuck(pod, unreadyMs)
-                        ? Optional.of("its node " + pod.getSpec().getNodeName() + " has not begun to start it for "
-                                + STUCK_MS / 60_000 + " minutes, often for a volume that is in use elsewhere or can't "
-                                + "be mounted: kubectl -n " + pod.getMetadata().getNamespace() + " describe pod "
-                                + pod.getMetadata().getName() + " says why")
+                        ? Optional.of("node " + pod.getSpec().getNodeName() + " has not started the Pod for " + STUCK_MS / 60_000 + " minutes, often because a volume is in use elsewhere or cannot be mounted. For the cause, run kubectl -n " + pod.getMetadata().getNamespace() + " describe pod ")
                         : Optional.empty())
                 .or(() -> pod.getStatus().getContainerStatuses().stream().flatMap(c -> waiting(pod, c).stream())
                         .findFirst());
     }
 
-    /** Only events tell why: volumes come before containers. */
+    /** Volumes are mounted before containers start, and only Events report why a mount fails. */
     private static boolean isStuck(Pod pod, long unreadyMs) {
         return pod.getSpec().getNodeName() != null && unreadyMs > STUCK_MS
                 && pod.getStatus().getContainerStatuses().stream()
@@ -214,23 +213,23 @@ final class ObservedStateMapper {
                 ? null
                 : container.getLastState().getTerminated();
         if (reason.contains("ImagePull")) {
-            // Kubernetes goes back and forth between two reasons while it tries.
-            return Optional.of("the image " + container.getImage() + " can't be pulled");
+            // Kubernetes alternates between ErrImagePull and ImagePullBackOff.
+            return Optional.of("the image " + container.getImage() + " cannot be pulled");
         }
-        // The message of Kubernetes counts up its back-off, and a status must not move by itself.
-        return Optional.of(last == null ? reason : reason + ": " + exit(last.getExitCode()));
+        // Kubernetes' own message contains the growing back-off, which would keep changing the status.
+        return Optional.of(last == null ? reason : reason + ": " + describeExitCode(last.getExitCode()));
     }
 
-    /** The exit codes of the server, in words. */
-    private static String exit(@Nullable Integer code) {
+    /** Describes an exit code of the server. */
+    private static String describeExitCode(@Nullable Integer code) {
         return switch (code == null ? -1 : code) {
-            case 2 -> "the server refuses its configuration (exit code 2); see the log of the container";
+            case 2 -> "the server rejected its configuration (exit code 2); see the container log";
             case 3 -> "the server ran out of heap (exit code 3): raise spec.resources.limits.memory";
-            case 10 -> "the server met an error of its disk (exit code 10); see the log of the container";
-            case 11 -> "the server refuses the data on its volume (exit code 11); see the log of the container";
-            case 13 -> "the build is older than the level of rules that the ensemble follows (exit code 13)";
+            case 10 -> "the server hit a disk error (exit code 10); see the container log";
+            case 11 -> "the server rejected the data on its volume (exit code 11); see the container log";
+            case 13 -> "the release does not support the ensemble's feature level (exit code 13)";
             case 137 -> "the container was killed (exit code 137), often for lack of memory";
-            default -> "the container ended with exit code " + code + "; see its log";
+            default -> "the container terminated with exit code " + code + "; see the container log";
         };
     }
 

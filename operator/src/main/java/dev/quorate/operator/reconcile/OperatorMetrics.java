@@ -4,37 +4,37 @@ import io.prometheus.client.CollectorRegistry;
 import io.prometheus.client.Counter;
 import io.prometheus.client.Histogram;
 
-/** What the operator counts of itself, for Prometheus. */
+/** The Prometheus metrics of the operator's own work. */
 final class OperatorMetrics {
-    private final Histogram rounds;
+    private final Histogram reconciliations;
     private final Counter errors;
     private final Counter steps;
     private final Counter failures;
 
     OperatorMetrics(CollectorRegistry registry) {
-        rounds = Histogram.build("quorate_operator_reconcile_seconds", "Duration of a round, in seconds.")
+        reconciliations = Histogram.build("quorate_operator_reconcile_seconds", "Duration of reconciliations, in seconds.")
                 .buckets(0.001, 0.003, 0.01, 0.03, 0.1, 0.3, 1, 3).register(registry);
         errors = Counter.build("quorate_operator_reconcile_errors_total",
-                "Rounds that ended in an error; they are tried again.").register(registry);
-        steps = Counter.build("quorate_operator_steps_total", "Steps that were done, by the rule that asked for them.")
+                "Number of reconciliations that failed. Each is retried.").register(registry);
+        steps = Counter.build("quorate_operator_steps_total", "Number of steps executed, by planner rule.")
                 .labelNames("rule").register(registry);
-        failures = Counter.build("quorate_operator_step_failures_total", "Steps that the API server refused, by rule.")
+        failures = Counter.build("quorate_operator_step_failures_total", "Number of steps that the API server refused, by planner rule.")
                 .labelNames("rule").register(registry);
     }
 
-    Histogram.Timer startRound() {
-        return rounds.startTimer();
+    Histogram.Timer startReconciliation() {
+        return reconciliations.startTimer();
     }
 
-    void roundFailed() {
+    void onReconciliationFailed() {
         errors.inc();
     }
 
-    void performed(String rule) {
+    void onStepExecuted(String rule) {
         steps.labels(rule).inc();
     }
 
-    void failed(String rule) {
+    void onStepFailed(String rule) {
         failures.labels(rule).inc();
     }
 }

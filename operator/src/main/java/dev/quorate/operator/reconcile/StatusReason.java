@@ -1,8 +1,8 @@
 package dev.quorate.operator.reconcile;
 
 /**
- * Reasons of conditions besides those of problems and, while the operator is at work, the names of its steps.
- * docs/troubleshooting.md describes all of them.
+ * The condition reasons that come from neither a problem nor a step. The constant names are the released strings and
+ * must not change. docs/troubleshooting.md describes each one.
  */
 enum StatusReason {
     QuorumServes,

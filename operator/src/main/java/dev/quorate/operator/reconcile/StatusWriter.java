@@ -27,20 +27,20 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * From what is seen to what is reported, as a pure function. Nothing in it moves with load, so that an unchanged
- * ensemble has an unchanged status; the status before is looked at only for the times of transitions.
+ * Computes an Ensemble's status from the observed state, as a pure function. No field depends on load, so an unchanged
+ * ensemble has an unchanged status. The previous status supplies only the transition times.
  */
 final class StatusWriter {
-    private final ObservedState seen;
+    private final ObservedState observed;
     private final Decision decision;
     private final List<Problem> problems;
     private final @Nullable EnsembleStatus before;
     private final long generation;
     private final Instant now;
 
-    private StatusWriter(ObservedState seen, Decision decision, List<Problem> problems, @Nullable EnsembleStatus before,
+    private StatusWriter(ObservedState observed, Decision decision, List<Problem> problems, @Nullable EnsembleStatus before,
             long generation, Instant now) {
-        this.seen = seen;
+        this.observed = observed;
         this.decision = decision;
         this.problems = problems;
         this.before = before;
@@ -49,17 +49,17 @@ final class StatusWriter {
     }
 
     /**
-     * The status to report.
+     * Returns the status to report.
      *
-     * @param failure why the step could not be performed, empty where it could
-     * @param before the status reported last
+     * @param failure why the step was not executed, or empty
+     * @param before the previous status
      */
-    static EnsembleStatus status(ObservedState seen, Decision decision, Optional<Problem> failure,
+    static EnsembleStatus status(ObservedState observed, Decision decision, Optional<Problem> failure,
             @Nullable EnsembleStatus before, long generation, Instant now) {
-        List<Problem> problems = new ArrayList<>(Diagnosis.of(seen));
-        // What holds nothing up is said where there is nothing else to say.
+        List<Problem> problems = new ArrayList<>(Diagnosis.of(observed));
+        // A deferred problem blocks nothing, so it goes last.
         failure.ifPresent(problem -> problems.add(problem.severity() == Severity.DEFERRED ? problems.size() : 0, problem));
-        return new StatusWriter(seen, decision, problems, before, generation, now).write();
+        return new StatusWriter(observed, decision, problems, before, generation, now).write();
     }
 
     private EnsembleStatus write() {
@@ -68,37 +68,37 @@ final class StatusWriter {
         int ready = (int) members.stream().filter(MemberStatus::ready).count();
         Optional<Integer> leader = leader();
         return new EnsembleStatus(generation, identity().map(ClusterIdentity::clusterId).orElse(null),
-                leader.map(seen.names()::pod).orElse(null), ready, ids.size(), Labels.selectorText(seen.names()),
+                leader.map(observed.names()::pod).orElse(null), ready, ids.size(), Labels.selectorText(observed.names()),
                 version(),
-                ids.stream().map(id -> DesiredState.clientEndpoint(seen.names(), id)).toList(), binding(), members,
+                ids.stream().map(id -> DesiredState.clientEndpoint(observed.names(), id)).toList(), binding(), members,
                 List.of(available(leader), ready(ready, ids.size()), progressing(), degraded(), initialized()));
     }
 
     private Optional<ClusterIdentity> identity() {
-        return IdentityResolver.of(seen);
+        return IdentityResolver.of(observed);
     }
 
     private Optional<Membership> membership() {
-        return identity().map(identity -> Membership.of(seen, identity));
+        return identity().map(identity -> Membership.of(observed, identity));
     }
 
     private MemberStatus member(int id) {
-        Role role = seen.report(id).map(MemberReport::role).orElse(Role.UNKNOWN);
-        return new MemberStatus(id, seen.names().pod(id), role.text(), Diagnosis.isReady(seen, id));
+        Role role = observed.report(id).map(MemberReport::role).orElse(Role.UNKNOWN);
+        return new MemberStatus(id, observed.names().pod(id), role.text(), Diagnosis.isReady(observed, id));
     }
 
     private @Nullable BindingStatus binding() {
-        String name = seen.names().binding();
-        return seen.live("Secret", name).isPresent() ? new BindingStatus(name) : null;
+        String name = observed.names().binding();
+        return observed.live("Secret", name).isPresent() ? new BindingStatus(name) : null;
     }
 
     private @Nullable String version() {
-        String versions = seen.freshReports().stream().map(MemberReport::version).distinct().sorted()
+        String versions = observed.freshReports().stream().map(MemberReport::version).distinct().sorted()
                 .collect(Collectors.joining(", "));
         return versions.isEmpty() ? null : versions;
     }
 
-    /** The leader that a quorum of voters is in sync with now, by their own word. */
+    /** Returns the leader that a quorum of voters reports being in sync with. */
     private Optional<Integer> leader() {
         Membership membership = membership().orElse(null);
         return membership == null
@@ -108,43 +108,42 @@ final class StatusWriter {
     }
 
     private long followers(Membership membership, int leader) {
-        return membership.voters().stream().flatMap(id -> seen.report(id).stream())
-                .filter(answer -> answer.inSync() && answer.leader() == leader).count();
+        return membership.voters().stream().flatMap(id -> observed.report(id).stream())
+                .filter(report -> report.inSync() && report.leader() == leader).count();
     }
 
     private Condition available(Optional<Integer> leader) {
         if (leader.isPresent()) {
-            // The Services lead clients to Pods that are Ready and to no other.
-            return seen.pods().keySet().stream().anyMatch(id -> Diagnosis.isReady(seen, id))
+            // Services route clients only to Ready Pods.
+            return observed.pods().keySet().stream().anyMatch(id -> Diagnosis.isReady(observed, id))
                     ? condition("Available", Status.True, StatusReason.QuorumServes.name(), "A quorum serves clients")
                     : condition("Available", Status.False, StatusReason.NoReadyPod.name(),
-                            "A quorum is in sync, but no Pod of its members is Ready, so the Service "
-                                    + seen.names().client() + " leads clients to nobody");
+                            "A quorum is in sync, but no member's Pod is Ready, so Service " + observed.names().client() + " has no endpoints");
         }
         Membership membership = membership().orElse(null);
         if (membership == null) {
             return condition("Available", Status.Unknown, StatusReason.NoContact.name(),
-                    "It is not known who the members are");
+                    "The members of the ensemble are unknown");
         }
-        long silent = membership.voters().stream().filter(this::mayServeUnseen).count();
+        long unreachable = membership.voters().stream().filter(this::isReadyButUnreachable).count();
         long mostFollowers = membership.voters().stream().mapToLong(id -> followers(membership, id)).max().orElse(0);
-        return silent + mostFollowers >= membership.quorum()
+        return unreachable + mostFollowers >= membership.quorum()
                 ? condition("Available", Status.Unknown, StatusReason.NoContact.name(),
-                        "Members run but do not answer the operator, so it can't tell whether they serve")
+                        "Members are running but do not respond to the operator, so their availability is unknown")
                 : condition("Available", Status.False, StatusReason.NoQuorum.name(),
                         "No quorum of members serves clients");
     }
 
-    /** A Pod that its node calls Ready but that does not answer the operator. */
-    private boolean mayServeUnseen(int id) {
-        ObservedPod pod = seen.pods().get(id);
-        return pod != null && pod.ours() && pod.ready() && seen.report(id).isEmpty();
+    /** Returns whether a member's Pod is Ready although the member does not respond to the operator. */
+    private boolean isReadyButUnreachable(int id) {
+        ObservedPod pod = observed.pods().get(id);
+        return pod != null && pod.ours() && pod.ready() && observed.report(id).isEmpty();
     }
 
     private Condition ready(int ready, int members) {
         Problem first = problems.stream().findFirst().orElse(null);
         if (first != null && first.severity() == Severity.DEFERRED && members > 0 && ready == members) {
-            return condition("Ready", Status.True, first.reason().name(), "All members serve. " + first.message());
+            return condition("Ready", Status.True, first.reason().name(), "All members are serving." + first.message());
         }
         if (first != null) {
             return condition("Ready", Status.False, first.reason().name(),
@@ -152,19 +151,21 @@ final class StatusWriter {
         }
         return members > 0 && ready == members
                 ? condition("Ready", Status.True, StatusReason.AllMembersServe.name(),
-                        "All members serve and are as the spec says" + standingConsent())
+                        "All members are serving and match the spec" + lostMembersWarning())
                 : condition("Ready", Status.False, StatusReason.MembersStarting.name(),
                         ready + " of " + members + " members are ready");
     }
 
-    /** Nothing is wrong with it now; the next loss of a quorum would be answered with it at once. */
-    private String standingConsent() {
+    /**
+     * Warns if the spec lists current members as lost. That is harmless now, but the next loss of quorum would trigger
+     * a recovery at once.
+     */
+    private String lostMembersWarning() {
         String names = membership().map(Membership::all).orElse(List.of()).stream()
-                .filter(seen.spec().lostMembers()::contains).map(seen.names()::pod).collect(Collectors.joining(", "));
+                .filter(observed.spec().lostMembers()::contains).map(observed.names()::pod).collect(Collectors.joining(", "));
         return names.isEmpty()
                 ? ""
-                : ". But spec.recovery.lostMembers may give up " + names
-                        + " as soon as a quorum is lost: take them out";
+                : ". However, spec.recovery.lostMembers authorizes giving up " + names + " as soon as the quorum is lost: remove them from the list";
     }
 
     private Condition progressing() {
@@ -185,16 +186,16 @@ final class StatusWriter {
         };
     }
 
-    /** Broken, or not whole although it was founded. */
+    /** An ensemble is degraded if it has a severe problem, or a transient one after its bootstrap. */
     private Condition degraded() {
-        boolean founded = Diagnosis.isBootstrapped(seen);
-        List<Problem> grave = problems.stream().filter(problem -> problem.severity() == Severity.BROKEN
-                || (problem.severity() == Severity.TRANSIENT && founded)).toList();
-        if (grave.isEmpty()) {
+        boolean bootstrapped = Diagnosis.isBootstrapped(observed);
+        List<Problem> severe = problems.stream().filter(problem -> problem.severity() == Severity.BROKEN
+                || (problem.severity() == Severity.TRANSIENT && bootstrapped)).toList();
+        if (severe.isEmpty()) {
             return condition("Degraded", Status.False, StatusReason.Sound.name(), "Nothing is broken");
         }
-        return condition("Degraded", Status.True, grave.getFirst().reason().name(),
-                messages(grave));
+        return condition("Degraded", Status.True, severe.getFirst().reason().name(),
+                messages(severe));
     }
 
     private static String messages(List<Problem> problems) {
@@ -203,10 +204,10 @@ final class StatusWriter {
 
     private Condition initialized() {
         if (problems.stream().anyMatch(problem -> problem.reason() == Problem.Reason.DataLost)) {
-            return condition("Initialized", Status.False, "DataLost", "The data of the ensemble is gone");
+            return condition("Initialized", Status.False, Problem.Reason.DataLost.name(), "The ensemble's data is lost");
         }
-        return Diagnosis.isBootstrapped(seen)
-                ? condition("Initialized", Status.True, StatusReason.Founded.name(), "The ensemble was founded")
+        return Diagnosis.isBootstrapped(observed)
+                ? condition("Initialized", Status.True, StatusReason.Founded.name(), "The ensemble is bootstrapped")
                 : condition("Initialized", Status.False, StatusReason.Founding.name(),
                         "The first configuration is not committed yet");
     }

@@ -1,4 +1,6 @@
-/** The round of the operator: observe, plan, act, report. It never blocks on the state of an ensemble. */
+/**
+ * The reconciliation loop: observe, plan, act, report. A reconciliation never waits for an ensemble to reach a state.
+ */
 @NullMarked
 package dev.quorate.operator.reconcile;
 

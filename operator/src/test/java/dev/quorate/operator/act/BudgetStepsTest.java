@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
-import dev.quorate.operator.act.FixedApi.Reply;
+import dev.quorate.operator.act.StubApiServer.Reply;
 import dev.quorate.operator.desired.DesiredState;
 import dev.quorate.operator.desired.Labels;
 import dev.quorate.operator.plan.step.Step;
@@ -25,16 +25,18 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** A disruption budget for five voters: it is never behind those who vote, whatever a step was decided on. */
+/**
+ * Tests that a disruption budget for five voters always covers all voters, even if a step was planned from stale state.
+ */
 class BudgetStepsTest {
     private static final String LEADER = "127.82.0.1";
     private static final Step LOWER = new Step.LowerBudget(new PodDisruptionBudgetBuilder().withNewMetadata()
             .withName("zk-members").withNamespace("ns").endMetadata().withNewSpec().withMinAvailable(new IntOrString(2))
             .endSpec().build(), new Contact(1, "p", LEADER));
 
-    private final List<String> made = new CopyOnWriteArrayList<>();
+    private final List<String> writes = new CopyOnWriteArrayList<>();
 
-    private void perform(Step step, int voters, int labelled) throws IOException {
+    private void perform(Step step, int voters, int labeled) throws IOException {
         var leader = HttpServer.create(new InetSocketAddress(LEADER, DesiredState.adminPort()), 0);
         leader.createContext("/", exchange -> {
             byte[] status = ("{\"apiVersion\":\"v1\",\"leader\":1,\"inSync\":true,\"voters\":" + ids(voters) + "}")
@@ -45,7 +47,7 @@ class BudgetStepsTest {
             }
         });
         leader.start();
-        try (var api = new FixedApi(request -> Reply.ok(answer(request, labelled)))) {
+        try (var api = new StubApiServer(request -> Reply.ok(respond(request, labeled)))) {
             api.perform(step);
         } finally {
             leader.stop(0);
@@ -56,15 +58,15 @@ class BudgetStepsTest {
         return IntStream.rangeClosed(1, count).boxed().toList();
     }
 
-    private String answer(HttpExchange request, int labelled) {
+    private String respond(HttpExchange request, int labeled) {
         String path = request.getRequestURI().getPath();
         String name = path.substring(path.lastIndexOf('/') + 1);
         boolean changes = !request.getRequestMethod().equals("GET");
         if (changes) {
-            made.add(name);
+            writes.add(name);
         }
         if (path.endsWith("/pods")) {
-            return "{\"apiVersion\":\"v1\",\"kind\":\"PodList\",\"items\":[" + ids(labelled).stream()
+            return "{\"apiVersion\":\"v1\",\"kind\":\"PodList\",\"items\":[" + ids(labeled).stream()
                     .map(id -> "{\"metadata\":{\"name\":\"zk-" + id + "\"}}").collect(Collectors.joining(",")) + "]}";
         }
         return path.contains("/poddisruptionbudgets/")
@@ -76,39 +78,39 @@ class BudgetStepsTest {
     }
 
     @Test
-    void itIsLoweredForThreeVoters() throws IOException {
+    void budgetIsLoweredForThreeVoters() throws IOException {
         perform(LOWER, 3, 3);
-        assertThat(made).containsExactly("zk-members");
+        assertThat(writes).containsExactly("zk-members");
     }
 
     @Test
-    void itStaysWhereTheLeaderKnowsMoreOrMoreAreLabelled() {
+    void budgetIsKeptIfMoreMembersVoteOrAreLabeled() {
         assertThatThrownBy(() -> perform(LOWER, 5, 3)).isInstanceOf(StaleViewException.class)
-                .hasMessageContaining("more members vote");
+                .hasMessageContaining("more voters");
         assertThatThrownBy(() -> perform(LOWER, 3, 5)).isInstanceOf(StaleViewException.class)
-                .hasMessageContaining("more members vote");
-        assertThat(made).isEmpty();
+                .hasMessageContaining("more voters");
+        assertThat(writes).isEmpty();
     }
 
     @Test
-    void nobodyIsLabelledPastIt() throws IOException {
+    void noPodIsLabeledBeyondTheBudget() throws IOException {
         var fifth = new Step.LabelPods(new TreeMap<>(Map.of("zk-5", Map.of(Labels.VOTER, "true"))), null);
         perform(fifth, 3, 4);
-        assertThat(made).containsExactly("zk-5");
+        assertThat(writes).containsExactly("zk-5");
         var sixth = new Step.LabelPods(new TreeMap<>(Map.of("zk-6", Map.of(Labels.VOTER, "true"))), null);
         assertThatThrownBy(() -> perform(sixth, 3, 5)).isInstanceOf(StaleViewException.class);
-        assertThat(made).hasSize(1);
+        assertThat(writes).hasSize(1);
     }
 
     @Test
-    void nobodyWhoVotesLosesItsLabel() throws IOException {
+    void voterKeepsItsLabel() throws IOException {
         var labels = new TreeMap<String, Map<String, @Nullable String>>();
         labels.put("zk-5", Collections.singletonMap(Labels.VOTER, null));
         var step = new Step.LabelPods(labels, new Contact(1, "p", LEADER));
         assertThatThrownBy(() -> perform(step, 5, 5)).isInstanceOf(StaleViewException.class)
-                .hasMessageContaining("votes by now");
-        assertThat(made).isEmpty();
+                .hasMessageContaining("is a voter");
+        assertThat(writes).isEmpty();
         perform(step, 4, 5);
-        assertThat(made).containsExactly("zk-5");
+        assertThat(writes).containsExactly("zk-5");
     }
 }

@@ -7,13 +7,13 @@ import org.junit.jupiter.api.Test;
 
 class NodesTest {
     @Test
-    void whatIsGoneFromANodeThatIsReadyOrSwitchedOffHasEnded() {
+    void deletedPodsHaveStoppedIfTheNodeIsReadyOrOutOfService() {
         var silent = new NodeBuilder().withNewSpec().endSpec().withNewStatus().addNewCondition().withType("Ready")
                 .withStatus("Unknown").endCondition().endStatus();
-        assertThat(Nodes.hasEndedWhatIsGone(silent.build())).isFalse();
-        assertThat(Nodes.hasEndedWhatIsGone(silent.editStatus().editFirstCondition().withStatus("True").endCondition()
+        assertThat(Nodes.hasStoppedDeletedPods(silent.build())).isFalse();
+        assertThat(Nodes.hasStoppedDeletedPods(silent.editStatus().editFirstCondition().withStatus("True").endCondition()
                 .endStatus().build())).isTrue();
-        assertThat(Nodes.hasEndedWhatIsGone(silent.editStatus().editFirstCondition().withStatus("Unknown")
+        assertThat(Nodes.hasStoppedDeletedPods(silent.editStatus().editFirstCondition().withStatus("Unknown")
                 .endCondition().endStatus().editSpec().addNewTaint().withKey("node.kubernetes.io/out-of-service")
                 .withValue("nodeshutdown").withEffect("NoExecute").endTaint().endSpec().build())).isTrue();
     }

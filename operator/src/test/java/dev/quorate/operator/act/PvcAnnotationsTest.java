@@ -3,7 +3,7 @@ package dev.quorate.operator.act;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.quorate.operator.act.FixedApi.Reply;
+import dev.quorate.operator.act.StubApiServer.Reply;
 import dev.quorate.operator.plan.step.Step;
 import dev.quorate.operator.plan.step.Step.RecordNodes.Note;
 import dev.quorate.operator.plan.step.Step.RecordNodes.Waiting;
@@ -14,20 +14,20 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** A Pod that has a node is let start. */
+/** Tests that a scheduled Pod is admitted only after its node is recorded on its PVC. */
 class PvcAnnotationsTest {
     private final List<String> changes = new ArrayList<>();
 
-    /** @param claim what the API server answers to the note on the claim */
-    private void note(Reply claim) throws IOException {
-        try (var api = new FixedApi(request -> {
+    /** @param pvcReply the API server's response to the patch of the PVC */
+    private void recordNode(Reply pvcReply) throws IOException {
+        try (var api = new StubApiServer(request -> {
             String path = request.getRequestURI().getPath();
             String name = path.substring(path.lastIndexOf('/') + 1);
             if (!request.getRequestMethod().equals("GET")) {
                 changes.add(name + " " + new String(request.getRequestBody().readAllBytes(), StandardCharsets.UTF_8));
             }
             return request.getRequestMethod().equals("PATCH") && name.equals("data-zk-1")
-                    ? claim
+                    ? pvcReply
                     : Reply.ok("{\"metadata\":{\"name\":\"" + name + "\"}}");
         })) {
             api.perform(new Step.RecordNodes(List.of(new Note("data-zk-1", "c", "n",
@@ -36,8 +36,8 @@ class PvcAnnotationsTest {
     }
 
     @Test
-    void onceThatIsNotedOnTheClaimThatItWasMadeFor() throws IOException {
-        note(Reply.ok("{\"metadata\":{\"name\":\"data-zk-1\"}}"));
+    void podIsAdmittedAfterItsNodeIsRecorded() throws IOException {
+        recordNode(Reply.ok("{\"metadata\":{\"name\":\"data-zk-1\"}}"));
         assertThat(changes).hasSize(3);
         assertThat(changes.get(0)).startsWith("data-zk-1 ").contains("\"quorate.dev/node\":\"n\"", "\"uid\":\"c\"");
         assertThat(changes.get(1)).startsWith("configmaps ").contains("\"zk-admission-1\"", "\"uid\":\"p\"");
@@ -45,14 +45,14 @@ class PvcAnnotationsTest {
     }
 
     @Test
-    void notIfAnotherOneWasPutBackMeanwhile() {
-        assertThatThrownBy(() -> note(Reply.refusal(409))).isInstanceOf(KubernetesClientException.class);
+    void podIsNotAdmittedIfThePvcWasReplaced() {
+        assertThatThrownBy(() -> recordNode(Reply.refusal(409))).isInstanceOf(KubernetesClientException.class);
         assertThat(changes).hasSize(1);
     }
 
     @Test
-    void notIfItIsGoing() throws IOException {
-        note(Reply.ok("{\"metadata\":{\"name\":\"data-zk-1\",\"deletionTimestamp\":\"2026-01-01T00:00:00Z\"}}"));
+    void podIsNotAdmittedIfThePvcIsTerminating() throws IOException {
+        recordNode(Reply.ok("{\"metadata\":{\"name\":\"data-zk-1\",\"deletionTimestamp\":\"2026-01-01T00:00:00Z\"}}"));
         assertThat(changes).hasSize(1);
     }
 }

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.HttpServer;
-import dev.quorate.operator.act.FixedApi.Reply;
+import dev.quorate.operator.act.StubApiServer.Reply;
 import dev.quorate.operator.desired.DesiredState;
 import dev.quorate.operator.plan.step.Step;
 import io.fabric8.kubernetes.api.model.PodBuilder;
@@ -14,7 +14,7 @@ import java.net.InetSocketAddress;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
-/** A member whose Pod is not Ready may be in sync by the time that it is to be restarted. */
+/** Tests the restart of a member whose Pod is not Ready, but which may be in sync by the time of the restart. */
 class RestartTest {
     private static final String MEMBER = "127.83.0.1";
 
@@ -31,7 +31,7 @@ class RestartTest {
         });
         member.start();
         var next = new PodBuilder().withNewMetadata().withName("zk-1").withNamespace("ns").endMetadata().build();
-        try (var api = new FixedApi(request -> {
+        try (var api = new StubApiServer(request -> {
             deleted.addAndGet(request.getRequestMethod().equals("DELETE") ? 1 : 0);
             return request.getRequestMethod().equals("POST")
                     ? Reply.refusal(409)
@@ -47,13 +47,13 @@ class RestartTest {
     }
 
     @Test
-    void itStaysIfItIs() {
+    void memberInSyncIsNotRestarted() {
         assertThatThrownBy(() -> restart(false, true)).isInstanceOf(StaleViewException.class);
         assertThat(deleted).hasValue(0);
     }
 
     @Test
-    void itGoesIfItIsNotOrNobodyReliesOnIt() throws IOException {
+    void memberIsRestartedIfItIsOutOfSyncOrStillJoining() throws IOException {
         restart(false, false);
         restart(true, true);
         assertThat(deleted).hasValue(2);

@@ -15,13 +15,13 @@ class RoleLabelsTest {
     private final List<String> written = new ArrayList<>();
 
     @Test
-    void nobodyIsCalledLeaderWhileAnotherStillIs() {
+    void newLeaderIsNotLabeledWhileTheOldLabelRemains() {
         assertThat(write(Set.of("zk-1"))).isFalse();
         assertThat(written).containsExactly("zk-2");
     }
 
     @Test
-    void aLabelOfAnotherRoleHoldsUpNobody() {
+    void failedLabelOfAnotherRoleBlocksNoOtherLabel() {
         assertThat(write(Set.of("zk-2"))).isFalse();
         assertThat(written).containsExactly("zk-1", "zk-3");
         written.clear();

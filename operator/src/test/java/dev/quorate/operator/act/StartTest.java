@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.HttpExchange;
-import dev.quorate.operator.act.FixedApi.Reply;
+import dev.quorate.operator.act.StubApiServer.Reply;
 import dev.quorate.operator.desired.PodInputs;
 import dev.quorate.operator.plan.step.Step;
 import dev.quorate.operator.plan.step.Step.StartMembers.Start;
@@ -17,35 +17,35 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
 
-/** Lost members come back although the API server refuses the Pods that the spec asks for. */
+/** Tests that members start even if the API server rejects the Pods of the current spec. */
 class StartTest {
-    private final List<String> made = new CopyOnWriteArrayList<>();
+    private final List<String> created = new CopyOnWriteArrayList<>();
 
     private static Pod pod(String member, String kind) {
         return new PodBuilder().withNewMetadata().withName(member).withNamespace("ns").addToLabels("as", kind)
                 .endMetadata().withNewSpec().addNewContainer().endContainer().endSpec().build();
     }
 
-    /** Refuses every Pod of the kind "refused". */
-    private Reply answer(HttpExchange request) throws IOException {
+    /** Rejects every Pod with the label value "refused". */
+    private Reply respond(HttpExchange request) throws IOException {
         String body = new String(request.getRequestBody().readAllBytes(), StandardCharsets.UTF_8);
         if (!request.getRequestMethod().equals("POST")) {
             return Reply.ok(request.getRequestURI().getPath().contains("/ensembles/")
-                    ? FixedApi.ENSEMBLE
+                    ? StubApiServer.ENSEMBLE
                     : "{\"apiVersion\":\"v1\",\"kind\":\"PersistentVolumeClaim\",\"metadata\":{\"uid\":\"c\"}}");
         }
         if (body.contains("refused")) {
             return Reply.refusal(422);
         }
-        made.add(body.contains("former") ? "former" : "new");
+        created.add(body.contains("former") ? "former" : "new");
         return Reply.ok(body);
     }
 
     @Test
-    void withWhatAMemberRunsIsNotedForItsEnsemble() throws IOException {
+    void podInputsAreRecordedWithTheEnsembleUid() throws IOException {
         var patches = new CopyOnWriteArrayList<String>();
         var inputs = PodInputs.parse("{\"image\":\"i:1\"}").orElseThrow();
-        try (var api = new FixedApi(request -> {
+        try (var api = new StubApiServer(request -> {
             if (request.getRequestMethod().equals("PATCH")) {
                 patches.add(new String(request.getRequestBody().readAllBytes(), StandardCharsets.UTF_8));
             }
@@ -61,14 +61,14 @@ class StartTest {
     }
 
     @Test
-    void whoIsRefusedStartsAsOthersRunAndHoldsNobodyUp() throws IOException {
+    void rejectedPodFallsBackToItsPreviousInputsAndBlocksNoOther() throws IOException {
         var step = new Step.StartMembers(List.of(
                 new Start(pod("zk-1", "refused"), "data-zk-1", "c", null, pod("zk-1", "former")),
                 new Start(pod("zk-2", "refused"), "data-zk-2", "c", null, null),
                 new Start(pod("zk-3", "new"), "data-zk-3", "c", null, null)));
-        try (var api = new FixedApi(this::answer)) {
+        try (var api = new StubApiServer(this::respond)) {
             assertThatThrownBy(() -> api.perform(step)).isInstanceOf(KubernetesClientException.class);
         }
-        assertThat(made).containsExactly("former", "new");
+        assertThat(created).containsExactly("former", "new");
     }
 }

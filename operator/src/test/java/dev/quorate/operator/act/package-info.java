@@ -1,4 +1,4 @@
-/** What members answer. */
+/** Tests the execution of steps against a stub API server and stub members. */
 @NullMarked
 package dev.quorate.operator.act;
 

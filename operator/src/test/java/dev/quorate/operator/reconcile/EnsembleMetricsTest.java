@@ -41,7 +41,7 @@ class EnsembleMetricsTest {
     private final EnsembleMetrics metrics = new EnsembleMetrics(() -> nowMs).register(registry);
 
     @Test
-    void theNumbersOfAnEnsembleAreShownUntilItIsGone() {
+    void ensembleIsExportedUntilItIsDeleted() {
         report(1, "done", Optional.empty());
         assertThat(value("desired_members")).isEqualTo(5);
         assertThat(value("members")).isEqualTo(3);
@@ -56,7 +56,7 @@ class EnsembleMetricsTest {
     }
 
     @Test
-    void anotherLeaderCountsWhetherOrNotThereWasNoneInBetween() {
+    void leaderChangeCountsWithOrWithoutALeaderlessGap() {
         report(1, "done", Optional.empty());
         report(1, "done", Optional.empty());
         assertThat(value("leader_changes_total")).isZero();
@@ -69,7 +69,7 @@ class EnsembleMetricsTest {
     }
 
     @Test
-    void theTimeOfAStepGoesOnUntilAnotherRuleSpeaks() {
+    void stepTimeGrowsUntilAnotherRuleIsSelected() {
         report(1, "restart-next", Optional.empty());
         nowMs += 4000;
         report(1, "restart-next", Optional.empty());
@@ -81,7 +81,7 @@ class EnsembleMetricsTest {
     }
 
     @Test
-    void theLastErrorIsRemembered() {
+    void lastErrorIsRemembered() {
         report(1, "objects", Optional.of(new Problem(Problem.Reason.StepFailed, "quota")));
         report(1, "done", Optional.empty());
         assertThat(value("last_error_timestamp_seconds", "reason", "StepFailed"))
@@ -89,10 +89,10 @@ class EnsembleMetricsTest {
     }
 
     private void report(int leader, String rule, Optional<Problem> failure) {
-        ObservedState seen = seen(leader);
+        ObservedState observed = observed(leader);
         var decision = new Decision(rule, new Step.Done());
-        EnsembleStatus status = StatusWriter.status(seen, decision, failure, null, 1, NOON);
-        metrics.report(seen, decision, status, failure, NOON);
+        EnsembleStatus status = StatusWriter.status(observed, decision, failure, null, 1, NOON);
+        metrics.report(observed, decision, status, failure, NOON);
     }
 
     private @Nullable Double value(String name, String... label) {
@@ -103,27 +103,27 @@ class EnsembleMetricsTest {
         return registry.getSampleValue("quorate_ensemble_" + name, names, values);
     }
 
-    /** Three members, of which one runs an older spec, and a Pod that an earlier Ensemble left behind. */
-    private ObservedState seen(int leader) {
-        var claims = new TreeMap<Integer, ObservedPvc>();
+    /** Returns three members, one of them on an older spec, and a Pod left by an earlier Ensemble. */
+    private ObservedState observed(int leader) {
+        var pvcs = new TreeMap<Integer, ObservedPvc>();
         var pods = new TreeMap<Integer, ObservedPod>();
-        var answers = new TreeMap<Integer, MemberReport>();
+        var reports = new TreeMap<Integer, MemberReport>();
         for (int id = 1; id <= 3; id++) {
-            claims.put(id,
+            pvcs.put(id,
                     new ObservedPvc(id, NAMES.pvc(id), "c" + id, "1", new ClusterIdentity("cr", List.of(1, 2, 3)), "cr",
                             false, false, false, PvcOwner.NONE, null, NodeState.READY, "10Gi",
                             "10Gi", null));
             pods.put(id,
                     new ObservedPod(id, NAMES.pod(id), "p" + id, "10.0.0." + id, "n", true, false, false, false, true,
                             id == 3 ? "old" : InputHash.of(SPEC), "config", "true", null, 0, false, null, null, null));
-            answers.put(id, new MemberReport(nowMs, "p" + id, "v1", "0.1.0", "cr",
+            reports.put(id, new MemberReport(nowMs, "p" + id, "v1", "0.1.0", "cr",
                     id == leader ? Role.LEADER : Role.FOLLOWER, leader, 1, 0,
                     new Committed(1, 1, 3, List.of(1, 2, 3), List.of(), false, List.of()), true, true, null, 1,
                     null));
         }
         pods.put(4, new ObservedPod(4, NAMES.pod(4), "p4", null, "lost", false, false, false, true, false,
                 InputHash.of(SPEC), "config", "true", null, 0, false, null, null, null));
-        return new ObservedState(nowMs, NAMES, new Owner("zk", "cr"), SPEC, "cr", null, claims, pods, answers,
+        return new ObservedState(nowMs, NAMES, new Owner("zk", "cr"), SPEC, "cr", null, pvcs, pods, reports,
                 List.of(new SecretBuilder(Credentials.secret(NAMES, new Owner("zk", "cr"), "k", "t"))
                         .withData(Map.of(Credentials.PEER_KEY, "", Credentials.ADMIN_TOKEN, "")).build()));
     }

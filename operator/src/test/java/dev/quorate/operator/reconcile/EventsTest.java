@@ -19,7 +19,7 @@ class EventsTest {
             Progressing, False, RollHalted, Warning
             Degraded, True, MemberNotReady, Warning
             Available, Unknown, NoContact, Warning""")
-    void onlyWhatNobodyAskedForIsAWarning(String type, Status status, String reason, String expected) {
+    void onlyUnexpectedConditionsAreWarnings(String type, Status status, String reason, String expected) {
         assertThat(Events.type(new Condition(type, status, reason, "", "2026-01-01T12:00:00Z", 1L)))
                 .isEqualTo(expected);
     }

@@ -21,7 +21,7 @@ import dev.quorate.operator.plan.state.ObservedPvc;
 import dev.quorate.operator.plan.state.ObservedPvc.PvcOwner;
 import dev.quorate.operator.plan.state.ObservedPvc.NodeState;
 import dev.quorate.operator.plan.state.Problem.Reason;
-import dev.quorate.operator.reconcile.Steps.Outcome;
+import dev.quorate.operator.reconcile.StepRunner.Outcome;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.IntOrString;
 import io.fabric8.kubernetes.api.model.SecretBuilder;
@@ -42,8 +42,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
 
 /**
- * A disruption budget of which an admission policy sets a field, whatever is applied, while the voters are still to be
- * labelled.
+ * Tests reconciliation when an admission policy overrides a field of the disruption budget before the voters are
+ * labeled.
  */
 class HeldFieldTest {
     private static final ResourceNames NAMES = new ResourceNames("ns", "zk");
@@ -55,7 +55,7 @@ class HeldFieldTest {
     private final List<String> patched = new CopyOnWriteArrayList<>();
 
     @Test
-    void aFieldThatNothingReliesOnIsNamedAndHoldsNothingUp() throws IOException {
+    void harmlessOverrideIsReportedAndBlocksNothing() throws IOException {
         Outcome outcome = next(budget().editSpec().withUnhealthyPodEvictionPolicy("AlwaysAllow").endSpec());
         assertThat(patched).contains("zk-1", "zk-2", "zk-3");
         assertThat(outcome.decision().rule()).isEqualTo("labels");
@@ -66,7 +66,7 @@ class HeldFieldTest {
     }
 
     @Test
-    void withoutASafeBudgetNoMemberIsChangedAndItIsSaidWhy() throws IOException {
+    void unsafeBudgetBlocksMemberChangesAndIsReported() throws IOException {
         Outcome outcome = next(budget().editSpec().withMinAvailable(new IntOrString(0)).endSpec());
         assertThat(patched).containsOnly("zk-members");
         assertThat(outcome.problem()).hasValueSatisfying(problem -> {
@@ -84,39 +84,39 @@ class HeldFieldTest {
     private Outcome next(PodDisruptionBudgetBuilder held) throws IOException {
         PodDisruptionBudget budget = held.build();
         var api = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-        api.createContext("/", exchange -> answer(exchange, Serialization.asJson(budget)));
+        api.createContext("/", exchange -> response(exchange, Serialization.asJson(budget)));
         api.start();
         var config = new ConfigBuilder().withAutoConfigure(false)
                 .withMasterUrl("http://127.0.0.1:" + api.getAddress().getPort()).build();
         try (var client = new KubernetesClientBuilder().withConfig(config).build()) {
-            return new Steps(new Actuator(client, new MemberClient()), new OperatorMetrics(new CollectorRegistry()))
-                    .next(seen(budget));
+            return new StepRunner(new Actuator(client, new MemberClient()), new OperatorMetrics(new CollectorRegistry()))
+                    .runNext(observed(budget));
         } finally {
             api.stop(0);
         }
     }
 
-    private void answer(HttpExchange exchange, String budget) throws IOException {
+    private void response(HttpExchange exchange, String budget) throws IOException {
         String path = exchange.getRequestURI().getPath();
         byte[] request = exchange.getRequestBody().readAllBytes();
         if (exchange.getRequestMethod().equals("PATCH")) {
             patched.add(path.substring(path.lastIndexOf('/') + 1));
         }
-        byte[] answer = path.endsWith("/pods")
+        byte[] response = path.endsWith("/pods")
                 ? "{\"kind\":\"PodList\",\"apiVersion\":\"v1\",\"items\":[]}".getBytes(UTF_8)
                 : path.contains("/poddisruptionbudgets/") ? budget.getBytes(UTF_8) : request;
         try (exchange) {
             exchange.getResponseHeaders().set("Content-Type", "application/json");
-            exchange.sendResponseHeaders(200, answer.length);
-            exchange.getResponseBody().write(answer);
+            exchange.sendResponseHeaders(200, response.length);
+            exchange.getResponseBody().write(response);
         }
     }
 
-    private static ObservedState seen(PodDisruptionBudget budget) {
-        var claims = new TreeMap<Integer, ObservedPvc>();
+    private static ObservedState observed(PodDisruptionBudget budget) {
+        var pvcs = new TreeMap<Integer, ObservedPvc>();
         var pods = new TreeMap<Integer, ObservedPod>();
         for (int id : IDENTITY.initialMembers()) {
-            claims.put(id, new ObservedPvc(id, NAMES.pvc(id), "c" + id, "1", IDENTITY, null, false, false, false,
+            pvcs.put(id, new ObservedPvc(id, NAMES.pvc(id), "c" + id, "1", IDENTITY, null, false, false, false,
                     PvcOwner.NONE, "n", NodeState.READY, "10Gi", "10Gi", null));
             pods.put(id,
                     new ObservedPod(id, NAMES.pod(id), "p" + id, "10.0.0." + id, "n", true, false, false, false, false,
@@ -129,6 +129,6 @@ class HeldFieldTest {
         objects.removeIf(PodDisruptionBudget.class::isInstance);
         objects.addAll(List.of(budget, DESIRED.binding(), new SecretBuilder(Credentials.secret(NAMES, OWNER, "k", "t"))
                 .withData(Map.of(Credentials.PEER_KEY, "", Credentials.ADMIN_TOKEN, "")).build()));
-        return new ObservedState(0, NAMES, OWNER, SPEC, null, null, claims, pods, new TreeMap<>(), objects);
+        return new ObservedState(0, NAMES, OWNER, SPEC, null, null, pvcs, pods, new TreeMap<>(), objects);
     }
 }

@@ -10,23 +10,23 @@ import org.junit.jupiter.api.Test;
 class MemberStateTimersTest {
     private static final ResourceID ENSEMBLE = new ResourceID("zk", "default");
 
-    private final MemberStateTimers spells = new MemberStateTimers();
+    private final MemberStateTimers timers = new MemberStateTimers();
 
     @Test
-    void whatTheClockOfTheNodeSaysDoesNotCount() {
+    void timestampsFromTheNodeAreIgnored() {
         Pod pod = pod("one", "False", "2001-01-01T00:00:00Z");
-        assertThat(spells.unreadyMs(ENSEMBLE, pod, 1_000)).isZero();
-        assertThat(spells.unreadyMs(ENSEMBLE, pod, 4_000)).isEqualTo(3_000);
+        assertThat(timers.unreadyMs(ENSEMBLE, pod, 1_000)).isZero();
+        assertThat(timers.unreadyMs(ENSEMBLE, pod, 4_000)).isEqualTo(3_000);
         Pod ahead = pod("two", "False", "2999-01-01T00:00:00Z");
-        assertThat(spells.unreadyMs(ENSEMBLE, ahead, 4_000)).isZero();
-        assertThat(spells.unreadyMs(ENSEMBLE, ahead, 9_000)).isEqualTo(5_000);
+        assertThat(timers.unreadyMs(ENSEMBLE, ahead, 4_000)).isZero();
+        assertThat(timers.unreadyMs(ENSEMBLE, ahead, 9_000)).isEqualTo(5_000);
     }
 
     @Test
-    void aPodThatWasReadyBeginsAnew() {
-        spells.unreadyMs(ENSEMBLE, pod("one", "False", "2026-01-01T00:00:00Z"), 1_000);
-        assertThat(spells.unreadyMs(ENSEMBLE, pod("one", "True", "2026-01-01T00:00:05Z"), 5_000)).isZero();
-        assertThat(spells.unreadyMs(ENSEMBLE, pod("one", "False", "2026-01-01T00:00:09Z"), 9_000)).isZero();
+    void timerRestartsAfterThePodWasReady() {
+        timers.unreadyMs(ENSEMBLE, pod("one", "False", "2026-01-01T00:00:00Z"), 1_000);
+        assertThat(timers.unreadyMs(ENSEMBLE, pod("one", "True", "2026-01-01T00:00:05Z"), 5_000)).isZero();
+        assertThat(timers.unreadyMs(ENSEMBLE, pod("one", "False", "2026-01-01T00:00:09Z"), 9_000)).isZero();
     }
 
     private static Pod pod(String uid, String ready, String since) {

@@ -12,14 +12,14 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/** docs/metrics.md lists what the operator exposes. {@code -Dquorate.update=true} writes the list anew. */
+/** Compares the operator's metrics with docs/metrics.md. {@code -Dquorate.update=true} regenerates the table. */
 class MetricsPageTest {
     private static final Path PAGE = Path.of("..", "docs", "metrics.md");
     private static final String BEGIN = "<!-- operator -->\n";
     private static final String END = "<!-- end of operator -->\n";
 
     @Test
-    void thePageListsEveryMetric() throws IOException {
+    void manualListsEveryMetric() throws IOException {
         var registry = new CollectorRegistry();
         var unused = new OperatorMetrics(registry);
         new EnsembleMetrics(() -> 0).register(registry);

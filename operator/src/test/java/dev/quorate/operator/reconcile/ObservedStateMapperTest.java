@@ -11,68 +11,68 @@ import io.fabric8.kubernetes.api.model.PodBuilder;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** What proves that the processes of a Pod are gone. */
+/** Tests how Pods and PVCs are converted for the planner, especially what proves that a Pod has stopped. */
 class ObservedStateMapperTest {
     @Test
-    void aPhaseAloneDoesNotProveThatAPodHasStopped() {
-        ObservedPod seen = seen(running(pod("Failed", "n")));
-        assertThat(seen.terminal()).isTrue();
-        assertThat(seen.stopped()).isFalse();
-        assertThat(seen(pod("Failed", "n")).stopped()).as("its node has not said anything").isFalse();
+    void phaseAloneDoesNotProveThatAPodHasStopped() {
+        ObservedPod observed = observed(running(pod("Failed", "n")));
+        assertThat(observed.terminal()).isTrue();
+        assertThat(observed.stopped()).isFalse();
+        assertThat(observed(pod("Failed", "n")).stopped()).as("no container status").isFalse();
     }
 
     @Test
-    void aPodHasStoppedWhenItsNodeSaysSo() {
-        assertThat(seen(terminated(pod("Failed", "n"))).stopped()).isTrue();
-        assertThat(seen(terminated(pod("Running", "n"))).stopped()).as("it is started again in place").isFalse();
-        assertThat(seen(terminated(deleted(pod("Running", "n")))).stopped()).isTrue();
-        assertThat(seen(running(deleted(pod("Running", "n")))).stopped()).isFalse();
+    void podHasStoppedWhenTheKubeletReportsIt() {
+        assertThat(observed(terminated(pod("Failed", "n"))).stopped()).isTrue();
+        assertThat(observed(terminated(pod("Running", "n"))).stopped()).as("the container restarts in place").isFalse();
+        assertThat(observed(terminated(deleted(pod("Running", "n")))).stopped()).isTrue();
+        assertThat(observed(running(deleted(pod("Running", "n")))).stopped()).isFalse();
     }
 
     @Test
-    void whatANodeSaidBeforeItWasLostProvesNothing() {
+    void reportFromALostNodeProvesNothing() {
         var pod = terminated(pod("Failed", "n")).editStatus().addNewCondition().withType("DisruptionTarget")
                 .withStatus("True").withReason("DeletionByPodGC").endCondition().endStatus();
-        assertThat(seen(pod).stopped()).isFalse();
+        assertThat(observed(pod).stopped()).isFalse();
     }
 
     @Test
-    void aPodWhoseNodeDoesNotBeginIsInTroubleAfterAWhile() {
-        assertThat(seen(creating(), 300_000).trouble()).isNull();
-        assertThat(seen(creating(), 300_001).trouble()).contains("node n", "kubectl -n ", " describe pod zk-2");
-        assertThat(seen(running(creating()), 300_001).trouble()).isNull();
+    void podThatDoesNotStartIsReportedAfterFiveMinutes() {
+        assertThat(observed(creating(), 300_000).trouble()).isNull();
+        assertThat(observed(creating(), 300_001).trouble()).contains("node n", "kubectl -n ", " describe pod zk-2");
+        assertThat(observed(running(creating()), 300_001).trouble()).isNull();
     }
 
     @Test
-    void aPodThatItsNodeRejectsSaysWhyAndOneThatRanDoesNot() {
+    void rejectionIsReportedOnlyForAPodThatNeverRan() {
         var rejected = pod("Failed", "n").editStatus().withReason("OutOfcpu").withMessage("not enough cpu").endStatus();
-        assertThat(seen(rejected).trouble()).contains("node n", "OutOfcpu", "not enough cpu");
+        assertThat(observed(rejected).trouble()).contains("node n", "OutOfcpu", "not enough cpu");
         var evicted = rejected.editStatus().addNewContainerStatus().withNewState().withNewTerminated()
                 .withStartedAt("2020-01-01T00:00:00Z").endTerminated().endState().endContainerStatus().endStatus();
-        assertThat(seen(evicted).trouble()).isNull();
+        assertThat(observed(evicted).trouble()).isNull();
     }
 
     @Test
-    void aPodTellsWhatItWasMadeForAndWhatItWaitsFor() {
+    void pvcUidAndAdmissionAreReadFromTheEnvironment() {
         var pod = pod("Pending", "n").editSpec().addNewContainer().withName("of-a-mesh").endContainer()
                 .addNewContainer().addNewEnv().withName("QUORATE_CLAIM_UID").withValue("c").endEnv()
                 .addNewEnv().withName("QUORATE_ADMITTED").withNewValueFrom()
                 .withNewConfigMapKeyRef("k", "zk-admission-1", false).endValueFrom().endEnv().endContainer()
                 .endSpec();
-        assertThat(seen(pod).pvcUid()).isEqualTo("c");
-        assertThat(seen(pod).admission()).isEqualTo("zk-admission-1");
+        assertThat(observed(pod).pvcUid()).isEqualTo("c");
+        assertThat(observed(pod).admission()).isEqualTo("zk-admission-1");
     }
 
     @Test
-    void thatItWaitsToBeAdmittedIsNoTrouble() {
+    void waitingForAdmissionIsNotAProblem() {
         var pod = creating().editSpec().addNewContainer().addNewEnv().withName("QUORATE_ADMITTED").withNewValueFrom()
                 .withNewConfigMapKeyRef("k", "zk-admission-1", false).endValueFrom().endEnv().endContainer().endSpec();
-        assertThat(seen(lacking(pod, "configmap \"zk-admission-1\" not found")).trouble()).isNull();
-        assertThat(seen(lacking(pod, "container has runAsNonRoot and image will run as root")).trouble())
+        assertThat(observed(withConfigError(pod, "configmap \"zk-admission-1\" not found")).trouble()).isNull();
+        assertThat(observed(withConfigError(pod, "container has runAsNonRoot and image will run as root")).trouble())
                 .isEqualTo("CreateContainerConfigError");
     }
 
-    private static PodBuilder lacking(PodBuilder pod, String message) {
+    private static PodBuilder withConfigError(PodBuilder pod, String message) {
         return new PodBuilder(pod.build()).editStatus().editFirstContainerStatus().withNewState()
                 .withNewWaiting(message, "CreateContainerConfigError").endState().endContainerStatus().endStatus();
     }
@@ -84,61 +84,61 @@ class ObservedStateMapperTest {
     }
 
     @Test
-    void aConfigMapThatSomebodyAddedIsNotTheConfigurationOfTheMember() {
+    void injectedConfigMapIsNotTheMemberConfiguration() {
         var pod = pod("Running", "n").editSpec().addNewVolume().withName("mesh").withNewConfigMap().withName("ca")
                 .endConfigMap().endVolume().addNewVolume().withName("config").withNewConfigMap().withName("zk-config")
                 .endConfigMap().endVolume().endSpec();
-        assertThat(seen(pod).config()).isEqualTo("zk-config");
+        assertThat(observed(pod).config()).isEqualTo("zk-config");
     }
 
     @Test
-    void aNodeThatWasNotedForAnotherClaimSaysNothingOfThisOne() {
-        assertThat(Labels.node(claim("old"))).as("restored from a backup").isNull();
-        assertThat(Labels.node(claim("own"))).isEqualTo("n");
-        assertThat(Labels.node(claim(null))).as("noted by an earlier release").isEqualTo("n");
+    void nodeRecordedForAnotherPvcIsIgnored() {
+        assertThat(Labels.node(pvc("old"))).as("restored from a backup").isNull();
+        assertThat(Labels.node(pvc("own"))).isEqualTo("n");
+        assertThat(Labels.node(pvc(null))).as("recorded by an earlier release").isEqualTo("n");
     }
 
-    /** What an admission webhook made of it is nothing to replace a member for. */
+    /** A storage class that an admission webhook substituted must not cause a member to be replaced. */
     @Test
-    void theStorageClassIsTheOneThatWasAskedFor() {
-        assertThat(classSeen(null, null)).isNull();
-        assertThat(classSeen("standard", null)).isEqualTo("standard");
-        assertThat(classSeen("encrypted", "fast")).isEqualTo("fast");
+    void storageClassIsTheRequestedOne() {
+        assertThat(observedClass(null, null)).isNull();
+        assertThat(observedClass("standard", null)).isEqualTo("standard");
+        assertThat(observedClass("encrypted", "fast")).isEqualTo("fast");
     }
 
     @Test
-    void whatAMemberRanWithUnderAnotherEnsembleDoesNotCount() {
-        var claim = new PersistentVolumeClaimBuilder(claim(null)).editOrNewSpec().withNewResources().endResources()
+    void inputsRecordedByAnotherEnsembleAreIgnored() {
+        var pvc = new PersistentVolumeClaimBuilder(pvc(null)).editOrNewSpec().withNewResources().endResources()
                 .endSpec().editMetadata().addToAnnotations(Labels.INPUTS, "{\"image\":\"i:1\"}")
                 .addToAnnotations(Labels.INPUTS_OF, "cr").endMetadata().build();
-        assertThat(ObservedStateMapper.claim(1, claim, new Owner("zk", "cr")).inputs()).isNotNull();
-        assertThat(ObservedStateMapper.claim(1, claim, new Owner("zk", "later")).inputs()).isNull();
+        assertThat(ObservedStateMapper.pvc(1, pvc, new Owner("zk", "cr")).inputs()).isNotNull();
+        assertThat(ObservedStateMapper.pvc(1, pvc, new Owner("zk", "later")).inputs()).isNull();
     }
 
-    private static @Nullable String classSeen(@Nullable String present, @Nullable String askedFor) {
-        var claim = new PersistentVolumeClaimBuilder(claim(null)).editOrNewSpec().withStorageClassName(present)
+    private static @Nullable String observedClass(@Nullable String present, @Nullable String requested) {
+        var pvc = new PersistentVolumeClaimBuilder(pvc(null)).editOrNewSpec().withStorageClassName(present)
                 .withNewResources().endResources().endSpec().build();
-        if (askedFor != null) {
-            claim.getMetadata().getAnnotations().put(Labels.STORAGE_CLASS, askedFor);
+        if (requested != null) {
+            pvc.getMetadata().getAnnotations().put(Labels.STORAGE_CLASS, requested);
         }
-        return ObservedStateMapper.claim(1, claim, new Owner("zk", "cr")).className();
+        return ObservedStateMapper.pvc(1, pvc, new Owner("zk", "cr")).className();
     }
 
     @Test
-    void onlyCrashesInARowAreACrashLoop() {
-        assertThat(seen(crashed(2, "2020-01-01T00:01:00Z", "2020-01-01T00:00:30Z")).crashing()).isTrue();
-        assertThat(seen(crashed(1, "2020-01-01T00:01:00Z", "2020-01-01T00:00:30Z")).crashing()).isFalse();
-        assertThat(seen(crashed(2, "2020-03-01T00:00:00Z", "2020-03-01T00:00:00Z")).crashing())
-                .as("after a long life").isFalse();
-        assertThat(seen(crashed(2, "2020-01-01T00:01:00Z", "2020-03-01T00:00:00Z")).crashing())
-                .as("it was Ready since").isFalse();
+    void onlyConsecutiveCrashesAreACrashLoop() {
+        assertThat(observed(crashed(2, "2020-01-01T00:01:00Z", "2020-01-01T00:00:30Z")).crashing()).isTrue();
+        assertThat(observed(crashed(1, "2020-01-01T00:01:00Z", "2020-01-01T00:00:30Z")).crashing()).isFalse();
+        assertThat(observed(crashed(2, "2020-03-01T00:00:00Z", "2020-03-01T00:00:00Z")).crashing())
+                .as("after a long run").isFalse();
+        assertThat(observed(crashed(2, "2020-01-01T00:01:00Z", "2020-03-01T00:00:00Z")).crashing())
+                .as("Ready since the last crash").isFalse();
         var again = crashed(2, "2020-01-01T00:01:00Z", "2020-03-01T00:00:00Z").editStatus().editFirstContainerStatus()
                 .withNewState().withNewTerminated().withExitCode(1).withStartedAt("2020-01-01T00:01:00Z")
                 .withFinishedAt("2020-03-01T00:00:00Z").endTerminated().endState().endContainerStatus().endStatus();
-        assertThat(seen(again).crashing()).as("it has just ended after a long life").isFalse();
+        assertThat(observed(again).crashing()).as("just terminated after a long run").isFalse();
     }
 
-    /** Its container was started, ended, and was started again. */
+    /** Returns a Pod whose container has crashed and is running again. */
     private static PodBuilder crashed(int restarts, String at, String unreadySince) {
         return pod("Running", "n").editStatus().addNewCondition().withType("Ready").withStatus("False")
                 .withLastTransitionTime(unreadySince).endCondition()
@@ -149,20 +149,20 @@ class ObservedStateMapperTest {
                 .endContainerStatus().endStatus();
     }
 
-    private static PersistentVolumeClaim claim(@Nullable String notedFor) {
-        var claim = new PersistentVolumeClaimBuilder().withNewMetadata().withUid("own")
+    private static PersistentVolumeClaim pvc(@Nullable String recordedFor) {
+        var pvc = new PersistentVolumeClaimBuilder().withNewMetadata().withUid("own")
                 .addToAnnotations(Labels.NODE, "n").endMetadata().build();
-        if (notedFor != null) {
-            claim.getMetadata().getAnnotations().put(Labels.NODE_CLAIM, notedFor);
+        if (recordedFor != null) {
+            pvc.getMetadata().getAnnotations().put(Labels.NODE_CLAIM, recordedFor);
         }
-        return claim;
+        return pvc;
     }
 
-    private static ObservedPod seen(PodBuilder pod) {
-        return seen(pod, 0);
+    private static ObservedPod observed(PodBuilder pod) {
+        return observed(pod, 0);
     }
 
-    private static ObservedPod seen(PodBuilder pod, long unreadyMs) {
+    private static ObservedPod observed(PodBuilder pod, long unreadyMs) {
         return ObservedStateMapper.pod(2, pod.build(), new Owner("zk", "cr"), unreadyMs);
     }
 

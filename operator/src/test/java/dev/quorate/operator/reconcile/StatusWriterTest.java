@@ -46,7 +46,7 @@ class StatusWriterTest {
 
     @Test
     void allMembersInSyncAreReady() {
-        EnsembleStatus status = status(seen(SPEC, Set.of(1, 2, 3), 0), DONE, null);
+        EnsembleStatus status = status(observed(SPEC, Set.of(1, 2, 3), 0), DONE, null);
         assertThat(status.leader()).isEqualTo("zk-1");
         assertThat(status.readyMembers()).isEqualTo(3);
         assertThat(status.version()).isEqualTo("0.1.0");
@@ -55,144 +55,144 @@ class StatusWriterTest {
         assertThat(status.clientEndpoints()).hasSize(3).first().isEqualTo("zk-1.zk-members.ns.svc:2181");
         assertThat(status.members()).extracting(member -> member.role())
                 .containsExactly("leader", "follower", "follower");
-        is(status, "Available", Status.True, "QuorumServes");
-        is(status, "Ready", Status.True, "AllMembersServe");
-        is(status, "Progressing", Status.False, "Settled");
-        is(status, "Degraded", Status.False, "Sound");
-        is(status, "Initialized", Status.True, "Founded");
+        assertCondition(status, "Available", Status.True, "QuorumServes");
+        assertCondition(status, "Ready", Status.True, "AllMembersServe");
+        assertCondition(status, "Progressing", Status.False, "Settled");
+        assertCondition(status, "Degraded", Status.False, "Sound");
+        assertCondition(status, "Initialized", Status.True, "Founded");
     }
 
     @Test
-    void aConsentThatNamesServingMembersIsSaidWhereNobodyIsAlarmed() {
+    void servingMembersListedAsLostAreMentionedInReady() {
         var spec = new EnsembleSpec(3, 7, "i", StorageSpec.defaults(), null, null, null, false, 600, 0,
                 HealSpec.defaults(), null, new RecoverySpec(List.of(3, 9)));
-        EnsembleStatus status = status(seen(spec, Set.of(1, 2, 3), 0), DONE, null);
-        is(status, "Ready", Status.True, "AllMembersServe");
-        assertThat(condition(status, "Ready").message()).contains("lostMembers may give up zk-3 as soon as");
+        EnsembleStatus status = status(observed(spec, Set.of(1, 2, 3), 0), DONE, null);
+        assertCondition(status, "Ready", Status.True, "AllMembersServe");
+        assertThat(condition(status, "Ready").message()).contains("lostMembers authorizes giving up zk-3 as soon as");
     }
 
     @Test
-    void aMissingMemberIsDegradedNotUnavailable() {
-        EnsembleStatus status = status(seen(SPEC, Set.of(1, 2), 0), DONE, null);
-        is(status, "Available", Status.True, "QuorumServes");
-        is(status, "Ready", Status.False, "MemberNotReady");
-        is(status, "Degraded", Status.True, "MemberNotReady");
+    void missingMemberIsDegradedNotUnavailable() {
+        EnsembleStatus status = status(observed(SPEC, Set.of(1, 2), 0), DONE, null);
+        assertCondition(status, "Available", Status.True, "QuorumServes");
+        assertCondition(status, "Ready", Status.False, "MemberNotReady");
+        assertCondition(status, "Degraded", Status.True, "MemberNotReady");
     }
 
     @Test
-    void aMemberThatTellsOfItsRemovalBeforeTheOthersDoIsNotBroken() {
-        is(status(thirdIsRemovedBy(2), DONE, null), "Degraded", Status.False, "Sound");
-        is(status(thirdIsRemovedBy(2), DONE, null), "Ready", Status.False, "Scaling");
-        is(status(thirdIsRemovedBy(0), DONE, null), "Degraded", Status.True, "MemberStaysOut");
+    void memberThatReportsItsRemovalFirstIsNotBroken() {
+        assertCondition(status(thirdIsRemovedBy(2), DONE, null), "Degraded", Status.False, "Sound");
+        assertCondition(status(thirdIsRemovedBy(2), DONE, null), "Ready", Status.False, "Scaling");
+        assertCondition(status(thirdIsRemovedBy(0), DONE, null), "Degraded", Status.True, "MemberStaysOut");
     }
 
-    /** The others tell of version 1, in which it is a member. */
+    /** The other members report configuration version 1, which still contains member 3. */
     private static ObservedState thirdIsRemovedBy(long version) {
-        ObservedState seen = seen(SPEC, Set.of(1, 2, 3), 0);
-        var answers = new TreeMap<>(seen.reports());
-        answers.put(3, new MemberReport(0, "p3", "v1", "0.1.0", "cr", Role.LOOKING, 0, 1, 0,
+        ObservedState observed = observed(SPEC, Set.of(1, 2, 3), 0);
+        var reports = new TreeMap<>(observed.reports());
+        reports.put(3, new MemberReport(0, "p3", "v1", "0.1.0", "cr", Role.LOOKING, 0, 1, 0,
                 new Committed(version, 1, 4, List.of(1, 2, 4), List.of(), false, List.of()), true, false, "removed", 1,
                 null));
-        return new ObservedState(seen.nowMs(), seen.names(), seen.owner(), seen.spec(), seen.bootstrappedClusterId(), null, seen.pvcs(),
-                seen.pods(), answers, seen.objects());
+        return new ObservedState(observed.nowMs(), observed.names(), observed.owner(), observed.spec(), observed.bootstrappedClusterId(), null, observed.pvcs(),
+                observed.pods(), reports, observed.objects());
     }
 
     @Test
     void withoutAQuorumThereIsNoLeader() {
-        EnsembleStatus status = status(seen(SPEC, Set.of(1), 0), DONE, null);
+        EnsembleStatus status = status(observed(SPEC, Set.of(1), 0), DONE, null);
         assertThat(status.leader()).isNull();
-        is(status, "Available", Status.False, "NoQuorum");
+        assertCondition(status, "Available", Status.False, "NoQuorum");
     }
 
-    /** The Service leads clients to Pods that are Ready and to no other. */
+    /** The Service routes clients only to Ready Pods. */
     @Test
-    void aQuorumWithoutAReadyPodIsNotAvailable() {
-        ObservedState seen = seen(SPEC, Set.of(1, 2, 3), 0);
-        EnsembleStatus status = status(with(seen, Set.of()), DONE, null);
+    void quorumWithoutAReadyPodIsNotAvailable() {
+        ObservedState observed = observed(SPEC, Set.of(1, 2, 3), 0);
+        EnsembleStatus status = status(with(observed, Set.of()), DONE, null);
         assertThat(status.leader()).isEqualTo("zk-1");
-        is(status, "Available", Status.False, "NoReadyPod");
-        is(status(with(seen, Set.of(3)), DONE, null), "Available", Status.True, "QuorumServes");
+        assertCondition(status, "Available", Status.False, "NoReadyPod");
+        assertCondition(status(with(observed, Set.of(3)), DONE, null), "Available", Status.True, "QuorumServes");
     }
 
-    private static ObservedState with(ObservedState seen, Set<Integer> ready) {
-        var pods = new TreeMap<>(seen.pods());
+    private static ObservedState with(ObservedState observed, Set<Integer> ready) {
+        var pods = new TreeMap<>(observed.pods());
         pods.replaceAll((id, pod) -> new ObservedPod(id, pod.name(), pod.uid(), pod.ip(), pod.node(), true, false,
                 false,
                 false, ready.contains(id), pod.inputHash(), pod.config(), pod.voterLabel(), null, 0, false, null, null,
                 null));
-        return new ObservedState(seen.nowMs(), seen.names(), seen.owner(), seen.spec(), seen.bootstrappedClusterId(), null, seen.pvcs(),
-                pods, seen.reports(), seen.objects());
+        return new ObservedState(observed.nowMs(), observed.names(), observed.owner(), observed.spec(), observed.bootstrappedClusterId(), null, observed.pvcs(),
+                pods, observed.reports(), observed.objects());
     }
 
     @Test
-    void membersThatRunButDoNotAnswerAreUnknown() {
-        EnsembleStatus status = status(seen(SPEC, Set.of(1, 2, 3), ObservedState.REPORT_MAX_AGE_MS + 1), DONE, null);
-        is(status, "Available", Status.Unknown, "NoContact");
+    void availabilityIsUnknownIfRunningMembersDoNotRespond() {
+        EnsembleStatus status = status(observed(SPEC, Set.of(1, 2, 3), ObservedState.REPORT_MAX_AGE_MS + 1), DONE, null);
+        assertCondition(status, "Available", Status.Unknown, "NoContact");
         assertThat(status.members()).allMatch(member -> member.role().equals("unknown") && !member.ready());
     }
 
     @Test
-    void aMemberThatRunsButDoesNotAnswerMayCompleteAQuorum() {
-        is(status(with(seen(SPEC, Set.of(1), 0), Set.of(1, 2)), DONE, null), "Available", Status.Unknown, "NoContact");
+    void unreachableReadyMemberMayCompleteAQuorum() {
+        assertCondition(status(with(observed(SPEC, Set.of(1), 0), Set.of(1, 2)), DONE, null), "Available", Status.Unknown, "NoContact");
     }
 
     @Test
-    void whatAsksForAHumanIsNotReadyButServes() {
+    void pausedEnsembleIsAvailableButNotReady() {
         var spec = new EnsembleSpec(5, 7, "other", StorageSpec.defaults(), null, null, null, true, 600, 0,
                 HealSpec.defaults(), null, null);
-        ObservedState seen = seen(spec, Set.of(1, 2, 3), 0);
-        EnsembleStatus status = status(seen, Planner.plan(seen), null);
-        is(status, "Available", Status.True, "QuorumServes");
-        is(status, "Ready", Status.False, "Paused");
-        is(status, "Degraded", Status.False, "Sound");
+        ObservedState observed = observed(spec, Set.of(1, 2, 3), 0);
+        EnsembleStatus status = status(observed, Planner.plan(observed), null);
+        assertCondition(status, "Available", Status.True, "QuorumServes");
+        assertCondition(status, "Ready", Status.False, "Paused");
+        assertCondition(status, "Degraded", Status.False, "Sound");
     }
 
     @Test
-    void whatWaitsForItsWindowKeepsNobodyFromBeingReady() {
+    void waitingForAMaintenanceWindowKeepsReadyTrue() {
         var closed = new MaintenanceSpec("UTC", List.of(new MaintenanceWindow(null, "12:00", 1)));
         var spec = new EnsembleSpec(3, 7, "other", StorageSpec.defaults(), null, null, null, false, 600, 0,
                 HealSpec.defaults(), closed, null);
-        ObservedState seen = seen(spec, Set.of(1, 2, 3), 0);
-        EnsembleStatus status = status(seen, Planner.plan(seen), null);
-        is(status, "Ready", Status.True, "MaintenanceWindow");
-        is(status(seen(spec, Set.of(1, 2), 0), Planner.plan(seen), null), "Ready", Status.False, "MemberNotReady");
+        ObservedState observed = observed(spec, Set.of(1, 2, 3), 0);
+        EnsembleStatus status = status(observed, Planner.plan(observed), null);
+        assertCondition(status, "Ready", Status.True, "MaintenanceWindow");
+        assertCondition(status(observed(spec, Set.of(1, 2), 0), Planner.plan(observed), null), "Ready", Status.False, "MemberNotReady");
     }
 
     @Test
-    void aRefusedStepIsSaid() {
+    void refusedStepIsReportedAsDegraded() {
         var failure = new Problem(Problem.Reason.StepFailed, "The API server refused: quota");
-        EnsembleStatus status = StatusWriter.status(seen(SPEC, Set.of(1, 2, 3), 0), DONE, Optional.of(failure), null, 1,
+        EnsembleStatus status = StatusWriter.status(observed(SPEC, Set.of(1, 2, 3), 0), DONE, Optional.of(failure), null, 1,
                 NOON);
-        is(status, "Degraded", Status.True, "StepFailed");
+        assertCondition(status, "Degraded", Status.True, "StepFailed");
     }
 
     @Test
-    void aFieldThatSomebodyElseHoldsIsSaidWhereNobodyIsAlarmed() {
-        var held = Optional.of(new Problem(Problem.Reason.FieldHeld, "Somebody else holds a label"));
-        EnsembleStatus status = StatusWriter.status(seen(SPEC, Set.of(1, 2, 3), 0), DONE, held, null, 1, NOON);
-        is(status, "Ready", Status.True, "FieldHeld");
-        is(status, "Degraded", Status.False, "Sound");
-        is(StatusWriter.status(seen(SPEC, Set.of(1, 2), 0), DONE, held, null, 1, NOON), "Ready", Status.False,
+    void overriddenFieldIsReportedWithoutDegrading() {
+        var held = Optional.of(new Problem(Problem.Reason.FieldHeld, "Another writer overrides a label"));
+        EnsembleStatus status = StatusWriter.status(observed(SPEC, Set.of(1, 2, 3), 0), DONE, held, null, 1, NOON);
+        assertCondition(status, "Ready", Status.True, "FieldHeld");
+        assertCondition(status, "Degraded", Status.False, "Sound");
+        assertCondition(StatusWriter.status(observed(SPEC, Set.of(1, 2), 0), DONE, held, null, 1, NOON), "Ready", Status.False,
                 "MemberNotReady");
     }
 
     @Test
-    void timesMoveOnlyWithTheStatusOfACondition() {
-        EnsembleStatus before = status(seen(SPEC, Set.of(1, 2, 3), 0), DONE, null);
-        EnsembleStatus same = StatusWriter.status(seen(SPEC, Set.of(1, 2, 3), 0), DONE, Optional.empty(), before, 1,
+    void transitionTimeChangesOnlyWithTheStatus() {
+        EnsembleStatus before = status(observed(SPEC, Set.of(1, 2, 3), 0), DONE, null);
+        EnsembleStatus same = StatusWriter.status(observed(SPEC, Set.of(1, 2, 3), 0), DONE, Optional.empty(), before, 1,
                 NOON.plusSeconds(60));
         assertThat(same).isEqualTo(before);
-        EnsembleStatus after = StatusWriter.status(seen(SPEC, Set.of(1, 2), 0), DONE, Optional.empty(), before, 1,
+        EnsembleStatus after = StatusWriter.status(observed(SPEC, Set.of(1, 2), 0), DONE, Optional.empty(), before, 1,
                 NOON.plusSeconds(60));
         assertThat(condition(after, "Ready").lastTransitionTime()).isEqualTo("2026-01-01T12:01:00Z");
         assertThat(condition(after, "Available").lastTransitionTime()).isEqualTo("2026-01-01T12:00:00Z");
     }
 
-    private static EnsembleStatus status(ObservedState seen, Decision decision, @Nullable EnsembleStatus before) {
-        return StatusWriter.status(seen, decision, Optional.empty(), before, 1, NOON);
+    private static EnsembleStatus status(ObservedState observed, Decision decision, @Nullable EnsembleStatus before) {
+        return StatusWriter.status(observed, decision, Optional.empty(), before, 1, NOON);
     }
 
-    private static void is(EnsembleStatus status, String type, Status value, String reason) {
+    private static void assertCondition(EnsembleStatus status, String type, Status value, String reason) {
         Condition condition = condition(status, type);
         assertThat(condition.status()).as(type).isEqualTo(value);
         assertThat(condition.reason()).as(type).isEqualTo(reason);
@@ -204,14 +204,14 @@ class StatusWriterTest {
                 .orElseThrow();
     }
 
-    /** Three members of which some are in sync, with answers of the given age. */
-    private static ObservedState seen(EnsembleSpec spec, Set<Integer> inSync, long ageMs) {
-        var claims = new TreeMap<Integer, ObservedPvc>();
+    /** Returns three members, of which the given ones are in sync, with reports of the given age. */
+    private static ObservedState observed(EnsembleSpec spec, Set<Integer> inSync, long ageMs) {
+        var pvcs = new TreeMap<Integer, ObservedPvc>();
         var pods = new TreeMap<Integer, ObservedPod>();
-        var answers = new TreeMap<Integer, MemberReport>();
+        var reports = new TreeMap<Integer, MemberReport>();
         for (int id = 1; id <= 3; id++) {
             boolean in = inSync.contains(id);
-            claims.put(id,
+            pvcs.put(id,
                     new ObservedPvc(id, NAMES.pvc(id), "c" + id, "1", new ClusterIdentity("cr", List.of(1, 2, 3)), "cr",
                             false, false, false, PvcOwner.NONE, null, NodeState.READY, "10Gi",
                             "10Gi", null));
@@ -219,7 +219,7 @@ class StatusWriterTest {
                     new ObservedPod(id, NAMES.pod(id), "p" + id, "10.0.0." + id, "n", true, false, false, false, in,
                             InputHash.of(SPEC), "config", "true", null, 0, false, null, null, null));
             if (in) {
-                answers.put(id,
+                reports.put(id,
                         new MemberReport(0, "p" + id, "v1", "0.1.0", "cr", id == 1 ? Role.LEADER : Role.FOLLOWER, 1,
                                 1, 0, new Committed(1, 1, 3, List.of(1, 2, 3), List.of(), false, List.of()), true, true,
                                 null,
@@ -227,7 +227,7 @@ class StatusWriterTest {
                                 null));
             }
         }
-        return new ObservedState(ageMs, NAMES, new Owner("zk", "cr"), spec, "cr", null, claims, pods, answers,
+        return new ObservedState(ageMs, NAMES, new Owner("zk", "cr"), spec, "cr", null, pvcs, pods, reports,
                 List.of(new SecretBuilder(Credentials.secret(NAMES, new Owner("zk", "cr"), "k", "t"))
                         .withData(Map.of(Credentials.PEER_KEY, "", Credentials.ADMIN_TOKEN, "")).build()));
     }

@@ -14,7 +14,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** docs/troubleshooting.md says of every reason that a condition may have what it means and what to do. */
+/** Checks that docs/troubleshooting.md gives the meaning and the remedy of every condition reason. */
 class TroubleshootingPageTest {
     private static final Pattern ROW = Pattern.compile("(?m)^\\| `([A-Za-z]+)` \\| [^|]{20,} \\| [^|]{5,} \\|$");
 

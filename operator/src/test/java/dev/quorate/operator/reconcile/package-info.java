@@ -1,4 +1,4 @@
-/** What is reported. */
+/** Tests observation, polling, status, events and metrics. */
 @NullMarked
 package dev.quorate.operator.reconcile;
 

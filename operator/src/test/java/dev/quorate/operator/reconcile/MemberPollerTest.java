@@ -21,23 +21,23 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Against little HTTP servers that stand for the members of a settled ensemble, which is else asked once an hour. */
-class MemberReportsTest {
+/** Tests the poller against stub members of a settled ensemble, whose regular polling period is one hour. */
+class MemberPollerTest {
     private static final Duration LIMIT = Duration.ofSeconds(30);
     private static final ResourceID ENSEMBLE = new ResourceID("zk", "ns");
     private static final String NETWORK = "127.76." + ProcessHandle.current().pid() % 250 + ".";
 
     private final AtomicInteger events = new AtomicInteger();
-    private final MemberReports answers = new MemberReports(new MemberClient(),
+    private final MemberPoller poller = new MemberPoller(new MemberClient(),
             () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()),
-            new MemberReports.Pace(Duration.ofMillis(20), Duration.ofHours(1)), ensemble -> {});
+            new MemberPoller.Periods(Duration.ofMillis(20), Duration.ofHours(1)), ensemble -> {});
     private final List<Member> members = List.of(new Member(1), new Member(2), new Member(3));
 
-    /** A member that says what the test wants. */
+    /** A stub member whose status the test controls. */
     private static final class Member {
         final ObservedPod pod;
-        final AtomicInteger asked = new AtomicInteger();
-        final AtomicLong askedNs = new AtomicLong();
+        final AtomicInteger polls = new AtomicInteger();
+        final AtomicLong polledNs = new AtomicLong();
         volatile Role role;
         volatile boolean failing;
         private final HttpServer server;
@@ -53,8 +53,8 @@ class MemberReportsTest {
             }
             server.createContext("/", exchange -> {
                 try (exchange) {
-                    asked.incrementAndGet();
-                    askedNs.set(System.nanoTime());
+                    polls.incrementAndGet();
+                    polledNs.set(System.nanoTime());
                     if (failing) {
                         exchange.sendResponseHeaders(500, -1);
                         return;
@@ -68,48 +68,48 @@ class MemberReportsTest {
             server.start();
         }
 
-        void end() {
+        void stop() {
             server.stop(0);
         }
     }
 
     @BeforeEach
     void start() {
-        answers.setEventHandler(event -> events.incrementAndGet());
-        answers.start();
-        answers.follow(ENSEMBLE, pods(), true);
+        poller.setEventHandler(event -> events.incrementAndGet());
+        poller.start();
+        poller.track(ENSEMBLE, pods(), true);
         await().atMost(LIMIT).until(() -> role(1) == Role.LEADER && role(2) == Role.FOLLOWER
                 && role(3) == Role.FOLLOWER);
     }
 
     @AfterEach
     void stop() {
-        answers.stop();
-        members.forEach(Member::end);
+        poller.stop();
+        members.forEach(Member::stop);
     }
 
     @Test
-    void aNewOperatorHearsOfAllMembersBeforeItSaysAnything() {
+    void newOperatorWaitsForTheFirstReportsOfAllMembers() {
         var other = new ResourceID("other", "ns");
-        assertThat(answers.isAcquainted(new ResourceID("new", "ns"), List.of())).as("nobody to be asked").isTrue();
-        assertThat(answers.isAcquainted(other, pods())).isFalse();
-        await().atMost(LIMIT).until(() -> answers.of(other, pods()).size() == 3);
-        assertThat(answers.isAcquainted(other, pods())).as("who asks looked before the answers came").isFalse();
-        assertThat(answers.isAcquainted(other, pods())).isTrue();
+        assertThat(poller.hasInitialReports(new ResourceID("new", "ns"), List.of())).as("no Pod to poll").isTrue();
+        assertThat(poller.hasInitialReports(other, pods())).isFalse();
+        await().atMost(LIMIT).until(() -> poller.latestReports(other, pods()).size() == 3);
+        assertThat(poller.hasInitialReports(other, pods())).as("the caller read the reports before they arrived").isFalse();
+        assertThat(poller.hasInitialReports(other, pods())).isTrue();
     }
 
     @Test
-    void onlyTheLeaderIsAskedOftenWhileAllIsSettled() {
+    void onlyTheLeaderIsPolledOftenWhileSettled() {
         await().atMost(LIMIT).until(() -> {
-            int followers = member(2).asked.get() + member(3).asked.get();
-            int leader = member(1).asked.get();
-            await().atMost(LIMIT).until(() -> member(1).asked.get() >= leader + 2);
-            return member(2).asked.get() + member(3).asked.get() == followers;
+            int followers = member(2).polls.get() + member(3).polls.get();
+            int leader = member(1).polls.get();
+            await().atMost(LIMIT).until(() -> member(1).polls.get() >= leader + 2);
+            return member(2).polls.get() + member(3).polls.get() == followers;
         });
     }
 
     @Test
-    void aLeaderThatHandedOverIsSeenAtOnceAndSoIsTheNewOne() {
+    void handOverIsNoticedPromptly() {
         int before = events.get();
         member(2).role = Role.LEADER;
         member(1).role = Role.FOLLOWER;
@@ -118,30 +118,30 @@ class MemberReportsTest {
     }
 
     @Test
-    void withoutAnAnswerOfTheLeaderTheOthersAreAsked() {
-        member(1).end();
+    void otherMembersArePolledIfTheLeaderIsDown() {
+        member(1).stop();
         member(3).role = Role.LEADER;
         await().atMost(LIMIT).until(() -> role(3) == Role.LEADER);
-        await().atMost(LIMIT).until(() -> answers.of(ENSEMBLE, pods()).get(1) == null);
+        await().atMost(LIMIT).until(() -> poller.latestReports(ENSEMBLE, pods()).get(1) == null);
     }
 
-    /** Not only when the leader is due again: applications that follow its label wait for that. */
+    /** The poller must not wait for the leader's next poll, because applications depend on the leader label. */
     @Test
-    void asSoonAsTheLeaderFailsTheOthersAreAsked() {
-        await("a machine that is not busy").atMost(LIMIT).until(() -> {
+    void otherMembersArePolledAsSoonAsTheLeaderFails() {
+        await("an attempt that machine load does not delay").atMost(LIMIT).until(() -> {
             await().atMost(LIMIT).until(() -> role(1) == Role.LEADER);
-            int asked = member(2).asked.get();
+            int polls = member(2).polls.get();
             member(1).failing = true;
-            await().atMost(LIMIT).pollInterval(Duration.ofMillis(1)).until(() -> member(2).asked.get() > asked);
-            long tookNs = member(2).askedNs.get() - member(1).askedNs.get();
+            await().atMost(LIMIT).pollInterval(Duration.ofMillis(1)).until(() -> member(2).polls.get() > polls);
+            long tookNs = member(2).polledNs.get() - member(1).polledNs.get();
             member(1).failing = false;
             return tookNs > 0 && tookNs < TimeUnit.MILLISECONDS.toNanos(200);
         });
     }
 
     private Role role(int id) {
-        MemberReport answer = answers.of(ENSEMBLE, pods()).get(id);
-        return answer == null ? Role.UNKNOWN : answer.role();
+        MemberReport report = poller.latestReports(ENSEMBLE, pods()).get(id);
+        return report == null ? Role.UNKNOWN : report.role();
     }
 
     private Member member(int id) {

@@ -13,8 +13,8 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 
-/** An API server that gives the answers of a test, and an actuator that works on it, for Ensemble {@code zk}. */
-final class FixedApi implements AutoCloseable {
+/** A stub API server with scripted responses, and an actuator that runs steps for Ensemble {@code zk} against it. */
+final class StubApiServer implements AutoCloseable {
     static final String ENSEMBLE = "{\"apiVersion\":\"quorate.dev/v1alpha1\",\"kind\":\"Ensemble\",\"metadata\":{"
             + "\"uid\":\"cr\"}}";
 
@@ -36,15 +36,15 @@ final class FixedApi implements AutoCloseable {
         }
     }
 
-    interface Answers {
-        Reply to(HttpExchange request) throws IOException;
+    interface Responder {
+        Reply respond(HttpExchange request) throws IOException;
     }
 
-    FixedApi(Answers answers) throws IOException {
+    StubApiServer(Responder responder) throws IOException {
         server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         server.createContext("/", exchange -> {
             try (exchange) {
-                Reply reply = answers.to(exchange);
+                Reply reply = responder.respond(exchange);
                 byte[] json = reply.json().getBytes(StandardCharsets.UTF_8);
                 exchange.getResponseHeaders().set("Content-Type", "application/json");
                 exchange.sendResponseHeaders(reply.code(), json.length);

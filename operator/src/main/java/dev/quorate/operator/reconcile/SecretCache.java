@@ -14,17 +14,21 @@ import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
 /**
- * The Secrets of ensembles, each read by its name. To list or watch them, the operator would need a right that shows
- * it the Secrets of everybody. So nothing tells of a Secret that is deleted by hand: all are read again every five minutes.
+ * Reads the Secrets of ensembles by name, and caches them. Listing or watching Secrets would need a permission that
+ * exposes all of them. Without a watch, no event reports a deleted Secret, so each is read again at least every five
+ * minutes.
  */
-final class Secrets {
+final class SecretCache {
     private static final long SETTLED_MS = 300_000;
     private static final long BUSY_MS = 2_000;
-    private static final int ALL = 2;
+    private static final int SECRETS_PER_ENSEMBLE = 2;
 
-    private record Known(String uid, long generation, long readMs, List<Secret> secrets) {
-        /** What has to be repaired, or belongs to somebody else, is looked at again soon. */
-        private boolean isSound() {
+    private record Cached(String uid, long generation, long readMs, List<Secret> secrets) {
+        /**
+         * Returns whether the credentials are complete and no Secret has another owner. If not, they are soon read
+         * again.
+         */
+        private boolean isHealthy() {
             return Credentials.isComplete(secrets.getFirst()) && secrets.stream()
                     .flatMap(secret -> secret.getMetadata().getOwnerReferences().stream())
                     .allMatch(owner -> owner.getUid().equals(uid));
@@ -33,33 +37,33 @@ final class Secrets {
 
     private final BiFunction<String, String, Optional<Secret>> read;
     private final LongSupplier clockMs;
-    private final Map<ResourceID, Known> ensembles = new ConcurrentHashMap<>();
+    private final Map<ResourceID, Cached> ensembles = new ConcurrentHashMap<>();
 
-    /** @param read gets a Secret by namespace and name */
-    Secrets(BiFunction<String, String, Optional<Secret>> read, LongSupplier clockMs) {
+    /** @param read reads a Secret by namespace and name */
+    SecretCache(BiFunction<String, String, Optional<Secret>> read, LongSupplier clockMs) {
         this.read = read;
         this.clockMs = clockMs;
     }
 
     /**
-     * Those that are there.
+     * Returns the ensemble's existing Secrets.
      *
-     * @param settled whether all members run: then it may be minutes ago that somebody looked, unless the spec changed
+     * @param settled whether all members are running; the result may then be minutes old, unless the spec has changed
      */
     List<Secret> of(Ensemble ensemble, ResourceNames names, boolean settled) {
         var id = ResourceID.fromResource(ensemble);
         String uid = ensemble.getMetadata().getUid();
         long generation = ensemble.getMetadata().getGeneration();
         long nowMs = clockMs.getAsLong();
-        Known known = ensembles.get(id);
-        if (known == null || known.secrets().size() < ALL || !known.uid().equals(uid)
-                || known.generation() != generation
-                || nowMs - known.readMs() >= (settled && known.isSound() ? SETTLED_MS : BUSY_MS)) {
-            known = new Known(uid, generation, nowMs, Stream.of(names.credentials(), names.binding())
+        Cached cached = ensembles.get(id);
+        if (cached == null || cached.secrets().size() < SECRETS_PER_ENSEMBLE || !cached.uid().equals(uid)
+                || cached.generation() != generation
+                || nowMs - cached.readMs() >= (settled && cached.isHealthy() ? SETTLED_MS : BUSY_MS)) {
+            cached = new Cached(uid, generation, nowMs, Stream.of(names.credentials(), names.binding())
                     .flatMap(name -> read.apply(names.namespace(), name).stream()).toList());
-            ensembles.put(id, known);
+            ensembles.put(id, cached);
         }
-        return known.secrets();
+        return cached.secrets();
     }
 
     void forget(ResourceID ensemble) {

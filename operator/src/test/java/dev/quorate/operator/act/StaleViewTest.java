@@ -3,7 +3,7 @@ package dev.quorate.operator.act;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.quorate.operator.act.FixedApi.Reply;
+import dev.quorate.operator.act.StubApiServer.Reply;
 import dev.quorate.operator.desired.ClusterIdentity;
 import dev.quorate.operator.plan.step.Step;
 import dev.quorate.operator.plan.step.Step.StartMembers.Start;
@@ -15,19 +15,19 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
 
-/** What was decided on old news is not done when the API server knows better. */
-class OldNewsTest {
-    private static final String CLAIM = "{\"apiVersion\":\"v1\",\"kind\":\"PersistentVolumeClaim\",\"metadata\":{"
+/** Tests that a step planned from stale state is skipped if the live state contradicts it. */
+class StaleViewTest {
+    private static final String PVC = "{\"apiVersion\":\"v1\",\"kind\":\"PersistentVolumeClaim\",\"metadata\":{"
             + "\"name\":\"data-zk-1\",\"uid\":\"c\",\"labels\":{\"quorate.dev/member-id\":\"1\"},\"annotations\":{\"quorate.dev/cluster-id\":\"cr\","
             + "\"quorate.dev/founders\":\"1,2,3\",\"quorate.dev/node\":\"n\"}},\"spec\":{}}";
     private static final ClusterIdentity LARGER = new ClusterIdentity("cr", List.of(1, 2, 3, 4, 5));
 
-    private final List<String> made = new CopyOnWriteArrayList<>();
+    private final List<String> writes = new CopyOnWriteArrayList<>();
 
-    /** An Ensemble whose one claim is founded by three, and whose node does not answer. */
-    private static String answer(String path) {
+    /** Serves an Ensemble with one PVC, which has three initial members and a node that is not ready. */
+    private static String respond(String path) {
         if (path.contains("/ensembles/")) {
-            return FixedApi.ENSEMBLE;
+            return StubApiServer.ENSEMBLE;
         }
         if (path.contains("/nodes/")) {
             return "{\"apiVersion\":\"v1\",\"kind\":\"Node\",\"metadata\":{\"name\":\"n\"},\"status\":{\"conditions\":["
@@ -42,49 +42,49 @@ class OldNewsTest {
                     + "\"zk-members\",\"resourceVersion\":\"7\"},\"spec\":{\"minAvailable\":4}}";
         }
         return path.endsWith("/persistentvolumeclaims")
-                ? "{\"apiVersion\":\"v1\",\"kind\":\"PersistentVolumeClaimList\",\"items\":[" + CLAIM + "]}"
-                : CLAIM;
+                ? "{\"apiVersion\":\"v1\",\"kind\":\"PersistentVolumeClaimList\",\"items\":[" + PVC + "]}"
+                : PVC;
     }
 
-    private void assertNotDone(Step step) throws IOException {
-        try (var api = new FixedApi(request -> {
+    private void assertSkipped(Step step) throws IOException {
+        try (var api = new StubApiServer(request -> {
             if (!request.getRequestMethod().equals("GET")) {
-                made.add(request.getRequestURI().getPath());
+                writes.add(request.getRequestURI().getPath());
             }
-            return Reply.ok(answer(request.getRequestURI().getPath()));
+            return Reply.ok(respond(request.getRequestURI().getPath()));
         })) {
             assertThatThrownBy(() -> api.perform(step)).isInstanceOf(StaleViewException.class);
         }
-        assertThat(made).isEmpty();
+        assertThat(writes).isEmpty();
     }
 
     @Test
-    void anEnsembleThatOthersFoundIsNotFoundedByMore() throws IOException {
-        assertNotDone(new Step.Bootstrap(LARGER, List.of()));
+    void bootstrapWithOtherInitialMembersIsSkipped() throws IOException {
+        assertSkipped(new Step.Bootstrap(LARGER, List.of()));
     }
 
     @Test
     void noLearnerIsAddedToAnotherCluster() throws IOException {
-        assertNotDone(new Step.AddLearners(LARGER, List.of()));
+        assertSkipped(new Step.AddLearners(LARGER, List.of()));
     }
 
     @Test
-    void noBudgetIsLoweredThatWasRaisedSince() throws IOException {
-        assertNotDone(new Step.ApplyObjects(List.of(new PodDisruptionBudgetBuilder().withNewMetadata()
+    void budgetThatWasRaisedIsNotLowered() throws IOException {
+        assertSkipped(new Step.ApplyObjects(List.of(new PodDisruptionBudgetBuilder().withNewMetadata()
                 .withName("zk-members").withNamespace("ns").endMetadata().withNewSpec()
                 .withMinAvailable(new IntOrString(2)).endSpec().build())));
     }
 
     @Test
-    void noPodIsDeletedThatRuns() throws IOException {
-        assertNotDone(new Step.DeleteObject("Pod", "zk-1", "p", "it had ended"));
+    void podThatMayRunIsNotDeleted() throws IOException {
+        assertSkipped(new Step.DeleteObject("Pod", "zk-1", "p", "it has terminated"));
     }
 
     @Test
-    void noMemberIsStartedWhoseNodeHasGoneSince() throws IOException {
+    void memberIsNotStartedIfItsNodeHasFailed() throws IOException {
         var pod = new PodBuilder().withNewMetadata().withName("zk-1").withNamespace("ns").endMetadata().withNewSpec()
                 .addNewContainer().endContainer().endSpec()
                 .build();
-        assertNotDone(new Step.StartMembers(List.of(new Start(pod, "data-zk-1", "c", "n", null))));
+        assertSkipped(new Step.StartMembers(List.of(new Start(pod, "data-zk-1", "c", "n", null))));
     }
 }

@@ -16,15 +16,15 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
-/** How often a Secret is read that nobody watches. */
-class SecretsTest {
+/** Tests how often the Secrets are read again, given that they are not watched. */
+class SecretCacheTest {
     private static final ResourceNames NAMES = new ResourceNames("default", "zk");
 
     private final Set<String> present = new TreeSet<>(Set.of("zk-credentials", "zk-binding"));
     private final List<String> reads = new ArrayList<>();
     private final Map<String, String> data = new TreeMap<>(Map.of("peer.key", "", "admin.token", ""));
     private long nowMs = 1_000;
-    private final Secrets secrets = new Secrets(this::read, () -> nowMs);
+    private final SecretCache secrets = new SecretCache(this::read, () -> nowMs);
 
     private Optional<Secret> read(String namespace, String name) {
         reads.add(namespace + "/" + name);
@@ -33,7 +33,7 @@ class SecretsTest {
                 : Optional.empty();
     }
 
-    private List<String> seen(String uid, long generation, boolean settled) {
+    private List<String> secretNames(String uid, long generation, boolean settled) {
         var ensemble = new Ensemble();
         ensemble.setMetadata(new ObjectMetaBuilder().withNamespace("default").withName("zk").withUid(uid)
                 .withGeneration(generation).build());
@@ -41,48 +41,48 @@ class SecretsTest {
     }
 
     @Test
-    void aSettledEnsembleCostsTwoReadsInFiveMinutes() {
+    void settledEnsembleCostsTwoReadsInFiveMinutes() {
         for (int round = 0; round < 20; round++) {
-            assertThat(seen("a", 1, true)).containsExactly("zk-credentials", "zk-binding");
+            assertThat(secretNames("a", 1, true)).containsExactly("zk-credentials", "zk-binding");
             nowMs += 30_000;
         }
         assertThat(reads).hasSize(4).startsWith("default/zk-credentials", "default/zk-binding");
     }
 
     @Test
-    void whatWasDeletedIsMissedSoonWhereMembersDoNotRun() {
-        seen("a", 1, true);
+    void deletedSecretIsNoticedSoonIfMembersAreNotRunning() {
+        secretNames("a", 1, true);
         present.remove("zk-credentials");
         nowMs += 2_000;
-        assertThat(seen("a", 1, true)).hasSize(2);
-        assertThat(seen("a", 1, false)).containsExactly("zk-binding");
+        assertThat(secretNames("a", 1, true)).hasSize(2);
+        assertThat(secretNames("a", 1, false)).containsExactly("zk-binding");
     }
 
     @Test
-    void whatIsToBeRepairedIsLookedAtAgainSoon() {
+    void incompleteSecretIsReadAgainSoon() {
         data.remove("admin.token");
-        seen("a", 1, true);
+        secretNames("a", 1, true);
         nowMs += 2_000;
-        seen("a", 1, true);
+        secretNames("a", 1, true);
         assertThat(reads).hasSize(4);
     }
 
     @Test
-    void whatIsMissingIsLookedForInEachRound() {
+    void missingSecretIsReadInEveryReconciliation() {
         present.clear();
-        assertThat(seen("a", 1, true)).isEmpty();
+        assertThat(secretNames("a", 1, true)).isEmpty();
         present.add("zk-credentials");
-        assertThat(seen("a", 1, true)).containsExactly("zk-credentials");
+        assertThat(secretNames("a", 1, true)).containsExactly("zk-credentials");
     }
 
     @Test
-    void aChangedSpecAndAnEnsembleMadeAgainAreLookedAtAnew() {
-        seen("a", 1, true);
+    void changedSpecOrRecreatedEnsembleInvalidatesTheCache() {
+        secretNames("a", 1, true);
         present.remove("zk-binding");
-        assertThat(seen("a", 2, true)).containsExactly("zk-credentials");
+        assertThat(secretNames("a", 2, true)).containsExactly("zk-credentials");
         present.add("zk-binding");
-        seen("a", 2, true);
+        secretNames("a", 2, true);
         present.clear();
-        assertThat(seen("b", 2, true)).isEmpty();
+        assertThat(secretNames("b", 2, true)).isEmpty();
     }
 }

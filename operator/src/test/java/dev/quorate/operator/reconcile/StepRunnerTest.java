@@ -15,7 +15,7 @@ import dev.quorate.operator.plan.state.ObservedPvc.PvcOwner;
 import dev.quorate.operator.plan.state.ObservedPvc;
 import dev.quorate.operator.plan.state.ObservedState;
 import dev.quorate.operator.plan.state.Problem;
-import dev.quorate.operator.reconcile.Steps.Outcome;
+import dev.quorate.operator.reconcile.StepRunner.Outcome;
 import io.fabric8.kubernetes.client.ConfigBuilder;
 import io.fabric8.kubernetes.client.KubernetesClientBuilder;
 import io.prometheus.client.CollectorRegistry;
@@ -28,18 +28,18 @@ import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
 
-/** A step that the API server refuses, for a quota for example, holds up only what relies on it. */
-class StepsTest {
+/** Tests that a step that the API server refuses, for example because of a quota, blocks only dependent steps. */
+class StepRunnerTest {
     private static final ResourceNames NAMES = new ResourceNames("ns", "zk");
     private static final String REFUSAL = "{\"kind\":\"Status\",\"apiVersion\":\"v1\",\"status\":\"Failure\","
             + "\"message\":\"exceeded quota\",\"code\":403}";
 
-    private final List<String> made = new CopyOnWriteArrayList<>();
+    private final List<String> created = new CopyOnWriteArrayList<>();
 
     @Test
-    void whatDoesNotRelyOnARefusedObjectIsMadeAndTheRefusalIsSaid() throws IOException {
+    void independentObjectsAreCreatedAndTheRefusalIsReported() throws IOException {
         Outcome outcome = next("/services/zk-members");
-        assertThat(made).containsExactly("serviceaccounts", "configmaps", "poddisruptionbudgets");
+        assertThat(created).containsExactly("serviceaccounts", "configmaps", "poddisruptionbudgets");
         assertThat(outcome.decision().rule()).isEqualTo("budget");
         assertThat(outcome.failure()).as("there is more to do").isNull();
         assertThat(outcome.problem()).hasValueSatisfying(problem -> {
@@ -49,52 +49,55 @@ class StepsTest {
     }
 
     @Test
-    void whereEverythingIsRefusedItIsTriedAgainLater() throws IOException {
+    void reconciliationFailsIfEverythingIsRefused() throws IOException {
         Outcome outcome = next("/");
-        assertThat(made).isEmpty();
+        assertThat(created).isEmpty();
         assertThat(outcome.decision().rule()).isEqualTo("prerequisites");
         assertThat(outcome.failure()).isNotNull();
     }
 
-    /** A founded ensemble of which there are only the volumes, by an API server that refuses what has such a path. */
+    /**
+     * Reconciles a bootstrapped ensemble that has only its PVCs. The API server refuses writes to paths that contain
+     * {@code refused}.
+     */
     private Outcome next(String refused) throws IOException {
         var api = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-        api.createContext("/", exchange -> answer(exchange, refused));
+        api.createContext("/", exchange -> response(exchange, refused));
         api.start();
         var config = new ConfigBuilder().withAutoConfigure(false)
                 .withMasterUrl("http://127.0.0.1:" + api.getAddress().getPort()).build();
         try (var client = new KubernetesClientBuilder().withConfig(config).build()) {
-            return new Steps(new Actuator(client, new MemberClient()), new OperatorMetrics(new CollectorRegistry()))
-                    .next(seen());
+            return new StepRunner(new Actuator(client, new MemberClient()), new OperatorMetrics(new CollectorRegistry()))
+                    .runNext(observed());
         } finally {
             api.stop(0);
         }
     }
 
-    private void answer(HttpExchange exchange, String refused) throws IOException {
+    private void response(HttpExchange exchange, String refused) throws IOException {
         String body = new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8);
         String path = exchange.getRequestURI().getPath();
         boolean reads = exchange.getRequestMethod().equals("GET");
         boolean refuses = !reads && path.contains(refused);
         if (!reads && !refuses) {
-            made.add(path.replaceAll(".*/namespaces/ns/([a-z]+).*", "$1"));
+            created.add(path.replaceAll(".*/namespaces/ns/([a-z]+).*", "$1"));
         }
-        byte[] answer = (reads ? "{}" : refuses ? REFUSAL : body).getBytes(StandardCharsets.UTF_8);
+        byte[] response = (reads ? "{}" : refuses ? REFUSAL : body).getBytes(StandardCharsets.UTF_8);
         try (exchange) {
             exchange.getResponseHeaders().set("Content-Type", "application/json");
-            exchange.sendResponseHeaders(reads ? 404 : refuses ? 403 : 200, answer.length);
-            exchange.getResponseBody().write(answer);
+            exchange.sendResponseHeaders(reads ? 404 : refuses ? 403 : 200, response.length);
+            exchange.getResponseBody().write(response);
         }
     }
 
-    private static ObservedState seen() {
-        var claims = new TreeMap<Integer, ObservedPvc>();
+    private static ObservedState observed() {
+        var pvcs = new TreeMap<Integer, ObservedPvc>();
         for (int id = 1; id <= 3; id++) {
-            claims.put(id,
+            pvcs.put(id,
                     new ObservedPvc(id, NAMES.pvc(id), "c" + id, "1", new ClusterIdentity("cr", List.of(1, 2, 3)), "cr",
                             false, false, false, PvcOwner.NONE, null, NodeState.READY, "10Gi", "10Gi", null));
         }
         return new ObservedState(0, NAMES, new Owner("zk", "cr"), EnsembleSpec.of(3, "i", StorageSpec.defaults()), "cr",
-                null, claims, new TreeMap<>(), new TreeMap<>(), List.of());
+                null, pvcs, new TreeMap<>(), new TreeMap<>(), List.of());
     }
 }

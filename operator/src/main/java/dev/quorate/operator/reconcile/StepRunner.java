@@ -18,43 +18,45 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Takes the next step. One that the API server refuses holds up only what relies on it: it is tried again in every
- * round, and another one is taken beside it.
+ * Plans and executes the next step, and chooses the delay until the next reconciliation. A step that the API server
+ * refuses blocks only the steps that depend on it: each reconciliation retries it, and then executes an independent
+ * step.
  */
-final class Steps {
-    /** Nothing may have told of a change. */
+final class StepRunner {
+    /** The delay while idle. It covers changes that trigger no event. */
     private static final Duration RESYNC = Duration.ofSeconds(30);
 
-    /** The step changed something: there may be more to do. */
+    /** The delay after a step that changed something, because more steps may follow. */
     private static final Duration NEXT_STEP = Duration.ofMillis(1);
 
-    /** The step was decided on old news: the caches catch up in a moment. */
+    /** The delay after a step that was planned from stale state, so that the caches can catch up. */
     private static final Duration STALE = Duration.ofMillis(100);
 
-    /** Nothing is to be done now, but soon. */
-    private static final Duration PASSING = Duration.ofSeconds(1);
+    /** The delay while waiting for a problem that resolves itself. */
+    private static final Duration WAITING = Duration.ofSeconds(1);
 
-    /** Somebody refused the step, who may allow it in a moment. */
+    /** The delay after a refusal that may be lifted soon. */
     private static final Duration REFUSED = Duration.ofSeconds(1);
 
-    /** The step changed nothing although it should have: do not spin. */
+    /** The delay after a step that unexpectedly changed nothing. It prevents a busy loop. */
     private static final Duration NO_EFFECT = Duration.ofSeconds(5);
 
-    private static final Logger LOG = LoggerFactory.getLogger(Steps.class);
+    private static final Logger LOG = LoggerFactory.getLogger(StepRunner.class);
 
     private final Actuator actuator;
     private final OperatorMetrics metrics;
 
-    Steps(Actuator actuator, OperatorMetrics metrics) {
+    StepRunner(Actuator actuator, OperatorMetrics metrics) {
         this.actuator = actuator;
         this.metrics = metrics;
     }
 
     /**
-     * What came of a step.
+     * The result of a step.
      *
-     * @param problem why it, or one before it, was not done
-     * @param failure to be thrown, so that the round is tried again, later and later
+     * @param next the delay until the next reconciliation
+     * @param problem why this step, or one before it, was not executed
+     * @param failure the exception to throw, so that the reconciliation is retried with back-off
      */
     record Outcome(Decision decision, Duration next, Optional<Problem> problem,
             @Nullable KubernetesClientException failure) {
@@ -72,7 +74,7 @@ final class Steps {
                     e);
         }
 
-        /** What waits for a human is no progress. */
+        /** Returns the decision to report. A step that is blocked until a user acts is reported as waiting. */
         Decision reported() {
             return problem.filter(refused -> refused.severity() == Problem.Severity.NEEDS_ACTION
                     || refused.reason() == Problem.Reason.InvalidSpec)
@@ -80,85 +82,89 @@ final class Steps {
         }
 
         boolean isRefusal() {
-            return failure == null ? isHeld() || is(Problem.Reason.StepFailed) : Actuator.isRefusal(failure);
+            return failure == null ? isHeld() || hasReason(Problem.Reason.StepFailed) : Actuator.isRefusal(failure);
         }
 
-        /** Whether somebody else holds a field that nothing relies on. */
+        /** Returns whether another writer overrides a field that no step depends on. */
         boolean isHeld() {
-            return is(Problem.Reason.FieldHeld);
+            return hasReason(Problem.Reason.FieldHeld);
         }
 
-        private boolean is(Problem.Reason reason) {
+        private boolean hasReason(Problem.Reason reason) {
             return problem.filter(refused -> refused.reason() == reason).isPresent();
         }
 
-        /** The same after a step that was refused: where there was nothing else to do, that is all there is to say. */
-        Outcome beside(Outcome refused) {
+        /**
+         * Combines this outcome with an earlier refusal. If there was nothing else to do, the refusal is the result.
+         */
+        Outcome afterRefusal(Outcome refused) {
             if (refused.isHeld()) {
                 return new Outcome(decision, next, problem.or(refused::problem), failure);
             }
-            boolean rests = decision.step() instanceof Step.Wait || decision.step() instanceof Step.Done;
-            return rests || isRefusal() ? refused : new Outcome(decision, next, refused.problem(), failure);
+            boolean idle = decision.step() instanceof Step.Wait || decision.step() instanceof Step.Done;
+            return idle || isRefusal() ? refused : new Outcome(decision, next, refused.problem(), failure);
         }
     }
 
-    Outcome next(ObservedState seen) {
-        Outcome last = perform(seen, Planner.plan(seen));
+    Outcome runNext(ObservedState observed) {
+        Outcome last = perform(observed, Planner.plan(observed));
         Outcome first = last;
         var refused = new TreeSet<String>();
         while (last.isRefusal() && refused.add(last.decision().rule())) {
-            first = first.isHeld() ? last : first; // a field is named where nothing worse is to be said
-            last = perform(seen, Planner.plan(seen, refused));
+            first = first.isHeld() ? last : first; // Report an overridden field only if nothing worse happened.
+            last = perform(observed, Planner.plan(observed, refused));
         }
-        return refused.isEmpty() ? last : last.beside(first);
+        return refused.isEmpty() ? last : last.afterRefusal(first);
     }
 
-    private Outcome perform(ObservedState seen, Decision decision) {
+    private Outcome perform(ObservedState observed, Decision decision) {
         Step step = decision.step();
         if (step instanceof Step.Wait wait) {
-            boolean soon = passes(wait.until()) || seen.pods().values().stream().anyMatch(seen::isBackingOff);
-            return Outcome.of(decision, soon ? PASSING : RESYNC);
+            boolean soon = resolvesItself(wait.until()) || observed.pods().values().stream().anyMatch(observed::isBackingOff);
+            return Outcome.of(decision, soon ? WAITING : RESYNC);
         }
         if (step instanceof Step.Done) {
             return Outcome.of(decision, RESYNC);
         }
-        String ensemble = seen.names().namespace() + "/" + seen.names().ensemble();
+        String ensemble = observed.names().namespace() + "/" + observed.names().ensemble();
         LOG.info("{}: {} ({})", ensemble, step.summary(), decision.rule());
         try {
-            boolean changed = actuator.perform(step, seen.names(), seen.owner());
-            metrics.performed(decision.rule());
+            boolean changed = actuator.perform(step, observed.names(), observed.owner());
+            metrics.onStepExecuted(decision.rule());
             return Outcome.of(decision, changed ? NEXT_STEP : NO_EFFECT);
         } catch (StaleViewException e) {
-            LOG.info("{}: not done, {}", ensemble, e.getMessage());
+            LOG.info("{}: Step skipped: {}", ensemble, e.getMessage());
             return Outcome.of(decision, STALE);
         } catch (StepRefusedException e) {
             LOG.info("{}: {}", ensemble, e.getMessage());
-            return new Outcome(decision, passes(e.problem()) ? REFUSED : RESYNC,
-                    Optional.of(weighed(e.problem(), decision.rule())), null);
+            return new Outcome(decision, resolvesItself(e.problem()) ? REFUSED : RESYNC,
+                    Optional.of(escalate(e.problem(), decision.rule())), null);
         } catch (KubernetesClientException e) {
             return failed(ensemble, decision, e);
         }
     }
 
-    /** A field that somebody else holds matters where other steps rely on it. */
-    private static Problem weighed(Problem problem, String rule) {
+    /** Escalates an overridden field to a failed step if other steps depend on the field. */
+    private static Problem escalate(Problem problem, String rule) {
         return problem.reason() != Problem.Reason.FieldHeld || Planner.isDispensable(rule)
                 ? problem
-                : new Problem(Problem.Reason.StepFailed, problem.message() + ". Until that ends no member is added, "
-                        + "removed or restarted for a change");
+                : new Problem(Problem.Reason.StepFailed, problem.message() + ". Until this is resolved, no member is added, removed or restarted for a spec change");
     }
 
     private Outcome failed(String ensemble, Decision decision, KubernetesClientException e) {
         if (e.getCode() == HttpURLConnection.HTTP_CONFLICT) {
-            LOG.info("{}: changed meanwhile, {}", ensemble, e.getMessage());
+            LOG.info("{}: Step skipped because of a concurrent update: {}", ensemble, e.getMessage());
             return Outcome.of(decision, STALE);
         }
-        metrics.failed(decision.rule());
+        metrics.onStepFailed(decision.rule());
         return Outcome.failed(decision, e);
     }
 
-    /** What gets better by itself is looked at again soon: time alone may be what it waits for. */
-    private static boolean passes(Problem until) {
+    /**
+     * Returns whether a problem resolves itself. Such a problem is checked again soon, because no event may announce
+     * its end.
+     */
+    private static boolean resolvesItself(Problem until) {
         return switch (until.severity()) {
             case TRANSIENT, PLANNED -> true;
             case BROKEN, NEEDS_ACTION, DEFERRED -> false;

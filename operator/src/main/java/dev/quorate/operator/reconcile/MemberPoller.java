@@ -1,0 +1,227 @@
+package dev.quorate.operator.reconcile;
+
+import dev.quorate.crds.Ensemble;
+import dev.quorate.operator.act.MemberClient;
+import dev.quorate.operator.desired.DesiredState;
+import dev.quorate.operator.plan.state.MemberReport.Role;
+import dev.quorate.operator.plan.state.MemberReport;
+import dev.quorate.operator.plan.state.ObservedPod;
+import io.javaoperatorsdk.operator.processing.event.Event;
+import io.javaoperatorsdk.operator.processing.event.ResourceID;
+import io.javaoperatorsdk.operator.processing.event.source.AbstractEventSource;
+import io.javaoperatorsdk.operator.processing.event.source.ResourceEventAware;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Polls the status of members in the background: often while an ensemble is changing, and rarely while it is settled.
+ * The leader of a settled ensemble is polled more often than the other members. If it does not respond, all members are
+ * polled at once, so a leader change is noticed within a second. A reconciliation is triggered only when a report
+ * differs from the previous one.
+ */
+final class MemberPoller extends AbstractEventSource<MemberReport, Ensemble> implements ResourceEventAware<Ensemble> {
+    /** The polling periods for a changing and for a settled ensemble. */
+    record Periods(Duration busy, Duration settled) {}
+
+    /** A report is dropped after this many consecutive failures, so that one lost packet has no effect. */
+    private static final int MAX_FAILURES = 2;
+
+    private static final long LONG_AGO_MS = Long.MIN_VALUE / 2;
+
+    /** The longest wait for the first reports. It exceeds the time that two polls take to time out. */
+    private static final long FIRST_REPORTS_TIMEOUT_MS = 10_000;
+
+    /** The polling period for the leader of a settled ensemble. It bounds how late a hand-over is noticed. */
+    private static final long LEADER_PERIOD_MS = 400;
+
+    private static final Logger LOG = LoggerFactory.getLogger(MemberPoller.class);
+
+    private final MemberClient admin;
+    private final LongSupplier clockMs;
+    private final Periods periods;
+    private final Consumer<Ensemble> onDeleted;
+    private final Map<ResourceID, PolledEnsemble> ensembles = new ConcurrentHashMap<>();
+    private final ScheduledExecutorService timer = Executors
+            .newSingleThreadScheduledExecutor(Thread.ofPlatform().name("member-poller").daemon().factory());
+
+    /** @param onDeleted called for each deleted Ensemble */
+    MemberPoller(MemberClient admin, LongSupplier clockMs, Periods periods, Consumer<Ensemble> onDeleted) {
+        super(MemberReport.class, "member-answers");
+        this.onDeleted = onDeleted;
+        this.admin = admin;
+        this.clockMs = clockMs;
+        this.periods = periods;
+    }
+
+    @Override
+    public void start() {
+        super.start();
+        long periodMs = periods.busy().toMillis();
+        var unused = timer.scheduleWithFixedDelay(this::pollDue, periodMs, periodMs, TimeUnit.MILLISECONDS);
+    }
+
+    @Override
+    public void stop() {
+        super.stop();
+        timer.shutdownNow();
+        admin.close();
+    }
+
+    @Override
+    public Set<MemberReport> getSecondaryResources(Ensemble primary) {
+        return Set.copyOf(latestReports(ResourceID.fromResource(primary), List.of()).values());
+    }
+
+    @Override
+    public void onResourceDeleted(Ensemble ensemble) {
+        ensembles.remove(ResourceID.fromResource(ensemble));
+        onDeleted.accept(ensemble);
+    }
+
+    /** Returns the latest reports of these Pods, by member id. */
+    SortedMap<Integer, MemberReport> latestReports(ResourceID ensemble, Collection<ObservedPod> pods) {
+        var reports = new TreeMap<Integer, MemberReport>();
+        PolledEnsemble polled = ensembles.get(ensemble);
+        if (polled != null) {
+            for (ObservedPod pod : pods) {
+                MemberReport report = polled.report(pod.id());
+                if (report != null && report.podUid().equals(pod.uid())) {
+                    reports.put(pod.id(), report);
+                }
+            }
+        }
+        return reports;
+    }
+
+    /**
+     * Returns whether this operator has polled all these Pods, or has tried for long enough. Until then, the status and
+     * labels that the previous operator wrote must stay. The result turns true one call late, because the caller may
+     * have read the reports before the last one arrived.
+     */
+    boolean hasInitialReports(ResourceID ensemble, Collection<ObservedPod> pods) {
+        PolledEnsemble polled = ensembles.get(ensemble);
+        if (polled == null) {
+            track(ensemble, pods, false);
+            return pods.isEmpty();
+        }
+        boolean before = polled.initialized;
+        polled.initialized |= clockMs.getAsLong() - polled.sinceMs >= FIRST_REPORTS_TIMEOUT_MS
+                || pods.stream().allMatch(polled::wasPolled);
+        return before;
+    }
+
+    /** Sets the Pods to poll for an ensemble, replacing the previous ones. */
+    void track(ResourceID ensemble, Collection<ObservedPod> pods, boolean settled) {
+        PolledEnsemble polled = ensembles.computeIfAbsent(ensemble, unknown -> new PolledEnsemble(clockMs.getAsLong()));
+        polled.pods = List.copyOf(pods);
+        polled.settled = settled;
+    }
+
+    private void pollDue() {
+        try {
+            long nowMs = clockMs.getAsLong();
+            ensembles.forEach((id, polled) -> {
+                boolean leaderDue = nowMs - polled.leaderPolledAtMs >= LEADER_PERIOD_MS;
+                if (!polled.settled || nowMs - polled.polledAtMs >= periods.settled().toMillis()
+                        || (leaderDue && polled.isLeaderUncertain())) {
+                    polled.polledAtMs = nowMs;
+                    polled.leaderPolledAtMs = nowMs;
+                    polled.pods.forEach(pod -> poll(id, polled, pod));
+                } else if (leaderDue) {
+                    polled.leaderPolledAtMs = nowMs;
+                    polled.leader().ifPresent(pod -> poll(id, polled, pod));
+                }
+            });
+        } catch (RuntimeException e) {
+            // A scheduled task that throws never runs again, which would stop all polling.
+            LOG.error("Failed to poll members; retrying", e);
+        }
+    }
+
+    private void poll(ResourceID id, PolledEnsemble polled, ObservedPod pod) {
+        String ip = pod.ip();
+        if (ip == null || !polled.inFlight.add(pod.uid())) {
+            return;
+        }
+        var unused = admin.status(ip, DesiredState.adminPort(), pod.uid(), clockMs.getAsLong())
+                .handle((report, failure) -> {
+                    polled.inFlight.remove(pod.uid());
+                    if (report == null && polled.leader().filter(pod::equals).isPresent()) {
+                        polled.leaderPolledAtMs = LONG_AGO_MS; // The other members may already know a new leader.
+                    }
+                    if (polled.update(pod.id(), report) && ensembles.get(id) == polled && isRunning()) {
+                        polled.polledAtMs = LONG_AGO_MS; // If one member's state has changed, the others' may change too.
+                        getEventHandler().handleEvent(new Event(id));
+                    }
+                    return null;
+                });
+    }
+
+    /** The polling state and the latest reports of one ensemble. */
+    private static final class PolledEnsemble {
+        private final Map<Integer, MemberReport> reports = new ConcurrentHashMap<>();
+        private final Map<Integer, Integer> failures = new ConcurrentHashMap<>();
+        private final Set<String> inFlight = ConcurrentHashMap.newKeySet();
+        private volatile List<ObservedPod> pods = List.of();
+        private volatile boolean settled;
+        private volatile long polledAtMs = LONG_AGO_MS;
+        private volatile long leaderPolledAtMs = LONG_AGO_MS;
+        private final long sinceMs;
+        private volatile boolean initialized;
+
+        PolledEnsemble(long sinceMs) {
+            this.sinceMs = sinceMs;
+        }
+
+        /** Returns whether a Pod has responded, has failed repeatedly, or has no IP address. */
+        boolean wasPolled(ObservedPod pod) {
+            return pod.ip() == null || reports.containsKey(pod.id())
+                    || failures.getOrDefault(pod.id(), 0) >= MAX_FAILURES;
+        }
+
+        /** Returns the Pod of a member whose latest report has the role leader. */
+        Optional<ObservedPod> leader() {
+            return pods.stream().filter(pod -> {
+                MemberReport report = reports.get(pod.id());
+                return report != null && report.role() == Role.LEADER && report.podUid().equals(pod.uid());
+            }).findFirst();
+        }
+
+        /** Returns whether no leader is known, or its last poll has failed or is still in flight. */
+        boolean isLeaderUncertain() {
+            return leader().filter(pod -> !failures.containsKey(pod.id()) && !inFlight.contains(pod.uid())).isEmpty();
+        }
+
+        @Nullable
+        MemberReport report(int id) {
+            return reports.get(id);
+        }
+
+        /** Records a report, or a failure if it is null. Returns whether the member's known state has changed. */
+        boolean update(int id, @Nullable MemberReport report) {
+            if (report == null) {
+                int consecutive = failures.merge(id, 1, Integer::sum);
+                return consecutive >= MAX_FAILURES && reports.remove(id) != null;
+            }
+            failures.remove(id);
+            MemberReport before = reports.put(id, report);
+            return before == null || !Objects.equals(before.withoutProgress(), report.withoutProgress());
+        }
+    }
+}
