@@ -1,60 +1,60 @@
-# What the operator may do in a namespace with Ensembles. Bind it there to the operator's ServiceAccount.
+# The operator's permissions in a namespace with Ensembles. Bind this Role to its ServiceAccount in each such namespace.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:
   name: quorate-operator
 rules:
-  # Reads what is asked for, reports, and marks what was founded. It never writes a spec.
+  # Reads specs, writes the status, and annotates bootstrapped Ensembles. The operator never changes a spec.
   - apiGroups: [quorate.dev]
     resources: [ensembles]
     verbs: [get, list, watch, patch]
   - apiGroups: [quorate.dev]
     resources: [ensembles/status]
     verbs: [get, patch]
-  # Owner references that block a foreground deletion.
+  # Needed for owner references that block a foreground deletion.
   - apiGroups: [quorate.dev]
     resources: [ensembles/finalizers]
     verbs: [update]
-  # Runs the members; deletes Pods that do not serve, or are no members any more.
+  # Runs the members, and deletes the Pods of broken or removed members.
   - apiGroups: [""]
     resources: [pods]
     verbs: [get, list, watch, create, patch, delete]
-  # Restarts members that serve, where the disruption budget allows it.
+  # Restarts serving members, if the disruption budget allows it.
   - apiGroups: [""]
     resources: [pods/eviction]
     verbs: [create]
-  # Makes and marks volumes; deletes those of removed members under the claim policy Delete.
+  # Creates and annotates PVCs. Deletes those of removed members if claimPolicy is Delete.
   - apiGroups: [""]
     resources: [persistentvolumeclaims]
     verbs: [get, list, watch, create, patch, delete]
-  # It never deletes these; but some clusters let only those change the owner of an object who may delete it.
+  # The operator never deletes these, but some clusters require the delete verb to change owner references.
   - apiGroups: [""]
     resources: [services, serviceaccounts]
     verbs: [get, list, watch, create, patch, delete]
-  # A configuration is immutable: a changed one is another object, and an unused one goes.
+  # ConfigMaps are immutable: each configuration is a new object, and unused ones are deleted.
   - apiGroups: [""]
     resources: [configmaps]
     verbs: [get, list, watch, create, patch, delete]
-  # Makes the credentials of an ensemble once, does not change them, and shows the token to members. It reads Secrets by
-  # name only, and can't list them. Names are not known beforehand, so this holds for any Secret where it watches.
+  # Creates an ensemble's credentials once, and reads the admin token. The operator cannot list Secrets. Their names
+  # are not known in advance, so it can read any Secret in a watched namespace by name.
   - apiGroups: [""]
     resources: [secrets]
     verbs: [get, create]
-  # At most one voter is evicted at a time.
+  # The disruption budget allows the eviction of one voter at a time.
   - apiGroups: [policy]
     resources: [poddisruptionbudgets]
     verbs: [get, list, watch, create, patch, delete]
-  # Tells people what happens.
+  # Publishes condition changes as Events.
   - apiGroups: [""]
     resources: [events]
     verbs: [get, create, update, patch]
-  # Only where several operators choose one by a Lease (QUORATE_LEASE).
+  # Needed only for leader election among operator replicas (QUORATE_LEASE).
   - apiGroups: [coordination.k8s.io]
     resources: [leases]
     verbs: [get, create, update, patch]
 ---
-# Optional. A member whose Pod is gone is started again only when its old process has surely ended; the node tells.
-# Without this role such a member waits with the reason OldProcessMayRun.
+# Optional. A member whose Pod was deleted is restarted only if its Node shows that the old process has stopped.
+# Without this ClusterRole, such a member waits with the reason OldProcessMayRun.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
@@ -63,7 +63,7 @@ rules:
   - apiGroups: [""]
     resources: [nodes]
     verbs: [get]
-  # Where the node itself is gone: whether the volume was detached from it, and is of a kind that is ever attached.
+  # If the Node was deleted, the operator checks that the volume is attachable and has been detached from it.
   - apiGroups: [""]
     resources: [persistentvolumes]
     verbs: [get]

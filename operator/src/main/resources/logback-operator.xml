@@ -1,12 +1,17 @@
+<!-- QUORATE_LOG_FORMAT=text -->
 <configuration>
   <appender name="STDOUT" class="ch.qos.logback.core.ConsoleAppender">
+    <!-- Applies the level to the libraries too, which have a level of their own. -->
+    <filter class="ch.qos.logback.classic.filter.ThresholdFilter">
+      <level>${quorate.logback.level:-INFO}</level>
+    </filter>
     <encoder>
       <pattern>%d{yyyy-MM-dd'T'HH:mm:ss.SSSXXX} %-5level %logger{0} - %msg%n</pattern>
     </encoder>
   </appender>
   <logger name="io.javaoperatorsdk" level="WARN"/>
   <logger name="io.fabric8" level="WARN"/>
-  <root level="INFO">
+  <root level="${quorate.logback.level:-INFO}">
     <appender-ref ref="STDOUT"/>
   </root>
 </configuration>

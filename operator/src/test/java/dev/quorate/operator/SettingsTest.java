@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
+/** Tests how the settings are read from the environment. */
 class SettingsTest {
     @Test
     void operatorWatchesItsOwnNamespaceByDefault() {

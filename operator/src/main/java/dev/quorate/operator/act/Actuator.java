@@ -1,5 +1,6 @@
 package dev.quorate.operator.act;
 
+import dev.quorate.admin.AdminClient;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.quorate.crds.Ensemble;
@@ -57,7 +58,7 @@ public final class Actuator {
     private final ObjectMapper mapper = new ObjectMapper();
 
     /** The caller owns the clients and closes them. */
-    public Actuator(KubernetesClient client, MemberClient admin) {
+    public Actuator(KubernetesClient client, AdminClient admin) {
         this.client = client;
         this.api = new ApiCalls(client);
         this.pvcAnnotations = new PvcAnnotations(api);
@@ -102,7 +103,7 @@ public final class Actuator {
             case Step.RestartBroken restart -> members.restart(restart, names);
             case Step.RestartUnready restart -> members.restart(restart, names);
             case Step.DeleteRemovedPod deletion -> members.deleteRemovedPod(deletion, names);
-            case Step.MarkPvcsRemoved giveUp -> members.markPvcsRemoved(giveUp, names);
+            case Step.MarkPvcsRemoved markRemoved -> members.markPvcsRemoved(markRemoved, names);
             case Step.UnmarkPvcs unmark -> members.unmarkPvcs(unmark, names);
             case Step.DeletePvc delete -> members.deletePvc(delete, names);
             case Step.ExpandPvc expand -> members.expandPvc(expand, names);

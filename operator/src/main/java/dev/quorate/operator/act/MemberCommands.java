@@ -1,8 +1,11 @@
 package dev.quorate.operator.act;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.quorate.admin.AdminClient;
+import dev.quorate.admin.LevelRequest;
+import dev.quorate.admin.ReconfigRequest;
+import dev.quorate.admin.RecoverRequest;
+import dev.quorate.admin.RequestRefusedException;
+import dev.quorate.admin.RuntimeSettings;
 import dev.quorate.operator.desired.Credentials;
 import dev.quorate.operator.desired.DesiredState;
 import dev.quorate.operator.desired.ResourceNames;
@@ -13,8 +16,7 @@ import dev.quorate.operator.plan.step.Step.Contact;
 import dev.quorate.operator.plan.step.Step.RecoverQuorum;
 import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.client.KubernetesClient;
-import java.io.IOException;
-import java.net.http.HttpResponse;
+import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.List;
@@ -24,149 +26,153 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** Tells members what to do, after a look at what is true of them now. Each call is bounded by a few seconds. */
+/**
+ * Sends admin commands to members. Each command first checks its precondition against the member's live status. Each
+ * request blocks for at most 12 seconds.
+ */
 final class MemberCommands {
-    private static final long LIMIT_SECONDS = 12;
+    private static final long TIMEOUT_SECONDS = 12;
 
     private final KubernetesClient client;
-    private final MemberClient admin;
-    private final ObjectMapper mapper = new ObjectMapper();
+    private final AdminClient admin;
 
-    MemberCommands(KubernetesClient client, MemberClient admin) {
+    MemberCommands(KubernetesClient client, AdminClient admin) {
         this.client = client;
         this.admin = admin;
     }
 
     /**
-     * What the leader says now.
+     * Fetches the leader's current report.
      *
-     * @throws StaleViewException if it does not lead any more, or does not answer
+     * @throws StaleViewException if the member is no longer the leader or does not respond
      */
-    MemberReport askLeader(Contact leader) {
-        MemberReport answer = ask(leader);
-        if (!answer.inSync() || answer.leader() != leader.id()) {
-            throw new StaleViewException("member " + leader.id() + " does not lead any more");
+    MemberReport fetchLeaderReport(Contact leader) {
+        MemberReport report = fetchReport(leader);
+        if (!report.inSync() || report.leader() != leader.id()) {
+            throw new StaleViewException("Member " + leader.id() + " is no longer the leader");
         }
-        return answer;
+        return report;
     }
 
-    /** Whether a member says that it is in sync; one that says nothing is not. */
+    /** Returns whether a member reports being in sync. A member that does not respond is not in sync. */
     boolean isInSync(Contact member) {
         try {
-            return ask(member).inSync();
-        } catch (StaleViewException silent) {
+            return fetchReport(member).inSync();
+        } catch (StaleViewException e) {
             if (Thread.currentThread().isInterrupted()) {
-                throw silent;
+                throw e;
             }
             return false;
         }
     }
 
-    private MemberReport ask(Contact member) {
-        return await(admin.status(member.ip(), DesiredState.adminPort(), member.podUid(), 0));
-    }
-
     /**
-     * Asks members whether they are in sync now.
+     * Checks that all these members are in sync now.
      *
-     * @throws StaleViewException if one of them is not, or does not answer
+     * @throws StaleViewException if one is not, or does not respond
      */
     void checkInSync(List<Contact> members) {
         for (Contact member : members) {
-            if (!ask(member).inSync()) {
-                throw new StaleViewException("member " + member.id() + " is not in sync any more");
+            if (!fetchReport(member).inSync()) {
+                throw new StaleViewException("Member " + member.id() + " is no longer in sync");
             }
         }
     }
 
-    /** Changes the members, unless the configuration is another one by now. */
+    /** Changes the membership, unless the configuration has changed since the step was planned. */
     void change(ChangeMembers step, ResourceNames names) {
-        MemberReport now = askLeader(step.leader());
+        MemberReport now = fetchLeaderReport(step.leader());
         if (now.committed().version() != step.fromVersion() || now.committed().changing()) {
-            throw new StaleViewException("the members were changed in between");
+            throw new StaleViewException("The configuration has changed");
         }
-        ObjectNode body = mapper.createObjectNode();
-        step.add().forEach(body.putArray("add")::add);
-        step.remove().forEach(body.putArray("remove")::add);
-        body.put("fromVersion", "0x" + Long.toHexString(step.fromVersion()));
-        send(step.leader(), "reconfig", body.toString(), names);
+        var request = ReconfigRequest.incremental(step.add(), step.remove()).onlyFrom(step.fromVersion());
+        awaitCommand(step.leader(), "reconfig", admin.reconfig(address(step.leader()), token(names), request));
     }
 
-    /** Lets a member go on alone, unless it is part of a quorum by now. It looks for itself who else is there. */
+    /** Forces a recovery, unless the member is part of a quorum again. The member checks the other members itself. */
     void recover(RecoverQuorum step, ResourceNames names) {
         Contact member = step.member();
-        if (ask(member).inSync()) {
-            throw new StaleViewException("a quorum serves by now");
+        if (fetchReport(member).inSync()) {
+            throw new StaleViewException("The ensemble has a quorum again");
         }
-        ObjectNode body = mapper.createObjectNode();
-        step.lost().forEach(body.putArray("lost")::add);
-        send(member, "recover", body.toString(), names);
+        awaitCommand(member, "recover", admin.recover(address(member), token(names), RecoverRequest.of(step.lost())));
     }
 
-    /** Lets the leader hand over, if it still leads. */
+    /** Asks a member to hand leadership over, if it is still the leader. */
     void handOver(Contact leader, ResourceNames names) {
-        askLeader(leader);
-        send(leader, "handover", "", names);
+        fetchLeaderReport(leader);
+        awaitCommand(leader, "handover", admin.handOver(address(leader), token(names)));
     }
 
     /**
-     * Changes what a member takes up while it runs.
+     * Changes a member's runtime settings.
      *
-     * @return false where it has these settings already
+     * @return false if the member already has these settings
      */
     boolean changeSettings(Contact member, Map<String, String> settings, ResourceNames names) {
-        MemberReport now = ask(member);
-        if (settings.equals(now.settings())) {
+        if (settings.equals(fetchReport(member).settings())) {
             return false;
         }
-        send(member, "settings", mapper.valueToTree(settings).toString(), names);
+        awaitCommand(member, "settings",
+                admin.setSettings(address(member), token(names), new RuntimeSettings(settings)));
         return true;
     }
 
-    /** Raises the level, unless that is done already. Members refuse what one of them does not know. */
+    /** Raises the feature level, unless it is already raised. The ensemble refuses if a member does not support it. */
     void raiseLevel(Contact leader, int level, ResourceNames names) {
-        MemberReport now = askLeader(leader);
+        MemberReport now = fetchLeaderReport(leader);
         if (now.committed().level() != level - 1 || now.committed().changing()) {
-            throw new StaleViewException("the level is " + now.committed().level());
+            throw new StaleViewException(
+                    "The feature level is " + now.committed().level() + ", or a reconfiguration is in progress");
         }
-        send(leader, "level", mapper.createObjectNode().put("level", level).toString(), names);
+        awaitCommand(leader, "level", admin.raiseLevel(address(leader), token(names), new LevelRequest(level)));
     }
 
-    private void send(Contact to, String command, String body, ResourceNames names) {
-        HttpResponse<String> response = await(
-                admin.command(to.ip(), DesiredState.adminPort(), command, body, token(names)));
-        if (response.statusCode() / 100 != 2) {
-            throw new StepRefusedException(Reason.MemberRefused, "Member " + to.id() + " refused " + command + ": "
-                    + sentence(response.body()));
+    private MemberReport fetchReport(Contact member) {
+        try {
+            return MemberStatusMapper.toReport(await(member, admin.status(address(member))), member.podUid(), 0);
+        } catch (RequestRefusedException e) {
+            throw noResponse(member, e);
         }
+    }
+
+    private static void awaitCommand(Contact member, String command, CompletableFuture<?> response) {
+        try {
+            await(member, response);
+        } catch (RequestRefusedException e) {
+            throw new StepRefusedException(Reason.MemberRefused,
+                    "Member " + member.id() + " refused " + command + ": " + e.response().error());
+        }
+    }
+
+    private static <T> T await(Contact member, CompletableFuture<T> response) {
+        try {
+            return response.get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
+        } catch (ExecutionException | TimeoutException e) {
+            if (e.getCause() instanceof RequestRefusedException refused) {
+                throw refused;
+            }
+            throw noResponse(member, e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new StaleViewException("Interrupted while waiting for member " + member.id());
+        }
+    }
+
+    private static StaleViewException noResponse(Contact member, Exception cause) {
+        return new StaleViewException("No valid response from member " + member.id() + ": " + cause.getMessage());
+    }
+
+    private static URI address(Contact member) {
+        return AdminClient.address(member.ip(), DesiredState.adminPort());
     }
 
     private String token(ResourceNames names) {
         Secret secret = client.secrets().inNamespace(names.namespace()).withName(names.credentials()).get();
         if (secret == null || !Credentials.isComplete(secret)) {
-            throw new StaleViewException("Secret " + names.credentials() + " is not there");
+            throw new StaleViewException("Secret " + names.credentials() + " is missing or incomplete");
         }
         return new String(Base64.getDecoder().decode(secret.getData().get(Credentials.ADMIN_TOKEN)),
                 StandardCharsets.UTF_8);
-    }
-
-    private String sentence(String body) {
-        try {
-            JsonNode error = mapper.readTree(body).path("error");
-            return error.isTextual() ? error.asText() : body;
-        } catch (IOException e) {
-            return body;
-        }
-    }
-
-    private static <T> T await(CompletableFuture<T> answer) {
-        try {
-            return answer.get(LIMIT_SECONDS, TimeUnit.SECONDS);
-        } catch (ExecutionException | TimeoutException e) {
-            throw new StaleViewException("a member does not answer: " + e.getMessage());
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new StaleViewException("interrupted");
-        }
     }
 }

@@ -73,7 +73,7 @@ final class MemberSteps {
      */
     void checkVoters(Step.LowerBudget step, ResourceNames names) {
         int counted = VoterBudget.voters(step.budget()).orElseThrow();
-        MemberReport now = commands.askLeader(step.leader());
+        MemberReport now = commands.fetchLeaderReport(step.leader());
         if (now.committed().changing() || now.committed().voters().size() > counted
                 || labelledVoters(names).size() > counted) {
             throw new StaleViewException("There are now more voters than the lowered disruption budget would cover");
@@ -102,7 +102,7 @@ final class MemberSteps {
         if (step.leader() == null || step.formerVoters().isEmpty()) {
             return;
         }
-        MemberReport.Committed now = commands.askLeader(step.leader()).committed();
+        MemberReport.Committed now = commands.fetchLeaderReport(step.leader()).committed();
         if (now.changing() || now.voters().stream().map(names::pod).anyMatch(step.formerVoters()::contains)) {
             throw new StaleViewException("One of " + step.formerVoters() + " is a voter, or may become one");
         }
@@ -312,7 +312,7 @@ final class MemberSteps {
     }
 
     private void checkNotMembers(List<Integer> ids, Contact leader) {
-        MemberReport now = commands.askLeader(leader);
+        MemberReport now = commands.fetchLeaderReport(leader);
         if (now.committed().changing() || ids.stream().anyMatch(now.committed()::contains)) {
             throw new StaleViewException("One of " + ids + " is a member, or may become one");
         }

@@ -1,9 +1,9 @@
 package dev.quorate.operator.reconcile;
 
+import dev.quorate.admin.AdminClient;
 import dev.quorate.crds.Ensemble;
 import dev.quorate.crds.EnsembleStatus;
 import dev.quorate.operator.act.Actuator;
-import dev.quorate.operator.act.MemberClient;
 import dev.quorate.operator.act.RoleLabels;
 import dev.quorate.operator.desired.ResourceNames;
 import dev.quorate.operator.plan.RoleLabelPlanner;
@@ -74,7 +74,7 @@ public final class EnsembleReconciler implements Reconciler<Ensemble>, AutoClose
         this.client = client;
         this.secrets = new SecretCache((namespace, name) -> Optional.ofNullable(
                 client.secrets().inNamespace(namespace).withName(name).get()), EnsembleReconciler::monotonicMs);
-        var admin = new MemberClient();
+        var admin = new AdminClient();
         this.roles = new RoleLabels(client);
         this.events = new Events(client);
         this.metrics = new OperatorMetrics(registry);

@@ -1,7 +1,8 @@
 package dev.quorate.operator.reconcile;
 
+import dev.quorate.admin.AdminClient;
 import dev.quorate.crds.Ensemble;
-import dev.quorate.operator.act.MemberClient;
+import dev.quorate.operator.act.MemberStatusMapper;
 import dev.quorate.operator.desired.DesiredState;
 import dev.quorate.operator.plan.state.MemberReport.Role;
 import dev.quorate.operator.plan.state.MemberReport;
@@ -52,7 +53,7 @@ final class MemberPoller extends AbstractEventSource<MemberReport, Ensemble> imp
 
     private static final Logger LOG = LoggerFactory.getLogger(MemberPoller.class);
 
-    private final MemberClient admin;
+    private final AdminClient admin;
     private final LongSupplier clockMs;
     private final Periods periods;
     private final Consumer<Ensemble> onDeleted;
@@ -61,7 +62,7 @@ final class MemberPoller extends AbstractEventSource<MemberReport, Ensemble> imp
             .newSingleThreadScheduledExecutor(Thread.ofPlatform().name("member-poller").daemon().factory());
 
     /** @param onDeleted called for each deleted Ensemble */
-    MemberPoller(MemberClient admin, LongSupplier clockMs, Periods periods, Consumer<Ensemble> onDeleted) {
+    MemberPoller(AdminClient admin, LongSupplier clockMs, Periods periods, Consumer<Ensemble> onDeleted) {
         super(MemberReport.class, "member-answers");
         this.onDeleted = onDeleted;
         this.admin = admin;
@@ -159,9 +160,14 @@ final class MemberPoller extends AbstractEventSource<MemberReport, Ensemble> imp
         if (ip == null || !polled.inFlight.add(pod.uid())) {
             return;
         }
-        var unused = admin.status(ip, DesiredState.adminPort(), pod.uid(), clockMs.getAsLong())
+        long atMs = clockMs.getAsLong();
+        var unused = admin.status(AdminClient.address(ip, DesiredState.adminPort()))
+                .thenApply(status -> MemberStatusMapper.toReport(status, pod.uid(), atMs))
                 .handle((report, failure) -> {
                     polled.inFlight.remove(pod.uid());
+                    if (failure != null) {
+                        LOG.debug("Failed to poll Pod {}: {}", pod.name(), failure.getMessage());
+                    }
                     if (report == null && polled.leader().filter(pod::equals).isPresent()) {
                         polled.leaderPolledAtMs = LONG_AGO_MS; // The other members may already know a new leader.
                     }

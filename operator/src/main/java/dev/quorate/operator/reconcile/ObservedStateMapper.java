@@ -185,7 +185,10 @@ final class ObservedStateMapper {
     private static Optional<String> trouble(Pod pod, long unreadyMs) {
         return condition(pod, "PodScheduled", "False").map(scheduled -> "cannot be scheduled: " + scheduled.getMessage())
                 .or(() -> isStuck(pod, unreadyMs)
-                        ? Optional.of("node " + pod.getSpec().getNodeName() + " has not started the Pod for " + STUCK_MS / 60_000 + " minutes, often because a volume is in use elsewhere or cannot be mounted. For the cause, run kubectl -n " + pod.getMetadata().getNamespace() + " describe pod ")
+                        ? Optional.of("node " + pod.getSpec().getNodeName() + " has not started the Pod for "
+                                + STUCK_MS / 60_000 + " minutes, often because a volume is in use elsewhere or cannot"
+                                + " be mounted. For the cause, run kubectl -n " + pod.getMetadata().getNamespace()
+                                + " describe pod " + pod.getMetadata().getName())
                         : Optional.empty())
                 .or(() -> pod.getStatus().getContainerStatuses().stream().flatMap(c -> waiting(pod, c).stream())
                         .findFirst());

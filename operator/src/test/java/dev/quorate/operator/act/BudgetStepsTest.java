@@ -39,7 +39,7 @@ class BudgetStepsTest {
     private void perform(Step step, int voters, int labeled) throws IOException {
         var leader = HttpServer.create(new InetSocketAddress(LEADER, DesiredState.adminPort()), 0);
         leader.createContext("/", exchange -> {
-            byte[] status = ("{\"apiVersion\":\"v1\",\"leader\":1,\"inSync\":true,\"voters\":" + ids(voters) + "}")
+            byte[] status = MemberStatuses.with("{\"leader\":1,\"inSync\":true,\"voters\":" + ids(voters) + "}")
                     .getBytes(UTF_8);
             try (exchange) {
                 exchange.sendResponseHeaders(200, status.length);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fabric8.kubernetes.api.model.NodeBuilder;
 import org.junit.jupiter.api.Test;
 
+/** Tests which node states prove that a deleted Pod has stopped. */
 class NodesTest {
     @Test
     void deletedPodsHaveStoppedIfTheNodeIsReadyOrOutOfService() {

@@ -23,7 +23,7 @@ class RestartTest {
     private void restart(boolean newcomer, boolean inSync) throws IOException {
         var member = HttpServer.create(new InetSocketAddress(MEMBER, DesiredState.adminPort()), 0);
         member.createContext("/", exchange -> {
-            byte[] status = ("{\"apiVersion\":\"v1\",\"inSync\":" + inSync + "}").getBytes(UTF_8);
+            byte[] status = MemberStatuses.with("{\"inSync\":" + inSync + "}").getBytes(UTF_8);
             try (exchange) {
                 exchange.sendResponseHeaders(200, status.length);
                 exchange.getResponseBody().write(status);

@@ -1,5 +1,6 @@
 package dev.quorate.operator.act;
 
+import dev.quorate.admin.AdminClient;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import dev.quorate.operator.desired.Owner;
@@ -57,7 +58,7 @@ final class StubApiServer implements AutoCloseable {
     }
 
     void perform(Step step) {
-        new Actuator(client, new MemberClient()).perform(step, new ResourceNames("ns", "zk"), new Owner("zk", "cr"));
+        new Actuator(client, new AdminClient()).perform(step, new ResourceNames("ns", "zk"), new Owner("zk", "cr"));
     }
 
     @Override

@@ -7,6 +7,7 @@ import dev.quorate.crds.Condition.Status;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+/** Tests which condition transitions are published as warnings. */
 class EventsTest {
     @ParameterizedTest
     @CsvSource(textBlock = """

@@ -3,8 +3,9 @@ package dev.quorate.operator.reconcile;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.quorate.admin.AdminClient;
+import dev.quorate.operator.act.MemberStatuses;
 import com.sun.net.httpserver.HttpServer;
-import dev.quorate.operator.act.MemberClient;
 import dev.quorate.operator.plan.state.MemberReport;
 import dev.quorate.operator.plan.state.MemberReport.Role;
 import dev.quorate.operator.plan.state.ObservedPod;
@@ -28,7 +29,7 @@ class MemberPollerTest {
     private static final String NETWORK = "127.76." + ProcessHandle.current().pid() % 250 + ".";
 
     private final AtomicInteger events = new AtomicInteger();
-    private final MemberPoller poller = new MemberPoller(new MemberClient(),
+    private final MemberPoller poller = new MemberPoller(new AdminClient(),
             () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()),
             new MemberPoller.Periods(Duration.ofMillis(20), Duration.ofHours(1)), ensemble -> {});
     private final List<Member> members = List.of(new Member(1), new Member(2), new Member(3));
@@ -59,7 +60,7 @@ class MemberPollerTest {
                         exchange.sendResponseHeaders(500, -1);
                         return;
                     }
-                    byte[] body = ("{\"apiVersion\":\"v1\",\"inSync\":true,\"role\":\"" + role.text() + "\"}")
+                    byte[] body = MemberStatuses.with("{\"inSync\":true,\"role\":\"" + role.text() + "\"}")
                             .getBytes(StandardCharsets.UTF_8);
                     exchange.sendResponseHeaders(200, body.length);
                     exchange.getResponseBody().write(body);

@@ -7,6 +7,7 @@ import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.javaoperatorsdk.operator.processing.event.ResourceID;
 import org.junit.jupiter.api.Test;
 
+/** Tests the timer for Pods that are not Ready. */
 class MemberStateTimersTest {
     private static final ResourceID ENSEMBLE = new ResourceID("zk", "default");
 

@@ -38,6 +38,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
+/** Tests the fields and conditions of an Ensemble's status. */
 class StatusWriterTest {
     private static final ResourceNames NAMES = new ResourceNames("ns", "zk");
     private static final Instant NOON = Instant.parse("2026-01-01T12:00:00Z");

@@ -1,12 +1,12 @@
 package dev.quorate.operator.reconcile;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import dev.quorate.admin.AdminClient;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import dev.quorate.crds.EnsembleSpec;
 import dev.quorate.crds.StorageSpec;
 import dev.quorate.operator.act.Actuator;
-import dev.quorate.operator.act.MemberClient;
 import dev.quorate.operator.desired.ClusterIdentity;
 import dev.quorate.operator.desired.Owner;
 import dev.quorate.operator.desired.ResourceNames;
@@ -67,7 +67,7 @@ class StepRunnerTest {
         var config = new ConfigBuilder().withAutoConfigure(false)
                 .withMasterUrl("http://127.0.0.1:" + api.getAddress().getPort()).build();
         try (var client = new KubernetesClientBuilder().withConfig(config).build()) {
-            return new StepRunner(new Actuator(client, new MemberClient()), new OperatorMetrics(new CollectorRegistry()))
+            return new StepRunner(new Actuator(client, new AdminClient()), new OperatorMetrics(new CollectorRegistry()))
                     .runNext(observed());
         } finally {
             api.stop(0);

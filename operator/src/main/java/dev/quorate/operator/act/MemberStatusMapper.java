@@ -1,0 +1,53 @@
+package dev.quorate.operator.act;
+
+import dev.quorate.admin.MemberStatus;
+import dev.quorate.operator.plan.state.MemberReport;
+import dev.quorate.operator.plan.state.MemberReport.Committed;
+import dev.quorate.operator.plan.state.MemberReport.Disk;
+import dev.quorate.operator.plan.state.MemberReport.QuarantinedData;
+import dev.quorate.operator.plan.state.MemberReport.Role;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Reduces a member's status to the report that the planner uses. */
+public final class MemberStatusMapper {
+    private MemberStatusMapper() {}
+
+    /**
+     * Returns the report. A member that awaits readmission has all the data, but cannot replace a restarting voter in
+     * the quorum, so it is not reported as in sync.
+     *
+     * @param podUid the Pod that was polled
+     * @param atMs the time of the poll, on the operator's monotonic clock
+     */
+    public static MemberReport toReport(MemberStatus status, String podUid, long atMs) {
+        return new MemberReport(atMs, podUid, status.apiVersion(), status.version(), status.clusterId(),
+                role(status.role()), status.leader(), status.epoch(), status.lastLoggedZxid(), committed(status),
+                status.founded(), status.isServing(), status.stayOutReason(), status.supportedLevel(),
+                status.settings(), quarantinedData(status.setAside()),
+                new Disk(status.diskShort(), status.writesRefused()), status.awaitsReadmission());
+    }
+
+    private static Committed committed(MemberStatus status) {
+        var change = status.change();
+        List<Integer> nextIds = change == null ? List.of() : change.stream().map(MemberStatus.Member::id).toList();
+        return new Committed(status.configVersion(), status.level(), status.highestId(), status.voters(),
+                status.observers(), change != null, nextIds);
+    }
+
+    private static @Nullable QuarantinedData quarantinedData(MemberStatus.@Nullable Quarantine data) {
+        return data == null ? null : new QuarantinedData(data.epoch(), data.lastZxid(), data.damage() != null);
+    }
+
+    private static Role role(MemberStatus.Role role) {
+        return switch (role) {
+            case LEADER -> Role.LEADER;
+            case FOLLOWER -> Role.FOLLOWER;
+            case OBSERVER -> Role.OBSERVER;
+            case LOOKING -> Role.LOOKING;
+            case BOOTSTRAPPING -> Role.FOUNDING;
+            case STOPPED -> Role.STOPPED;
+            case UNKNOWN -> Role.UNKNOWN;
+        };
+    }
+}

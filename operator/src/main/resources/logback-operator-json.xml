@@ -1,0 +1,22 @@
+<!-- QUORATE_LOG_FORMAT=json: one JSON object per line -->
+<configuration>
+  <appender name="STDOUT" class="ch.qos.logback.core.ConsoleAppender">
+    <!-- Applies the level to the libraries too, which have a level of their own. -->
+    <filter class="ch.qos.logback.classic.filter.ThresholdFilter">
+      <level>${quorate.logback.level:-INFO}</level>
+    </filter>
+    <encoder class="ch.qos.logback.classic.encoder.JsonEncoder">
+      <withFormattedMessage>true</withFormattedMessage>
+      <withMessage>false</withMessage>
+      <withArguments>false</withArguments>
+      <withContext>false</withContext>
+      <withSequenceNumber>false</withSequenceNumber>
+      <withNanoseconds>false</withNanoseconds>
+    </encoder>
+  </appender>
+  <logger name="io.javaoperatorsdk" level="WARN"/>
+  <logger name="io.fabric8" level="WARN"/>
+  <root level="${quorate.logback.level:-INFO}">
+    <appender-ref ref="STDOUT"/>
+  </root>
+</configuration>

@@ -1,0 +1,63 @@
+package dev.quorate.operator.act;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorate.admin.AdminJson;
+import dev.quorate.admin.MemberStatus;
+import dev.quorate.operator.plan.state.MemberReport;
+import dev.quorate.operator.plan.state.MemberReport.Committed;
+import dev.quorate.operator.plan.state.MemberReport.Disk;
+import dev.quorate.operator.plan.state.MemberReport.QuarantinedData;
+import dev.quorate.operator.plan.state.MemberReport.Role;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+
+/** Tests the conversion of a member's status into the planner's report. */
+class MemberStatusMapperTest {
+    @Test
+    void statusIsConvertedToAReport() {
+        MemberReport report = report("""
+                {"supportedLevel":2,"role":"follower","epoch":2,"leader":1,"lastLoggedZxid":"0x200000007",
+                "configVersion":"0x200000001","highestId":5,"voters":[1,2,3],"observers":[4],
+                "change":[{"id":1,"role":"voter","address":"a","incarnation":"1"},
+                {"id":5,"role":"voter","address":"e","incarnation":"5"}],
+                "inSync":true,"settings":{"snapCount":"500"},"diskShort":true,"later":{}}""");
+        assertThat(report).isEqualTo(new MemberReport(7, "uid", "v1", "0.1.0", "c", Role.FOLLOWER, 1, 2, 0x200000007L,
+                new Committed(0x200000001L, 1, 5, List.of(1, 2, 3), List.of(4), true, List.of(1, 5)), true, true,
+                null, 2, new TreeMap<>(Map.of("snapCount", "500")), null, new Disk(true, false), false));
+    }
+
+    @Test
+    void excludedMemberIsNotInSyncAlthoughItHasAllData() {
+        MemberReport report = report("""
+                {"inSync":true,"stayOutReason":"another disk","awaitsReadmission":true}""");
+        assertThat(report.inSync()).isFalse();
+        assertThat(report.awaitsReadmission()).isTrue();
+    }
+
+    @Test
+    void quarantinedDataIsReported() {
+        assertThat(report("""
+                {"setAside":{"reason":"copy","epoch":2,"lastZxid":"0x3","damage":"gap"}}""").quarantinedData())
+                .isEqualTo(new QuarantinedData(2, 3, true));
+    }
+
+    @Test
+    void everyRoleKeepsItsName() {
+        for (Role role : Role.values()) {
+            assertThat(report("{\"role\":\"" + role.text() + "\"}").role()).isEqualTo(role);
+        }
+    }
+
+    @Test
+    void roleOfALaterReleaseIsUnknown() {
+        assertThat(report("{\"role\":\"witness\"}").role()).isEqualTo(Role.UNKNOWN);
+    }
+
+    private static MemberReport report(String fields) {
+        return MemberStatusMapper.toReport(AdminJson.readResponse(MemberStatuses.with(fields), MemberStatus.class),
+                "uid", 7);
+    }
+}
