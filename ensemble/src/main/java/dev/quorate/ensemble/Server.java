@@ -1,5 +1,6 @@
 package dev.quorate.ensemble;
 
+import dev.quorate.admin.Routes;
 import dev.quorate.ensemble.lifecycle.WatermarkThread;
 import dev.quorate.ensemble.admin.AdminCommands;
 import dev.quorate.ensemble.admin.AdminPages;
@@ -117,7 +118,8 @@ public final class Server implements AutoCloseable {
         var ask = new LoopGateway(loopExecutor, this::observe, ANSWER_TIMEOUT_MS);
         var words = new FourLetterWords(ask, () -> live.get(Settings.WORDS),
                 () -> config.conf(live.values(), clientPort()), build.zooKeeperText());
-        clients = new ClientServer(network, config.clients(), loopExecutor, member.clients(), words::answer);
+        clients = new ClientServer(network, config.clients(), loopExecutor, member.clients(), words::answer,
+                latencies.request);
         http = new HttpServer(network, pages(ask, config.adminToken()));
     }
 
@@ -218,9 +220,9 @@ public final class Server implements AutoCloseable {
         var pages = new AdminPages(ask, metrics, live::overrides, build.version(), FeatureLevels.SUPPORTED.highest());
         var membership = new MembershipCommands(member::submit);
         var commands = new AdminCommands(ask, adminToken, COMMAND_LIMIT_MS,
-                Map.of("/v1/handover", AdminCommands.handOver(member::handOver), "/v1/reconfig", membership::reconfig,
-                        "/v1/level", membership::raiseLevel, "/v1/recover",
-                        new RecoverCommand(this::recover)::recover, "/v1/settings", new SettingsCommand(live)::set));
+                Map.of(Routes.HAND_OVER, AdminCommands.handOver(member::handOver), Routes.RECONFIG, membership::reconfig,
+                        Routes.LEVEL, membership::raiseLevel, Routes.RECOVER,
+                        new RecoverCommand(this::recover)::recover, Routes.SETTINGS, new SettingsCommand(live)::set));
         return new HttpServer.Handler() {
             @Override
             public void get(String path, Consumer<HttpServer.Answer> answer) {

@@ -32,21 +32,11 @@ public final class MetricsPage {
     private static final double NS_PER_SECOND = 1e9;
 
     private final Latencies latencies;
-    private Histogram fsyncNs;
     private final Map<String, Counter> counters = new LinkedHashMap<>();
     private @Nullable CollectorRegistry jvm;
 
     public MetricsPage(Latencies latencies) {
         this.latencies = latencies;
-        this.fsyncNs = latencies.fsync;
-    }
-
-    public MetricsPage() {
-        this(new Latencies());
-    }
-
-    public void addTiming(String name, Histogram ns) {
-        fsyncNs = ns;
     }
 
     private record Counter(String help, LongSupplier value) {}
@@ -88,7 +78,7 @@ public final class MetricsPage {
         addLearnerMetrics(view, families);
         addDataMetrics(view, families);
         addTrafficMetrics(view.traffic(), families);
-        addLatencyMetrics(view.traffic().latencyNs(), families);
+        addLatencyMetrics(families);
         counters.forEach((name, added) -> families.add(counter(name, added.help(), added.value().getAsLong())));
         return families;
     }
@@ -175,13 +165,13 @@ public final class MetricsPage {
         families.add(gauge("max_latency", "Highest request latency since the start, in milliseconds.", latency.max() / NS_PER_MS));
     }
 
-    private void addLatencyMetrics(Histogram requestNs, List<MetricFamilySamples> families) {
-        families.add(summary("request_latency_ms", "Request latency since the start, in milliseconds.", requestNs));
-        families.add(summary("fsynctime", "Duration of fsync calls since the start, in milliseconds.", fsyncNs));
+    private void addLatencyMetrics(List<MetricFamilySamples> families) {
+        families.add(summary("request_latency_ms", "Request latency since the start, in milliseconds.", latencies.request));
+        families.add(summary("fsynctime", "Duration of fsync calls since the start, in milliseconds.", latencies.fsync));
         families.add(histogram("quorate_request_duration_seconds",
-                "Time from the arrival of a client request until its reply, in seconds.", requestNs));
+                "Time from the arrival of a client request until its reply, in seconds.", latencies.request));
         families.add(histogram("quorate_fsync_duration_seconds", "Duration of fsync calls, in seconds.",
-                fsyncNs));
+                latencies.fsync));
         families.add(histogram("quorate_commit_duration_seconds",
                 "Time from the leader's proposal of a transaction until its commit, in seconds.", latencies.commit));
         families.add(histogram("quorate_snapshot_duration_seconds", "Duration of snapshots, in seconds.",

@@ -40,7 +40,7 @@ class MemberStatusMapperTest {
     @Test
     void quarantinedDataIsReported() {
         assertThat(report("""
-                {"setAside":{"reason":"copy","epoch":2,"lastZxid":"0x3","damage":"gap"}}""").quarantinedData())
+                {"setAside":{"reason":"copy","epoch":2,"lastZxid":"0x3","damage":"gap"}}""").quarantined())
                 .isEqualTo(new QuarantinedData(2, 3, true));
     }
 

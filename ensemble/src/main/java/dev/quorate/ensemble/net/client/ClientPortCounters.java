@@ -13,7 +13,11 @@ public final class ClientPortCounters {
     final LongAdder malformed = new LongAdder();
     final LongAdder tooLarge = new LongAdder();
     final LongAdder slowClosed = new LongAdder();
-    private final Histogram latencyNs = new Histogram();
+    private final Histogram latencyNs;
+
+    ClientPortCounters(Histogram latencyNs) {
+        this.latencyNs = latencyNs;
+    }
 
     /** Open client connections, including those without a session. */
     public int connections() {

@@ -1,6 +1,7 @@
 package dev.quorate.ensemble.net.client;
 
 import dev.quorate.ensemble.member.port.ClientListener;
+import dev.quorate.ensemble.metrics.Histogram;
 import dev.quorate.ensemble.net.ListeningPort;
 import dev.quorate.ensemble.net.Network;
 import dev.quorate.ensemble.net.client.ClientPortLog.Cause;
@@ -31,7 +32,7 @@ public final class ClientServer implements AutoCloseable {
     private final Executor loop;
     private final ClientListener clients;
     private final FourLetterWordHandler words;
-    private final ClientPortCounters traffic = new ClientPortCounters();
+    private final ClientPortCounters traffic;
     private final RequestAdmission admission;
     private final OutboundBufferBudget outputBudget;
     private final ClientPortLog log;
@@ -48,12 +49,16 @@ public final class ClientServer implements AutoCloseable {
     /**
      * @param loop runs tasks on the member's loop, in order
      * @param clients receives client events on the loop
+     * @param requestLatencyNs receives the latency of each request
      */
-    public ClientServer(Network network, ClientLimits limits, Executor loop, ClientListener clients, FourLetterWordHandler words) {
-        this(network, limits, loop, clients, words, LoggerFactory.getLogger(ClientServer.class));
+    public ClientServer(Network network, ClientLimits limits, Executor loop, ClientListener clients, FourLetterWordHandler words,
+            Histogram requestLatencyNs) {
+        this(network, limits, loop, clients, words, requestLatencyNs, LoggerFactory.getLogger(ClientServer.class));
     }
 
-    ClientServer(Network network, ClientLimits limits, Executor loop, ClientListener clients, FourLetterWordHandler words, Logger log) {
+    ClientServer(Network network, ClientLimits limits, Executor loop, ClientListener clients, FourLetterWordHandler words,
+            Histogram requestLatencyNs, Logger log) {
+        this.traffic = new ClientPortCounters(requestLatencyNs);
         this.log = new ClientPortLog(log);
         this.limits = limits;
         this.connectionsPerAddress = limits.connections().perAddress();
