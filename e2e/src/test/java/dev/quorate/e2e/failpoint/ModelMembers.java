@@ -1,19 +1,26 @@
 package dev.quorate.e2e.failpoint;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.quorate.admin.AdminJson;
+import dev.quorate.admin.ErrorResponse;
+import dev.quorate.admin.HandOverResponse;
+import dev.quorate.admin.LevelRequest;
+import dev.quorate.admin.MemberStatus;
+import dev.quorate.admin.MemberStatus.Role;
+import dev.quorate.admin.ReconfigRequest;
+import dev.quorate.admin.ReconfigResponse;
+import dev.quorate.admin.RecoverRequest;
+import dev.quorate.admin.RecoverResponse;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
 
 /** A model of an ensemble as the admin API shows it: one configuration, which changes instantly. */
 final class ModelMembers {
-    private static final ObjectMapper JSON = new ObjectMapper();
-
     /** The highest feature level that the model members support. */
     static final int SUPPORTED_LEVEL = 3;
 
@@ -27,7 +34,15 @@ final class ModelMembers {
     private int leader;
 
     /** An HTTP response. */
-    record Response(int code, String body) {}
+    record Response(int code, String body) {
+        static Response of(int code, Record body) {
+            return new Response(code, AdminJson.write(body));
+        }
+
+        static Response error(int code, String message) {
+            return of(code, new ErrorResponse(null, message));
+        }
+    }
 
     synchronized void bootstrap(int members) {
         for (int id = 1; id <= members; id++) {
@@ -68,10 +83,10 @@ final class ModelMembers {
 
     synchronized Response handOver(int asked) {
         if (asked != leader) {
-            return new Response(409, "{\"error\":\"this member does not lead\"}");
+            return Response.error(409, "This member is not the leader");
         }
         leader = voters.stream().filter(id -> id != asked && running.contains(id)).findFirst().orElse(asked);
-        return new Response(202, "{}");
+        return Response.of(202, new HandOverResponse("handing over"));
     }
 
     synchronized int level() {
@@ -79,27 +94,27 @@ final class ModelMembers {
     }
 
     synchronized Response raiseLevel(String body) {
-        int asked = parse(body).path("level").asInt();
+        int asked = (int) AdminJson.readRequest(body, LevelRequest.class).level();
         if (asked != level + 1 || asked > SUPPORTED_LEVEL) {
-            return new Response(400, "{\"error\":\"the level is " + level + "\"}");
+            return Response.error(400, "The feature level is " + level);
         }
         level = asked;
         version++;
-        return new Response(200, "{}");
+        return Response.of(200, new ReconfigResponse("", version, version));
     }
 
     /** Makes the addressed member the only voter if no quorum is left. A repeated request succeeds. */
     synchronized Response recover(int asked, String body) {
         var lost = new TreeSet<Integer>();
-        parse(body).path("lost").forEach(id -> lost.add(id.asInt()));
+        AdminJson.readRequest(body, RecoverRequest.class).lost().forEach(id -> lost.add(id.intValue()));
         var left = new TreeSet<>(voters);
         left.addAll(observers);
         if (!left.removeAll(lost)) {
-            return new Response(200, "{}");
+            return Response.of(200, new RecoverResponse.Recovered("", version));
         }
         if (hasQuorum() || !voters.contains(asked) || !running.containsAll(left)
                 || lost.stream().anyMatch(running::contains)) {
-            return new Response(409, "{\"error\":\"a quorum may be left\"}");
+            return Response.error(409, "A quorum may be left");
         }
         voters.clear();
         voters.add(asked);
@@ -108,29 +123,28 @@ final class ModelMembers {
         observers.addAll(left);
         leader = asked;
         version++;
-        return new Response(200, "{}");
+        return Response.of(200, new RecoverResponse.Recovered("", version));
     }
 
     synchronized Response reconfig(String body) {
-        JsonNode asked = parse(body);
-        if (Long.parseLong(asked.path("fromVersion").asText().substring(2), 16) != version) {
-            return new Response(409, "{\"error\":\"the members were changed in between\"}");
+        var request = AdminJson.readRequest(body, ReconfigRequest.class);
+        if (Objects.requireNonNull(request.fromVersion()) != version) {
+            return Response.error(409, "The configuration has changed");
         }
         var nextVoters = new TreeSet<>(voters);
         var nextObservers = new TreeSet<>(observers);
-        for (JsonNode line : asked.path("add")) {
-            var text = line.asText();
+        for (String text : Objects.requireNonNull(request.add())) {
             int id = Integer.parseInt(text.substring("server.".length(), text.indexOf('=')));
             boolean given = id <= highestId && !voters.contains(id) && !observers.contains(id);
             if (given || !running.contains(id)) {
-                return new Response(400, "{\"error\":\"number " + id + " can't be a member\"}");
+                return Response.error(400, "Member " + id + " cannot join");
             }
             (text.contains(":observer") ? nextObservers : nextVoters).add(id);
             (text.contains(":observer") ? nextVoters : nextObservers).remove(id);
         }
-        asked.path("remove").forEach(id -> {
-            nextVoters.remove(id.asInt());
-            nextObservers.remove(id.asInt());
+        Objects.requireNonNull(request.remove()).forEach(id -> {
+            nextVoters.remove(id);
+            nextObservers.remove(id);
         });
         voters.clear();
         voters.addAll(nextVoters);
@@ -138,28 +152,17 @@ final class ModelMembers {
         observers.addAll(nextObservers);
         highestId = Math.max(highestId, Math.max(voters.last(), observers.isEmpty() ? 0 : observers.last()));
         version++;
-        return new Response(200, "{}");
-    }
-
-    private static JsonNode parse(String body) {
-        try {
-            return JSON.readTree(body);
-        } catch (JsonProcessingException e) {
-            throw new IllegalArgumentException(body, e);
-        }
+        return Response.of(200, new ReconfigResponse("", version, version));
     }
 
     /** The body of {@code /v1/status}. */
     synchronized String status(int id, String cluster, boolean hasData) {
         boolean member = voters.contains(id) || observers.contains(id);
         boolean inSync = hasData && hasQuorum() && (member || id > highestId);
-        var role = !hasData ? "founding" : !inSync ? "looking" : id == leader ? "leader" : "follower";
-        return """
-                {"apiVersion":"v1","version":"model","id":%d,"clusterId":"%s","role":"%s","epoch":1,"leader":%d,
-                "level":%d,"supportedLevel":%d,"configVersion":"0x%x","highestId":%d,"voters":%s,"observers":%s,"change":null,"founded":%b,
-                "inSync":%b,"stayOutReason":null}"""
-                .formatted(id, cluster, role, inSync ? leader : 0, level,
-                        SUPPORTED_LEVEL, version, highestId, voters, observers, hasData,
-                        inSync);
+        var role = !hasData ? Role.BOOTSTRAPPING : !inSync ? Role.LOOKING : id == leader ? Role.LEADER : Role.FOLLOWER;
+        return AdminJson.write(new MemberStatus(MemberStatus.API_VERSION, "model", id, cluster, "0", 1, level,
+                SUPPORTED_LEVEL, role, 1, inSync ? leader : 0, 0, 0, 0, version, highestId, List.copyOf(voters),
+                List.copyOf(observers), List.of(), null, List.of(), hasData, inSync, null, null, false, null, "", 0, 0,
+                0, 0, "0", 0, false, false, new TreeMap<>()));
     }
 }

@@ -27,8 +27,8 @@ class RecoveryTest extends MembershipTestBase {
             assertRefused(last, "[1,2]", "QuorumLeft", "change the members by /v1/reconfig");
             lose(ensemble.member(1));
             lose(ensemble.member(2));
-            assertThat(recover(last, "[3]")).startsWith("400").contains("member 3 is this one");
-            assertThat(recover(last, "[4]")).startsWith("400").contains("there never was a member 4");
+            assertThat(recover(last, "[3]")).startsWith("400").contains("Member 3 received this request");
+            assertThat(recover(last, "[4]")).startsWith("400").contains("Member 4 has never existed");
             await().atMost(ZooKeeperAdminClient.LIMIT).until(() -> !recover(last, "[1]").contains("leads it"));
             assertRefused(last, "[1]", "QuorumLeft", "a quorum is left: start its members");
 

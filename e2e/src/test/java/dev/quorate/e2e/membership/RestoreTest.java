@@ -41,7 +41,7 @@ class RestoreTest extends MembershipTestBase {
             awaitStatus(member.id(), "\"setAside\":\\{");
             assertThat(status(member)).contains("\"role\":\"founding\"", "\"damage\":null");
         }
-        assertThat(recover(chosen, "[]")).startsWith("202").contains("send the same again");
+        assertThat(recover(chosen, "[]")).startsWith("202").contains("repeat the request");
         await().atMost(ZooKeeperAdminClient.LIMIT).ignoreExceptions().until(() -> recover(chosen, "[]").startsWith("200"));
         chosen.checkAlive();
         assertThat(status(chosen)).contains("\"voters\":[2]", "\"observers\":[1,3]",

@@ -63,7 +63,7 @@ final class MemberPoller extends AbstractEventSource<MemberReport, Ensemble> imp
 
     /** @param onDeleted called for each deleted Ensemble */
     MemberPoller(AdminClient admin, LongSupplier clockMs, Periods periods, Consumer<Ensemble> onDeleted) {
-        super(MemberReport.class, "member-answers");
+        super(MemberReport.class, "member-reports");
         this.onDeleted = onDeleted;
         this.admin = admin;
         this.clockMs = clockMs;

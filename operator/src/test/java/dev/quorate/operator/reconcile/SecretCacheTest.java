@@ -42,7 +42,7 @@ class SecretCacheTest {
 
     @Test
     void settledEnsembleCostsTwoReadsInFiveMinutes() {
-        for (int round = 0; round < 20; round++) {
+        for (int i = 0; i < 20; i++) {
             assertThat(secretNames("a", 1, true)).containsExactly("zk-credentials", "zk-binding");
             nowMs += 30_000;
         }
