@@ -79,8 +79,11 @@ public final class DataTree {
     }
 
     private Outcome execute(Txn txn) {
+        if (!state.hasLevel(txn.requiredLevel())) {
+            return new Outcome.Failed(ErrorCode.UNIMPLEMENTED);
+        }
         try {
-            return applier.apply(levels.rewrite(state.level(), txn));
+            return applier.apply(txn);
         } catch (RuntimeException e) {
             fault = e;
             return new Outcome.Failed(ErrorCode.SYSTEM_ERROR);
@@ -142,6 +145,11 @@ public final class DataTree {
     /** Returns the current feature level; 0 before bootstrap. */
     public int level() {
         return state.level();
+    }
+
+    /** Returns true if the current feature level is at least {@code level}. Level 1 also applies before bootstrap. */
+    public boolean hasLevel(int level) {
+        return state.hasLevel(level);
     }
 
     /** Returns the cluster id; empty before bootstrap. */

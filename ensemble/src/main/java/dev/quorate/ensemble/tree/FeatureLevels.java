@@ -1,7 +1,7 @@
 package dev.quorate.ensemble.tree;
 
 import dev.quorate.ensemble.tree.model.Command;
-import dev.quorate.ensemble.tree.model.Txn;
+import dev.quorate.ensemble.tree.model.FeatureLevel;
 import dev.quorate.ensemble.tree.model.UnknownFeatureLevelException;
 
 /**
@@ -11,30 +11,9 @@ import dev.quorate.ensemble.tree.model.UnknownFeatureLevelException;
  *
  * @param highest the highest supported feature level, at least 1
  */
-public record FeatureLevels(int highest, TxnRewriter rewriter) {
-    /** This build supports feature level 1, which applies every transaction unchanged. */
-    public static final FeatureLevels SUPPORTED = new FeatureLevels(1, (level, txn) -> txn);
-
-    /** Implements the differences between feature levels by rewriting transactions. */
-    public interface TxnRewriter {
-        /**
-         * @param level the current feature level; 0 before bootstrap
-         * @return the transaction to execute
-         */
-        Txn rewrite(int level, Txn txn);
-    }
-
-    /**
-     * Returns the feature level of a new ensemble. It is one below the highest, because an initial member may still run
-     * the previous version.
-     */
-    public int bootstrapLevel() {
-        return Math.max(1, highest - 1);
-    }
-
-    Txn rewrite(int level, Txn txn) {
-        return rewriter.rewrite(level, txn);
-    }
+public record FeatureLevels(int highest) {
+    /** The feature levels of this build. */
+    public static final FeatureLevels SUPPORTED = new FeatureLevels(FeatureLevel.TWO);
 
     /** @throws UnknownFeatureLevelException if the command sets an unsupported feature level */
     void check(Command command) {

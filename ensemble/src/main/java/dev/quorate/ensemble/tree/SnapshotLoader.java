@@ -33,6 +33,7 @@ public final class SnapshotLoader {
     public void load(SnapshotRecord record) {
         require(!ended, "a record follows the end record");
         require((header == null) == (record instanceof SnapshotRecord.Header), "the header is not the first record");
+        require(state.hasLevel(record.requiredLevel()), "a record needs a higher feature level than the header has");
         switch (record) {
             case SnapshotRecord.Header first -> begin(first);
             case SnapshotRecord.OriginRow row -> state.origins.put(row.origin());

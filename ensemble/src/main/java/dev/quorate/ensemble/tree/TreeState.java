@@ -1,5 +1,6 @@
 package dev.quorate.ensemble.tree;
 
+import dev.quorate.ensemble.tree.model.FeatureLevel;
 import dev.quorate.ensemble.tree.model.Hash;
 import dev.quorate.ensemble.tree.model.Membership;
 import java.util.ArrayList;
@@ -63,6 +64,11 @@ final class TreeState {
     /** Returns the current feature level; 0 before bootstrap. */
     int level() {
         return membership == null ? 0 : membership.configuration().level();
+    }
+
+    /** Returns true if the current feature level is at least {@code level}. Level 1 also applies before bootstrap. */
+    boolean hasLevel(int level) {
+        return level <= FeatureLevel.ONE || level <= level();
     }
 
     long contentBytes() {

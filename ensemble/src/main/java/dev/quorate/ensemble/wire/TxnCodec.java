@@ -9,6 +9,7 @@ import dev.quorate.ensemble.tree.model.CreateMode;
 import dev.quorate.ensemble.tree.model.ErrorCode;
 import dev.quorate.ensemble.tree.model.Origin;
 import dev.quorate.ensemble.tree.model.Txn;
+import dev.quorate.ensemble.tree.model.TxnFlags;
 import dev.quorate.ensemble.zab.Configuration;
 import dev.quorate.ensemble.zab.Entry;
 import dev.quorate.ensemble.zab.Payload;
@@ -24,7 +25,8 @@ import org.jspecify.annotations.Nullable;
  * payload's array. Sizes are in bytes; see {@link ByteWriter} and {@link ConfigurationCodec} for the other types.
  *
  * <pre>
- * txn     = format 1 (1), origin id 4, incarnation 8, boot 8, seq 8, session id 8, list of identities, command
+ * txn     = format 1 (1), origin id 4, incarnation 8, boot 8, seq 8, session id 8, list of identities, [flags], command
+ * flags   = marker 18 (1), {@link TxnFlags} 4; only if a flag is set, which needs feature level 2
  * command = type 1, fields
  *
  *  1 BOOTSTRAP         feature level 4, clusterId string, clusterKey bytes, members
@@ -80,6 +82,9 @@ public final class TxnCodec {
     private static final int ABANDON = 16;
     private static final int RECOVER = 17;
 
+    // Feature level 2.
+    private static final int FLAGS = 18;
+
     private static final VarHandle INT = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
     private static final VarHandle LONG = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
 
@@ -97,6 +102,10 @@ public final class TxnCodec {
         out.writeInt(identities.size());
         for (int i = 0; i < identities.size(); i++) {
             out.writeIdentity(identities.get(i));
+        }
+        if (txn.flags() != TxnFlags.NONE) {
+            out.writeByte(FLAGS);
+            out.writeInt(txn.flags());
         }
         writeCommand(txn.command(), out);
         return new Payload(out.toArray());
@@ -117,9 +126,29 @@ public final class TxnCodec {
         for (int i = 0; i < count; i++) {
             identities.add(in.readIdentity());
         }
-        Txn txn = new Txn(origin, seq, new Caller(sessionId, identities), readCommand(in));
+        int type = in.readByte();
+        int flags = TxnFlags.NONE;
+        if (type == FLAGS) {
+            flags = readFlags(in);
+            type = in.readByte();
+        }
+        Txn txn = new Txn(origin, seq, new Caller(sessionId, identities), readCommand(type, in), flags);
         if (in.remaining() != 0) {
             throw new MalformedPacketException("A transaction has " + in.remaining() + " trailing bytes");
+        }
+        return txn;
+    }
+
+    /**
+     * Decodes a transaction as a build that supports feature levels up to {@code highestLevel} does.
+     *
+     * @throws MalformedPacketException if the payload is not a valid transaction of those levels
+     */
+    public static Txn decode(Payload payload, int highestLevel) throws MalformedPacketException {
+        Txn txn = decode(payload);
+        if (txn.requiredLevel() > highestLevel) {
+            throw new MalformedPacketException("A transaction needs feature level " + txn.requiredLevel()
+                    + "; this build supports " + highestLevel);
         }
         return txn;
     }
@@ -304,8 +333,15 @@ public final class TxnCodec {
         }
     }
 
-    private static Command readCommand(ByteReader in) throws MalformedPacketException {
-        int type = in.readByte();
+    private static int readFlags(ByteReader in) throws MalformedPacketException {
+        int flags = in.readInt();
+        if (flags == TxnFlags.NONE || (flags & ~TxnFlags.ALL) != 0) {
+            throw new MalformedPacketException("Invalid transaction flags 0x" + Integer.toHexString(flags));
+        }
+        return flags;
+    }
+
+    private static Command readCommand(int type, ByteReader in) throws MalformedPacketException {
         return switch (type) {
             case BOOTSTRAP -> new Command.Bootstrap(in.readInt(), in.readString(), in.readBytes(),
                     ConfigurationCodec.readMembers(in));

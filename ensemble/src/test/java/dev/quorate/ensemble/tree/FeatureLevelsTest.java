@@ -12,6 +12,7 @@ import dev.quorate.ensemble.tree.model.Origin;
 import dev.quorate.ensemble.tree.model.Outcome;
 import dev.quorate.ensemble.tree.model.SnapshotRecord;
 import dev.quorate.ensemble.tree.model.Txn;
+import dev.quorate.ensemble.tree.model.TxnFlags;
 import dev.quorate.ensemble.tree.model.UnknownFeatureLevelException;
 import dev.quorate.ensemble.zab.ConfigMember;
 import java.util.ArrayList;
@@ -22,15 +23,10 @@ import org.junit.jupiter.api.Test;
 class FeatureLevelsTest {
     private static final List<ConfigMember> MEMBERS = List.of(new ConfigMember(1, 11, true, "a:2888:3888"));
     private static final Origin LEADER = new Origin(0, 0, 0);
-    /** A hypothetical future build in which deletes fail at feature level 2. */
-    private static final FeatureLevels LATER = new FeatureLevels(2,
-            (level, txn) -> level == 2 && txn.command() instanceof Command.Delete delete
-                    ? new Txn(txn.origin(), txn.seq(), txn.caller(),
-                            new Command.Delete(delete.path(), Integer.MAX_VALUE))
-                    : txn);
+    private static final FeatureLevels OLDER = new FeatureLevels(1);
 
-    private final DataTree older = new DataTree(event -> {}, FeatureLevels.SUPPORTED);
-    private final DataTree newer = new DataTree(event -> {}, LATER);
+    private final DataTree older = new DataTree(event -> {}, OLDER);
+    private final DataTree newer = new DataTree(event -> {}, FeatureLevels.SUPPORTED);
     private long zxid;
 
     private Outcome both(Origin origin, Command command) {
@@ -56,9 +52,20 @@ class FeatureLevelsTest {
         newer.apply(zxid, zxid, raised);
         assertThatThrownBy(() -> older.apply(zxid, zxid, raised)).isInstanceOf(UnknownFeatureLevelException.class)
                 .hasMessageContaining("level 2").hasMessageContaining("install");
+        assertThat(applyFlaggedDelete()).isEqualTo(new Outcome.Deleted());
+    }
+
+    @Test
+    void transactionAboveTheCurrentFeatureLevelIsUnimplemented() {
+        begin();
+        assertThat(applyFlaggedDelete()).isEqualTo(new Outcome.Failed(ErrorCode.UNIMPLEMENTED));
+        assertThat(newer.znodeCount()).isEqualTo(older.znodeCount());
+    }
+
+    private Outcome applyFlaggedDelete() {
         Txn delete = new Txn(TestTree.ORIGIN, ++zxid, new Caller(2, TestTree.LOCALHOST),
-                new Command.Delete("/b", -1));
-        assertThat(newer.apply(zxid, zxid, delete)).isEqualTo(new Outcome.Failed(ErrorCode.BAD_VERSION));
+                new Command.Delete("/b", -1), TxnFlags.ENFORCE_QUOTA);
+        return newer.apply(zxid, zxid, delete);
     }
 
     @Test
@@ -69,17 +76,10 @@ class FeatureLevelsTest {
         List<SnapshotRecord> records = new ArrayList<>();
         newer.startSnapshot(records::add);
         newer.continueSnapshot(Integer.MAX_VALUE);
-        assertThatThrownBy(() -> new SnapshotLoader(event -> {}, FeatureLevels.SUPPORTED).load(records.getFirst()))
+        assertThatThrownBy(() -> new SnapshotLoader(event -> {}, OLDER).load(records.getFirst()))
                 .isInstanceOf(UnknownFeatureLevelException.class);
-        SnapshotLoader loader = new SnapshotLoader(event -> {}, LATER);
+        SnapshotLoader loader = new SnapshotLoader(event -> {}, FeatureLevels.SUPPORTED);
         records.forEach(loader::load);
         assertThat(loader.finish().level()).isEqualTo(2);
-    }
-
-    @Test
-    void newEnsembleStartsAtAFeatureLevelThatThePreviousBuildSupports() {
-        assertThat(FeatureLevels.SUPPORTED.bootstrapLevel()).isEqualTo(1);
-        assertThat(LATER.bootstrapLevel()).isEqualTo(1);
-        assertThat(new FeatureLevels(3, LATER.rewriter()).bootstrapLevel()).isEqualTo(2);
     }
 }

@@ -37,7 +37,11 @@ final class TestTree {
     Caller caller;
 
     TestTree() {
-        apply(Caller.ENSEMBLE, new Command.Bootstrap(1, "cluster", Bytes.utf8("secret key of the cluster"),
+        this(1);
+    }
+
+    TestTree(int level) {
+        apply(Caller.ENSEMBLE, new Command.Bootstrap(level, "cluster", Bytes.utf8("secret key of the cluster"),
                 List.of(new ConfigMember(1, 11, true, "a:2888:3888:participant;0.0.0.0:2181"))));
         caller = session(ORIGIN);
     }

@@ -35,6 +35,7 @@ final class RefusalLog {
         BAD_AUTH,
         LOW_DISK_SPACE,
         RECONFIG_DISABLED,
+        FEATURE_LEVEL,
         WATCHES,
         RESTORED_WATCHES,
         REPLY_BYTES,
@@ -111,6 +112,12 @@ final class RefusalLog {
 
     void onReconfigDisabled(Client client) {
         warn(Cause.RECONFIG_DISABLED, REFUSED_REQUEST, client, "reconfig is disabled on this member (reconfigEnabled)");
+    }
+
+    void onFeatureLevelTooLow(Client client, int requiredLevel) {
+        warn(Cause.FEATURE_LEVEL, REFUSED_REQUEST, client, "it needs feature level " + requiredLevel
+                + ". Once all members are upgraded, raise the level: send {\"level\": " + requiredLevel
+                + "} to POST /v1/level of the admin API, or set spec.featureLevel of the Ensemble");
     }
 
     /** Logs the response if it reports an exceeded limit. A success allocates nothing. */

@@ -43,6 +43,9 @@ final class RequestPipeline {
     /** Replaces a rejected reconfig. It is not proposed, because each member has its own setting. */
     private static final Request RECONFIG_DISABLED =
             new Request.Malformed(ErrorCode.RECONFIG_DISABLED, "reconfigEnabled is false on this member");
+    /** Replaces a write that needs a higher feature level. It is not proposed, because older builds cannot decode it. */
+    private static final Request LEVEL_TOO_LOW =
+            new Request.Malformed(ErrorCode.UNIMPLEMENTED, "the ensemble's feature level is too low");
     /** Replaces a write that is rejected for lack of disk space. It is not proposed. */
     private static final Request LOW_DISK_SPACE =
             new Request.Malformed(ErrorCode.SYSTEM_ERROR, "no quorum has enough free disk space");
@@ -188,7 +191,10 @@ final class RequestPipeline {
     }
 
     private void addWrite(int xid, Request request, Command command) {
-        if (services.diskPressure().rejects(command)) {
+        if (!services.replica().tree().hasLevel(command.requiredLevel())) {
+            services.refusals().onFeatureLevelTooLow(client, command.requiredLevel());
+            enqueue(xid, LEVEL_TOO_LOW);
+        } else if (services.diskPressure().rejects(command)) {
             services.refusals().onLowDiskSpace(client);
             enqueue(xid, LOW_DISK_SPACE);
         } else if (command instanceof Command.Reconfig && !services.settings().reconfigEnabled()) {

@@ -5,6 +5,7 @@ import dev.quorate.ensemble.member.replica.Replica;
 import dev.quorate.ensemble.tree.model.Bytes;
 import dev.quorate.ensemble.tree.model.Caller;
 import dev.quorate.ensemble.tree.model.Command;
+import dev.quorate.ensemble.tree.model.FeatureLevel;
 import dev.quorate.ensemble.tree.model.Membership;
 import dev.quorate.ensemble.tree.model.Origin;
 import dev.quorate.ensemble.tree.model.OriginSeq;
@@ -116,7 +117,7 @@ public final class Leadership {
      * @param members the initial voters and observers
      */
     public void bootstrap(String clusterId, byte[] clusterKey, List<ConfigMember> members) {
-        order(new Command.Bootstrap(settings.levels().bootstrapLevel(), clusterId, new Bytes(clusterKey), members));
+        order(new Command.Bootstrap(FeatureLevel.ONE, clusterId, new Bytes(clusterKey), members));
     }
 
     // Reconfig.

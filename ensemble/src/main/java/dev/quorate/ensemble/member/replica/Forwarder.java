@@ -7,6 +7,7 @@ import dev.quorate.ensemble.tree.model.Origin;
 import dev.quorate.ensemble.tree.model.OriginSeq;
 import dev.quorate.ensemble.tree.model.Outcome;
 import dev.quorate.ensemble.tree.model.Txn;
+import dev.quorate.ensemble.tree.model.TxnFlags;
 import dev.quorate.ensemble.wire.TxnCodec;
 import dev.quorate.ensemble.zab.Payload;
 import java.util.ArrayDeque;
@@ -77,13 +78,20 @@ public final class Forwarder {
         return unappliedBytes;
     }
 
+    /** Queues a write without flags. */
+    public Unapplied submit(Caller caller, Command command, OutcomeCallback callback) {
+        return submit(caller, command, TxnFlags.NONE, callback);
+    }
+
     /**
      * Queues a write. A write that does not fit into a peer message would permanently block all later writes, here and
      * on the leader. Such a write fails instead, and a no-op takes its sequence number.
+     *
+     * @param flags the {@link TxnFlags}; the current feature level must support them and the command
      */
-    public Unapplied submit(Caller caller, Command command, OutcomeCallback callback) {
+    public Unapplied submit(Caller caller, Command command, int flags, OutcomeCallback callback) {
         long seq = ++lastSeq;
-        Payload payload = TxnCodec.encode(new Txn(origin, seq, caller, command));
+        Payload payload = TxnCodec.encode(new Txn(origin, seq, caller, command, flags));
         Unapplied write = payload.size() <= maxBytes
                 ? new Unapplied(seq, payload, callback)
                 : new Unapplied(seq, noOp(seq), (zxid, outcome) -> callback.onApplied(zxid, TOO_LONG));

@@ -218,9 +218,9 @@ public final class Replica {
         }
     }
 
-    private static Txn decode(Entry entry) {
+    private Txn decode(Entry entry) {
         try {
-            return TxnCodec.decode(entry.payload());
+            return TxnCodec.decode(entry.payload(), levels.highest());
         } catch (MalformedPacketException e) {
             throw new IllegalStateException("Cannot decode a log entry with a valid checksum", e);
         }

@@ -15,6 +15,11 @@ public sealed interface Command {
         return false;
     }
 
+    /** Returns the lowest feature level that can encode and apply the command. Below it, it is UNIMPLEMENTED. */
+    default int requiredLevel() {
+        return FeatureLevel.ONE;
+    }
+
     /** A command that is allowed in a {@link Multi}. */
     sealed interface Op extends Command {
         String path();
@@ -117,6 +122,15 @@ public sealed interface Command {
         @Override
         public boolean mayGrowData() {
             return ops.stream().anyMatch(Op::mayGrowData);
+        }
+
+        @Override
+        public int requiredLevel() {
+            int level = FeatureLevel.ONE;
+            for (int i = 0; i < ops.size(); i++) {
+                level = Math.max(level, ops.get(i).requiredLevel());
+            }
+            return level;
         }
     }
 

@@ -5,6 +5,11 @@ import org.jspecify.annotations.Nullable;
 
 /** One record of a snapshot. {@link Header} comes first, {@link End} last, and the others in any order. */
 public sealed interface SnapshotRecord {
+    /** Returns the lowest feature level whose snapshots may contain the record. */
+    default int requiredLevel() {
+        return FeatureLevel.ONE;
+    }
+
     /**
      * The tree's global state.
      *

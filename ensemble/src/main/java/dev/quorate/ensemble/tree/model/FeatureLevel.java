@@ -1,0 +1,12 @@
+package dev.quorate.ensemble.tree.model;
+
+/** The numbers of the feature levels. A level includes everything that the lower ones can express. */
+public final class FeatureLevel {
+    /** The level of the first release. Its bytes, outcomes and digests never change. */
+    public static final int ONE = 1;
+
+    /** Adds {@link TxnFlags}, and the commands and snapshot records that declare this level. */
+    public static final int TWO = 2;
+
+    private FeatureLevel() {}
+}

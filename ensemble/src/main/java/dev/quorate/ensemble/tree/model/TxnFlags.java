@@ -1,0 +1,17 @@
+package dev.quorate.ensemble.tree.model;
+
+/**
+ * The bits of {@link Txn#flags}: settings of the origin that affect a write's outcome. They travel in the transaction,
+ * so that members with different settings still decide alike. Any flag needs feature level 2.
+ */
+public final class TxnFlags {
+    public static final int NONE = 0;
+
+    /** A write that exceeds a hard quota fails ({@code enforceQuota}). */
+    public static final int ENFORCE_QUOTA = 1;
+
+    /** All defined bits. */
+    public static final int ALL = ENFORCE_QUOTA;
+
+    private TxnFlags() {}
+}
