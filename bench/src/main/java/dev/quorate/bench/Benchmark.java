@@ -18,8 +18,8 @@ import picocli.CommandLine.Option;
 public final class Benchmark implements Callable<Integer> {
     static final String DESCRIPTION = "Runs the same workloads against Quorate and Apache ZooKeeper and prints a table.";
 
-    private static final String TABLE_BEGIN = "<!-- benchmark: begin -->";
-    private static final String TABLE_END = "<!-- benchmark: end -->";
+    private static final String TABLE_BEGIN = "<!-- results -->";
+    private static final String TABLE_END = "<!-- end of results -->";
 
     @Option(names = "--rows", split = ",", paramLabel = "NAME", description = "rows to run; a bad name lists all")
     private @Nullable List<String> names;
