@@ -78,6 +78,7 @@ public final class Member implements Loop.Handler {
     private final ProposalMetrics proposals;
     private final SessionExpiryLog expiryLog;
     private final BootstrapLog bootstrapLog;
+    private final BootstrapLevel bootstrapLevel;
 
     /** Creates a member whose latencies are not published. */
     public Member(MemberSettings settings, PeerSettings peerSettings, Storage storage, Transport transport, Clock clock,
@@ -132,6 +133,7 @@ public final class Member implements Loop.Handler {
         proposals = new ProposalMetrics(clock, latencies.commit);
         expiryLog = new SessionExpiryLog(log);
         bootstrapLog = new BootstrapLog(settings.id(), initial.voters(), disk.recovered().dataLoss() != null, log);
+        bootstrapLevel = new BootstrapLevel(settings.id(), settings.levels().highest(), initial.members());
         roles = new RoleManager(driver.view(), new LearnerDuties(transport, requests, clients, catchUp),
                 this::newLeaderDuties, requests, clients, catchUp, slowDisk, addressBook,
                 new RoleLog(clock, latencies.election, log));
@@ -141,7 +143,7 @@ public final class Member implements Loop.Handler {
         effects = new EffectExecutor(transport, logWriter, commits, roles, clients, catchUp, catchUpLog, repairSource,
                 identity, addressBook);
         peerMessages = new PeerMessageHandler(driver, roles, transport, identity, addressBook, requests, clients,
-                diskPressure, catchUp, catchUpLog, snapshotReceiver, bootstrapLog);
+                diskPressure, catchUp, catchUpLog, snapshotReceiver, bootstrapLog, bootstrapLevel);
         storageEvents = new StorageEventHandler(driver, loader, logWriter, snapshots, snapshotReceiver, catchUp,
                 repairSource, diskPressure, identity, transport, this::onStorageFailure);
     }
@@ -250,7 +252,7 @@ public final class Member implements Loop.Handler {
         if (activated.historyIsEmpty()) {
             byte[] clusterKey = new byte[32];
             random.nextBytes(clusterKey);
-            leadership.bootstrap(identity.clusterId(), clusterKey,
+            leadership.bootstrap(bootstrapLevel.choose(), identity.clusterId(), clusterKey,
                     addressBook.initialMembers(roles.view().configuration().members()));
         }
         return new LeaderDuties(settings.id(), leadership, driver, transport, clock, requests, clients, catchUp,

@@ -28,11 +28,12 @@ final class PeerMessageHandler implements Transport.Listener {
     private final CatchUpLog catchUpLog;
     private final SnapshotReceiver snapshotReceiver;
     private final BootstrapLog bootstrapLog;
+    private final BootstrapLevel bootstrapLevel;
 
     PeerMessageHandler(PeerDriver driver, RoleManager roles, Transport transport, LocalIdentity identity,
             PeerAddressBook addressBook, PendingRequests requests, ClientTable clients, DiskPressure diskPressure,
-            CatchUpSender catchUp, CatchUpLog catchUpLog, SnapshotReceiver snapshotReceiver, BootstrapLog bootstrapLog)
-            {
+            CatchUpSender catchUp, CatchUpLog catchUpLog, SnapshotReceiver snapshotReceiver, BootstrapLog bootstrapLog,
+            BootstrapLevel bootstrapLevel) {
         this.driver = driver;
         this.roles = roles;
         this.transport = transport;
@@ -45,12 +46,14 @@ final class PeerMessageHandler implements Transport.Listener {
         this.catchUpLog = catchUpLog;
         this.snapshotReceiver = snapshotReceiver;
         this.bootstrapLog = bootstrapLog;
+        this.bootstrapLevel = bootstrapLevel;
     }
 
     @Override
     public void onLinkUp(int peer, long link, PeerInfo info, String clusterId) {
         catchUp.onLinkUp(peer, link);
         bootstrapLog.onLinkUp(peer, link);
+        bootstrapLevel.onLinkUp(peer, info.level());
         if (identity.adoptClusterId(clusterId)) {
             transport.updateLocalInfo(identity.localInfo());
         }

@@ -7,6 +7,7 @@ import dev.quorate.ensemble.tree.model.Caller;
 import dev.quorate.ensemble.tree.model.Command;
 import dev.quorate.ensemble.tree.model.CreateMode;
 import dev.quorate.ensemble.tree.model.ErrorCode;
+import dev.quorate.ensemble.tree.model.FeatureLevel;
 import dev.quorate.ensemble.tree.model.Origin;
 import dev.quorate.ensemble.tree.model.Txn;
 import dev.quorate.ensemble.tree.model.TxnFlags;
@@ -64,6 +65,13 @@ public final class TxnCodec {
     private static final int SESSION_AT = 29;
     private static final int HEADER_BYTES = 37;
 
+    /**
+     * The encoded origin id of the leader's own transactions above feature level 1. A member decodes those with id 0 as
+     * soon as it logs them, to find configurations. An older build must first apply the transaction that raised the
+     * level, where it exits with a clear message.
+     */
+    private static final int LEADER_ABOVE_LEVEL_ONE = -1;
+
     private static final int BOOTSTRAP = 1;
     private static final int CREATE = 2;
     private static final int DELETE = 3;
@@ -93,7 +101,8 @@ public final class TxnCodec {
     public static Payload encode(Txn txn) {
         ByteWriter out = new ByteWriter(HEADER_BYTES + 64 + estimate(txn.command()));
         out.writeByte(FORMAT);
-        out.writeInt(txn.origin().id());
+        int id = txn.origin().id();
+        out.writeInt(id == 0 && txn.requiredLevel() > FeatureLevel.ONE ? LEADER_ABOVE_LEVEL_ONE : id);
         out.writeLong(txn.origin().incarnation());
         out.writeLong(txn.origin().boot());
         out.writeLong(txn.seq());
@@ -118,7 +127,7 @@ public final class TxnCodec {
         if (format != FORMAT) {
             throw new MalformedPacketException("Unsupported transaction format " + format + "; this build supports " + FORMAT);
         }
-        Origin origin = new Origin(in.readInt(), in.readLong(), in.readLong());
+        Origin origin = new Origin(decodeOriginId(in.readInt()), in.readLong(), in.readLong());
         long seq = in.readLong();
         long sessionId = in.readLong();
         int count = in.readCount(8);
@@ -156,13 +165,16 @@ public final class TxnCodec {
     /** Decodes only the origin. The payload must come from {@link #encode}. */
     public static Origin origin(Payload payload) {
         byte[] bytes = payload.bytes();
-        return new Origin((int) INT.get(bytes, ID_AT), (long) LONG.get(bytes, INCARNATION_AT),
-                (long) LONG.get(bytes, BOOT_AT));
+        return new Origin(originId(payload), (long) LONG.get(bytes, INCARNATION_AT), (long) LONG.get(bytes, BOOT_AT));
     }
 
     /** Decodes only the origin's member id. */
     public static int originId(Payload payload) {
-        return (int) INT.get(payload.bytes(), ID_AT);
+        return decodeOriginId((int) INT.get(payload.bytes(), ID_AT));
+    }
+
+    private static int decodeOriginId(int encoded) {
+        return encoded == LEADER_ABOVE_LEVEL_ONE ? 0 : encoded;
     }
 
     /** Decodes only the origin's sequence number. */

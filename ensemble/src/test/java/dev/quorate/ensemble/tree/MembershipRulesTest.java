@@ -214,7 +214,10 @@ class MembershipRulesTest {
         assertFailed(tree.apply(root, new Command.RaiseLevel(1)), ErrorCode.BAD_ARGUMENTS);
         assertThat(tree.apply(root, new Command.RaiseLevel(2))).isInstanceOf(Outcome.ChangeAccepted.class);
         Command.Final raised = new Command.Final(pending().zxid(), 2, 1, pending().members());
-        assertThatThrownBy(() -> leader(raised)).hasMessageContaining("level 2");
+        leader(raised);
+        assertThat(tree.tree.level()).isEqualTo(2);
+        Command.Final unsupported = new Command.Final(0, 3, 1, raised.members());
+        assertThatThrownBy(() -> leader(unsupported)).hasMessageContaining("level 3");
     }
 
     @Test

@@ -141,9 +141,9 @@ class TreeSnapshotTest {
     @Test
     void snapshotHeaderWithAnUnsupportedFeatureLevelIsRejected() {
         ConfigMember member = new ConfigMember(1, 1, true, "a:2888:3888;2181");
-        Membership membership = new Membership(new Configuration(7, 2, 1, List.of(member), null), 0, null);
+        Membership membership = new Membership(new Configuration(7, 3, 1, List.of(member), null), 0, null);
         SnapshotRecord.Header header = new SnapshotRecord.Header(9, 1, 0, "test", new Bytes(new byte[32]), membership);
         assertThatThrownBy(() -> new SnapshotLoader(event -> {}, FeatureLevels.SUPPORTED).load(header))
-                .isInstanceOf(IllegalStateException.class).hasMessageContaining("level 2");
+                .isInstanceOf(IllegalStateException.class).hasMessageContaining("level 3");
     }
 }

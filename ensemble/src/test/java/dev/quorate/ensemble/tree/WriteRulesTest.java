@@ -246,9 +246,9 @@ class WriteRulesTest {
     @Test
     void unsupportedFeatureLevelStopsTheMember() {
         DataTree empty = new DataTree(event -> {}, FeatureLevels.SUPPORTED);
-        Txn txn = new Txn(TestTree.ORIGIN, 1, Caller.ENSEMBLE, new Command.Bootstrap(2, "c", Bytes.EMPTY, INITIAL_MEMBERS));
+        Txn txn = new Txn(TestTree.ORIGIN, 1, Caller.ENSEMBLE, new Command.Bootstrap(3, "c", Bytes.EMPTY, INITIAL_MEMBERS));
         assertThatThrownBy(() -> empty.apply(1, 1, txn)).isInstanceOf(IllegalStateException.class)
-                .hasMessageContaining("level 2");
+                .hasMessageContaining("level 3");
     }
 
     @Test

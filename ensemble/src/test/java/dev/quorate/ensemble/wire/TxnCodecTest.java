@@ -11,6 +11,7 @@ import dev.quorate.ensemble.tree.model.CreateMode;
 import dev.quorate.ensemble.tree.model.ErrorCode;
 import dev.quorate.ensemble.tree.model.Origin;
 import dev.quorate.ensemble.tree.model.Txn;
+import dev.quorate.ensemble.tree.model.TxnFlags;
 import dev.quorate.ensemble.zab.ConfigMember;
 import dev.quorate.ensemble.zab.Configuration;
 import dev.quorate.ensemble.zab.Payload;
@@ -59,6 +60,25 @@ class TxnCodecTest {
         assertThat(TxnCodec.origin(payload)).isEqualTo(ORIGIN);
         assertThat(TxnCodec.originId(payload)).isEqualTo(3);
         assertThat(TxnCodec.seq(payload)).isEqualTo(99);
+    }
+
+    @Test
+    void flagsRoundTripAndNeedFeatureLevelTwo() throws MalformedPacketException {
+        Txn txn = new Txn(ORIGIN, 99, CALLER, CREATE, TxnFlags.ENFORCE_QUOTA);
+        Payload payload = TxnCodec.encode(txn);
+        assertThat(TxnCodec.decode(payload, 2)).isEqualTo(txn);
+        assertThatThrownBy(() -> TxnCodec.decode(payload, 1)).hasMessageContaining("feature level 2");
+        Payload unknown = TxnCodec.encode(new Txn(ORIGIN, 99, CALLER, CREATE, 1 << 30));
+        assertThatThrownBy(() -> TxnCodec.decode(unknown)).hasMessageContaining("flags 0x40000000");
+    }
+
+    @Test
+    void leaderTransactionOfLevelTwoHasAnOriginIdThatOlderBuildsDoNotDecodeEarly() throws MalformedPacketException {
+        Txn txn = new Txn(new Origin(0, 0, 0), 0, Caller.ENSEMBLE, CREATE, TxnFlags.ENFORCE_QUOTA);
+        Payload payload = TxnCodec.encode(txn);
+        assertThat(Arrays.copyOfRange(payload.bytes(), 1, 5)).containsOnly(-1);
+        assertThat(TxnCodec.decode(payload)).isEqualTo(txn);
+        assertThat(TxnCodec.origin(payload)).isEqualTo(txn.origin());
     }
 
     @Test

@@ -117,7 +117,7 @@ final class RefusalLog {
     void onFeatureLevelTooLow(Client client, int requiredLevel) {
         warn(Cause.FEATURE_LEVEL, REFUSED_REQUEST, client, "it needs feature level " + requiredLevel
                 + ". Once all members are upgraded, raise the level: send {\"level\": " + requiredLevel
-                + "} to POST /v1/level of the admin API, or set spec.featureLevel of the Ensemble");
+                + "} to POST /v1/level of the admin API. The operator does so after levelSettleSeconds");
     }
 
     /** Logs the response if it reports an exceeded limit. A success allocates nothing. */

@@ -5,7 +5,6 @@ import dev.quorate.ensemble.member.replica.Replica;
 import dev.quorate.ensemble.tree.model.Bytes;
 import dev.quorate.ensemble.tree.model.Caller;
 import dev.quorate.ensemble.tree.model.Command;
-import dev.quorate.ensemble.tree.model.FeatureLevel;
 import dev.quorate.ensemble.tree.model.Membership;
 import dev.quorate.ensemble.tree.model.Origin;
 import dev.quorate.ensemble.tree.model.OriginSeq;
@@ -114,10 +113,11 @@ public final class Leadership {
     /**
      * Queues the first transaction of the ensemble.
      *
+     * @param level the initial feature level
      * @param members the initial voters and observers
      */
-    public void bootstrap(String clusterId, byte[] clusterKey, List<ConfigMember> members) {
-        order(new Command.Bootstrap(FeatureLevel.ONE, clusterId, new Bytes(clusterKey), members));
+    public void bootstrap(int level, String clusterId, byte[] clusterKey, List<ConfigMember> members) {
+        order(new Command.Bootstrap(level, clusterId, new Bytes(clusterKey), members));
     }
 
     // Reconfig.
