@@ -1,4 +1,4 @@
-# Every value is described in values.schema.json and in docs/install.md.
+# Every value is described in values.schema.json and in docs/reference/chart-values.md.
 replicaCount: 2
 image:
   repository: quorate/operator
@@ -72,6 +72,7 @@ metrics:
   prometheusRule:
     enabled: false
     labels: {}
+    docsUrl: ""
   dashboard:
     enabled: false
     labels:

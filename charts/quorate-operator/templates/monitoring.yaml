@@ -142,7 +142,18 @@ metadata:
     {{- toYaml . | nindent 4 }}
     {{- end }}
 spec:
+  {{- with .docsUrl }}
+  {{- $spec := $.Files.Get "files/alerts.yaml" | fromYaml }}
+  {{- $runbooks := printf "%s/operate/runbooks.md" (trimSuffix "/" .) }}
+  {{- range $spec.groups }}
+  {{- range .rules }}
+  {{- $_ := set .annotations "runbook_url" (printf "%s#%s" $runbooks (lower .alert)) }}
+  {{- end }}
+  {{- end }}
+  {{- toYaml $spec | nindent 2 }}
+  {{- else }}
   {{- $.Files.Get "files/alerts.yaml" | nindent 2 }}
+  {{- end }}
 {{- end }}
 {{- end }}
 {{- with .Values.metrics.dashboard }}

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.dataformat.yaml.YAMLFactory;
 import java.io.File;
@@ -11,6 +12,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
@@ -25,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 class AlertsTest {
     private static final Path TESTS = Path.of("src", "test", "promtool", "alerts_test.yaml");
 
-    private static final Path PAGE = Path.of("..", "docs", "metrics.md");
+    private static final Path PAGE = Path.of("..", "docs", "reference", "metrics.md");
     private static final Set<String> KEYWORDS = Set.of("and", "sum", "max", "min", "unless", "absent");
 
     @Test
@@ -45,7 +47,36 @@ class AlertsTest {
         assertThat(promtool.exitValue()).as(output).isZero();
     }
 
-    /** Other tests keep docs/metrics.md equal to the metrics that members and the operator expose. */
+    @Test
+    void everyAlertLinksToItsRunbook() throws IOException {
+        var runbooks = Files.readAllLines(Path.of("..", "docs", "operate", "runbooks.md"));
+        for (var docsUrl : List.of("https://example.com/manual", "https://example.com/manual/")) {
+            var alerts = renderedAlerts(docsUrl);
+            assertThat(alerts).isNotEmpty().allSatisfy(alert -> {
+                var anchor = alert.get("alert").asText().toLowerCase(Locale.ROOT);
+                assertThat(alert.get("annotations").path("runbook_url").asText())
+                        .isEqualTo("https://example.com/manual/operate/runbooks.md#" + anchor);
+            });
+            assertThat(runbooks).filteredOn(line -> line.startsWith("## ")).containsExactlyInAnyOrderElementsOf(
+                    alerts.stream().map(alert -> "## " + alert.get("alert").asText()).toList());
+        }
+    }
+
+    @Test
+    void alertsHaveNoRunbookUrlByDefault() {
+        assertThat(Chart.render("metrics.prometheusRule.enabled=true")).contains("alert: QuorateNoQuorum")
+                .doesNotContain("runbook_url");
+    }
+
+    private static List<JsonNode> renderedAlerts(String docsUrl) {
+        var rendered = Chart.render("metrics.prometheusRule.enabled=true", "metrics.prometheusRule.docsUrl=" + docsUrl);
+        var rule = Chart.objects(rendered).stream().filter(object -> object.getKind().equals("PrometheusRule"))
+                .findFirst().orElseThrow();
+        JsonNode spec = new ObjectMapper().valueToTree(rule.getAdditionalProperties().get("spec"));
+        return spec.findParents("alert");
+    }
+
+    /** Other tests keep docs/reference/metrics.md equal to the metrics that members and the operator expose. */
     @Test
     void alertsAndDashboardUseOnlyExistingMetrics() throws IOException {
         var known = new TreeSet<String>();

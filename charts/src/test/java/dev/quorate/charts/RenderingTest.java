@@ -128,7 +128,7 @@ class RenderingTest {
         assertThat(Chart.file("Chart.yaml")).contains("\nversion: " + version + "\n",
                 "\nappVersion: " + version + "\n");
         assertThat(Path.of("..", "docs", "examples", "ensemble.yaml")).content().contains(":" + version + "\n");
-        assertThat(Path.of("..", "docs", "install.md")).content().contains(":" + version + "\n");
+        assertThat(Path.of("..", "docs", "get-started", "install.md")).content().contains(":" + version + "\n");
     }
 
     /** Omits the CRD, which {@link CopiesTest} checks and which would dominate the golden file. */

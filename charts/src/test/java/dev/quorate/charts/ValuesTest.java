@@ -10,11 +10,11 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 
 /**
- * Checks that the schema describes every value with its actual default, and that docs/install.md lists them all. {@code
- * -Dtest.jvm.args=-Dquorate.update=true} regenerates the table.
+ * Checks that the schema describes every value with its actual default, and that docs/reference/chart-values.md lists
+ * them all. {@code -Dtest.jvm.args=-Dquorate.update=true} regenerates the table.
  */
 class ValuesTest {
-    private static final Path PAGE = Path.of("..", "docs", "install.md");
+    private static final Path PAGE = Path.of("..", "docs", "reference", "chart-values.md");
     private static final String BEGIN = "<!-- values -->\n";
     private static final String END = "<!-- end of values -->\n";
 
@@ -35,7 +35,7 @@ class ValuesTest {
     }
 
     @Test
-    void installPageListsEveryValue() throws IOException {
+    void referencePageListsEveryValue() throws IOException {
         var page = Files.readString(PAGE);
         int from = page.indexOf(BEGIN) + BEGIN.length();
         int to = page.indexOf(END);

@@ -19,9 +19,11 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** Checks that docs/crd-reference.md matches the CRD. {@code -Dquorate.rewrite=true} regenerates the page. */
+/**
+ * Checks that docs/reference/custom-resources.md matches the CRD. {@code -Dquorate.rewrite=true} regenerates the page.
+ */
 class ReferencePageTest {
-    private static final Path PAGE = Path.of("..", "docs", "crd-reference.md");
+    private static final Path PAGE = Path.of("..", "docs", "reference", "custom-resources.md");
 
     /** Fields from the Pod API. The page leaves their subfields to the Kubernetes documentation. */
     private static final Set<String> POD_API_FIELDS = Set.of("affinity", "tolerations", "topologySpreadConstraints",

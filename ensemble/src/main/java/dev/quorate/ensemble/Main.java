@@ -16,7 +16,8 @@ import org.slf4j.LoggerFactory;
 
 /** Runs one member in the foreground: {@code Main ZOO_CFG}. {@link ExitCode} lists the exit codes. */
 public final class Main {
-    private static final String USAGE = "usage: quorate-server FILE, where FILE is a zoo.cfg (see docs/configuration.md)";
+    private static final String USAGE =
+            "usage: quorate-server FILE, where FILE is a zoo.cfg (see docs/reference/configuration.md)";
 
     /** Acknowledged writes are already durable, so exiting after this limit loses none of them. */
     private static final Duration CLOSE_LIMIT = Duration.ofSeconds(10);

@@ -26,7 +26,7 @@ import java.util.Set;
  *
  * <p>To add a setting, declare it here and read it with {@code get} on {@code Config}, {@code MemberSettings} or
  * {@code LiveSettings}. Parsing, validation, {@code conf}, {@code POST /v1/settings} and the table in
- * docs/configuration.md follow from the declaration.
+ * docs/reference/configuration.md follow from the declaration.
  */
 public final class Settings {
     /** Must be initialized before the declarations, which add themselves to it. */

@@ -142,10 +142,13 @@ class AdminPagesTest {
         }
     }
 
-    /** With {@code -Dquorate.update=true}, this test regenerates the table of member metrics in docs/metrics.md. */
+    /**
+     * With {@code -Dquorate.update=true}, this test regenerates the table of member metrics in
+     * docs/reference/metrics.md.
+     */
     @Test
     void manualListsEveryMetric() throws Exception {
-        var path = Path.of("..", "docs", "metrics.md");
+        var path = Path.of("..", "docs", "reference", "metrics.md");
         var begin = "<!-- members -->\n";
         var types = new TreeMap<String, String>();
         var meanings = new TreeMap<String, String>();

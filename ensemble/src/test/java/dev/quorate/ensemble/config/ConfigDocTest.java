@@ -10,9 +10,12 @@ import java.nio.file.Path;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
-/** Compares the table in docs/configuration.md with {@link Settings}. {@code -Dquorate.update=true} rewrites it. */
+/**
+ * Compares the table in docs/reference/configuration.md with {@link Settings}. {@code -Dquorate.update=true} rewrites
+ * it.
+ */
 class ConfigDocTest {
-    private static final Path PAGE = Path.of("..", "docs", "configuration.md");
+    private static final Path PAGE = Path.of("..", "docs", "reference", "configuration.md");
     private static final String BEGIN = "<!-- keys -->\n";
     private static final String END = "<!-- end of keys -->\n";
 

@@ -131,7 +131,7 @@ final class QuorumRecovery {
         return "Warning: the volume of " + restored.name() + " has later writes (up to 0x"
                 + Long.toHexString(quarantinedZxid) + ") than " + left.name() + " (0x" + Long.toHexString(own)
                 + "), and may lack earlier ones. Only one history can be kept: see \"A volume was reverted in "
-                + "place\" in docs/operate.md. ";
+                + "place\" in docs/operate/disaster-recovery.md. ";
     }
 
     /** Warns against deleting PVCs of members that cannot run at the moment but still have their data. */

@@ -12,9 +12,11 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/** Compares the operator's metrics with docs/metrics.md. {@code -Dquorate.update=true} regenerates the table. */
+/**
+ * Compares the operator's metrics with docs/reference/metrics.md. {@code -Dquorate.update=true} regenerates the table.
+ */
 class MetricsPageTest {
-    private static final Path PAGE = Path.of("..", "docs", "metrics.md");
+    private static final Path PAGE = Path.of("..", "docs", "reference", "metrics.md");
     private static final String BEGIN = "<!-- operator -->\n";
     private static final String END = "<!-- end of operator -->\n";
 

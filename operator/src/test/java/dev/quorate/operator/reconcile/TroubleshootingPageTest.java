@@ -14,19 +14,20 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Checks that docs/troubleshooting.md gives the meaning and the remedy of every condition reason. */
+/** Checks that docs/operate/troubleshooting.md gives the meaning and the remedy of every condition reason. */
 class TroubleshootingPageTest {
     private static final Pattern ROW = Pattern.compile("(?m)^\\| `([A-Za-z]+)` \\| [^|]{20,} \\| [^|]{5,} \\|$");
 
     @Test
     void everyReasonIsDescribedAndNoOther() throws IOException {
-        var page = Files.readString(Path.of("..", "docs", "troubleshooting.md"));
+        var page = Files.readString(Path.of("..", "docs", "operate", "troubleshooting.md"));
         var described = ROW.matcher(page).results().map(row -> row.group(1)).toList();
         assertThat(described).doesNotHaveDuplicates();
         var reasons = Stream.of(names(Problem.Reason.values()), names(StatusReason.values()),
                 names(StepReason.values()))
                 .flatMap(all -> all).collect(Collectors.toCollection(TreeSet::new));
-        assertThat(new TreeSet<>(described)).as("a row `Reason`, what it means, what to do in docs/troubleshooting.md")
+        assertThat(new TreeSet<>(described))
+                .as("a row `Reason`, what it means, what to do in docs/operate/troubleshooting.md")
                 .isEqualTo(reasons);
     }
 
