@@ -28,6 +28,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class ConfigFile {
     private static final String FLAG_PREFIX = "zookeeper.";
+    /** ZooKeeper reads these system properties without its usual prefix. */
+    private static final String CONTAINER_FLAG_PREFIX = "znode.container.";
 
     private final Properties lines = new Properties();
     /** A set, so that a problem that is detected twice is reported once. */
@@ -47,7 +49,8 @@ final class ConfigFile {
         }
         lines.stringPropertyNames().stream().sorted().forEach(this::checkKnown);
         flags.stringPropertyNames().stream().sorted()
-                .filter(flag -> flag.startsWith(FLAG_PREFIX) || flag.equals(Settings.JUTE_MAXBUFFER.key()))
+                .filter(flag -> flag.startsWith(FLAG_PREFIX) || flag.startsWith(CONTAINER_FLAG_PREFIX)
+                        || flag.equals(Settings.JUTE_MAXBUFFER.key()))
                 .forEach(flag -> addFlag(flag, flags.getProperty(flag)));
     }
 

@@ -1,6 +1,8 @@
 package dev.quorate.ensemble.settings;
 
 import java.nio.file.Path;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 import java.util.Locale;
 import java.util.Set;
@@ -20,6 +22,12 @@ record SettingType<T>(String accepted, Function<String, @Nullable T> parser) {
     static final SettingType<Integer> PORT = integer(1, 65_535, "port");
     static final SettingType<Boolean> BOOLEAN = new SettingType<>("true or false",
             text -> text.equals("true") || text.equals("false") ? Boolean.valueOf(text) : null);
+    /** ZooKeeper turns such a setting on only for {@code yes}, so even {@code true} means no. */
+    static final SettingType<Boolean> YES = new SettingType<>("yes; anything else means no", "yes"::equals);
+    static final SettingType<String> DIGEST_ALGORITHM = new SettingType<>(
+            "a digest algorithm of the JDK, such as SHA1, SHA-256 or SHA3-256", SettingType::parseDigestAlgorithm);
+    static final SettingType<Set<String>> NAMES = new SettingType<>("names separated by commas",
+            text -> Arrays.stream(text.split(",")).map(String::strip).collect(Collectors.toUnmodifiableSet()));
     static final SettingType<Set<String>> FOUR_LETTER_WORDS = new SettingType<>(
             "four-letter words separated by commas, or *", SettingType::parseWords);
 
@@ -49,6 +57,14 @@ record SettingType<T>(String accepted, Function<String, @Nullable T> parser) {
             long number = text.startsWith("0x") ? Long.decode(text) : Long.parseLong(text);
             return number >= min && number <= max ? number : null;
         } catch (NumberFormatException notANumber) {
+            return null;
+        }
+    }
+
+    private static @Nullable String parseDigestAlgorithm(String text) {
+        try {
+            return MessageDigest.getInstance(text).getAlgorithm();
+        } catch (NoSuchAlgorithmException unknown) {
             return null;
         }
     }

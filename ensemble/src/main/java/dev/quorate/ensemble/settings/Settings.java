@@ -105,12 +105,29 @@ public final class Settings {
             "How long clients stay connected while this member has no quorum.");
     public static final Setting<Integer> DRAIN_MS = define("quorate.drainMs", integer(0, 600_000, "ms"), "500",
             "How long a member keeps serving its clients after SIGTERM.");
-    public static final Setting<Integer> CONTAINER_CHECK_MS = define("quorate.containerCheckMs",
-            integer(100, 86_400_000, "ms"), "60000",
+    public static final Setting<Integer> CONTAINER_CHECK_INTERVAL_MS = define("znode.container.checkIntervalMs",
+            integer(1, Integer.MAX_VALUE, "ms"), "60000",
             "Interval at which the leader deletes empty container znodes.");
+    public static final Setting<Integer> CONTAINER_CHECK_MS = optional("quorate.containerCheckMs",
+            integer(100, 86_400_000, "ms"), 0, "Overrides `znode.container.checkIntervalMs`.");
+    public static final Setting<Integer> CONTAINER_MAX_PER_MINUTE = define("znode.container.maxPerMinute",
+            integer(1, Integer.MAX_VALUE, "znodes"), "10000",
+            "Maximum rate at which the leader deletes empty container znodes.");
+    public static final Setting<Long> CONTAINER_MAX_NEVER_USED_MS = define("znode.container.maxNeverUsedIntervalMs",
+            number(0, Long.MAX_VALUE, "ms"), "0",
+            "Time after which a container that never had a child is deleted. 0 keeps it.");
+    public static final Setting<Boolean> SKIP_ACL = define("skipACL", SettingType.YES, "no",
+            "Gives every client of this member all permissions.");
+    public static final Setting<Set<String>> ENSEMBLE_AUTH_NAMES = optional("ensembleAuthName", SettingType.NAMES,
+            Set.of(), "Disconnects a client that sends another name with the `ensemble` auth scheme.");
+    public static final Setting<Boolean> DIGEST_ENABLED = define("DigestAuthenticationProvider.enabled", BOOLEAN,
+            "true", "Allows `digest` authentication. If false, new `digest` ACLs are also invalid from feature level 2.");
+    public static final Setting<String> DIGEST_ALGORITHM = define("DigestAuthenticationProvider.digestAlg",
+            SettingType.DIGEST_ALGORITHM, "SHA1",
+            "The hash of `digest` identities. Existing ACLs do not match after a change.");
     public static final Setting<String> SUPER_DIGEST = optional("DigestAuthenticationProvider.superDigest",
             new SettingType<>("user:hash", text -> text.indexOf(':') > 0 ? text : null), "",
-            "The digest user that bypasses all ACLs. The hash is base64(SHA-1(user:password)).", SECRET);
+            "The digest user that bypasses all ACLs. The hash is base64(digestAlg(user:password)).", SECRET);
     public static final Setting<Boolean> RECONFIG_ENABLED = define("reconfigEnabled", BOOLEAN, "false",
             "Allows `reconfig` by clients that may write `/zookeeper/config`, initially only the superuser. "
                     + "Does not affect the admin port.");

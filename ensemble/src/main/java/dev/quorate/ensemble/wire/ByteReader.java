@@ -97,17 +97,19 @@ final class ByteReader {
         return strings;
     }
 
-    /** ZooKeeper accepts a null id for the {@code auth} scheme, which stands for the caller and ignores the id. */
+    /**
+     * Maps a null scheme or id to the empty string. Only the {@code auth} scheme accepts an empty id, so any other such
+     * ACL entry is invalid rather than malformed.
+     */
     AuthIdentity readIdentity() throws MalformedPacketException {
-        String scheme = readString();
-        return new AuthIdentity(scheme, scheme.equals("auth") ? readNullableString() : readString());
+        return new AuthIdentity(readNullableString(), readNullableString());
     }
 
     /** Reads the element count of a list and checks that so many elements can follow. */
     int readCount(int minElementBytes) throws MalformedPacketException {
         int count = readInt();
         if (count < 0 || count > remaining() / minElementBytes) {
-            throw new MalformedPacketException(count + "A list of " + count + " elements does not fit into the remaining " + remaining() + " bytes");
+            throw new MalformedPacketException("A list of " + count + " elements does not fit into the remaining " + remaining() + " bytes");
         }
         return count;
     }

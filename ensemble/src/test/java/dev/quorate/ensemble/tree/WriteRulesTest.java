@@ -196,10 +196,11 @@ class WriteRulesTest {
         List<Command.Op> ops = List.of(new Command.SetData("/a", Bytes.utf8("other"), -1),
                 new Command.Create("/a/b", Bytes.EMPTY, Acl.READ_ONLY, CreateMode.EPHEMERAL),
                 new Command.Delete("/a/b", -1),
-                new Command.Create("/a/c", Bytes.EMPTY, Acl.OPEN, CreateMode.CONTAINER));
+                new Command.Create("/a/c", Bytes.EMPTY, Acl.OPEN, CreateMode.CONTAINER),
+                new Command.Create("/a/d", Bytes.EMPTY, new BrokenList(), CreateMode.PERSISTENT));
         Stat before = tree.stat("/a");
         int count = tree.tree.znodeCount();
-        assertFailed(tree.apply(new Command.Multi(new BrokenList(ops))), ErrorCode.SYSTEM_ERROR);
+        assertFailed(tree.apply(new Command.Multi(ops)), ErrorCode.SYSTEM_ERROR);
         assertThat(tree.tree.takeFault()).hasMessage("broken");
         assertThat(tree.tree.takeFault()).isNull();
         assertThat(tree.stat("/a")).isEqualTo(before);
@@ -208,25 +209,16 @@ class WriteRulesTest {
         assertThat(tree.create("/a/b")).isInstanceOf(Outcome.Created.class);
     }
 
-    /** A list that throws when its last element is read. */
-    private static final class BrokenList extends AbstractList<Command.Op> {
-        private final List<Command.Op> ops;
-
-        private BrokenList(List<Command.Op> ops) {
-            this.ops = ops;
-        }
-
+    /** An ACL that throws when it is read. */
+    private static final class BrokenList extends AbstractList<Acl> {
         @Override
-        public Command.Op get(int index) {
-            if (index == ops.size()) {
-                throw new IllegalArgumentException("broken");
-            }
-            return ops.get(index);
+        public Acl get(int index) {
+            throw new IllegalArgumentException("broken");
         }
 
         @Override
         public int size() {
-            return ops.size() + 1;
+            return 1;
         }
     }
 

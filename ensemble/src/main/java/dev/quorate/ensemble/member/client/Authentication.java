@@ -1,22 +1,26 @@
 package dev.quorate.ensemble.member.client;
 
+import dev.quorate.ensemble.member.port.MemberSettings;
+import dev.quorate.ensemble.settings.Settings;
+import dev.quorate.ensemble.tree.model.AuthIdentity;
 import dev.quorate.ensemble.tree.model.Bytes;
 import dev.quorate.ensemble.tree.model.Caller;
-import dev.quorate.ensemble.tree.model.AuthIdentity;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Authenticates clients with ZooKeeper's {@code digest} and {@code ip} schemes. A client's identities are copied into
- * each of its writes, on every member's disk, so their number and size are limited.
+ * Authenticates clients with ZooKeeper's {@code digest}, {@code ip} and {@code ensemble} schemes. A client's identities
+ * are copied into each of its writes, on every member's disk, so their number and size are limited.
  */
 final class Authentication {
     static final String DIGEST = "digest";
+    private static final String ENSEMBLE = "ensemble";
 
     /** The maximum number of identities of a client, including its address. */
     static final int MAX_IDENTITIES = 100;
@@ -27,23 +31,46 @@ final class Authentication {
     private static final int BYTES_PER_IDENTITY = 8;
 
     private final byte[] superDigest;
+    private final boolean digestEnabled;
+    private final MessageDigest hash;
+    private final Set<String> ensembleNames;
+    private final boolean skipAcl;
 
-    /** @param superDigest {@code user:hash} of the superuser, or empty if there is none */
-    Authentication(String superDigest) {
-        this.superDigest = superDigest.getBytes(StandardCharsets.UTF_8);
+    Authentication(MemberSettings settings) {
+        superDigest = settings.superDigest().getBytes(StandardCharsets.UTF_8);
+        digestEnabled = settings.get(Settings.DIGEST_ENABLED);
+        hash = messageDigest(settings.get(Settings.DIGEST_ALGORITHM));
+        ensembleNames = settings.get(Settings.ENSEMBLE_AUTH_NAMES);
+        skipAcl = settings.get(Settings.SKIP_ACL);
     }
 
     /**
-     * Returns the caller with the authenticated identity added. Returns null if the scheme is unknown, the credentials
-     * are missing, or the identities would exceed a limit.
+     * Returns the caller of a new connection. With {@code skipACL} it is a superuser. That identity travels in each
+     * write, so members with another setting or an older build reach the same outcome.
+     */
+    Caller newCaller(String remoteAddress) {
+        AuthIdentity address = new AuthIdentity("ip", remoteAddress);
+        return new Caller(0, skipAcl ? List.of(address, AuthIdentity.SUPER) : List.of(address));
+    }
+
+    /** Returns true if the request names an ensemble and this member is configured with other names only. */
+    boolean namesAnotherEnsemble(String scheme, @Nullable Bytes name) {
+        return scheme.equals(ENSEMBLE) && name != null && name.length() > 0 && !ensembleNames.isEmpty()
+                && (name.length() > MAX_BYTES || !ensembleNames.contains(name.text()));
+    }
+
+    /**
+     * Returns the caller with the authenticated identity added. Returns null if the scheme is unknown or disabled,
+     * the credentials are missing, or the identities would exceed a limit.
      */
     @Nullable
     Caller authenticate(Caller caller, String scheme, @Nullable Bytes credentials) {
         return switch (scheme) {
-            case "ip" -> caller;
+            case "ip", ENSEMBLE -> caller;
             // Oversized credentials are not hashed, because that would stall the loop.
-            case DIGEST ->
-                credentials == null || credentials.length() > MAX_BYTES ? null : digest(caller, credentials.toArray());
+            case DIGEST -> !digestEnabled || credentials == null || credentials.length() > MAX_BYTES
+                    ? null
+                    : digest(caller, credentials.toArray());
             default -> null;
         };
     }
@@ -60,7 +87,7 @@ final class Authentication {
 
     private @Nullable Caller digest(Caller caller, byte[] userAndPassword) {
         String user = userOf(userAndPassword);
-        String id = user + ":" + Base64.getEncoder().encodeToString(sha1(userAndPassword));
+        String id = user + ":" + Base64.getEncoder().encodeToString(hash.digest(userAndPassword));
         List<AuthIdentity> identities = new ArrayList<>(caller.identities());
         add(identities, new AuthIdentity(DIGEST, id));
         boolean isSuper = superDigest.length > 0
@@ -87,12 +114,11 @@ final class Authentication {
         return colon < 0 ? text : text.substring(0, colon);
     }
 
-    /** ZooKeeper's digest scheme uses SHA-1, and existing ACLs contain these hashes. */
-    private static byte[] sha1(byte[] bytes) {
+    private static MessageDigest messageDigest(String algorithm) {
         try {
-            return MessageDigest.getInstance("SHA-1").digest(bytes);
+            return MessageDigest.getInstance(algorithm);
         } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("The JDK does not provide SHA-1", e);
+            throw new IllegalStateException("The JDK does not provide " + algorithm, e);
         }
     }
 }

@@ -1,9 +1,7 @@
 package dev.quorate.ensemble.member.client;
 
 import dev.quorate.ensemble.member.port.ClientConnection;
-import dev.quorate.ensemble.tree.model.AuthIdentity;
 import dev.quorate.ensemble.tree.model.Caller;
-import java.util.List;
 
 /** One client connection and the identities it has proved. Its output, requests and lease are separate objects. */
 public final class Client {
@@ -15,11 +13,12 @@ public final class Client {
     private int identityBytes;
     private boolean closed;
 
-    Client(ClientConnection connection, ClientOutput.Batch batch, RequestPipeline.Services services, long nowMs) {
+    Client(ClientConnection connection, Caller caller, ClientOutput.Batch batch, RequestPipeline.Services services,
+            long nowMs) {
         this.connection = connection;
         this.output = new ClientOutput(connection, batch);
         this.lease = new SessionLease(nowMs);
-        this.caller = new Caller(0, List.of(new AuthIdentity("ip", connection.remoteAddress())));
+        this.caller = caller;
         this.pipeline = new RequestPipeline(this, services);
     }
 

@@ -57,7 +57,7 @@ public final class ClientTable implements ClientListener {
         this.forwarder = forwarder;
         this.replica = replica;
         this.diskPressure = diskPressure;
-        this.authentication = new Authentication(settings.superDigest());
+        this.authentication = new Authentication(settings);
         this.refusals = new RefusalLog(settings, clock, log);
         this.serving = new ServingState(settings.noQuorumLimitMs(), clock.monotonicMs());
         this.reads = new ReadScheduler(replica, settings.reads(), clock);
@@ -210,7 +210,8 @@ public final class ClientTable implements ClientListener {
     }
 
     Client newClient(ClientConnection connection) {
-        return new Client(connection, output, pipelineServices, clock.monotonicMs());
+        return new Client(connection, authentication.newCaller(connection.remoteAddress()), output, pipelineServices,
+                clock.monotonicMs());
     }
 
     /** Returns whether a new connection is accepted, and logs the reason if it is not. */
@@ -232,6 +233,12 @@ public final class ClientTable implements ClientListener {
 
     /** Answers ahead of queued requests. The reply echoes the xid: most clients send -4, but the Go client does not. */
     private void authenticate(Client client, int xid, Request.Auth auth) {
+        if (authentication.namesAnotherEnsemble(auth.scheme(), auth.credentials())) {
+            // Without an AUTH_FAILED reply, the client tries the other servers of its connect string.
+            refusals.onWrongEnsemble(client, auth);
+            close(client);
+            return;
+        }
         Caller caller = authentication.authenticate(client.caller(), auth.scheme(), auth.credentials());
         if (caller == null) {
             refusals.onAuthFailed(client, auth);

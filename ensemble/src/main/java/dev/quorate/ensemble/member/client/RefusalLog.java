@@ -5,6 +5,7 @@ import dev.quorate.ensemble.logging.RateLimitedLog;
 import dev.quorate.ensemble.member.port.ClientConnection;
 import dev.quorate.ensemble.member.port.Clock;
 import dev.quorate.ensemble.member.port.MemberSettings;
+import dev.quorate.ensemble.settings.Settings;
 import dev.quorate.ensemble.tree.ZnodePaths;
 import dev.quorate.ensemble.tree.model.Acl;
 import dev.quorate.ensemble.tree.model.Command;
@@ -33,6 +34,7 @@ final class RefusalLog {
         LEASE_LAPSED,
         IDENTITIES,
         BAD_AUTH,
+        WRONG_ENSEMBLE,
         LOW_DISK_SPACE,
         RECONFIG_DISABLED,
         FEATURE_LEVEL,
@@ -95,7 +97,10 @@ final class RefusalLog {
     }
 
     void onAuthFailed(Client client, Request.Auth auth) {
-        if (auth.scheme().equals(Authentication.DIGEST) && auth.credentials() != null) {
+        if (auth.scheme().equals(Authentication.DIGEST) && !settings.get(Settings.DIGEST_ENABLED)) {
+            warn(Cause.BAD_AUTH, DISCONNECTED, client,
+                    "digest authentication is disabled (DigestAuthenticationProvider.enabled)");
+        } else if (auth.scheme().equals(Authentication.DIGEST) && auth.credentials() != null) {
             warn(Cause.IDENTITIES, DISCONNECTED, client, "a connection may have at most "
                     + Authentication.MAX_IDENTITIES + " identities of " + Authentication.MAX_BYTES
                     + " bytes in total (fixed limit)");
@@ -103,6 +108,12 @@ final class RefusalLog {
             warn(Cause.BAD_AUTH, DISCONNECTED, client,
                     "auth scheme " + LogText.quote(auth.scheme()) + " is unsupported or has no credentials");
         }
+    }
+
+    void onWrongEnsemble(Client client, Request.Auth auth) {
+        String name = auth.credentials() == null ? "" : auth.credentials().text();
+        warn(Cause.WRONG_ENSEMBLE, DISCONNECTED, client,
+                "it expects ensemble " + LogText.quote(name) + ", which is not a name of this one (ensembleAuthName)");
     }
 
     void onLowDiskSpace(Client client) {

@@ -154,7 +154,8 @@ public final class MemberSettings {
     }
 
     public int containerCheckMs() {
-        return get(Settings.CONTAINER_CHECK_MS);
+        int overrideMs = get(Settings.CONTAINER_CHECK_MS);
+        return overrideMs > 0 ? overrideMs : get(Settings.CONTAINER_CHECK_INTERVAL_MS);
     }
 
     public int maxUnapplied() {
