@@ -6,6 +6,7 @@ import dev.quorate.ensemble.tree.model.ErrorCode;
 import dev.quorate.ensemble.tree.model.Membership;
 import dev.quorate.ensemble.tree.model.OriginSeq;
 import dev.quorate.ensemble.tree.model.Outcome;
+import dev.quorate.ensemble.tree.model.QuotaViolation;
 import dev.quorate.ensemble.tree.model.ReadLimits;
 import dev.quorate.ensemble.tree.model.Request;
 import dev.quorate.ensemble.tree.model.Response;
@@ -26,6 +27,7 @@ public final class DataTree {
     private final TreeState state;
     private final FeatureLevels levels;
     private final WatchManager watches;
+    private final QuotaRules quotas;
     private final TxnApplier applier;
     private final ReadProcessor reads;
     private @Nullable RuntimeException fault;
@@ -40,7 +42,8 @@ public final class DataTree {
         this.state = state;
         this.levels = levels;
         watches = new WatchManager(watchSink);
-        applier = new TxnApplier(state, watches);
+        quotas = new QuotaRules(state);
+        applier = new TxnApplier(state, watches, quotas);
         reads = new ReadProcessor(state, watches);
     }
 
@@ -95,6 +98,11 @@ public final class DataTree {
         RuntimeException taken = fault;
         fault = null;
         return taken;
+    }
+
+    /** Returns the quota limit that the last applied transaction exceeded, or null. */
+    public @Nullable QuotaViolation quotaViolation() {
+        return quotas.violation();
     }
 
     /**
@@ -225,6 +233,11 @@ public final class DataTree {
             }
         }
         return paths;
+    }
+
+    /** Returns the paths of up to {@code limit} TTL znodes that have no children and have expired at this time. */
+    public List<String> expiredTtlZnodes(long wallMs, int limit) {
+        return state.ttls.expired(state.znodes, Math.max(wallMs, state.lastTimeMs), limit);
     }
 
     /**

@@ -77,7 +77,7 @@ final class SnapshotWalk {
         sink.record(new SnapshotRecord.Znode(id, state.znodes.parent(id), Znode.name(node), Znode.czxid(node),
                 Znode.mzxid(node), Znode.pzxid(node), Znode.ctimeMs(node), Znode.mtimeMs(node), Znode.version(node),
                 Znode.createdChildren(node), Znode.aversion(node), Znode.owner(node), Znode.isContainer(node),
-                state.acls.acl(Znode.acl(node)), Znode.data(node)));
+                state.acls.acl(Znode.acl(node)), Znode.data(node), Znode.ttlMs(node)));
     }
 
     private boolean isDone(int id) {

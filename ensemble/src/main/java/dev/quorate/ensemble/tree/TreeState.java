@@ -19,6 +19,7 @@ final class TreeState {
     final SessionTable sessions = new SessionTable();
     final OriginTable origins = new OriginTable();
     final TreeSet<Integer> containers = new TreeSet<>();
+    final TtlIndex ttls = new TtlIndex();
 
     String clusterId = "";
     /** Null before bootstrap. */
@@ -115,7 +116,7 @@ final class TreeState {
         register(id, node, pathHash);
     }
 
-    /** Adds an inserted znode to the digest, the size, the ACL references and the ephemeral and container indexes. */
+    /** Adds an inserted znode to the digest, the size, the ACL references and the indexes by znode type. */
     void register(int id, byte[] node, long pathHash) {
         int acl = Znode.acl(node);
         acls.retain(acl);
@@ -127,6 +128,7 @@ final class TreeState {
         if (Znode.isContainer(node)) {
             containers.add(id);
         }
+        ttls.add(id, node);
     }
 
     void remove(int id, long pathHash) {
@@ -142,6 +144,7 @@ final class TreeState {
         if (Znode.isContainer(node)) {
             containers.remove(id);
         }
+        ttls.remove(id, node);
         journal.add(new Undo.Removed(id, znodes.parent(id), node, pathHash));
         znodes.remove(id);
     }
@@ -155,6 +158,8 @@ final class TreeState {
         znodeDigest += Znode.hash(node, pathHash, acls.hash(Znode.acl(node)))
                 - Znode.hash(before, pathHash, acls.hash(Znode.acl(before)));
         acls.release(Znode.acl(before));
+        ttls.remove(id, before);
+        ttls.add(id, node);
         journal.add(new Undo.Replaced(id, before, pathHash));
         znodes.set(id, node);
     }

@@ -6,11 +6,13 @@ import dev.quorate.ensemble.tree.model.Caller;
 import dev.quorate.ensemble.tree.model.Command;
 import dev.quorate.ensemble.tree.model.CreateMode;
 import dev.quorate.ensemble.tree.model.ErrorCode;
+import dev.quorate.ensemble.tree.model.FeatureLevel;
 import dev.quorate.ensemble.tree.model.Hash;
 import dev.quorate.ensemble.tree.model.Origin;
 import dev.quorate.ensemble.tree.model.Outcome;
 import dev.quorate.ensemble.tree.model.Session;
 import dev.quorate.ensemble.tree.model.Txn;
+import dev.quorate.ensemble.tree.model.TxnFlags;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,12 +27,14 @@ final class TxnApplier {
     private final TreeState state;
     private final WatchManager watches;
     private final MembershipRules membership;
+    private final QuotaRules quotas;
     private Caller caller = Caller.ENSEMBLE;
 
-    TxnApplier(TreeState state, WatchManager watches) {
+    TxnApplier(TreeState state, WatchManager watches, QuotaRules quotas) {
         this.state = state;
         this.watches = watches;
         this.membership = new MembershipRules(state, watches);
+        this.quotas = quotas;
     }
 
     /** Creates the znodes that every tree starts with. */
@@ -57,6 +61,7 @@ final class TxnApplier {
 
     Outcome apply(Txn txn) {
         caller = txn.caller();
+        quotas.begin(txn.hasFlag(TxnFlags.ENFORCE_QUOTA));
         if (state.membership == null && !(txn.command() instanceof Command.Bootstrap)) {
             return fail(ErrorCode.SYSTEM_ERROR);
         }
@@ -79,8 +84,9 @@ final class TxnApplier {
                 isLeader(txn) ? membership.recover(recover) : fail(ErrorCode.BAD_ARGUMENTS);
             case Command.Check check -> fail(ErrorCode.UNIMPLEMENTED);
             case Command.Create create -> {
-                // ZooKeeper checks the create mode before the session.
-                ErrorCode error = create.mode().hasTtl() ? ErrorCode.UNIMPLEMENTED : sessionError(txn.origin());
+                // ZooKeeper checks the TTL before the session.
+                ErrorCode ttlError = ttlError(create);
+                ErrorCode error = ttlError != null ? ttlError : sessionError(txn.origin());
                 yield error != null ? fail(error) : create(create);
             }
             case Command.Op op -> {
@@ -158,7 +164,8 @@ final class TxnApplier {
         if (Znode.children(node) > 0) {
             return fail(ErrorCode.NOT_EMPTY);
         }
-        if (!Znode.isContainer(node)) {
+        // A TTL znode may have been written since the leader found it expired.
+        if (!Znode.isContainer(node) && !TtlIndex.isExpired(node, state.lastTimeMs)) {
             return fail(ErrorCode.BAD_VERSION);
         }
         remove(path, slash, target);
@@ -197,7 +204,11 @@ final class TxnApplier {
     private Outcome create(Command.Create create) {
         CreateMode mode = create.mode();
         String requested = create.path();
-        if (mode.hasTtl() || ZnodePaths.isQuotaPath(requested)) {
+        ErrorCode ttlError = ttlError(create);
+        if (ttlError != null) {
+            return fail(ttlError);
+        }
+        if (ZnodePaths.isQuotaPath(requested) && !state.hasLevel(FeatureLevel.TWO)) {
             return fail(ErrorCode.UNIMPLEMENTED);
         }
         int slash = requested.lastIndexOf('/');
@@ -237,16 +248,31 @@ final class TxnApplier {
         if (mode.isEphemeral() && !state.sessions.canAddEphemeral(caller.sessionId())) {
             return fail(ErrorCode.QUOTA_EXCEEDED);
         }
+        if (!quotas.allows(path, 1, length(create.data()))) {
+            return fail(ErrorCode.QUOTA_EXCEEDED);
+        }
         byte[] node = Znode.create(state.lastZxid, state.lastTimeMs, new Bytes(bytes, nameAt, bytes.length - nameAt),
                 create.data(), state.acls.intern(acl), mode.isEphemeral() ? caller.sessionId() : 0,
                 mode == CreateMode.CONTAINER);
+        if (mode.hasTtl()) {
+            node = Znode.withTtl(node, create.ttlMs());
+        }
         state.add(parent, node, Hash.mix(parentHash, nameHash));
         state.setChildren(parent, Znode.createdChildren(parentNode) + 1, Znode.children(parentNode) + 1,
                 state.lastZxid, parentHash);
+        quotas.onCreated(path, length(create.data()));
         if (watches.hasWatches()) {
             watches.onCreated(path, acl, ZnodePaths.parent(path, slash), state.acls.acl(Znode.acl(parentNode)));
         }
         return new Outcome.Created(path, Znode.stat(node));
+    }
+
+    private static @Nullable ErrorCode ttlError(Command.Create create) {
+        if (create.ttlMs() == Command.Create.NO_TTL) {
+            return create.mode().hasTtl() ? ErrorCode.UNIMPLEMENTED : null;
+        }
+        boolean valid = create.mode().hasTtl() && create.ttlMs() > 0 && create.ttlMs() <= Command.Create.MAX_TTL_MS;
+        return valid ? null : ErrorCode.BAD_ARGUMENTS;
     }
 
     private Outcome delete(Command.Delete delete) {
@@ -286,11 +312,16 @@ final class TxnApplier {
         if (!isAllowed(node, Acl.WRITE)) {
             return fail(ErrorCode.NO_AUTH);
         }
+        int addedBytes = length(set.data()) - Znode.dataLength(node);
+        if (!quotas.allows(set.path(), 0, addedBytes)) {
+            return fail(ErrorCode.QUOTA_EXCEEDED);
+        }
         if (set.version() != Command.ANY_VERSION && set.version() != Znode.version(node)) {
             return fail(ErrorCode.BAD_VERSION);
         }
         byte[] changed = Znode.withData(node, set.data(), state.lastZxid, state.lastTimeMs, Znode.version(node) + 1);
         state.replace(id, changed, pathHash);
+        quotas.onChanged(set.path(), 0, addedBytes);
         if (watches.hasWatches()) {
             watches.onDataChanged(set.path(), state.acls.acl(Znode.acl(node)));
         }
@@ -357,14 +388,15 @@ final class TxnApplier {
 
     private void remove(String path, int slash, Target target) {
         byte[] parent = state.znodes.node(target.parent());
+        byte[] node = state.znodes.node(target.id());
         if (watches.hasWatches()) {
-            byte[] node = state.znodes.node(target.id());
             watches.onDeleted(path, state.acls.acl(Znode.acl(node)), ZnodePaths.parent(path, slash),
                     state.acls.acl(Znode.acl(parent)));
         }
         state.remove(target.id(), target.pathHash());
         state.setChildren(target.parent(), Znode.createdChildren(parent), Znode.children(parent) - 1, state.lastZxid,
                 target.parentHash());
+        quotas.onChanged(path, -1, -Znode.dataLength(node));
     }
 
     private int find(String path) {
@@ -395,6 +427,10 @@ final class TxnApplier {
         }
         String digits = Integer.toString(number);
         return "0000000000".substring(digits.length()) + digits;
+    }
+
+    private static int length(@Nullable Bytes data) {
+        return data == null ? 0 : data.length();
     }
 
     private static int lastSlash(byte[] path) {

@@ -33,7 +33,10 @@ final class Znode {
     private static final int CONTAINER = 16;
     private static final int NULL_DATA = 32;
 
-    private static final int BLOCK_FLAGS = 15;
+    /** Block: time to live in ms (long). */
+    private static final int TTL = 64;
+
+    private static final int BLOCK_FLAGS = CHILDREN | CHANGED | ACCESS | EPHEMERAL | TTL;
     private static final int CZXID_AT = 1;
     private static final int CTIME_AT = 9;
     private static final int BLOCKS_AT = 17;
@@ -41,6 +44,7 @@ final class Znode {
     private static final int CHANGED_BYTES = 20;
     private static final int ACCESS_BYTES = 8;
     private static final int EPHEMERAL_BYTES = 8;
+    private static final int TTL_BYTES = 8;
 
     private static final VarHandle INT = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
     private static final VarHandle LONG = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
@@ -61,6 +65,13 @@ final class Znode {
             LONG.set(node, at(node, EPHEMERAL), owner);
         }
         return node;
+    }
+
+    /** Returns a copy that has a TTL. */
+    static byte[] withTtl(byte[] node, long ttlMs) {
+        byte[] copy = rebuild(node, TTL, data(node));
+        LONG.set(copy, at(copy, TTL), ttlMs);
+        return copy;
     }
 
     /** Encodes a znode from a snapshot. Its child count is set later, when the tree is linked. */
@@ -85,7 +96,7 @@ final class Znode {
         if (row.ephemeralOwner() != 0) {
             LONG.set(node, at(node, EPHEMERAL), row.ephemeralOwner());
         }
-        return node;
+        return row.ttlMs() == 0 ? node : withTtl(node, row.ttlMs());
     }
 
     /** Returns a copy with new data. */
@@ -93,6 +104,11 @@ final class Znode {
         byte[] copy = rebuild(node, CHANGED, data);
         setChanged(copy, zxid, timeMs, version);
         return copy;
+    }
+
+    /** Returns a copy with new data, but the same version, mzxid and mtime. */
+    static byte[] withUnversionedData(byte[] node, Bytes data) {
+        return rebuild(node, 0, data);
     }
 
     /** Returns a copy with a new ACL. */
@@ -179,6 +195,11 @@ final class Znode {
         return (node[0] & EPHEMERAL) == 0 ? 0 : (long) LONG.get(node, at(node, EPHEMERAL));
     }
 
+    /** Returns the time to live, or 0 if the znode has none. */
+    static long ttlMs(byte[] node) {
+        return (node[0] & TTL) == 0 ? 0 : (long) LONG.get(node, at(node, TTL));
+    }
+
     static boolean isContainer(byte[] node) {
         return (node[0] & CONTAINER) != 0;
     }
@@ -223,6 +244,10 @@ final class Znode {
         return nameAt(node) + nameLength(node);
     }
 
+    static int dataLength(byte[] node) {
+        return node.length - dataAt(node);
+    }
+
     static @Nullable Bytes data(byte[] node) {
         if ((node[0] & NULL_DATA) != 0) {
             return null;
@@ -239,7 +264,7 @@ final class Znode {
     static Stat stat(byte[] node) {
         int children = children(node);
         return new Stat(czxid(node), mzxid(node), ctimeMs(node), mtimeMs(node), version(node),
-                2 * createdChildren(node) - children, aversion(node), owner(node), node.length - dataAt(node), children,
+                2 * createdChildren(node) - children, aversion(node), owner(node), dataLength(node), children,
                 pzxid(node));
     }
 
@@ -252,6 +277,9 @@ final class Znode {
         }
         if ((node[0] & ACCESS) != 0) {
             hash = Hash.mix(hash, aclHash + aversion(node));
+        }
+        if ((node[0] & TTL) != 0) {
+            hash = Hash.mix(hash, ttlMs(node));
         }
         long kind = owner(node) + (node[0] & (CONTAINER | NULL_DATA));
         return Hash.mix(hash + kind, Hash.bytes(node, dataAt(node), node.length));
@@ -293,6 +321,7 @@ final class Znode {
         copyBlock(node, copy, CHANGED, CHANGED_BYTES);
         copyBlock(node, copy, ACCESS, ACCESS_BYTES);
         copyBlock(node, copy, EPHEMERAL, EPHEMERAL_BYTES);
+        copyBlock(node, copy, TTL, TTL_BYTES);
         return copy;
     }
 
@@ -311,7 +340,7 @@ final class Znode {
         int blocks = flags & BLOCK_FLAGS;
         return BLOCKS_AT + ((blocks & CHILDREN) != 0 ? CHILDREN_BYTES : 0)
                 + ((blocks & CHANGED) != 0 ? CHANGED_BYTES : 0) + ((blocks & ACCESS) != 0 ? ACCESS_BYTES : 0)
-                + ((blocks & EPHEMERAL) != 0 ? EPHEMERAL_BYTES : 0);
+                + ((blocks & EPHEMERAL) != 0 ? EPHEMERAL_BYTES : 0) + ((blocks & TTL) != 0 ? TTL_BYTES : 0);
     }
 
     private static int varintBytes(byte[] node, int at) {

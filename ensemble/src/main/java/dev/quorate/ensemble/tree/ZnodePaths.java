@@ -45,8 +45,8 @@ public final class ZnodePaths {
         return path.equals(ROOT) || path.equals(ZOOKEEPER) || path.equals(CONFIG) || path.equals(QUOTA);
     }
 
-    /** Returns true if a znode at this path would define a quota. Quotas are not supported. */
-    static boolean isQuotaPath(String path) {
+    /** Returns true for a path below {@code /zookeeper/quota}, which needs feature level 2. */
+    public static boolean isQuotaPath(String path) {
         return path.startsWith(QUOTAS);
     }
 

@@ -124,10 +124,16 @@ final class RequestReader {
         Bytes data = in.readNullableBytes();
         List<Acl> acl = in.readNullableAcl();
         CreateMode mode = CreateMode.ofFlag(in.readInt());
-        if (opcode == OpCode.CREATE_TTL) {
-            in.readLong();
+        long ttlMs = opcode == OpCode.CREATE_TTL ? in.readLong() : -1;
+        return mode == null ? null : new Command.Create(path, data, acl, mode, ttlMs(mode, ttlMs));
+    }
+
+    /** On the wire, a TTL mode needs a positive TTL, and any other mode a negative one. */
+    private static long ttlMs(CreateMode mode, long requestedMs) {
+        if (mode.hasTtl()) {
+            return requestedMs > 0 ? requestedMs : Command.Create.INVALID_TTL;
         }
-        return mode == null ? null : new Command.Create(path, data, acl, mode);
+        return requestedMs < 0 ? Command.Create.NO_TTL : Command.Create.INVALID_TTL;
     }
 
     private static ReplyShape shape(int opcode) {

@@ -28,6 +28,9 @@ import java.util.List;
  *            createdChildren 4, aversion 4, ephemeralOwner 8, container bool, openAcl bool, acl unless openAcl,
  *            data bytes
  * 5 END      znode count 8, session count 8
+ *
+ * Feature level 2:
+ * 10 TTL_ZNODE  ttlMs 8, the fields of ZNODE
  * </pre>
  *
  * <p>HEADER is first and END is last. The other records come in any order, so a child may precede its parent. The root
@@ -46,6 +49,7 @@ public final class SnapshotCodec {
     private static final int SESSION = 3;
     private static final int ZNODE = 4;
     private static final int END = 5;
+    private static final int TTL_ZNODE = 10;
 
     private SnapshotCodec() {}
 
@@ -178,7 +182,12 @@ public final class SnapshotCodec {
     }
 
     private static void writeZnode(SnapshotRecord.Znode znode, ByteWriter out) {
-        out.writeByte(ZNODE);
+        if (znode.ttlMs() == 0) {
+            out.writeByte(ZNODE);
+        } else {
+            out.writeByte(TTL_ZNODE);
+            out.writeLong(znode.ttlMs());
+        }
         out.writeInt(znode.id());
         out.writeInt(znode.parent());
         out.writeBytes(znode.name());
@@ -215,13 +224,14 @@ public final class SnapshotCodec {
             case ORIGIN -> new SnapshotRecord.OriginRow(
                     new OriginSeq(new Origin(in.readInt(), in.readLong(), in.readLong()), in.readLong()));
             case SESSION -> new SnapshotRecord.SessionRow(new Session(in.readLong(), in.readInt(), in.readInt()));
-            case ZNODE -> readZnode(in);
+            case ZNODE -> readZnode(0, in);
+            case TTL_ZNODE -> readZnode(in.readLong(), in);
             case END -> new SnapshotRecord.End(in.readLong(), in.readLong());
             default -> throw new MalformedPacketException("Unknown snapshot record type " + type);
         };
     }
 
-    private static SnapshotRecord.Znode readZnode(ByteReader in) throws MalformedPacketException {
+    private static SnapshotRecord.Znode readZnode(long ttlMs, ByteReader in) throws MalformedPacketException {
         int id = in.readInt();
         int parent = in.readInt();
         Bytes name = in.readBytes();
@@ -237,6 +247,6 @@ public final class SnapshotCodec {
         boolean container = in.readBoolean();
         List<Acl> acl = in.readBoolean() ? Acl.OPEN : in.readAcl();
         return new SnapshotRecord.Znode(id, parent, name, czxid, mzxid, pzxid, ctimeMs, mtimeMs, version,
-                createdChildren, aversion, ephemeralOwner, container, acl, in.readNullableBytes());
+                createdChildren, aversion, ephemeralOwner, container, acl, in.readNullableBytes(), ttlMs);
     }
 }

@@ -47,6 +47,7 @@ import org.jspecify.annotations.Nullable;
  * 15 FINAL             change zxid 8, feature level 4, highestId 4, members
  * 16 ABANDON           change zxid 8, {@link ErrorCode} 4
  * 17 RECOVER           feature level 4, highestId 4, members
+ * 20 CREATE_TTL        the fields of CREATE, ttlMs 8; feature level 2, also in a MULTI
  * </pre>
  */
 public final class TxnCodec {
@@ -92,6 +93,7 @@ public final class TxnCodec {
 
     // Feature level 2.
     private static final int FLAGS = 18;
+    private static final int CREATE_TTL = 20;
 
     private static final VarHandle INT = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
     private static final VarHandle LONG = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
@@ -320,11 +322,15 @@ public final class TxnCodec {
     private static void writeOp(Command.Op op, ByteWriter out) {
         switch (op) {
             case Command.Create create -> {
-                out.writeByte(CREATE);
+                boolean hasTtl = create.ttlMs() != Command.Create.NO_TTL;
+                out.writeByte(hasTtl ? CREATE_TTL : CREATE);
                 out.writeString(create.path());
                 out.writeBytes(create.data());
                 out.writeAcl(create.acl());
                 out.writeByte(create.mode().flag());
+                if (hasTtl) {
+                    out.writeLong(create.ttlMs());
+                }
             }
             case Command.Delete delete -> {
                 out.writeByte(DELETE);
@@ -396,7 +402,7 @@ public final class TxnCodec {
 
     private static Command.Op readOp(int type, ByteReader in) throws MalformedPacketException {
         return switch (type) {
-            case CREATE -> {
+            case CREATE, CREATE_TTL -> {
                 String path = in.readString();
                 Bytes data = in.readNullableBytes();
                 List<Acl> acl = in.readAcl();
@@ -405,7 +411,8 @@ public final class TxnCodec {
                 if (mode == null) {
                     throw new MalformedPacketException("Unknown create mode " + flag);
                 }
-                yield new Command.Create(path, data, acl, mode);
+                yield new Command.Create(path, data, acl, mode,
+                        type == CREATE_TTL ? in.readLong() : Command.Create.NO_TTL);
             }
             case DELETE -> new Command.Delete(in.readString(), in.readInt());
             case SET_DATA -> new Command.SetData(in.readString(), in.readNullableBytes(), in.readInt());

@@ -17,6 +17,8 @@ import dev.quorate.ensemble.tree.model.Response;
 import dev.quorate.ensemble.tree.model.Stat;
 import dev.quorate.ensemble.tree.model.Txn;
 import dev.quorate.ensemble.tree.model.WatchEvent;
+import dev.quorate.ensemble.wire.MalformedPacketException;
+import dev.quorate.ensemble.wire.SnapshotCodec;
 import dev.quorate.ensemble.zab.ConfigMember;
 import java.util.ArrayList;
 import java.util.List;
@@ -71,6 +73,16 @@ final class TestTree {
 
     Outcome apply(Origin origin, Caller by, Command command) {
         return tree.apply(++zxid, ++timeMs, new Txn(origin, ++seq, by, command));
+    }
+
+    /** Replaces the tree with one that is loaded from its encoded snapshot. */
+    void reloadFromSnapshot() throws MalformedPacketException {
+        SnapshotCodec.Writer writer = new SnapshotCodec.Writer();
+        tree.startSnapshot(writer);
+        tree.continueSnapshot(Integer.MAX_VALUE);
+        SnapshotCodec.Reader reader = new SnapshotCodec.Reader(events::add, FeatureLevels.SUPPORTED);
+        reader.accept(writer.take());
+        tree = reader.finish();
     }
 
     Outcome create(String path) {

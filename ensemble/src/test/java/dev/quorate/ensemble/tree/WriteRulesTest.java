@@ -263,9 +263,8 @@ class WriteRulesTest {
                 Acl.OPEN)).isInstanceOf(Outcome.Created.class);
     }
 
-    /** Accepting a quota without enforcing it would mislead the user. */
     @Test
-    void quotaCannotBeSet() {
+    void quotaCannotBeSetAtFeatureLevelOne() {
         assertFailed(tree.create("/zookeeper/quota/a"), ErrorCode.UNIMPLEMENTED);
         assertFailed(tree.create("/zookeeper/quota/a/b"), ErrorCode.UNIMPLEMENTED);
         assertThat(tree.create("/zookeeper-quota")).isInstanceOf(Outcome.Created.class);

@@ -91,7 +91,28 @@ public sealed interface Command {
         }
     }
 
-    record Create(String path, @Nullable Bytes data, List<Acl> acl, CreateMode mode) implements Op {
+    /**
+     * Creates a znode.
+     *
+     * @param ttlMs the requested time to live, which may be invalid. A TTL mode with {@link #NO_TTL} fails with
+     *     UNIMPLEMENTED: that is how a member proposes the request while TTL znodes are unavailable.
+     */
+    record Create(String path, @Nullable Bytes data, List<Acl> acl, CreateMode mode, long ttlMs) implements Op {
+        public static final long NO_TTL = 0;
+        /** Stands for a TTL that is not positive, or does not match the create mode. */
+        public static final long INVALID_TTL = -1;
+        /** ZooKeeper's limit, about 34 years. */
+        public static final long MAX_TTL_MS = (1L << 40) - 1;
+
+        public Create(String path, @Nullable Bytes data, List<Acl> acl, CreateMode mode) {
+            this(path, data, acl, mode, NO_TTL);
+        }
+
+        @Override
+        public int requiredLevel() {
+            return ttlMs == NO_TTL ? FeatureLevel.ONE : FeatureLevel.TWO;
+        }
+
         @Override
         public boolean mayGrowData() {
             return true;
@@ -147,6 +168,6 @@ public sealed interface Command {
      */
     record CloseSession(long sessionId, boolean expired) implements Command {}
 
-    /** Deletes an empty container. Only the leader proposes it. */
+    /** Deletes an empty container, or an expired TTL znode without children. Only the leader proposes it. */
     record DeleteContainer(String path) implements Command {}
 }

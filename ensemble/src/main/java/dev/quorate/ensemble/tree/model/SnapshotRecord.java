@@ -32,10 +32,16 @@ public sealed interface SnapshotRecord {
      * @param parent the parent's id; -1 for the root
      * @param createdChildren the number of children ever created, which may overflow
      * @param ephemeralOwner the owning session's id, or 0
+     * @param ttlMs the time to live, or 0
      */
     record Znode(int id, int parent, Bytes name, long czxid, long mzxid, long pzxid, long ctimeMs, long mtimeMs,
             int version, int createdChildren, int aversion, long ephemeralOwner, boolean container, List<Acl> acl,
-            @Nullable Bytes data) implements SnapshotRecord {}
+            @Nullable Bytes data, long ttlMs) implements SnapshotRecord {
+        @Override
+        public int requiredLevel() {
+            return ttlMs == 0 ? FeatureLevel.ONE : FeatureLevel.TWO;
+        }
+    }
 
     record End(long znodes, long sessions) implements SnapshotRecord {}
 }
