@@ -28,32 +28,32 @@ public sealed interface Step {
         /** The reason that the Progressing condition shows for this step. */
         default StepReason reason() {
             return switch (this) {
-                case Bootstrap _ -> StepReason.Bootstrap;
-                case CreateCredentials _ -> StepReason.MakeCredentials;
-                case StartMembers _ -> StepReason.StartMembers;
-                case ApplyObjects _ -> StepReason.ApplyObjects;
-                case LowerBudget _ -> StepReason.LowerBudget;
-                case CreateObject _ -> StepReason.CreateObject;
-                case DeleteObject _ -> StepReason.DeleteObject;
-                case MarkBootstrapped _ -> StepReason.MarkFounded;
-                case RecordNodes _ -> StepReason.NoteNodes;
-                case RecordInputs _ -> StepReason.NoteInputs;
-                case SetPvcOwners _ -> StepReason.OwnClaims;
-                case LabelPods _ -> StepReason.LabelPods;
-                case AddLearners _ -> StepReason.AddLearners;
-                case ChangeMembers _ -> StepReason.ChangeMembers;
-                case RecoverQuorum _ -> StepReason.RecoverQuorum;
-                case ChangeSettings _ -> StepReason.ChangeSettings;
-                case HandOverLeader _ -> StepReason.HandOverLeader;
-                case EvictMember _ -> StepReason.EvictMember;
-                case RestartBroken _ -> StepReason.RestartBroken;
-                case RestartUnready _ -> StepReason.RestartUnready;
-                case DeleteRemovedPod _ -> StepReason.EndRemoved;
-                case MarkPvcsRemoved _ -> StepReason.GiveUpClaims;
-                case UnmarkPvcs _ -> StepReason.KeepClaims;
-                case DeletePvc _ -> StepReason.DeleteClaim;
-                case ExpandPvc _ -> StepReason.GrowVolume;
-                case RaiseFeatureLevel _ -> StepReason.RaiseLevel;
+                case Bootstrap unused -> StepReason.Bootstrap;
+                case CreateCredentials unused -> StepReason.MakeCredentials;
+                case StartMembers unused -> StepReason.StartMembers;
+                case ApplyObjects unused -> StepReason.ApplyObjects;
+                case LowerBudget unused -> StepReason.LowerBudget;
+                case CreateObject unused -> StepReason.CreateObject;
+                case DeleteObject unused -> StepReason.DeleteObject;
+                case MarkBootstrapped unused -> StepReason.MarkFounded;
+                case RecordNodes unused -> StepReason.NoteNodes;
+                case RecordInputs unused -> StepReason.NoteInputs;
+                case SetPvcOwners unused -> StepReason.OwnClaims;
+                case LabelPods unused -> StepReason.LabelPods;
+                case AddLearners unused -> StepReason.AddLearners;
+                case ChangeMembers unused -> StepReason.ChangeMembers;
+                case RecoverQuorum unused -> StepReason.RecoverQuorum;
+                case ChangeSettings unused -> StepReason.ChangeSettings;
+                case HandOverLeader unused -> StepReason.HandOverLeader;
+                case EvictMember unused -> StepReason.EvictMember;
+                case RestartBroken unused -> StepReason.RestartBroken;
+                case RestartUnready unused -> StepReason.RestartUnready;
+                case DeleteRemovedPod unused -> StepReason.EndRemoved;
+                case MarkPvcsRemoved unused -> StepReason.GiveUpClaims;
+                case UnmarkPvcs unused -> StepReason.KeepClaims;
+                case DeletePvc unused -> StepReason.DeleteClaim;
+                case ExpandPvc unused -> StepReason.GrowVolume;
+                case RaiseFeatureLevel unused -> StepReason.RaiseLevel;
             };
         }
     }
