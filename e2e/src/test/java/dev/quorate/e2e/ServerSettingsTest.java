@@ -41,7 +41,7 @@ class ServerSettingsTest {
         for (long number : List.of(range.min() - 1, range.min(), range.max(), range.max() + 1)) {
             boolean inRange = number >= range.min() && number <= range.max();
             // The highest maxSessionTimeout lets minSessionTimeout reach its own limit.
-            var settings = new HashMap<>(Map.of("maxSessionTimeout", "86400000"));
+            var settings = new HashMap<>(Map.of("maxSessionTimeout", Integer.toString(Integer.MAX_VALUE)));
             settings.put(key, Long.toString(number));
             assertThat(problemsOfTheOperator(settings).isEmpty()).as("operator: " + settings).isEqualTo(inRange);
             assertThat(problemsOfTheServer(settings).isEmpty()).as("server: " + settings).isEqualTo(inRange);
@@ -90,7 +90,8 @@ class ServerSettingsTest {
         settings.forEach((key, value) -> text.append(key).append('=').append(value).append('\n'));
         try {
             return Config.load(Files.writeString(folder.resolve("zoo.cfg"), text), Map.of(), null).warnings().stream()
-                    .filter(warning -> warning.contains("not known")).toList();
+                    .filter(warning -> warning.contains("not known") || warning.contains("outside the range"))
+                    .toList();
         } catch (ConfigException refused) {
             return List.of(String.valueOf(refused.getMessage()));
         }

@@ -1,7 +1,6 @@
 package dev.quorate.ensemble;
 
 import dev.quorate.admin.Routes;
-import dev.quorate.ensemble.lifecycle.WatermarkThread;
 import dev.quorate.ensemble.admin.AdminCommands;
 import dev.quorate.ensemble.admin.AdminPages;
 import dev.quorate.ensemble.admin.FourLetterWords;
@@ -16,6 +15,7 @@ import dev.quorate.ensemble.config.Config;
 import dev.quorate.ensemble.config.LiveSettings;
 import dev.quorate.ensemble.lifecycle.DeferredExecutor;
 import dev.quorate.ensemble.lifecycle.GracefulShutdown;
+import dev.quorate.ensemble.lifecycle.WatermarkThread;
 import dev.quorate.ensemble.member.Loop;
 import dev.quorate.ensemble.member.Member;
 import dev.quorate.ensemble.member.port.DataLoss;
@@ -38,6 +38,7 @@ import dev.quorate.ensemble.system.SystemClock;
 import dev.quorate.ensemble.system.SystemRandom;
 import dev.quorate.ensemble.tree.FeatureLevels;
 import dev.quorate.ensemble.zab.ForcedRecoveryResult;
+import dev.quorate.ensemble.zab.MemberIds;
 import dev.quorate.ensemble.zab.PeerView;
 import java.io.IOException;
 import java.util.List;
@@ -137,13 +138,16 @@ public final class Server implements AutoCloseable {
     static Server start(Config config, Function<LongConsumer, Disk> disk, Fatal fatal)
             throws IOException, BindFailedException {
         config.warnings().forEach(LOG::warn);
+        if (!config.ignoredKeys().isEmpty()) {
+            LOG.info("These ZooKeeper settings have no effect here: {}", String.join(", ", config.ignoredKeys()));
+        }
         var server = new Server(config, disk, fatal);
         server.listen(config);
         server.loop.start();
         server.loop.post(server.member::start);
         server.watermarkThread.start();
-        LOG.info("Started member {}: version={}, {}", config.identity().id(), server.build.version(),
-                config.summary());
+        LOG.info("Started member {}: version={}, {}", MemberIds.number(config.identity().id()),
+                server.build.version(), config.summary());
         return server;
     }
 

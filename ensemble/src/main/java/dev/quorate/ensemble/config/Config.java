@@ -6,6 +6,7 @@ import dev.quorate.ensemble.settings.Setting;
 import dev.quorate.ensemble.settings.SettingValues;
 import dev.quorate.ensemble.settings.Settings;
 import dev.quorate.ensemble.tree.model.ServerLine;
+import dev.quorate.ensemble.zab.MemberIds;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
@@ -22,14 +23,15 @@ import org.jspecify.annotations.Nullable;
  * @param servers the {@code server.N} lines in the order of their ids; empty for a standalone member
  * @param adminToken the bearer token for admin commands that change state; empty if those commands are disabled
  * @param warnings problems that do not prevent a start, to be logged once logging is configured
+ * @param ignoredKeys the keys of ZooKeeper that are set and have no effect here
  */
 public record Config(Identity identity, Live live, List<ServerLine> servers, Ports ports, ClientLimits clients,
-        TransportSettings peers, String adminToken, List<String> warnings) {
+        TransportSettings peers, String adminToken, List<String> warnings, List<String> ignoredKeys) {
 
     /**
      * Identifies a member and its ensemble.
      *
-     * @param id positive
+     * @param id see {@link MemberIds}
      * @param clusterId {@code QUORATE_CLUSTER_ID}; empty if the id is derived from the initial members
      * @param pvcUid {@code QUORATE_CLAIM_UID}, the UID of the PVC that holds the data; empty if there is none
      * @param ensembleExists {@code QUORATE_FOUNDED}; if true, a member with an empty disk does not bootstrap
@@ -61,7 +63,8 @@ public record Config(Identity identity, Live live, List<ServerLine> servers, Por
     public String summary() {
         var admin = ports.admin();
         var peer = peers.listen();
-        return "members=" + (servers.isEmpty() ? List.of(identity.id()) : servers.stream().map(ServerLine::id).toList())
+        var members = servers.isEmpty() ? List.of(identity.id()) : servers.stream().map(ServerLine::id).toList();
+        return "members=" + MemberIds.numbers(members)
                 + ", clientAddress=" + clientAddress()
                 + ", peerPort=" + (peer == null ? "none" : peer.getPort())
                 + ", adminPort=" + (admin == null ? "none" : admin.getPort())
@@ -91,7 +94,7 @@ public record Config(Identity identity, Live live, List<ServerLine> servers, Por
         for (var setting : Settings.all(Setting.Trait.IN_CONF)) {
             lines.putIfAbsent(setting.key(), String.valueOf(current.get(setting)));
         }
-        lines.put("serverId", Integer.toString(identity.id()));
+        lines.put("serverId", Integer.toString(MemberIds.number(identity.id())));
         return lines;
     }
 
@@ -111,7 +114,7 @@ public record Config(Identity identity, Live live, List<ServerLine> servers, Por
     /**
      * Like {@link #load(Path, Map, String)}, and also takes settings from system properties, as ZooKeeper does.
      *
-     * @param flags the system properties, of which {@code zookeeper.*} and {@code jute.maxbuffer} are settings
+     * @param flags the system properties, of which those that ZooKeeper reads are settings
      * @throws ConfigException listing all problems, if the configuration is invalid
      */
     public static Config load(Path file, Map<String, String> environment, @Nullable String bind, Properties flags)

@@ -5,13 +5,12 @@ import dev.quorate.ensemble.settings.SettingValues;
 import dev.quorate.ensemble.settings.Settings;
 import dev.quorate.ensemble.tree.model.InvalidServerLineException;
 import dev.quorate.ensemble.tree.model.ServerLine;
+import dev.quorate.ensemble.zab.MemberIds;
+import java.io.File;
 import java.io.IOException;
 import java.io.StringReader;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -20,6 +19,8 @@ import java.util.Properties;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,37 +28,73 @@ import org.jspecify.annotations.Nullable;
  * first, so that one run reports them all.
  */
 final class ConfigFile {
-    private static final String FLAG_PREFIX = "zookeeper.";
-    /** ZooKeeper reads these system properties without its usual prefix. */
-    private static final String CONTAINER_FLAG_PREFIX = "znode.container.";
+    private static final String SERVER_PREFIX = "server.";
 
     private final Properties lines = new Properties();
-    /** A set, so that a problem that is detected twice is reported once. */
+    /** Whether a number that is out of range is replaced, with a warning, instead of being a problem. */
+    private final boolean substitutes;
+    /** Sets, so that a finding that is detected twice is reported once. */
     private final Set<String> problems = new LinkedHashSet<>();
-    private final List<String> warnings = new ArrayList<>();
+    private final Set<String> warnings = new LinkedHashSet<>();
+    private final Set<String> ignoredKeys = new TreeSet<>();
 
-    /** @param flags the system properties, of which {@code zookeeper.*} and {@code jute.maxbuffer} are settings */
+    /** @param flags the system properties, of which those that ZooKeeper reads are settings */
     ConfigFile(Path file, Properties flags) throws ConfigException {
-        try {
-            lines.load(new StringReader(Files.readString(file, StandardCharsets.UTF_8)));
-        } catch (NoSuchFileException missing) {
-            throw new ConfigException("The file " + file + " does not exist: pass the path of a zoo.cfg");
-        } catch (IOException unreadable) {
-            throw new ConfigException("Cannot read the configuration " + file + ": " + unreadable.getMessage());
-        } catch (IllegalArgumentException malformed) {
-            throw new ConfigException("The configuration " + file + " is malformed: " + malformed.getMessage());
+        substitutes = true;
+        lines.putAll(load(file, "pass the path of a zoo.cfg"));
+        if (has(Settings.DYNAMIC_CONFIG_FILE)) {
+            var dynamicFile = parse(Settings.DYNAMIC_CONFIG_FILE);
+            throwProblems();
+            addDynamicConfig(dynamicFile);
         }
-        lines.stringPropertyNames().stream().sorted().forEach(this::checkKnown);
-        flags.stringPropertyNames().stream().sorted()
-                .filter(flag -> flag.startsWith(FLAG_PREFIX) || flag.startsWith(CONTAINER_FLAG_PREFIX)
-                        || flag.equals(Settings.JUTE_MAXBUFFER.key()))
-                .forEach(flag -> addFlag(flag, flags.getProperty(flag)));
+        lines.stringPropertyNames().stream().sorted().forEach(this::checkKey);
+        flags.stringPropertyNames().stream().sorted().filter(ZooKeeperKeys::isSettingFlag)
+                .forEach(flag -> addFlag(flag, flags));
     }
 
-    /** Creates a configuration from key-value pairs instead of a file. */
+    /** Creates a configuration from the key-value pairs of a request, whose sender can correct a value at once. */
     ConfigFile(Map<String, String> lines) {
+        substitutes = false;
         this.lines.putAll(lines);
-        lines.keySet().stream().sorted().forEach(this::checkKnown);
+        lines.keySet().stream().sorted().forEach(this::checkKey);
+    }
+
+    /** @param whenMissing what to do if the file does not exist */
+    private static Map<String, String> load(Path file, String whenMissing) throws ConfigException {
+        var properties = new Properties();
+        try {
+            properties.load(new StringReader(TextFiles.read(file)));
+        } catch (NoSuchFileException missing) {
+            throw new ConfigException("The file " + file + " does not exist: " + whenMissing);
+        } catch (IOException unreadable) {
+            throw new ConfigException("Cannot read the configuration " + file + ": " + TextFiles.describe(unreadable));
+        } catch (IllegalArgumentException malformed) {
+            throw new ConfigException("The configuration " + file + " is malformed: a backslash followed by u starts"
+                    + " a Unicode escape. Write paths with / or with doubled backslashes");
+        }
+        var values = new TreeMap<String, String>();
+        properties.stringPropertyNames().forEach(key -> values.put(key, clean(key, properties.getProperty(key))));
+        return values;
+    }
+
+    /** Removes whitespace and quotes. ZooKeeper takes quotes as part of a path, so data may exist under that name. */
+    private static String clean(String key, String value) {
+        var text = value.strip();
+        boolean isDirectory = key.equals(Settings.DATA_DIR.key()) || key.equals(Settings.DATA_LOG_DIR.key());
+        return isDirectory && new File(text).isDirectory() ? text : TextFiles.unquote(text);
+    }
+
+    private void addDynamicConfig(Path file) throws ConfigException {
+        if (lines.stringPropertyNames().stream().anyMatch(key -> key.startsWith(SERVER_PREFIX))) {
+            problem("dynamicConfigFile and server.N lines are mutually exclusive: move the lines to " + file);
+        }
+        load(file, "correct dynamicConfigFile").forEach((key, value) -> {
+            if (key.matches("(server|group|weight)\\..*")) {
+                lines.setProperty(key, value);
+            } else if (!key.equals("version")) {
+                problem(file + " may hold only server.N lines: move " + key + " to the main configuration file");
+            }
+        });
     }
 
     /** Returns the value without surrounding whitespace, or null if the key is absent or its value is blank. */
@@ -82,6 +119,11 @@ final class ConfigFile {
         T value = setting.parse(text);
         if (value != null) {
             return value;
+        }
+        T substitute = substitutes ? setting.substitute(text) : null;
+        if (substitute != null) {
+            warning(source + "=" + text + " is outside the range " + setting.accepted() + ": using " + substitute);
+            return substitute;
         }
         problem(source + (setting.is(Setting.Trait.SECRET) ? "" : "=" + text) + ": expected " + setting.accepted());
         return SettingValues.DEFAULTS.get(setting);
@@ -116,11 +158,11 @@ final class ConfigFile {
     List<ServerLine> servers() {
         var servers = new TreeMap<Integer, ServerLine>();
         for (var key : lines.stringPropertyNames()) {
-            if (key.startsWith("server.")) {
+            if (key.startsWith(SERVER_PREFIX)) {
                 try {
-                    var server = ServerLine.parse(key, lines.getProperty(key));
+                    var server = ServerLine.parse(key, serverText(key));
                     if (servers.put(server.id(), server) != null) {
-                        problem("server." + server.id() + " is defined twice");
+                        problem(SERVER_PREFIX + MemberIds.number(server.id()) + " is defined twice");
                     }
                 } catch (InvalidServerLineException malformed) {
                     problem(String.valueOf(malformed.getMessage()));
@@ -128,6 +170,16 @@ final class ConfigFile {
             }
         }
         return List.copyOf(servers.values());
+    }
+
+    /** Reduces the forms that ZooKeeper accepts in a file to the one that {@link ServerLine} parses. */
+    private String serverText(String key) {
+        var text = lines.getProperty(key).replace("\t", "").replaceFirst(";+$", "");
+        if (text.contains("|") && parse(Settings.MULTI_ADDRESS)) {
+            warning(key + " has several addresses: only the first is used");
+            return text.replaceFirst("\\|[^;]*", "");
+        }
+        return text;
     }
 
     void problem(String problem) {
@@ -142,6 +194,13 @@ final class ConfigFile {
         return List.copyOf(warnings);
     }
 
+    /** Returns the keys that are set, are known to ZooKeeper and have no effect here, in alphabetical order. */
+    List<String> ignoredKeys() {
+        var keys = new TreeSet<>(ignoredKeys);
+        Settings.all(Setting.Trait.IGNORED).stream().filter(this::has).forEach(setting -> keys.add(setting.key()));
+        return List.copyOf(keys);
+    }
+
     /** @throws ConfigException if any problem was recorded */
     void throwProblems() throws ConfigException {
         if (!problems.isEmpty()) {
@@ -149,25 +208,45 @@ final class ConfigFile {
         }
     }
 
-    private void checkKnown(String key) {
-        var rejection = UnsupportedSettings.rejection(key, lines.getProperty(key), lines::getProperty);
-        if (rejection != null) {
-            problem(key + ": " + rejection);
-        } else if (!key.startsWith("server.") && !Settings.isDeclared(key)) {
-            warning("The key " + key + " is not known and has no effect");
+    private void checkKey(String key) {
+        if (!key.startsWith(SERVER_PREFIX) && !Settings.isDeclared(key)) {
+            classify(key, lines.getProperty(key), key, lines::getProperty);
         }
     }
 
     /** Adds a setting from a system property. The file takes precedence, as in ZooKeeper. */
-    private void addFlag(String flag, String value) {
-        var key = flag.startsWith(FLAG_PREFIX) ? flag.substring(FLAG_PREFIX.length()) : flag;
-        var rejection = lines.containsKey(key) ? null : UnsupportedSettings.rejection(key, value, lines::getProperty);
-        if (rejection != null) {
-            problem("-D" + flag + ": " + rejection);
-        } else if (!Settings.isDeclared(key)) {
-            warning("The flag -D" + flag + " is not known and has no effect");
-        } else if (lines.putIfAbsent(key, value) != null) {
+    private void addFlag(String flag, Properties flags) {
+        var key = ZooKeeperKeys.keyOfFlag(flag);
+        var value = clean(key, flags.getProperty(flag));
+        if (lines.containsKey(key)) {
             warning("The flag -D" + flag + " has no effect: the configuration file sets " + key);
+        } else if (key.equals(Settings.DYNAMIC_CONFIG_FILE.key())) {
+            problem("-D" + flag + ": set " + key + " in the configuration file");
+        } else if (Settings.isDeclared(key)) {
+            lines.setProperty(key, value);
+        } else {
+            classify(key, value, "-D" + flag,
+                    other -> lines.getProperty(other, flags.getProperty(ZooKeeperKeys.FLAG_PREFIX + other)));
+        }
+    }
+
+    /**
+     * Rejects, ignores or warns of a key that is not a declared setting.
+     *
+     * @param source the key or the flag, as the administrator wrote it
+     * @param others looks up the value of another key
+     */
+    private void classify(String key, String value, String source, Function<String, @Nullable String> others) {
+        var rejection = UnsupportedSettings.rejection(key, value, others);
+        var missingFeature = UnsupportedSettings.missingFeature(key, value);
+        if (rejection != null) {
+            problem(source + ": " + rejection);
+        } else if (missingFeature != null) {
+            warning(source + " has no effect: " + missingFeature);
+        } else if (ZooKeeperKeys.contains(key)) {
+            ignoredKeys.add(key);
+        } else {
+            warning((source.equals(key) ? "The key " : "The flag ") + source + " is not known and has no effect");
         }
     }
 }

@@ -6,6 +6,7 @@ import dev.quorate.ensemble.settings.Setting;
 import dev.quorate.ensemble.settings.SettingValues;
 import dev.quorate.ensemble.settings.Settings;
 import dev.quorate.ensemble.tree.model.ServerLine;
+import dev.quorate.ensemble.zab.MemberIds;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
@@ -21,6 +22,8 @@ import org.jspecify.annotations.Nullable;
 final class ConfigReader {
     private static final int MIN_KEY_BYTES = 16;
     private static final int MAX_NETWORK_THREADS = 8;
+    /** The marks of UTF-8 and UTF-16, read as ISO 8859-1. */
+    private static final List<String> BYTE_ORDER_MARKS = List.of("ï»¿", "ÿþ", "þÿ");
 
     private final ConfigFile file;
     private final Map<String, String> environment;
@@ -40,14 +43,44 @@ final class ConfigReader {
         if (!file.has(Settings.DATA_DIR)) {
             file.problem("dataDir is missing: set it to the directory for this member's data");
         }
-        var identity = identity(values.get(Settings.DATA_DIR));
+        var givenId = givenId(values.get(Settings.DATA_DIR));
+        boolean standalone = isStandalone(givenId);
+        var identity = identity(givenId == null ? defaultId(standalone) : givenId);
         var own = servers.stream().filter(server -> server.id() == identity.id()).findFirst().orElse(null);
-        checkServers(identity.id(), own);
+        // The line of a standalone server supplies only its id and its client address.
+        List<ServerLine> members = standalone ? List.of() : servers;
+        if (!standalone) {
+            checkServers(identity.id(), own);
+        }
+        checkPeerType(own);
         checkSessionTimeouts();
-        var config = new Config(identity, new Config.Live(values, file.liveTexts()), servers, ports(own),
-                clients(), peers(own), adminToken(), warnings());
+        checkDirectoriesExist();
+        var config = new Config(identity, new Config.Live(values, file.liveTexts()), members, ports(own, standalone),
+                clients(), peers(members, standalone ? null : own), adminToken(), file.warnings(), file.ignoredKeys());
         file.throwProblems();
         return config;
+    }
+
+    /**
+     * As in ZooKeeper, a single server line describes a standalone server, which publishes no address. A member that is
+     * prepared for peers, such as the operator's single replica, bootstraps an ensemble of one instead. This decides
+     * only how an empty disk starts: a configuration that is committed stays in force.
+     */
+    private boolean isStandalone(@Nullable Integer givenId) {
+        if (servers.size() != 1) {
+            return servers.isEmpty();
+        }
+        var line = servers.getFirst();
+        if (line.observer()) {
+            return false;
+        }
+        if (ServerLine.isWildcard(line.host())) {
+            return true;
+        }
+        boolean joinsThatMember = givenId != null && givenId != line.id();
+        boolean preparedForPeers = !values.get(Settings.STANDALONE_ENABLED) || !variable("QUORATE_CLUSTER_ID").isEmpty()
+                || file.has(Settings.PEER_KEY_FILE) || (file.has(Settings.PEER_AUTH) && !line.isLoopback());
+        return !joinsThatMember && !preparedForPeers;
     }
 
     private SettingValues parseSettings() {
@@ -61,7 +94,7 @@ final class ConfigReader {
     }
 
     private <T> SettingValues overrideFromEnvironment(SettingValues parsed, Setting<T> setting, String variable) {
-        var text = environment.getOrDefault(variable, "").strip();
+        var text = variable(variable);
         return text.isEmpty() ? parsed : parsed.with(setting, file.parse(setting, variable, text));
     }
 
@@ -69,15 +102,26 @@ final class ConfigReader {
     private SettingValues resolveDefaults(SettingValues parsed) {
         int tickMs = parsed.get(Settings.TICK_TIME_MS);
         int threads = Math.clamp(Runtime.getRuntime().availableProcessors() / 2, 1, MAX_NETWORK_THREADS);
-        var resolved = file.has(Settings.DATA_LOG_DIR)
-                ? parsed
-                : parsed.with(Settings.DATA_LOG_DIR, parsed.get(Settings.DATA_DIR));
+        var dataDir = parsed.get(Settings.DATA_DIR);
+        boolean separateLog = file.has(Settings.DATA_LOG_DIR)
+                && !isSameDirectory(dataDir, parsed.get(Settings.DATA_LOG_DIR));
+        var resolved = separateLog ? parsed : parsed.with(Settings.DATA_LOG_DIR, dataDir);
         resolved = unlessPositive(resolved, Settings.MIN_SESSION_TIMEOUT_MS, 2 * tickMs);
         resolved = unlessPositive(resolved, Settings.MAX_SESSION_TIMEOUT_MS, 20 * tickMs);
         resolved = unlessPositive(resolved, Settings.NETWORK_THREADS, threads);
         resolved = capDefaultByHeap(resolved, Settings.OUTSTANDING_BYTES, 16);
         // Peer queues use direct memory, whose limit equals the maximum heap size.
         return capDefaultByHeap(resolved, Settings.PEER_QUEUE_BYTES, 4);
+    }
+
+    /** Sees through relative paths, dots, symbolic links and bind mounts. The directories need not exist yet. */
+    private static boolean isSameDirectory(Path one, Path other) {
+        try {
+            return one.toFile().getCanonicalFile().equals(other.toFile().getCanonicalFile())
+                    || Files.isSameFile(one, other);
+        } catch (IOException missingOrInaccessible) {
+            return false;
+        }
     }
 
     private static SettingValues unlessPositive(SettingValues parsed, Setting<Integer> setting, int fallback) {
@@ -89,46 +133,73 @@ final class ConfigReader {
         return file.has(setting) ? parsed : parsed.with(setting, Math.min(parsed.get(setting), capBytes));
     }
 
-    private Config.Identity identity(Path dataDir) {
-        return new Config.Identity(id(dataDir), environment.getOrDefault("QUORATE_CLUSTER_ID", "").strip(),
-                environment.getOrDefault("QUORATE_CLAIM_UID", "").strip(),
+    private String variable(String name) {
+        return environment.getOrDefault(name, "").strip();
+    }
+
+    private Config.Identity identity(int id) {
+        return new Config.Identity(id, variable("QUORATE_CLUSTER_ID"), variable("QUORATE_CLAIM_UID"),
                 Boolean.parseBoolean(environment.getOrDefault("QUORATE_FOUNDED", "false")));
     }
 
-    private int id(Path dataDir) {
+    /** Returns the id in {@code QUORATE_ID} or in the first line of {@code myid}; null if neither exists. */
+    private @Nullable Integer givenId(Path dataDir) {
         var given = environment.get("QUORATE_ID");
         var myid = dataDir.resolve("myid");
         try {
             if (given == null && Files.exists(myid)) {
-                given = Files.readString(myid, StandardCharsets.UTF_8);
+                given = TextFiles.read(myid).strip().lines().findFirst().orElse("");
             }
-            if (given != null) {
-                int id = Integer.parseInt(given.strip());
-                if (id > 0) {
-                    return id;
-                }
-            } else if (servers.isEmpty()) {
-                return 1;
+            if (given == null) {
+                return null;
+            }
+            int number = Integer.parseInt(TextFiles.unquote(given.strip()));
+            if (number >= 0) {
+                return MemberIds.fromNumber(number);
             }
         } catch (IOException unreadable) {
-            file.problem("Cannot read " + myid + ": " + unreadable.getMessage());
+            file.problem("Cannot read " + myid + ": " + TextFiles.describe(unreadable));
             return 1;
         } catch (NumberFormatException notANumber) {
-            // reported below, like a missing id
+            // reported below, like a negative number
         }
-        file.problem("Write this member's id, the N of its server.N line, to " + myid + " or set QUORATE_ID"
-                + (given == null ? "" : "; \"" + given.strip() + "\" is not a valid id"));
+        file.problem(askForId() + "; \"" + String.valueOf(given).strip() + "\" is not a valid id");
         return 1;
     }
 
-    private void checkServers(int id, @Nullable ServerLine own) {
-        if (servers.isEmpty()) {
-            return;
+    private int defaultId(boolean standalone) {
+        if (!standalone) {
+            file.problem(askForId());
         }
+        return servers.size() == 1 ? servers.getFirst().id() : 1;
+    }
+
+    private String askForId() {
+        return "Write this member's id, the N of its server.N line, to " + values.get(Settings.DATA_DIR).resolve("myid")
+                + " or set QUORATE_ID";
+    }
+
+    private void checkPeerType(@Nullable ServerLine own) {
+        var peerType = values.get(Settings.PEER_TYPE);
+        if (own != null && !peerType.isEmpty() && peerType.equalsIgnoreCase("observer") != own.observer()) {
+            file.warning("peerType=" + peerType + " contradicts this member's server.N line, which decides its role");
+        }
+    }
+
+    private void checkDirectoriesExist() {
+        for (var directory : List.of(values.get(Settings.DATA_DIR), values.get(Settings.DATA_LOG_DIR))) {
+            if (!values.get(Settings.CREATE_DATA_DIR) && !Files.isDirectory(directory)) {
+                file.problem("The directory " + directory + " does not exist and datadir.autocreate is false: create"
+                        + " or mount it");
+            }
+        }
+    }
+
+    private void checkServers(int id, @Nullable ServerLine own) {
         if (own == null) {
-            file.warning("Member " + id + " has no server.N line, so it does not bootstrap an ensemble. It connects to"
-                    + " the listed members and joins when a reconfig adds it. If it is meant to be an initial member,"
-                    + " correct myid or QUORATE_ID");
+            file.warning("Member " + MemberIds.number(id) + " has no server.N line, so it does not bootstrap an"
+                    + " ensemble. It connects to the listed members and joins when a reconfig adds it. If it is meant"
+                    + " to be an initial member, correct myid or QUORATE_ID");
         }
         if (servers.stream().allMatch(ServerLine::observer)) {
             file.problem("Every server.N is an observer: an ensemble needs at least one participant");
@@ -137,8 +208,8 @@ final class ConfigReader {
         var addresses = new HashSet<String>();
         for (var server : servers) {
             if (!addresses.add(server.host() + ":" + server.peerPort())) {
-                file.problem("server." + server.id() + " has the peer address of another member: " + server.host() + ":"
-                        + server.peerPort());
+                file.problem("server." + MemberIds.number(server.id()) + " has the peer address of another member: "
+                        + server.host() + ":" + server.peerPort());
             }
         }
     }
@@ -151,13 +222,13 @@ final class ConfigReader {
         boolean alone = servers.stream().noneMatch(server -> server.id() != id && !server.observer());
         for (var server : servers) {
             if (ServerLine.isWildcard(server.host()) && (alone || server.id() != id)) {
-                file.problem("server." + server.id() + ": peers cannot connect to " + server.host()
+                file.problem("server." + MemberIds.number(server.id()) + ": peers cannot connect to " + server.host()
                         + ": use the host name; the member still listens on all addresses");
             }
         }
     }
 
-    private Config.Ports ports(@Nullable ServerLine own) {
+    private Config.Ports ports(@Nullable ServerLine own, boolean standalone) {
         int linePort = own == null ? 0 : own.clientPort();
         int keyPort = file.has(Settings.CLIENT_PORT) ? values.get(Settings.CLIENT_PORT) : -1;
         if (linePort == 0 && keyPort < 0) {
@@ -173,7 +244,8 @@ final class ConfigReader {
         var admin = values.get(Settings.ADMIN_ENABLED)
                 ? address(file.text(Settings.ADMIN_ADDRESS), values.get(Settings.ADMIN_PORT))
                 : null;
-        return new Config.Ports(client, admin, advertisedHost(own, client));
+        boolean hasNoHost = standalone && own != null && ServerLine.isWildcard(own.host());
+        return new Config.Ports(client, admin, advertisedHost(hasNoHost ? null : own, client));
     }
 
     /** Prefers the listen address, unless that is the wildcard address, which a client cannot connect to. */
@@ -204,14 +276,14 @@ final class ConfigReader {
                         values.get(Settings.GLOBAL_OUTSTANDING_LIMIT), values.get(Settings.OUTSTANDING_BYTES)));
     }
 
-    private TransportSettings peers(@Nullable ServerLine own) {
+    private TransportSettings peers(List<ServerLine> members, @Nullable ServerLine own) {
         // A member with a loopback address listens only there, unless a bind address overrides that.
         var listen = own == null ? null : address(own.isLoopback() ? own.host() : null, own.peerPort());
-        return new TransportSettings(listen, bind, peerKey(own), values.get(Settings.PEER_TIMEOUT_MS),
+        return new TransportSettings(listen, bind, peerKey(members, own), values.get(Settings.PEER_TIMEOUT_MS),
                 values.get(Settings.PEER_QUEUE_BYTES));
     }
 
-    private byte @Nullable [] peerKey(@Nullable ServerLine own) {
+    private byte @Nullable [] peerKey(List<ServerLine> members, @Nullable ServerLine own) {
         boolean authDisabled = file.has(Settings.PEER_AUTH);
         if (file.has(Settings.PEER_KEY_FILE)) {
             if (authDisabled) {
@@ -219,11 +291,11 @@ final class ConfigReader {
             }
             return readKey(values.get(Settings.PEER_KEY_FILE));
         }
-        if (!authDisabled && !servers.stream().allMatch(ServerLine::isLoopback)) {
+        if (!authDisabled && !members.stream().allMatch(ServerLine::isLoopback)) {
             file.problem("Peer authentication is not configured: give all members the same secret (head -c 32"
                     + " /dev/urandom | base64 > peer.key) and set quorate.peerKeyFile to that file, or set"
                     + " quorate.peerAuth=none if only members can reach the peer ports");
-        } else if (servers.size() > 1 || (own == null && !servers.isEmpty())) {
+        } else if (members.size() > 1 || (own == null && !members.isEmpty())) {
             file.warning("MEMBERS DO NOT AUTHENTICATE EACH OTHER"
                     + (authDisabled ? " (quorate.peerAuth=none)" : ", since every server.N is a loopback address")
                     + ": any process that reaches a peer port can change the data");
@@ -231,16 +303,21 @@ final class ConfigReader {
         return null;
     }
 
+    /** The key is the bytes of the file, which may be binary. Decoding it could change the key of a running ensemble. */
     private byte @Nullable [] readKey(Path keyFile) {
         try {
             var key = Files.readString(keyFile, StandardCharsets.ISO_8859_1).strip();
+            if (BYTE_ORDER_MARKS.stream().anyMatch(key::startsWith)) {
+                file.warning("The key in " + keyFile + " starts with a byte order mark, which counts as part of the"
+                        + " key: give every member an exact copy of this file");
+            }
             if (key.length() >= MIN_KEY_BYTES) {
                 return key.getBytes(StandardCharsets.ISO_8859_1);
             }
             file.problem("The key in " + keyFile + " is shorter than " + MIN_KEY_BYTES
                     + " bytes: head -c 32 /dev/urandom | base64 > " + keyFile);
         } catch (IOException unreadable) {
-            file.problem("Cannot read quorate.peerKeyFile " + keyFile + ": " + unreadable.getMessage());
+            file.problem("Cannot read quorate.peerKeyFile " + keyFile + ": " + TextFiles.describe(unreadable));
         }
         return null;
     }
@@ -251,25 +328,16 @@ final class ConfigReader {
         }
         var tokenFile = values.get(Settings.ADMIN_TOKEN_FILE);
         try {
-            var token = Files.readString(tokenFile, StandardCharsets.UTF_8).strip();
+            var token = TextFiles.read(tokenFile).strip();
             if (token.isEmpty()) {
                 file.problem("quorate.adminTokenFile " + tokenFile
                         + " is empty: head -c 32 /dev/urandom | base64 > " + tokenFile);
             }
             return token;
         } catch (IOException unreadable) {
-            file.problem("Cannot read quorate.adminTokenFile " + tokenFile + ": " + unreadable.getMessage());
+            file.problem("Cannot read quorate.adminTokenFile " + tokenFile + ": " + TextFiles.describe(unreadable));
             return "";
         }
-    }
-
-    private List<String> warnings() {
-        for (var setting : Settings.all(Setting.Trait.IGNORED)) {
-            if (file.has(setting)) {
-                file.warning(setting.key() + " is accepted and has no effect. " + setting.description());
-            }
-        }
-        return file.warnings();
     }
 
     private InetSocketAddress address(@Nullable String host, int port) {

@@ -5,6 +5,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,7 +21,6 @@ final class UnsupportedSettings {
             + " remove this setting";
 
     private static final Map<String, String> ALWAYS_REJECTED = Map.of(
-            "dynamicConfigFile", "put the server.N lines of that file into this one",
             "group", "hierarchical quorums are not supported: remove the group lines",
             "weight", "weighted quorums are not supported: remove the weight lines",
             "oraclePath", "quorums with an oracle are not supported: remove it");
@@ -48,7 +48,28 @@ final class UnsupportedSettings {
             new SecuritySetting("ssl.quorum.clientAuth", "sslQuorum", USE_PEER_KEY),
             new SecuritySetting("quorum.auth.", "quorum.auth.enableSasl", USE_PEER_KEY));
 
+    /** Settings that offer a feature without demanding it, so that a member can start. By the start of their keys. */
+    private static final Map<String, String> MISSING_FEATURES = Map.of(
+            "client.portUnification", "TLS is not supported, so clients must connect in plain text",
+            "admin.portUnification", "TLS is not supported, so the admin port serves only HTTP",
+            "portUnification", "TLS is not supported, so peer traffic is not encrypted",
+            "authProvider.", "SASL, TLS and custom authentication providers are not supported",
+            "audit.enable", "there is no audit log");
+
+    /** The authentication providers whose schemes need no {@code authProvider.N} line here. */
+    private static final Pattern BUILT_IN_PROVIDER = Pattern
+            .compile("org\\.apache\\.zookeeper\\.server\\.auth\\.(Ensemble|Digest|IP)AuthenticationProvider");
+
     private UnsupportedSettings() {}
+
+    /** Returns which feature the administrator expects from this setting and does not get, or null. */
+    static @Nullable String missingFeature(String key, String value) {
+        if (isOff(value) || BUILT_IN_PROVIDER.matcher(value).matches()) {
+            return null;
+        }
+        return MISSING_FEATURES.entrySet().stream().filter(feature -> key.startsWith(feature.getKey()))
+                .map(Map.Entry::getValue).findFirst().orElse(null);
+    }
 
     /**
      * Returns why the setting is rejected and what to do instead, or null if it is acceptable.

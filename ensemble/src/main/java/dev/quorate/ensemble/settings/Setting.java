@@ -14,7 +14,7 @@ public final class Setting<T> {
         LIVE,
         /** The four-letter word {@code conf} reports the value. */
         IN_CONF,
-        /** The key is accepted for compatibility with ZooKeeper and has no effect. Setting it logs a warning. */
+        /** The key is accepted for compatibility with ZooKeeper and has no effect. The log lists it at start-up. */
         IGNORED,
         /** Error messages must not quote the value. */
         SECRET
@@ -64,6 +64,11 @@ public final class Setting<T> {
     /** Returns null if the text is not an accepted value. */
     public @Nullable T parse(String text) {
         return type.parser().apply(text);
+    }
+
+    /** Returns the value to use for text that {@link #parse} rejects but ZooKeeper starts with; otherwise null. */
+    public @Nullable T substitute(String text) {
+        return type.substitute().apply(text);
     }
 
     T defaultValue() {

@@ -1,5 +1,6 @@
 package dev.quorate.ensemble.settings;
 
+import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -15,13 +16,15 @@ import org.jspecify.annotations.Nullable;
  *
  * @param accepted describes the accepted values, for error messages and the manual
  * @param parser returns null for text that is not accepted
+ * @param substitute returns the value to use for text that only ZooKeeper accepts, and null for other text
  */
-record SettingType<T>(String accepted, Function<String, @Nullable T> parser) {
-    static final SettingType<Path> PATH = new SettingType<>("a path", Path::of);
+record SettingType<T>(String accepted, Function<String, @Nullable T> parser,
+        Function<String, @Nullable T> substitute) {
+    static final SettingType<Path> PATH = new SettingType<>("a path", SettingType::parsePath);
     static final SettingType<String> HOST = new SettingType<>("a host name or address", text -> text);
-    static final SettingType<Integer> PORT = integer(1, 65_535, "port");
+    static final SettingType<Integer> PORT = integer(0, 65_535, "port");
     static final SettingType<Boolean> BOOLEAN = new SettingType<>("true or false",
-            text -> text.equals("true") || text.equals("false") ? Boolean.valueOf(text) : null);
+            text -> text.equalsIgnoreCase("true") || text.equalsIgnoreCase("false") ? Boolean.valueOf(text) : null);
     /** ZooKeeper turns such a setting on only for {@code yes}, so even {@code true} means no. */
     static final SettingType<Boolean> YES = new SettingType<>("yes; anything else means no", "yes"::equals);
     static final SettingType<String> DIGEST_ALGORITHM = new SettingType<>(
@@ -30,6 +33,27 @@ record SettingType<T>(String accepted, Function<String, @Nullable T> parser) {
             text -> Arrays.stream(text.split(",")).map(String::strip).collect(Collectors.toUnmodifiableSet()));
     static final SettingType<Set<String>> FOUR_LETTER_WORDS = new SettingType<>(
             "four-letter words separated by commas, or *", SettingType::parseWords);
+
+    SettingType(String accepted, Function<String, @Nullable T> parser) {
+        this(accepted, parser, text -> null);
+    }
+
+    /** Like {@link #integer}, and substitutes the nearest bound for a number that is out of range. */
+    static SettingType<Integer> clamped(int min, int max, String unit) {
+        return clamped(min, max, unit, min);
+    }
+
+    /** @param whenTooLow the substitute for a number below {@code min} */
+    static SettingType<Integer> clamped(int min, int max, String unit, int whenTooLow) {
+        var inRange = integer(min, max, unit);
+        return new SettingType<>(inRange.accepted(), inRange.parser(), text -> {
+            Long number = parseNumber(text, Long.MIN_VALUE, Long.MAX_VALUE);
+            if (number == null) {
+                return null;
+            }
+            return number < min ? whenTooLow : max;
+        });
+    }
 
     static SettingType<Long> number(long min, long max, String unit) {
         return new SettingType<>(min + " to " + max + " (" + unit + ")", text -> parseNumber(text, min, max));
@@ -51,10 +75,18 @@ record SettingType<T>(String accepted, Function<String, @Nullable T> parser) {
                 .filter(constant -> constant.name().equalsIgnoreCase(text)).findFirst().orElse(null));
     }
 
+    private static @Nullable Path parsePath(String text) {
+        try {
+            return Path.of(text);
+        } catch (InvalidPathException invalid) {
+            return null;
+        }
+    }
+
     private static @Nullable Long parseNumber(String text, long min, long max) {
         try {
             // ZooKeeper's documentation writes jute.maxbuffer as 0xfffff.
-            long number = text.startsWith("0x") ? Long.decode(text) : Long.parseLong(text);
+            long number = text.regionMatches(true, 0, "0x", 0, 2) ? Long.decode(text) : Long.parseLong(text);
             return number >= min && number <= max ? number : null;
         } catch (NumberFormatException notANumber) {
             return null;

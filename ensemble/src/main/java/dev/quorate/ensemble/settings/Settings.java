@@ -9,6 +9,7 @@ import static dev.quorate.ensemble.settings.SettingType.FOUR_LETTER_WORDS;
 import static dev.quorate.ensemble.settings.SettingType.HOST;
 import static dev.quorate.ensemble.settings.SettingType.PATH;
 import static dev.quorate.ensemble.settings.SettingType.PORT;
+import static dev.quorate.ensemble.settings.SettingType.clamped;
 import static dev.quorate.ensemble.settings.SettingType.integer;
 import static dev.quorate.ensemble.settings.SettingType.number;
 import static dev.quorate.ensemble.settings.SettingType.oneOf;
@@ -39,32 +40,32 @@ public final class Settings {
             "Directory for snapshots, the epoch file and `myid`. Required.", IN_CONF);
     public static final Setting<Path> DATA_LOG_DIR = optional("dataLogDir", PATH, Path.of(""),
             "Directory for the transaction log; `dataDir` if unset. A dedicated disk speeds up writes.", IN_CONF);
-    public static final Setting<Integer> TICK_TIME_MS = define("tickTime", integer(1, 3_600_000, "ms"), "3000",
+    public static final Setting<Integer> TICK_TIME_MS = define("tickTime", integer(1, 100_000_000, "ms"), "3000",
             "Only sets the default session timeout bounds.", IN_CONF);
     public static final Setting<Integer> MAX_CLIENT_CNXNS = define("maxClientCnxns",
-            integer(0, 10_000_000, "connections"), "60",
+            clamped(0, 10_000_000, "connections"), "60",
             "Connection limit per client address; 0 for no limit.", IN_CONF, LIVE);
     public static final Setting<Integer> MIN_SESSION_TIMEOUT_MS = define("minSessionTimeout",
-            integer(-1, 86_400_000, "ms"), "-1",
+            clamped(-1, Integer.MAX_VALUE, "ms"), "-1",
             "Shortest session timeout granted; -1 for 2 × `tickTime`.", IN_CONF);
     public static final Setting<Integer> MAX_SESSION_TIMEOUT_MS = define("maxSessionTimeout",
-            integer(-1, 86_400_000, "ms"), "-1",
+            clamped(-1, Integer.MAX_VALUE, "ms"), "-1",
             "Longest session timeout granted; -1 for 20 × `tickTime`.", IN_CONF);
-    public static final Setting<Integer> MAX_CNXNS = define("maxCnxns", integer(0, 10_000_000, "connections"), "10000",
+    public static final Setting<Integer> MAX_CNXNS = define("maxCnxns", clamped(0, 10_000_000, "connections"), "10000",
             "Limit on all client connections; 0 for no limit.", IN_CONF);
     public static final Setting<Integer> SNAP_COUNT = define("snapCount",
-            integer(100, 1_000_000_000, "transactions"), "100000",
+            clamped(2, 1_000_000_000, "transactions"), "100000",
             "Snapshot interval, raised to half the znode count. A log that reaches 1/16 of the free space "
                     + "triggers one sooner.", IN_CONF, LIVE);
     public static final Setting<Integer> JUTE_MAXBUFFER = define("jute.maxbuffer",
-            integer(1024, 64 << 20, "bytes"), "1048575",
+            clamped(64, 64 << 20, "bytes"), "1048575",
             "Largest request; a larger one closes the connection. Must be equal on all members.", IN_CONF);
 
     // Clients.
     public static final Setting<String> CLIENT_PORT_ADDRESS = optional("clientPortAddress", HOST, "",
             "Listen address of the client port; all addresses if unset.");
     public static final Setting<Integer> GLOBAL_OUTSTANDING_LIMIT = define("globalOutstandingLimit",
-            integer(1, 10_000_000, "requests"), "10000",
+            clamped(1, 10_000_000, "requests"), "10000",
             "Unanswered requests of all clients. At the limit, clients that have any are paused; at twice the "
                     + "limit, all are.");
     public static final Setting<Long> OUTSTANDING_BYTES = define("quorate.outstandingBytesLimit",
@@ -133,8 +134,10 @@ public final class Settings {
                     + "Does not affect the admin port.");
 
     // Storage.
+    public static final Setting<Boolean> CREATE_DATA_DIR = define("datadir.autocreate", BOOLEAN, "true",
+            "Creates `dataDir` and `dataLogDir` if they are missing. If false, the member exits instead.");
     public static final Setting<Integer> SNAP_RETAIN_COUNT = define("autopurge.snapRetainCount",
-            integer(1, 1000, "snapshots"), "3",
+            clamped(1, 1000, "snapshots", 3), "3",
             "Snapshots to keep, with the log that follows them.");
     public static final Setting<Long> DISK_RESERVE_BYTES = define("quorate.diskReserveBytes",
             number(0, 1L << 50, "bytes"), "67108864",
@@ -142,6 +145,12 @@ public final class Settings {
                     + "fail with `SystemError`. 0 for no reserve.");
 
     // Peers.
+    public static final Setting<Path> DYNAMIC_CONFIG_FILE = optional("dynamicConfigFile", PATH, Path.of(""),
+            "File with the `server.N` lines. It is read at start-up and never rewritten.");
+    public static final Setting<Boolean> STANDALONE_ENABLED = define("standaloneEnabled", BOOLEAN, "true",
+            "If false, a single `server.N` line bootstraps an ensemble instead of a standalone server.");
+    public static final Setting<Boolean> MULTI_ADDRESS = define("multiAddress.enabled", BOOLEAN, "false",
+            "Accepts `server.N` lines with several addresses. Only the first address is used.");
     public static final Setting<Integer> PEER_TIMEOUT_MS = define("quorate.peerTimeoutMs",
             integer(50, 600_000, "ms"), "1000",
             "Silence after which a peer is considered down. A broken connection counts at once.");
@@ -179,12 +188,16 @@ public final class Settings {
             "Format of log lines. `QUORATE_LOG_FORMAT` overrides it.");
 
     // Accepted for compatibility with ZooKeeper.
-    public static final Setting<Integer> INIT_LIMIT = define("initLimit", integer(0, 1_000_000, "ticks"), "10",
+    public static final Setting<Integer> INIT_LIMIT = define("initLimit", clamped(0, 1_000_000, "ticks"), "10",
             "Catch-up has no time limit while it makes progress.", IGNORED);
-    public static final Setting<Integer> SYNC_LIMIT = define("syncLimit", integer(0, 1_000_000, "ticks"), "5",
+    public static final Setting<Integer> SYNC_LIMIT = define("syncLimit", clamped(0, 1_000_000, "ticks"), "5",
             "Use `quorate.peerTimeoutMs`.", IGNORED);
+    public static final Setting<String> PEER_TYPE = optional("peerType",
+            new SettingType<>("participant or observer",
+                    text -> text.matches("(?i)participant|observer") ? text : null),
+            "", "The member's `server.N` line decides its role, as in ZooKeeper.", IGNORED);
     public static final Setting<Integer> PURGE_INTERVAL = define("autopurge.purgeInterval",
-            integer(0, 1_000_000, "hours"), "0",
+            clamped(0, 1_000_000, "hours"), "0",
             "Old files are purged after each snapshot.", IGNORED);
 
     private Settings() {}

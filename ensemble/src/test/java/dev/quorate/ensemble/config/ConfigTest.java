@@ -233,22 +233,22 @@ class ConfigTest {
     }
 
     @Test
-    void unknownAndIgnoredKeysCauseWarnings() throws Exception {
-        assertThat(load("clientPort=1\nfsync.warningthresholdms=5\ninitLimit=10\n").warnings())
-                .anyMatch(line -> line.contains("fsync.warningthresholdms"))
-                .anyMatch(line -> line.startsWith("initLimit is accepted and has no effect"));
+    void onlyKeysThatZooKeeperDoesNotKnowAreUnknown() throws Exception {
+        var config = load("clientPort=1\nfsync.warningthresholdms=5\ninitLimit=10\ntickTme=5\n");
+        assertThat(config.warnings()).containsExactly("The key tickTme is not known and has no effect");
+        assertThat(config.ignoredKeys()).containsExactly("fsync.warningthresholdms", "initLimit");
     }
 
     @ParameterizedTest
     @CsvSource(delimiterString = "=>", quoteCharacter = '`', textBlock = """
             tickTime=2000 => clientPort is missing
-            clientPort=70000 => clientPort=70000: expected 1 to 65535
-            clientPort=x => clientPort=x: expected 1 to
+            clientPort=70000 => clientPort=70000: expected 0 to 65535
+            clientPort=x => clientPort=x: expected 0 to
             clientPort=1\\ntickTime=0 => tickTime=0: expected 1
             clientPort=1\\nminSessionTimeout=70000 => minSessionTimeout (70000 ms) is above
             clientPort=1\\nadmin.enableServer=yes => admin.enableServer=yes: expected true or false
             clientPort=1\\n4lw.commands.whitelist=srvr,foo => whitelist=srvr,foo: expected four-letter words
-            clientPort=1\\ndynamicConfigFile=x => put the server.N lines
+            clientPort=1\\ndynamicConfigFile=x => x does not exist: correct dynamicConfigFile
             clientPort=1\\nweight.1=2 => weighted quorums are not supported
             clientPort=1\\nenforce.auth.enabled=true => enforce.auth.enabled: client authentication cannot be enforced
             clientPort=1\\nenforce.auth.schemes=sasl => enforce.auth.schemes: client authentication cannot be enforced
@@ -260,7 +260,7 @@ class ConfigTest {
             clientPort=1\\nsslQuorum=true => sslQuorum: members authenticate with a shared key
             clientPort=1\\nquorum.auth.enableSasl=true => set quorate.peerKeyFile
             clientPort=1\\nquorum.auth.serverRequireSasl=true => set quorate.peerKeyFile
-            clientPort=1\\nserver.1=0.0.0.0:1:2 => server.1: peers cannot connect to 0.0.0.0: use the host name
+            clientPort=1\\nserver.1=0.0.0.0:1:2\\nserver.2=a:1:2:observer => server.1: peers cannot connect to 0.0.0.0
             clientPort=1\\nserver.1=a:1:2\\nserver.2=0.0.0.0:1:2 => server.2: peers cannot connect to 0.0.0.0
             clientPort=1\\nquorate.peerAuth=tls => quorate.peerAuth=tls: expected none
             clientPort=1\\nclientPortAddress=no.such.invalid => Cannot resolve the listen address
@@ -299,7 +299,7 @@ class ConfigTest {
                 sslQuorum=false
                 quorum.auth.enableSasl=false
                 quorum.auth.learner.saslLoginContext=QuorumLearner
-                """).warnings()).hasSize(8).allMatch(line -> line.contains("is not known and has no effect"));
+                """).ignoredKeys()).hasSize(8);
     }
 
     @Test
@@ -315,7 +315,7 @@ class ConfigTest {
         var flags = new Properties();
         flags.putAll(Map.of("jute.maxbuffer", "0xfffff0", "zookeeper.DigestAuthenticationProvider.superDigest",
                 "super:x",
-                "zookeeper.4lw.commands.whitelist", "ruok", "zookeeper.snapCount", "500", "zookeeper.forceSync", "no",
+                "zookeeper.4lw.commands.whitelist", "ruok", "zookeeper.snapCount", "500", "zookeeper.forceSink", "no",
                 "java.version", "25"));
         var config = load("clientPort=1\nsnapCount=600\n", flags);
         assertThat(config.clients().requests().maxPacketBytes()).isEqualTo(0xfffff0);
@@ -323,7 +323,7 @@ class ConfigTest {
         assertThat(config.get(Settings.WORDS)).containsExactly("ruok");
         assertThat(config.get(Settings.SNAP_COUNT)).as("the file takes precedence").isEqualTo(600);
         assertThat(config.warnings()).containsExactlyInAnyOrder(
-                "The flag -Dzookeeper.forceSync is not known and has no effect",
+                "The flag -Dzookeeper.forceSink is not known and has no effect",
                 "The flag -Dzookeeper.snapCount has no effect: the configuration file sets snapCount");
         flags.setProperty("zookeeper.enforce.auth.enabled", "true");
         assertThatThrownBy(() -> load("clientPort=1\n", flags))

@@ -60,8 +60,8 @@ class LiveSettingsTest {
         var settings = new LiveSettings(start, now -> {
             throw new IllegalStateException("changed");
         });
-        assertThat(settings.replace(Map.of("snapCount", "99", "4lw.commands.whitelist", "all")))
-                .contains("snapCount=99: expected 100 to").contains("=all: expected four-letter words")
+        assertThat(settings.replace(Map.of("snapCount", "1", "4lw.commands.whitelist", "all")))
+                .contains("snapCount=1: expected 2 to").contains("=all: expected four-letter words")
                 .doesNotContain("\n");
         assertThat(settings.values()).isSameAs(start.effective());
         assertThat(settings.overrides()).isEqualTo(start.given());
