@@ -1,9 +1,7 @@
 package dev.quorate.sim;
 
-import dev.quorate.ensemble.member.rollback.DiskRollbackDetector;
-import dev.quorate.sim.inject.FaultInjector;
-import dev.quorate.sim.inject.DiskFaults;
 import dev.quorate.ensemble.member.Status;
+import dev.quorate.ensemble.member.rollback.DiskRollbackDetector;
 import dev.quorate.ensemble.tree.model.Outcome;
 import dev.quorate.ensemble.wire.MalformedPacketException;
 import dev.quorate.ensemble.wire.TxnCodec;
@@ -20,14 +18,16 @@ import dev.quorate.sim.client.SimClient;
 import dev.quorate.sim.fault.Fault;
 import dev.quorate.sim.fault.FaultCounts;
 import dev.quorate.sim.history.Call;
+import dev.quorate.sim.inject.DiskFaults;
+import dev.quorate.sim.inject.FaultInjector;
 import dev.quorate.sim.inject.RollbackFaults;
-import dev.quorate.sim.kernel.SimRandom;
 import dev.quorate.sim.kernel.Scheduler;
+import dev.quorate.sim.kernel.SimRandom;
 import dev.quorate.sim.kernel.Trace;
 import dev.quorate.sim.member.SimBuilds;
+import dev.quorate.sim.member.SimContext;
 import dev.quorate.sim.member.SimMember;
 import dev.quorate.sim.member.SimProcess;
-import dev.quorate.sim.member.SimContext;
 import dev.quorate.sim.network.SimNetwork;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -37,6 +37,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -57,6 +58,8 @@ public final class Simulation {
     private static final long WATERMARK_NS = 3 * DiskRollbackDetector.INTERVAL_MS * 1_000_000L;
     /** How long the invariants are checked after {@link Fault#RUIN}. */
     private static final long RUINED_NS = 20 * SECOND_NS;
+    /** The share of runs in which some members set {@code skipACL}. */
+    private static final double SKIP_ACL_SHARE = 0.15;
 
     private final Schedule schedule;
     private final long durationNs;
@@ -137,6 +140,16 @@ public final class Simulation {
             clients.add(new SimClient(context, members, clientRandom.split(), options.clients(), number, history));
         }
         faults = new FaultInjector(context, members, reserve, clients, options.faults(), faultRandom);
+        varySettings(root.split(), Stream.concat(members.stream(), reserve.stream()).toList());
+    }
+
+    /** Gives the members different values of the settings that affect a write's outcome. */
+    private void varySettings(SimRandom random, List<SimMember> allMembers) {
+        if (random.chance(SKIP_ACL_SHARE)) {
+            allMembers.forEach(member -> member.setSkipsAcl(random.chance(0.5)));
+            // The model needs a session's permissions to be the same on every member.
+            clients.forEach(SimClient::actAsSuperuser);
+        }
     }
 
     /**

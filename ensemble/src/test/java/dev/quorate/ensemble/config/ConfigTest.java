@@ -47,7 +47,7 @@ class ConfigTest {
         assertThat(config.identity()).isEqualTo(new Config.Identity(1, "", "", false));
         assertThat(config.servers()).isEmpty();
         assertThat(storageValues(config)).containsExactly(folder, folder, 3, 64L << 20);
-        assertThat(sessionValues(config)).containsExactly(3000, 6000, 60_000, 5000, 60_000, 20_000, 500, 32 << 20,
+        assertThat(sessionValues(config)).containsExactly(3000, 6000, 60_000, 5000, 0, 20_000, 500, 32 << 20,
                 16L << 20);
         assertThat(config.ports().client().getPort()).isEqualTo(2181);
         assertThat(config.ports().client().getAddress().isAnyLocalAddress()).isTrue();

@@ -1,10 +1,11 @@
 package dev.quorate.sim.client;
 
 import dev.quorate.ensemble.tree.model.Acl;
-import dev.quorate.ensemble.tree.model.Bytes;
 import dev.quorate.ensemble.tree.model.AuthIdentity;
+import dev.quorate.ensemble.tree.model.Bytes;
 import dev.quorate.ensemble.tree.model.Request;
 import dev.quorate.sim.history.AclEntry;
+import dev.quorate.sim.member.SimProcess;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -38,7 +39,7 @@ final class DigestUsers {
     }
 
     private static String secret(String user) {
-        return user + ":secret of " + user;
+        return user.equals(AclEntry.SUPERUSER) ? SimProcess.SUPER_CREDENTIALS : user + ":secret of " + user;
     }
 
     private static String hash(String text) {

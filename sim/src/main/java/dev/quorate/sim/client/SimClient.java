@@ -39,7 +39,7 @@ public final class SimClient implements SimClientConnection.Inbound {
     private final ClientOptions options;
     private final Workload workload;
     private final ClientHistory history;
-    private final String user;
+    private String user;
     private final Deque<Waiting> waiting = new ArrayDeque<>();
     private final TreeSet<String> dataWatches = new TreeSet<>();
     private final TreeSet<String> existWatches = new TreeSet<>();
@@ -70,6 +70,11 @@ public final class SimClient implements SimClientConnection.Inbound {
         this.history = history;
         this.user = options.aclShare() > 0 ? Workload.user(number) : AclEntry.ANYONE;
         this.timeoutMs = options.timeoutMs();
+    }
+
+    /** Gives the client all permissions. It authenticates only on members without {@code skipACL}. */
+    public void actAsSuperuser() {
+        user = AclEntry.SUPERUSER;
     }
 
     public void start() {
@@ -214,7 +219,9 @@ public final class SimClient implements SimClientConnection.Inbound {
         context.trace().event(heardNs, from.process().id(), "connected", sessionId, "0x" + Long.toHexString(lastZxid));
         if (!user.equals(AclEntry.ANYONE)) {
             history.setUser(id, user);
-            from.send(AUTH_XID, DigestUsers.authRequest(user));
+            if (!from.process().skipsAcl()) {
+                from.send(AUTH_XID, DigestUsers.authRequest(user));
+            }
         }
         if (!dataWatches.isEmpty() || !existWatches.isEmpty() || !childWatches.isEmpty() || watchesPersistently()) {
             from.send(SET_WATCHES_XID,

@@ -2,6 +2,7 @@ package dev.quorate.sim.inject;
 
 import dev.quorate.ensemble.tree.model.ErrorCode;
 import dev.quorate.ensemble.tree.model.Outcome;
+import dev.quorate.ensemble.wire.MalformedPacketException;
 import dev.quorate.ensemble.wire.TxnCodec;
 import dev.quorate.ensemble.zab.ConfigMember;
 import dev.quorate.ensemble.zab.Configuration;
@@ -97,8 +98,14 @@ public final class UpgradeFaults {
         return allMembers.get(member.id() - 1).build();
     }
 
-    /** Checks that a committed feature level is supported by all members. */
+    /** Checks that all members support a committed feature level, and that no transaction needs a higher one. */
     public void onCommit(Entry entry) {
+        try {
+            TxnCodec.decode(entry.payload(), Math.max(SimBuilds.OLDER, level));
+        } catch (MalformedPacketException tooNew) {
+            throw new InvariantViolation("A committed transaction is above feature level %d: %s".formatted(level,
+                    tooNew.getMessage()));
+        }
         Configuration configuration = TxnCodec.configuration(entry);
         if (configuration != null && configuration.level() != level) {
             InvariantViolation.unless(configuration.level() > level && (level == 0 || isSupportedByAll(configuration)),

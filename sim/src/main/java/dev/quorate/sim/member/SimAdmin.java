@@ -12,7 +12,7 @@ import java.util.List;
 /** A superuser client that opens its own session and sends one reconfig request to one member. */
 public final class SimAdmin implements ClientConnection {
     private static final int AUTH_XID = -4;
-    private static final Bytes CREDENTIALS = Bytes.utf8("super:sim");
+    private static final Bytes CREDENTIALS = Bytes.utf8(SimProcess.SUPER_CREDENTIALS);
     private static final int TIMEOUT_MS = 10_000;
 
     private final SimContext context;

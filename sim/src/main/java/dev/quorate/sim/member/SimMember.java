@@ -33,7 +33,8 @@ public final class SimMember {
     private @Nullable String quarantineReason;
     private boolean retired;
     private boolean keptDown;
-    private int build = SimBuilds.OLDER;
+    private int build = SimBuilds.NEWER;
+    private boolean skipsAcl;
     /** The server lines of its config file; empty before the first start. */
     private List<MemberSettings.ServerLine> serverLines = List.of();
 
@@ -60,6 +61,16 @@ public final class SimMember {
 
     public void install(int newBuild) {
         build = newBuild;
+    }
+
+    /** Whether its config file sets {@code skipACL}. */
+    boolean skipsAcl() {
+        return skipsAcl;
+    }
+
+    /** Must be called before the first start. */
+    public void setSkipsAcl(boolean skips) {
+        skipsAcl = skips;
     }
 
     /**

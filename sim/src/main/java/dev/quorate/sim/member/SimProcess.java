@@ -38,7 +38,8 @@ import org.jspecify.annotations.Nullable;
 
 /** One process of a member: the server's own {@link Member} on simulated ports, with its loop in virtual time. */
 public final class SimProcess implements NetworkHost {
-    /** The digest of {@link SimAdmin}'s password. */
+    /** The user and password that {@link #SUPER_DIGEST} accepts. */
+    public static final String SUPER_CREDENTIALS = "super:sim";
     private static final String SUPER_DIGEST = "super:OQE4e2t0sFWx1D8wtuq5+F0J9nQ=";
     private static final String DATA_DIR = "data";
 
@@ -138,6 +139,7 @@ public final class SimProcess implements NetworkHost {
                 .with(Settings.UNAPPLIED_LIMIT, 10_000)
                 .with(Settings.REPLY_BYTES, 1 << 20)
                 .with(Settings.WATCH_BYTES, 1L << 20)
+                .with(Settings.SKIP_ACL, skipsAcl())
                 .with(Settings.RECONFIG_ENABLED, true)
                 .with(Settings.SUPER_DIGEST, SUPER_DIGEST);
         return MemberSettings.builder(id(), EnsembleSettings.clientAddress(id()), () -> values)
@@ -200,6 +202,10 @@ public final class SimProcess implements NetworkHost {
     @Override
     public boolean isAccepting() {
         return !stopped && owner.pausedUntilNs() <= context.scheduler().nowNs();
+    }
+
+    public boolean skipsAcl() {
+        return owner.skipsAcl();
     }
 
     public ClientListener clients() {
