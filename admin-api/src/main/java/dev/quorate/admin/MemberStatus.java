@@ -33,6 +33,7 @@ import org.jspecify.annotations.Nullable;
  * @param digest the digest of the tree at {@code appliedZxid}, in hexadecimal
  * @param diskShort whether the free space is below the reserve
  * @param writesRefused whether writes that grow the data are refused because no quorum has free space
+ * @param treeSize the tree's size and its limit; null if the member's release has no limit
  * @param settings the runtime settings that are set, by zoo.cfg key
  */
 public record MemberStatus(
@@ -72,6 +73,7 @@ public record MemberStatus(
         long diskUsableBytes,
         boolean diskShort,
         boolean writesRefused,
+        @MayBeAbsent @Nullable TreeSize treeSize,
         SortedMap<String, String> settings) {
 
     /** The version of the admin API. */
@@ -127,4 +129,13 @@ public record MemberStatus(
      * @param damage why the data cannot be used for a recovery, or null if it is intact
      */
     public record Quarantine(String reason, long epoch, @HexNumber long lastZxid, @MayBeNull @Nullable String damage) {}
+
+    /**
+     * The size of the tree. From feature level 2, writes that would grow it beyond the limit are refused.
+     *
+     * @param bytes the estimated heap use of the znodes, ACLs and sessions
+     * @param limitBytes the limit, or 0 for none; at feature level 1, the limit that level 2 would bring
+     * @param full whether the tree has reached 90% of the limit
+     */
+    public record TreeSize(long bytes, long limitBytes, boolean full) {}
 }

@@ -163,6 +163,6 @@ final class ModelMembers {
         return AdminJson.write(new MemberStatus(MemberStatus.API_VERSION, "model", id, cluster, "0", 1, level,
                 SUPPORTED_LEVEL, role, 1, inSync ? leader : 0, 0, 0, 0, version, highestId, List.copyOf(voters),
                 List.copyOf(observers), List.of(), null, List.of(), hasData, inSync, null, null, false, null, "", 0, 0,
-                0, 0, "0", 0, false, false, new TreeMap<>()));
+                0, 0, "0", 0, false, false, null, new TreeMap<>()));
     }
 }

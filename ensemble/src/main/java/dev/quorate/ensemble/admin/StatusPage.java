@@ -74,6 +74,7 @@ final class StatusPage {
                 disk.usableBytes(),
                 disk.isLow(),
                 disk.rejectingWrites(),
+                null,
                 settings.get());
     }
 

@@ -25,7 +25,8 @@ public final class MemberStatusMapper {
                 role(status.role()), status.leader(), status.epoch(), status.lastLoggedZxid(), committed(status),
                 status.founded(), status.isServing(), status.stayOutReason(), status.supportedLevel(),
                 status.settings(), quarantinedData(status.setAside()),
-                new Disk(status.diskShort(), status.writesRefused()), status.awaitsReadmission());
+                new Disk(status.diskShort(), status.writesRefused()), status.awaitsReadmission(),
+                status.treeSize() != null && status.treeSize().full());
     }
 
     private static Committed committed(MemberStatus status) {

@@ -38,6 +38,7 @@ public final class Diagnosis {
             }
             BootstrapRules.stuckProblem(observed, identity.get()).ifPresent(problems::add);
             VolumeRules.lowDiskSpace(observed).ifPresent(problems::add);
+            TreeSizeRules.full(observed, membership).ifPresent(problems::add);
             problems.addAll(PendingChanges.of(observed, membership));
             for (int id : membership.all()) {
                 // If the membership is only a guess, a member without a PVC may have been removed long ago. A lost

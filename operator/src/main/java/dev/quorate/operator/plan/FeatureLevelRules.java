@@ -17,6 +17,7 @@ final class FeatureLevelRules {
 
     static Optional<Step> raise(ObservedState observed, DesiredState desired, Membership membership) {
         return RollingUpdate.canProceed(observed, membership) && supportsNextLevel(observed, membership) && hasSettled(observed, membership)
+                && TreeSizeRules.blocksNextLevel(observed, membership).isEmpty()
                 ? MemberContacts.leader(observed).map(leader -> new Step.RaiseFeatureLevel(membership.level() + 1, leader))
                 : Optional.empty();
     }
@@ -32,6 +33,13 @@ final class FeatureLevelRules {
     private static boolean hasSettled(ObservedState observed, Membership membership) {
         long settleMs = observed.spec().levelSettleSeconds() * 1000L;
         return membership.all().stream().allMatch(id -> observed.planningInputs().steadyMs(id) >= settleMs);
+    }
+
+    /** Reports that the size of the tree keeps the operator from raising the level. */
+    static Optional<Problem> blocked(ObservedState observed, Membership membership) {
+        return supportsNextLevel(observed, membership)
+                ? TreeSizeRules.blocksNextLevel(observed, membership)
+                : Optional.empty();
     }
 
     /** Reports that a rollback is still possible, and for how long. */

@@ -39,7 +39,8 @@ final class PendingChanges {
             }
             VolumeRules.problem(observed, membership).ifPresent(problems::add);
             deferred(observed, membership, halted.isEmpty() ? outdated : List.of(), problems);
-            FeatureLevelRules.settling(observed, membership).ifPresent(problems::add);
+            FeatureLevelRules.blocked(observed, membership)
+                    .or(() -> FeatureLevelRules.settling(observed, membership)).ifPresent(problems::add);
         }
         VolumeRules.oversized(observed).ifPresent(problems::add);
         return problems;

@@ -23,10 +23,11 @@ class MemberStatusMapperTest {
                 "configVersion":"0x200000001","highestId":5,"voters":[1,2,3],"observers":[4],
                 "change":[{"id":1,"role":"voter","address":"a","incarnation":"1"},
                 {"id":5,"role":"voter","address":"e","incarnation":"5"}],
-                "inSync":true,"settings":{"snapCount":"500"},"diskShort":true,"later":{}}""");
+                "inSync":true,"settings":{"snapCount":"500"},"diskShort":true,
+                "treeSize":{"bytes":95,"limitBytes":100,"full":true},"later":{}}""");
         assertThat(report).isEqualTo(new MemberReport(7, "uid", "v1", "0.1.0", "c", Role.FOLLOWER, 1, 2, 0x200000007L,
                 new Committed(0x200000001L, 1, 5, List.of(1, 2, 3), List.of(4), true, List.of(1, 5)), true, true,
-                null, 2, new TreeMap<>(Map.of("snapCount", "500")), null, new Disk(true, false), false));
+                null, 2, new TreeMap<>(Map.of("snapCount", "500")), null, new Disk(true, false), false, true));
     }
 
     @Test

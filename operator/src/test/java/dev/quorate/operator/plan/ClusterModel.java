@@ -96,6 +96,7 @@ final class ClusterModel {
     final Set<Integer> newer = new TreeSet<>();
     /** Members that are low on disk space. */
     final Set<Integer> full = new TreeSet<>();
+    boolean treeFull;
     private final List<String> bootstraps = new ArrayList<>();
     private final Set<String> lostPvcs = new TreeSet<>();
     long nowMs;

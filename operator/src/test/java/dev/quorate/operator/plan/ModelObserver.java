@@ -129,6 +129,7 @@ final class ModelObserver {
                 pvc.identity.clusterId(), role,
                 inSync ? cluster.leader : 0, 1, pvc.logged, committed, pvc.diskOf != null, inSync, exclusion,
                 ClusterModel.supportedLevel(ClusterModel.image(member)), member.settings, null,
-                new MemberReport.Disk(cluster.full.contains(id), cluster.full.size() > cluster.voters.size() / 2), false);
+                new MemberReport.Disk(cluster.full.contains(id), cluster.full.size() > cluster.voters.size() / 2), false,
+                cluster.treeFull);
     }
 }

@@ -245,7 +245,7 @@ class RecoveryRulesTest {
         ObservedState observed = withReports(cluster.observe(), report -> new MemberReport(report.atMs(), report.podUid(),
                 report.apiVersion(), report.version(), report.clusterId(), MemberReport.Role.LOOKING, 0, 0, 2, initialMembers,
                 true, false, "a copy", 1, null, new MemberReport.QuarantinedData(1, 9, false), MemberReport.Disk.SUFFICIENT,
-                false), 4);
+                false, false), 4);
         assertThat(message(observed)).contains("the newest volume, that of zk-4").doesNotContain("No member is left");
     }
 
@@ -306,7 +306,7 @@ class RecoveryRulesTest {
             return new MemberReport(report.atMs(), report.podUid(), report.apiVersion(), report.version(),
                     report.clusterId(), MemberReport.Role.LOOKING, 0, 1, second ? zxid : 8, report.committed(), true,
                     false,
-                    second ? "another disk" : null, 1, null, null, MemberReport.Disk.SUFFICIENT, second);
+                    second ? "another disk" : null, 1, null, null, MemberReport.Disk.SUFFICIENT, second, false);
         }, ids);
     }
 
@@ -332,7 +332,7 @@ class RecoveryRulesTest {
             return new MemberReport(report.atMs(), report.podUid(), report.apiVersion(), report.version(),
                     report.clusterId(), MemberReport.Role.FOUNDING, 0, own == 0 ? 0 : 1, own,
                     new Committed(0, 0, 3, List.of(1, 2, 3), List.of(), false, List.of()), false, false, "a copy", 1,
-                    null, new MemberReport.QuarantinedData(1, zxids[id - 1], false), MemberReport.Disk.SUFFICIENT, false);
+                    null, new MemberReport.QuarantinedData(1, zxids[id - 1], false), MemberReport.Disk.SUFFICIENT, false, false);
         }, 1, 2, 3);
     }
 

@@ -25,12 +25,13 @@ import org.jspecify.annotations.Nullable;
  * @param disk the state of its free disk space
  * @param awaitsReadmission whether it has resynchronized from a leader while its vote is still tied to its previous
  *     disk
+ * @param treeFull whether the tree has reached 90% of its size limit; at feature level 1, of the limit of level 2
  */
 public record MemberReport(long atMs, String podUid, String apiVersion, String version, String clusterId, Role role,
         int leader, long epoch, long lastLoggedZxid, Committed committed, boolean bootstrapped, boolean inSync,
         @Nullable String exclusionReason,
         int supportedLevel, @Nullable SortedMap<String, String> settings, @Nullable QuarantinedData quarantined, Disk disk,
-        boolean awaitsReadmission) {
+        boolean awaitsReadmission, boolean treeFull) {
     /**
      * The admin API version that this operator supports. It never voluntarily disrupts a member with another version.
      */
@@ -41,7 +42,7 @@ public record MemberReport(long atMs, String podUid, String apiVersion, String v
             int leader, long epoch, long lastLoggedZxid, Committed committed, boolean bootstrapped, boolean inSync,
             @Nullable String exclusionReason, int supportedLevel, @Nullable SortedMap<String, String> settings) {
         this(atMs, podUid, apiVersion, version, clusterId, role, leader, epoch, lastLoggedZxid, committed, bootstrapped,
-                inSync, exclusionReason, supportedLevel, settings, null, Disk.SUFFICIENT, false);
+                inSync, exclusionReason, supportedLevel, settings, null, Disk.SUFFICIENT, false, false);
     }
 
     /**
@@ -110,6 +111,6 @@ public record MemberReport(long atMs, String podUid, String apiVersion, String v
     /** Returns a copy without the time and the zxid, so that comparing two reports shows only relevant changes. */
     public MemberReport withoutProgress() {
         return new MemberReport(0, podUid, apiVersion, version, clusterId, role, leader, epoch, 0, committed, bootstrapped,
-                inSync, exclusionReason, supportedLevel, settings, quarantined, disk, awaitsReadmission);
+                inSync, exclusionReason, supportedLevel, settings, quarantined, disk, awaitsReadmission, treeFull);
     }
 }

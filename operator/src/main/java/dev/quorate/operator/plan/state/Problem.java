@@ -44,6 +44,7 @@ public record Problem(Reason reason, String message) {
         UnknownAdminApi(BROKEN),
         CredentialsIncomplete(BROKEN),
         DiskShort(BROKEN),
+        TreeFull(BROKEN),
         StepFailed(BROKEN),
         RollHalted(BROKEN),
         DowngradeRefused(BROKEN),
@@ -59,6 +60,7 @@ public record Problem(Reason reason, String message) {
         VolumesGrowing(PLANNED),
         MaintenanceWindow(DEFERRED),
         LevelSettling(DEFERRED),
+        TreeTooLargeForLevel(DEFERRED),
         FieldHeld(DEFERRED);
 
         private final Severity severity;

@@ -1,0 +1,54 @@
+package dev.quorate.operator.plan;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorate.operator.desired.Owner;
+import dev.quorate.operator.plan.state.Problem;
+import dev.quorate.operator.plan.state.Problem.Reason;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Tests an upgraded ensemble whose tree is at its size limit. */
+class TreeSizeRulesTest {
+    private final ClusterModel cluster = new ClusterModel(3, new Owner("zk", "cr"));
+
+    @BeforeEach
+    void upgrade() {
+        run();
+        cluster.spec = Specs.spec(3, ClusterModel.LATER);
+        run();
+        cluster.nowMs += 3_600_000;
+    }
+
+    @Test
+    void featureLevelIsNotRaisedWhileTheTreeIsTooLarge() {
+        cluster.treeFull = true;
+        run();
+        assertThat(cluster.level).isEqualTo(1);
+        assertThat(problems()).containsExactly(Reason.TreeTooLargeForLevel);
+        cluster.treeFull = false;
+        run();
+        assertThat(cluster.level).isEqualTo(2);
+    }
+
+    @Test
+    void fullTreeIsReportedAndDoesNotBlockChanges() {
+        run();
+        cluster.treeFull = true;
+        assertThat(problems()).containsExactly(Reason.TreeFull);
+        cluster.spec = Specs.spec(5, ClusterModel.LATER);
+        run();
+        assertThat(cluster.serving()).hasSize(5);
+        cluster.treeFull = false;
+        assertThat(problems()).isEmpty();
+    }
+
+    private void run() {
+        new ModelActuator(cluster).rounds();
+    }
+
+    private List<Reason> problems() {
+        return Diagnosis.of(cluster.observe()).stream().map(Problem::reason).toList();
+    }
+}
