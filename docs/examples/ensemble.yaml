@@ -8,5 +8,5 @@ spec:
   image: quorate/ensemble:0.1.0-SNAPSHOT
   storage:
     size: 1Gi
-    # Keeps the volumes when the Ensemble is deleted; made again under the same name it has its data back.
+    # Keeps the PVCs when the Ensemble is deleted. A new Ensemble of the same name finds its data on them.
     claimPolicy: Retain

@@ -1,4 +1,4 @@
-# Who may reach the members of Ensemble zk, for a cluster whose network enforces policies. Apply it beside the Ensemble.
+# Limits access to the members of Ensemble zk, on a cluster that enforces NetworkPolicies. Apply it in the same namespace.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
@@ -9,7 +9,7 @@ spec:
       quorate.dev/ensemble: zk
   policyTypes: [Ingress]
   ingress:
-    # Clients: anybody. Name them with `from` to keep others out.
+    # Clients: open to all Pods. Add `from` to restrict it.
     - ports:
         - port: 2181
     # Peers.
@@ -19,7 +19,7 @@ spec:
         - podSelector:
             matchLabels:
               quorate.dev/ensemble: zk
-    # The operator; add whoever scrapes metrics. Probes come from the node and are not kept out.
+    # The operator; add your Prometheus. Probes come from the node and are always allowed.
     - ports:
         - port: 8080
       from:

@@ -1,6 +1,3 @@
-/**
- * What a scenario needs of a cluster, whichever it is: {@link dev.quorate.localcluster.Cluster}. The local cluster, the
- * quickstart and the harness for real member processes stand in the packages below.
- */
+/** End-to-end tests, and the harness that runs real member processes for them. */
 @org.jspecify.annotations.NullMarked
 package dev.quorate.e2e;

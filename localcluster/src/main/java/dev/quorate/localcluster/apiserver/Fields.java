@@ -82,7 +82,7 @@ final class Fields {
         }
     }
 
-    /** The nested form that stands in {@code managedFields[].fieldsV1}. */
+    /** The nested form used in {@code managedFields[].fieldsV1}. */
     static ObjectNode toFieldsV1(Set<List<String>> paths) {
         var root = JsonNodeFactory.instance.objectNode();
         for (var path : paths) {

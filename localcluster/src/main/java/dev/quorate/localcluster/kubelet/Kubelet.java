@@ -34,7 +34,7 @@ public final class Kubelet implements AutoCloseable {
     private final KubernetesClient client;
     private final PodAddresses addresses;
     private final HostsFile hosts;
-    private final VolumeProvisioner claims;
+    private final VolumeProvisioner provisioner;
     private final PodRunner.Node node;
     private final Map<String, PodRunner> runners = new ConcurrentHashMap<>();
     private final SharedIndexInformer<Service> services;
@@ -47,8 +47,8 @@ public final class Kubelet implements AutoCloseable {
         this.addresses = PodAddresses.reserve();
         Files.createDirectories(folder);
         this.hosts = new HostsFile(folder.resolve("hosts"));
-        this.claims = new VolumeProvisioner(client, folder.resolve("claims"), NODE);
-        this.node = new PodRunner.Node(client, addresses, new Volumes(client, claims), hosts, images, folder);
+        this.provisioner = new VolumeProvisioner(client, folder.resolve("claims"), NODE);
+        this.node = new PodRunner.Node(client, addresses, new Volumes(client, provisioner), hosts, images, folder);
         this.services = client.services().inAnyNamespace().runnableInformer(0);
         this.volumeClaims = client.persistentVolumeClaims().inAnyNamespace().runnableInformer(0);
         this.pods = client.pods().inAnyNamespace().runnableInformer(0);
@@ -69,7 +69,7 @@ public final class Kubelet implements AutoCloseable {
         client.nodes().withName(NODE).editStatus(
                 registered -> new NodeBuilder(registered).withNewStatus().addNewCondition().withType("Ready")
                         .withStatus("True").withReason("KubeletReady").endCondition().endStatus().build());
-        kubelet.claims.define();
+        kubelet.provisioner.define();
         kubelet.services.addEventHandler(handler(service -> kubelet.writeHosts(), service -> kubelet.writeHosts()));
         kubelet.volumeClaims.addEventHandler(handler(kubelet::grow, kubelet::reclaim));
         kubelet.pods.addEventHandler(handler(kubelet::observe, kubelet::forget));
@@ -151,7 +151,7 @@ public final class Kubelet implements AutoCloseable {
 
     private void grow(PersistentVolumeClaim pvc) {
         try {
-            claims.grow(pvc);
+            provisioner.grow(pvc);
         } catch (KubernetesClientException changed) {
             LOG.log(Level.DEBUG, "PVC {0} changed concurrently: {1}", pvc.getMetadata().getName(),
                     changed.getMessage());
@@ -160,7 +160,7 @@ public final class Kubelet implements AutoCloseable {
 
     private void reclaim(PersistentVolumeClaim pvc) {
         try {
-            claims.reclaim(pvc);
+            provisioner.reclaim(pvc);
         } catch (IOException failed) {
             throw new UncheckedIOException(failed);
         }

@@ -23,11 +23,11 @@ import org.jspecify.annotations.Nullable;
  */
 final class Volumes {
     private final KubernetesClient client;
-    private final VolumeProvisioner claims;
+    private final VolumeProvisioner provisioner;
 
-    Volumes(KubernetesClient client, VolumeProvisioner claims) {
+    Volumes(KubernetesClient client, VolumeProvisioner provisioner) {
         this.client = client;
-        this.claims = claims;
+        this.provisioner = provisioner;
     }
 
     /**
@@ -50,7 +50,7 @@ final class Volumes {
                 .filter(candidate -> candidate.getName().equals(mount.getName())).findFirst()
                 .orElseThrow(() -> new MissingDependency("pod has no volume " + mount.getName()));
         if (volume.getPersistentVolumeClaim() != null) {
-            return claims.bind(pod.getMetadata().getNamespace(), volume.getPersistentVolumeClaim().getClaimName());
+            return provisioner.bind(pod.getMetadata().getNamespace(), volume.getPersistentVolumeClaim().getClaimName());
         }
         Files.createDirectories(folder);
         for (var file : files(pod, volume).entrySet()) {
