@@ -79,7 +79,8 @@ class AccessSettingsTest {
     void disabledDigestSchemeIsRejected() throws Exception {
         try (var ensemble = new TestEnsemble(folder, 1, "DigestAuthenticationProvider.enabled=false");
                 var client = connect(ensemble)) {
-            client.exists("/", false);
+            assertThatThrownBy(() -> client.create("/a", DATA, acl("digest", "user:hash"), PERSISTENT))
+                    .isInstanceOf(InvalidACLException.class);
             client.addAuthInfo("digest", "user:secret".getBytes(UTF_8));
             assertThatThrownBy(() -> client.exists("/", false)).isInstanceOf(KeeperException.AuthFailedException.class);
         }

@@ -150,6 +150,7 @@ public final class Simulation {
             // The model needs a session's permissions to be the same on every member.
             clients.forEach(SimClient::actAsSuperuser);
         }
+        allMembers.forEach(member -> member.setEnforcesQuota(random.chance(0.5)));
     }
 
     /**

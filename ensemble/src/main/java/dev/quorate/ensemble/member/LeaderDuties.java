@@ -84,7 +84,7 @@ final class LeaderDuties implements RoleDuties {
     @Override
     public void tick(long nowMs) {
         Peer peer = driver.peer();
-        leadership.tick(peer.hasFreshQuorum(), nowMs);
+        leadership.tick(peer.hasFreshQuorum(), nowMs, clock.wallMs());
         PeerView view = peer.view();
         catchUp.releaseSyncedLearners(view.learners());
         diskPressure.updateAsLeader(view);

@@ -108,15 +108,19 @@ public final class Settings {
             "How long a member keeps serving its clients after SIGTERM.");
     public static final Setting<Integer> CONTAINER_CHECK_INTERVAL_MS = define("znode.container.checkIntervalMs",
             integer(1, Integer.MAX_VALUE, "ms"), "60000",
-            "Interval at which the leader deletes empty container znodes.");
+            "Interval at which the leader deletes empty containers and expired TTL znodes.");
     public static final Setting<Integer> CONTAINER_CHECK_MS = optional("quorate.containerCheckMs",
             integer(100, 86_400_000, "ms"), 0, "Overrides `znode.container.checkIntervalMs`.");
     public static final Setting<Integer> CONTAINER_MAX_PER_MINUTE = define("znode.container.maxPerMinute",
             integer(1, Integer.MAX_VALUE, "znodes"), "10000",
-            "Maximum rate at which the leader deletes empty container znodes.");
+            "Maximum rate at which the leader deletes empty containers and expired TTL znodes.");
     public static final Setting<Long> CONTAINER_MAX_NEVER_USED_MS = define("znode.container.maxNeverUsedIntervalMs",
             number(0, Long.MAX_VALUE, "ms"), "0",
             "Time after which a container that never had a child is deleted. 0 keeps it.");
+    public static final Setting<Boolean> EXTENDED_TYPES_ENABLED = define("extendedTypesEnabled", BOOLEAN, "false",
+            "Allows clients of this member to create TTL znodes. Needs feature level 2.");
+    public static final Setting<Boolean> ENFORCE_QUOTA = define("enforceQuota", BOOLEAN, "false",
+            "Refuses writes of this member's clients that exceed a hard quota. Needs feature level 2.");
     public static final Setting<Boolean> SKIP_ACL = define("skipACL", SettingType.YES, "no",
             "Gives every client of this member all permissions.");
     public static final Setting<Set<String>> ENSEMBLE_AUTH_NAMES = optional("ensembleAuthName", SettingType.NAMES,

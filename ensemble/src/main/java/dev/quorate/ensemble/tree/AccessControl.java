@@ -81,6 +81,10 @@ final class AccessControl {
         return resolved.isEmpty() || resolved.size() > MAX_ENTRIES ? null : resolved;
     }
 
+    static boolean hasDigest(List<Acl> acl) {
+        return acl.stream().anyMatch(entry -> entry.identity().scheme().equals(DIGEST));
+    }
+
     /** Returns the ACL with digest hashes hidden, for a client without the ADMIN permission. */
     static List<Acl> masked(List<Acl> acl) {
         List<Acl> masked = new ArrayList<>(acl.size());

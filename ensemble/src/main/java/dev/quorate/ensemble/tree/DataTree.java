@@ -220,15 +220,20 @@ public final class DataTree {
         return state.origins.get(memberId);
     }
 
-    /** Returns the paths of up to {@code limit} containers that have had children and are now empty. */
-    public List<String> emptyContainers(int limit) {
+    /**
+     * Returns the paths of up to {@code limit} empty containers.
+     *
+     * @param neverUsedBeforeMs a container that never had a child counts only if it was last modified before this time
+     */
+    public List<String> emptyContainers(int limit, long neverUsedBeforeMs) {
         List<String> paths = new ArrayList<>();
         for (int id : state.containers) {
             if (paths.size() == limit) {
                 break;
             }
             byte[] node = state.znodes.node(id);
-            if (Znode.children(node) == 0 && Znode.createdChildren(node) > 0) {
+            if (Znode.children(node) == 0
+                    && (Znode.createdChildren(node) > 0 || Znode.mtimeMs(node) < neverUsedBeforeMs)) {
                 paths.add(state.znodes.path(id));
             }
         }

@@ -29,6 +29,7 @@ final class TxnApplier {
     private final MembershipRules membership;
     private final QuotaRules quotas;
     private Caller caller = Caller.ENSEMBLE;
+    private boolean digestDisabled;
 
     TxnApplier(TreeState state, WatchManager watches, QuotaRules quotas) {
         this.state = state;
@@ -61,6 +62,7 @@ final class TxnApplier {
 
     Outcome apply(Txn txn) {
         caller = txn.caller();
+        digestDisabled = txn.hasFlag(TxnFlags.DIGEST_DISABLED);
         quotas.begin(txn.hasFlag(TxnFlags.ENFORCE_QUOTA));
         if (state.membership == null && !(txn.command() instanceof Command.Bootstrap)) {
             return fail(ErrorCode.SYSTEM_ERROR);
@@ -215,7 +217,7 @@ final class TxnApplier {
         if (slash < 0 || requested.length() > ZnodePaths.MAX_LENGTH || requested.indexOf('\0') >= 0) {
             return fail(ErrorCode.BAD_ARGUMENTS);
         }
-        List<Acl> acl = AccessControl.resolve(create.acl(), caller.identities());
+        List<Acl> acl = resolveAcl(create.acl());
         if (acl == null) {
             return fail(ErrorCode.INVALID_ACL);
         }
@@ -332,7 +334,7 @@ final class TxnApplier {
         if (!ZnodePaths.isValid(set.path())) {
             return fail(ErrorCode.BAD_ARGUMENTS);
         }
-        List<Acl> acl = AccessControl.resolve(set.acl(), caller.identities());
+        List<Acl> acl = resolveAcl(set.acl());
         if (acl == null) {
             return fail(ErrorCode.INVALID_ACL);
         }
@@ -402,6 +404,13 @@ final class TxnApplier {
     private int find(String path) {
         byte[] bytes = path.getBytes(StandardCharsets.UTF_8);
         return bytes.length == 0 ? ZnodeTable.NONE : state.znodes.find(bytes, bytes.length);
+    }
+
+    /** Returns the ACL to store, or null if the requested one is invalid. */
+    private @Nullable List<Acl> resolveAcl(List<Acl> requested) {
+        return digestDisabled && AccessControl.hasDigest(requested)
+                ? null
+                : AccessControl.resolve(requested, caller.identities());
     }
 
     private boolean isAllowed(byte[] node, int perm) {

@@ -35,6 +35,7 @@ public final class SimMember {
     private boolean keptDown;
     private int build = SimBuilds.NEWER;
     private boolean skipsAcl;
+    private boolean enforcesQuota;
     /** The server lines of its config file; empty before the first start. */
     private List<MemberSettings.ServerLine> serverLines = List.of();
 
@@ -71,6 +72,16 @@ public final class SimMember {
     /** Must be called before the first start. */
     public void setSkipsAcl(boolean skips) {
         skipsAcl = skips;
+    }
+
+    /** Whether its config file sets {@code enforceQuota}. */
+    boolean enforcesQuota() {
+        return enforcesQuota;
+    }
+
+    /** Must be called before the first start. */
+    public void setEnforcesQuota(boolean enforces) {
+        enforcesQuota = enforces;
     }
 
     /**

@@ -140,6 +140,7 @@ public final class SimProcess implements NetworkHost {
                 .with(Settings.REPLY_BYTES, 1 << 20)
                 .with(Settings.WATCH_BYTES, 1L << 20)
                 .with(Settings.SKIP_ACL, skipsAcl())
+                .with(Settings.ENFORCE_QUOTA, owner.enforcesQuota())
                 .with(Settings.RECONFIG_ENABLED, true)
                 .with(Settings.SUPER_DIGEST, SUPER_DIGEST);
         return MemberSettings.builder(id(), EnsembleSettings.clientAddress(id()), () -> values)

@@ -8,9 +8,11 @@ import dev.quorate.ensemble.member.replica.Replica;
 import dev.quorate.ensemble.tree.model.Caller;
 import dev.quorate.ensemble.tree.model.Command;
 import dev.quorate.ensemble.tree.model.ErrorCode;
+import dev.quorate.ensemble.tree.model.FeatureLevel;
 import dev.quorate.ensemble.tree.model.Outcome;
 import dev.quorate.ensemble.tree.model.Request;
 import dev.quorate.ensemble.tree.model.Response;
+import dev.quorate.ensemble.tree.model.TxnFlags;
 import java.util.ArrayDeque;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -231,7 +233,10 @@ final class RequestPipeline {
     private void submit(Pending write, Command command) {
         write.submitted = true;
         writesInFlight++;
-        services.forwarder().submit(write.caller, command, write);
+        // Feature level 1 has neither the flags nor the rules that they select.
+        boolean hasFlags = services.replica().tree().hasLevel(FeatureLevel.TWO);
+        int flags = hasFlags ? services.settings().txnFlags() : TxnFlags.NONE;
+        services.forwarder().submit(write.caller, command, flags, write);
     }
 
     private void submitHeldWrites() {

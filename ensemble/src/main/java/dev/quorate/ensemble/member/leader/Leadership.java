@@ -32,10 +32,6 @@ public final class Leadership {
     /** The origin of the leader's own commands. They are never resent, so they are not deduplicated. */
     public static final Origin LEADER = new Origin(0, 0, 0);
 
-    private static final int CONTAINERS_PER_CHECK = 1000;
-    /** The delay until the next check if there may be more empty containers. The first ones are deleted by then. */
-    private static final long CONTAINER_BACKLOG_CHECK_MS = 1000;
-
     /** The size limit of one proposal batch, because heartbeats and acknowledgments wait behind it. */
     private static final long MAX_BATCH_BYTES = 1 << 20;
 
@@ -55,7 +51,7 @@ public final class Leadership {
     private long lastTickMs;
     /** When the quorum was last fresh. A long outage disconnects clients, and they need time to reconnect. */
     private long lastFreshMs;
-    private long nextContainerCheckMs;
+    private final ContainerReaper containers;
     private long nextMembershipCheckMs;
     private final ReconfigDriver reconfig;
 
@@ -82,7 +78,7 @@ public final class Leadership {
         this.pauseMs = Math.min(settings.peerTimeoutMs(), settings.minSessionTimeoutMs() / 3);
         this.lastTickMs = nowMs;
         this.lastFreshMs = nowMs;
-        this.nextContainerCheckMs = nowMs + settings.containerCheckMs();
+        this.containers = new ContainerReaper(settings, nowMs);
         for (Session session : replica.tree().sessions()) {
             sessions.add(session.id(), session.timeoutMs(), nowMs);
         }
@@ -206,11 +202,11 @@ public final class Leadership {
     }
 
     /**
-     * Finds expired sessions and empty containers.
+     * Finds expired sessions, empty containers and expired TTL znodes.
      *
      * @param freshQuorum whether a quorum has answered recently; nothing expires otherwise
      */
-    public void tick(boolean freshQuorum, long nowMs) {
+    public void tick(boolean freshQuorum, long nowMs, long wallMs) {
         boolean wasPaused = nowMs - lastTickMs > pauseMs;
         lastTickMs = nowMs;
         boolean quorumRegained = freshQuorum && nowMs - lastFreshMs > 2L * settings.peerTimeoutMs();
@@ -222,15 +218,8 @@ public final class Leadership {
         }
         lastFreshMs = nowMs;
         expiredSessions.addAll(sessions.pollExpired(nowMs));
-        if (nowMs >= nextContainerCheckMs) {
-            nextContainerCheckMs = nowMs + settings.containerCheckMs();
-            List<String> empty = replica.tree().emptyContainers(CONTAINERS_PER_CHECK);
-            for (String path : empty) {
-                order(new Command.DeleteContainer(path));
-            }
-            if (empty.size() == CONTAINERS_PER_CHECK) {
-                nextContainerCheckMs = nowMs + CONTAINER_BACKLOG_CHECK_MS;
-            }
+        for (String path : containers.poll(replica.tree(), nowMs, wallMs)) {
+            order(new Command.DeleteContainer(path));
         }
     }
 

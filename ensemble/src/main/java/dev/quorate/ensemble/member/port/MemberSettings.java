@@ -6,6 +6,7 @@ import dev.quorate.ensemble.settings.Settings;
 import dev.quorate.ensemble.tree.FeatureLevels;
 import dev.quorate.ensemble.tree.model.InvalidServerLineException;
 import dev.quorate.ensemble.tree.model.ReadLimits;
+import dev.quorate.ensemble.tree.model.TxnFlags;
 import dev.quorate.ensemble.zab.ConfigMember;
 import java.util.List;
 import java.util.function.IntConsumer;
@@ -126,6 +127,12 @@ public final class MemberSettings {
     /** Returns the feature levels that this build supports. */
     public FeatureLevels levels() {
         return levels;
+    }
+
+    /** Returns the {@link TxnFlags} of this member's client writes. */
+    public int txnFlags() {
+        return (get(Settings.ENFORCE_QUOTA) ? TxnFlags.ENFORCE_QUOTA : TxnFlags.NONE)
+                | (get(Settings.DIGEST_ENABLED) ? TxnFlags.NONE : TxnFlags.DIGEST_DISABLED);
     }
 
     public ReadLimits reads() {

@@ -10,8 +10,11 @@ public final class TxnFlags {
     /** A write that exceeds a hard quota fails ({@code enforceQuota}). */
     public static final int ENFORCE_QUOTA = 1;
 
+    /** An ACL with a {@code digest} entry is invalid ({@code DigestAuthenticationProvider.enabled=false}). */
+    public static final int DIGEST_DISABLED = 32;
+
     /** All defined bits. */
-    public static final int ALL = ENFORCE_QUOTA;
+    public static final int ALL = ENFORCE_QUOTA | DIGEST_DISABLED;
 
     private TxnFlags() {}
 }

@@ -72,7 +72,7 @@ class LeadershipTest {
 
     private static void tickBetween(Leadership leadership, long fromMs, long toMs) {
         for (long nowMs = fromMs; nowMs <= toMs; nowMs += 500) {
-            leadership.tick(true, nowMs);
+            leadership.tick(true, nowMs, nowMs);
         }
     }
 
@@ -135,7 +135,7 @@ class LeadershipTest {
         Outcome.SessionCreated session = session();
         Leadership leadership = newLeadership(0);
         for (long nowMs = 500; nowMs <= 5L * TIMEOUT_MS; nowMs += 500) {
-            leadership.tick(false, nowMs);
+            leadership.tick(false, nowMs, nowMs);
         }
         assertThat(commands(leadership)).as("the leader may have been deposed").isEmpty();
         long backMs = 5L * TIMEOUT_MS + 500;
@@ -150,7 +150,7 @@ class LeadershipTest {
         Outcome.SessionCreated session = session();
         Leadership leadership = newLeadership(0);
         long wokeMs = TIMEOUT_MS + 1000;
-        leadership.tick(true, wokeMs);
+        leadership.tick(true, wokeMs, wokeMs);
         assertThat(commands(leadership)).as("touches may still be queued").isEmpty();
         tickBetween(leadership, wokeMs + 500, wokeMs + TIMEOUT_MS - 1);
         assertThat(commands(leadership)).isEmpty();
