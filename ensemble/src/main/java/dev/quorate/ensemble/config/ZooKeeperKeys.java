@@ -12,7 +12,7 @@ final class ZooKeeperKeys {
 
     /** ZooKeeper reads these system properties without the prefix {@code zookeeper.}. */
     private static final List<String> BARE_FLAG_PREFIXES = List.of("jute.maxbuffer", "readonlymode.enabled",
-            "fsync.warningthresholdms", "leader.nodelay", "follower.nodelay");
+            "znode.container.", "fsync.warningthresholdms", "leader.nodelay", "follower.nodelay");
 
     /** Families whose keys end in a name that the administrator or a plug-in chooses. */
     private static final List<String> FAMILIES = List.of("authProvider.", "metricsProvider.", "ssl.");
