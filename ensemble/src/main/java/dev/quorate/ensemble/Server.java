@@ -12,6 +12,7 @@ import dev.quorate.ensemble.admin.RecoverCommand;
 import dev.quorate.ensemble.admin.SettingsCommand;
 import dev.quorate.ensemble.config.ComponentSettings;
 import dev.quorate.ensemble.config.Config;
+import dev.quorate.ensemble.config.HeapBudget;
 import dev.quorate.ensemble.config.LiveSettings;
 import dev.quorate.ensemble.lifecycle.DeferredExecutor;
 import dev.quorate.ensemble.lifecycle.GracefulShutdown;
@@ -19,6 +20,7 @@ import dev.quorate.ensemble.lifecycle.WatermarkThread;
 import dev.quorate.ensemble.member.Loop;
 import dev.quorate.ensemble.member.Member;
 import dev.quorate.ensemble.member.port.DataLoss;
+import dev.quorate.ensemble.member.port.Storage;
 import dev.quorate.ensemble.member.rollback.DiskRollbackDetector;
 import dev.quorate.ensemble.member.rollback.DiskWatermark;
 import dev.quorate.ensemble.member.rollback.ReplicationState;
@@ -103,7 +105,9 @@ public final class Server implements AutoCloseable {
                 new PeerWatermarkFile(files, config.get(Settings.DATA_DIR).toString()), ReplicationState.of(this::peerView),
                 reason -> restart.complete(current -> quarantine(current, reason)));
         network = new Network(config.get(Settings.NETWORK_THREADS));
-        transport = new PeerTransport(network, config.peers(), rollbackDetector, loopExecutor, storage::isFull);
+        long maxQueuedBytes = HeapBudget.queueBytes(Storage.MAX_QUEUED_BYTES);
+        transport = new PeerTransport(network, config.peers(), rollbackDetector, loopExecutor,
+                () -> storage.queuedBytes() > maxQueuedBytes);
         watermarkThread = new WatermarkThread(rollbackDetector, transport, loopExecutor);
         live = new LiveSettings(config.live(), this::onSettingsChanged);
         member = new Member(ComponentSettings.member(config, live, this::clientPort),

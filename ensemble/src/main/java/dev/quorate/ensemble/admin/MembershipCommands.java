@@ -8,6 +8,7 @@ import dev.quorate.admin.ReconfigResponse;
 import dev.quorate.ensemble.member.replica.OutcomeCallback;
 import dev.quorate.ensemble.tree.model.Command;
 import dev.quorate.ensemble.tree.model.ErrorCode;
+import dev.quorate.ensemble.tree.model.FeatureLevel;
 import dev.quorate.ensemble.tree.model.InvalidServerLineException;
 import dev.quorate.ensemble.tree.model.Outcome;
 import dev.quorate.ensemble.tree.model.ServerLine;
@@ -81,6 +82,12 @@ public final class MembershipCommands {
         if (request.level() != next) {
             return badArguments("The feature level is " + current + " and can only be raised by one: send {\"level\": "
                     + next + "}");
+        }
+        var size = view.status().tree().size();
+        if (next == FeatureLevel.TWO && size.isFull()) {
+            return CommandResult.error(409, ErrorCode.QUOTA_EXCEEDED, "Feature level " + next + " would limit the tree to "
+                    + size.limitBytes() + " bytes, and it has " + size.bytes() + ", so writes would be refused: first"
+                    + " delete znodes, give every voter a larger heap, or set quorate.treeBytesLimit").completed();
         }
         return submit(view, new Command.RaiseLevel(next));
     }

@@ -136,6 +136,13 @@ public final class MetricsPage {
         families.add(counter("apply_time_ms", "Total time spent applying transactions, in milliseconds.", work.applyNs() / NS_PER_MS));
         families.add(counter("snapshots_taken", "Number of snapshots taken.", work.snapshots()));
         families.add(gauge("snapshottime", "Duration of the last snapshot, in milliseconds.", work.snapshotMs()));
+        families.add(gauge("tree_size_bytes", "Estimated heap use of the znodes, ACLs and sessions, in bytes.",
+                tree.size().bytes()));
+        families.add(gauge("tree_size_limit_bytes",
+                "Limit on the size of the tree, in bytes, or 0 for none. It is enforced from feature level 2.",
+                tree.size().limitBytes()));
+        families.add(counter("tree_size_refusals", "Number of writes in the whole ensemble that the limit has refused.",
+                tree.size().refusals()));
         var disk = view.status().disk();
         families.add(gauge("disk_usable_bytes", "Free disk space, in bytes.", disk.usableBytes()));
         families.add(gauge("disk_short", "1 if the free disk space is below the reserve, otherwise 0.", disk.isLow() ? 1 : 0));

@@ -74,7 +74,7 @@ final class StatusPage {
                 disk.usableBytes(),
                 disk.isLow(),
                 disk.rejectingWrites(),
-                null,
+                new MemberStatus.TreeSize(tree.size().bytes(), tree.size().limitBytes(), tree.size().isFull()),
                 settings.get());
     }
 

@@ -26,7 +26,8 @@ public final class ComponentSettings {
     }
 
     public static PeerSettings protocol(Config config, long incarnation) {
-        return PeerSettings.defaults(config.identity().id(), incarnation)
+        var defaults = PeerSettings.defaults(config.identity().id(), incarnation);
+        return defaults.withTail(defaults.tailEntries(), HeapBudget.queueBytes(defaults.tailBytes()))
                 .withPeerTimeoutMs(config.get(Settings.PEER_TIMEOUT_MS)).withConfigurations(TxnCodec::configuration);
     }
 
@@ -38,6 +39,7 @@ public final class ComponentSettings {
                 .toList();
         return MemberSettings.builder(id, config.clientAddress(), live::values)
                 .servers(lines.isEmpty() ? List.of(new ServerLine(id, true, "", "")) : lines)
+                .snapshotBufferBytes(HeapBudget.queueBytes(MemberSettings.DEFAULT_SNAPSHOT_BUFFER_BYTES))
                 .clusterId(config.identity().clusterId()).clientPortListener(clientPortListener).build();
     }
 }

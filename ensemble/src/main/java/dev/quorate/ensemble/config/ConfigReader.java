@@ -109,7 +109,11 @@ final class ConfigReader {
         resolved = unlessPositive(resolved, Settings.MIN_SESSION_TIMEOUT_MS, 2 * tickMs);
         resolved = unlessPositive(resolved, Settings.MAX_SESSION_TIMEOUT_MS, 20 * tickMs);
         resolved = unlessPositive(resolved, Settings.NETWORK_THREADS, threads);
-        resolved = capDefaultByHeap(resolved, Settings.OUTSTANDING_BYTES, 16);
+        resolved = capDefaultByHeap(resolved, Settings.OUTSTANDING_BYTES, HeapBudget.QUEUE_DIVISOR);
+        resolved = capDefaultByHeap(resolved, Settings.MEMBER_WATCH_BYTES, HeapBudget.WATCHES_DIVISOR);
+        if (!file.has(Settings.TREE_BYTES)) {
+            resolved = resolved.with(Settings.TREE_BYTES, HeapBudget.shareBytes(HeapBudget.TREE_DIVISOR));
+        }
         // Peer queues use direct memory, whose limit equals the maximum heap size.
         return capDefaultByHeap(resolved, Settings.PEER_QUEUE_BYTES, 4);
     }
@@ -129,7 +133,7 @@ final class ConfigReader {
     }
 
     private SettingValues capDefaultByHeap(SettingValues parsed, Setting<Long> setting, int divisor) {
-        long capBytes = Runtime.getRuntime().maxMemory() / divisor;
+        long capBytes = HeapBudget.shareBytes(divisor);
         return file.has(setting) ? parsed : parsed.with(setting, Math.min(parsed.get(setting), capBytes));
     }
 

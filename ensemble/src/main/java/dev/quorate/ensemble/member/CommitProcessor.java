@@ -21,6 +21,7 @@ final class CommitProcessor {
 
     private long count;
     private long sessionsExpired;
+    private long sizeRefusals;
     private long applyNs;
 
     CommitProcessor(Replica replica, SnapshotTaker snapshots, PendingRequests requests, RoleManager roles, Clock clock,
@@ -48,6 +49,9 @@ final class CommitProcessor {
         if (outcome instanceof Outcome.SessionClosed && txn.origin().id() == Leadership.LEADER.id()) {
             sessionsExpired++;
         }
+        if (replica.tree().sizeLimit().hasRefused(entry.zxid())) {
+            sizeRefusals++;
+        }
         reconfigLog.onApplied(entry, outcome, replica.tree().membership());
         requests.onApplied(entry.zxid(), txn, outcome);
     }
@@ -71,6 +75,11 @@ final class CommitProcessor {
 
     long sessionsExpired() {
         return sessionsExpired;
+    }
+
+    /** Returns the number of writes that the limit on the tree's size has refused. */
+    long sizeRefusals() {
+        return sizeRefusals;
     }
 
     long applyNs() {

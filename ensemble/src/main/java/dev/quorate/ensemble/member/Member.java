@@ -9,6 +9,7 @@ import dev.quorate.ensemble.member.client.ClientTable;
 import dev.quorate.ensemble.member.client.SyncRequests;
 import dev.quorate.ensemble.member.health.DiskPressure;
 import dev.quorate.ensemble.member.health.SlowDiskDetector;
+import dev.quorate.ensemble.member.health.TreeCapacity;
 import dev.quorate.ensemble.member.leader.Leadership;
 import dev.quorate.ensemble.member.leader.SessionExpiryLog;
 import dev.quorate.ensemble.member.port.ClientListener;
@@ -73,6 +74,7 @@ public final class Member implements Loop.Handler {
     private final SnapshotReceiver snapshotReceiver;
     private final CatchUpSender catchUp;
     private final DiskPressure diskPressure;
+    private final TreeCapacity capacity;
     private final HandOverTrigger handOver;
     private final ForcedRecoveryRequests forcedRecovery;
     private final ProposalMetrics proposals;
@@ -111,6 +113,7 @@ public final class Member implements Loop.Handler {
         replica = new Replica(this::onWatchEvent, settings.levels());
         diskPressure = new DiskPressure(settings.id(), disk.incarnation());
         var forwarder = new Forwarder(new Origin(settings.id(), disk.incarnation(), disk.boot()));
+        capacity = new TreeCapacity(settings, replica, forwarder, transport);
         var syncs = new SyncRequests();
         clients = new ClientTable(settings, clock, forwarder, syncs, replica, diskPressure);
         requests = new PendingRequests(forwarder, syncs, clients, replica);
@@ -143,7 +146,7 @@ public final class Member implements Loop.Handler {
         effects = new EffectExecutor(transport, logWriter, commits, roles, clients, catchUp, catchUpLog, repairSource,
                 identity, addressBook);
         peerMessages = new PeerMessageHandler(driver, roles, transport, identity, addressBook, requests, clients,
-                diskPressure, catchUp, catchUpLog, snapshotReceiver, bootstrapLog, bootstrapLevel);
+                diskPressure, capacity, catchUp, catchUpLog, snapshotReceiver, bootstrapLog, bootstrapLevel);
         storageEvents = new StorageEventHandler(driver, loader, logWriter, snapshots, snapshotReceiver, catchUp,
                 repairSource, diskPressure, identity, transport, this::onStorageFailure);
     }
@@ -176,6 +179,9 @@ public final class Member implements Loop.Handler {
             storage.checkFreeSpace();
         }
         roles.duties().tick(nowMs);
+        if (roles.view().inSync()) {
+            capacity.announceIfChanged(nowMs);
+        }
         forcedRecovery.tick(driver.peer(), clock.wallMs(), driver::step);
         roles.reportSessionsIfDue(nowMs, settings.heartbeatMs());
         clients.tick();
@@ -227,7 +233,8 @@ public final class Member implements Loop.Handler {
                 commits.applyNs(), snapshots.lastDurationMs());
         var disk = new Status.Disk(diskPressure.usableBytes(), diskPressure.isLow(), diskPressure.isRejectingWrites(),
                 storage.queuedBytes());
-        return new Status(identity.memberInfo(), view, Status.membership(view, tree.membership()), Status.tree(tree),
+        return new Status(identity.memberInfo(), view, Status.membership(view, tree.membership()), 
+                Status.tree(tree, new Status.TreeSize(tree.sizeBytes(), capacity.limitBytes(), commits.sizeRefusals())),
                 work, disk, storage.quarantinedData());
     }
 

@@ -5,6 +5,7 @@ import dev.quorate.ensemble.member.catchup.CatchUpSender;
 import dev.quorate.ensemble.member.catchup.SnapshotReceiver;
 import dev.quorate.ensemble.member.client.ClientTable;
 import dev.quorate.ensemble.member.health.DiskPressure;
+import dev.quorate.ensemble.member.health.TreeCapacity;
 import dev.quorate.ensemble.member.port.Transport;
 import dev.quorate.ensemble.zab.Event;
 import dev.quorate.ensemble.zab.MemberMessage;
@@ -24,6 +25,7 @@ final class PeerMessageHandler implements Transport.Listener {
     private final PendingRequests requests;
     private final ClientTable clients;
     private final DiskPressure diskPressure;
+    private final TreeCapacity capacity;
     private final CatchUpSender catchUp;
     private final CatchUpLog catchUpLog;
     private final SnapshotReceiver snapshotReceiver;
@@ -32,6 +34,7 @@ final class PeerMessageHandler implements Transport.Listener {
 
     PeerMessageHandler(PeerDriver driver, RoleManager roles, Transport transport, LocalIdentity identity,
             PeerAddressBook addressBook, PendingRequests requests, ClientTable clients, DiskPressure diskPressure,
+            TreeCapacity capacity,
             CatchUpSender catchUp, CatchUpLog catchUpLog, SnapshotReceiver snapshotReceiver, BootstrapLog bootstrapLog,
             BootstrapLevel bootstrapLevel) {
         this.driver = driver;
@@ -42,6 +45,7 @@ final class PeerMessageHandler implements Transport.Listener {
         this.requests = requests;
         this.clients = clients;
         this.diskPressure = diskPressure;
+        this.capacity = capacity;
         this.catchUp = catchUp;
         this.catchUpLog = catchUpLog;
         this.snapshotReceiver = snapshotReceiver;
@@ -52,6 +56,7 @@ final class PeerMessageHandler implements Transport.Listener {
     @Override
     public void onLinkUp(int peer, long link, PeerInfo info, String clusterId) {
         catchUp.onLinkUp(peer, link);
+        capacity.onLinkUp(peer, link, info);
         bootstrapLog.onLinkUp(peer, link);
         bootstrapLevel.onLinkUp(peer, info.level());
         if (identity.adoptClusterId(clusterId)) {
@@ -106,6 +111,7 @@ final class PeerMessageHandler implements Transport.Listener {
                     diskPressure.setRejectingWrites(ack.refusing());
                 }
             }
+            case MemberMessage.Capacity size -> capacity.onPeerCapacity(peer, size.bytes());
             case MemberMessage.SyncRequest sync -> roles.duties().onSyncRequest(peer, link, sync.token());
             case MemberMessage.SyncReply reply -> requests.onSyncAnswered(reply.token(), reply.zxid());
             case MemberMessage.SnapshotChunk chunk -> {

@@ -2,6 +2,7 @@ package dev.quorate.ensemble.member;
 
 import dev.quorate.ensemble.member.port.QuarantinedData;
 import dev.quorate.ensemble.tree.DataTree;
+import dev.quorate.ensemble.tree.SizeLimit;
 import dev.quorate.ensemble.tree.model.Membership;
 import dev.quorate.ensemble.zab.ConfigMember;
 import dev.quorate.ensemble.zab.Configuration;
@@ -72,9 +73,9 @@ public record Status(MemberInfo identity, PeerView peer, MembershipInfo membersh
                 : new MembershipInfo(replicated.configuration(), replicated.wanted());
     }
 
-    static Tree tree(DataTree tree) {
+    static Tree tree(DataTree tree, TreeSize size) {
         return new Tree(tree.lastZxid(), tree.digest(), tree.znodeCount(), tree.ephemeralCount(), tree.watchCount(),
-                tree.approximateDataSize(), tree.sessionCount());
+                tree.approximateDataSize(), tree.sessionCount(), size);
     }
 
     /**
@@ -87,7 +88,31 @@ public record Status(MemberInfo identity, PeerView peer, MembershipInfo membersh
      * @param sessions the number of open sessions in the whole ensemble
      */
     public record Tree(long appliedZxid, long digest, long znodes, long ephemerals, long watches, long dataBytes,
-            long sessions) {}
+            long sessions, TreeSize size) {
+        /** Creates the statistics of a tree without a size limit. */
+        public Tree(long appliedZxid, long digest, long znodes, long ephemerals, long watches, long dataBytes,
+                long sessions) {
+            this(appliedZxid, digest, znodes, ephemerals, watches, dataBytes, sessions,
+                    new TreeSize(dataBytes, SizeLimit.NONE, 0));
+        }
+    }
+
+    /**
+     * The size of the tree and its limit.
+     *
+     * @param bytes the estimated heap use of the znodes, ACLs and sessions
+     * @param limitBytes the limit, or {@link SizeLimit#NONE}; at feature level 1, the limit that level 2 would bring
+     * @param refusals the writes of the whole ensemble that the limit has refused since this process started
+     */
+    public record TreeSize(long bytes, long limitBytes, long refusals) {
+        /** A refused write is rolled back, so a full tree stays somewhat below its limit. */
+        public static final int FULL_PERCENT = 90;
+
+        /** Whether the limit refuses writes that grow the tree, or soon will. */
+        public boolean isFull() {
+            return limitBytes != SizeLimit.NONE && bytes * 100 >= limitBytes * FULL_PERCENT;
+        }
+    }
 
     /**
      * The state of the member's disk.

@@ -137,6 +137,17 @@ public final class Settings {
             "Allows `reconfig` by clients that may write `/zookeeper/config`, initially only the superuser. "
                     + "Does not affect the admin port.");
 
+    // Memory.
+
+    public static final Setting<Long> TREE_BYTES = optional("quorate.treeBytesLimit",
+            number(0, 1L << 40, "bytes"), 0L,
+            "Largest tree that this member holds; 1/4 of the heap if unset, 0 for no limit. Above the smallest value "
+                    + "among the voters, writes that grow the tree fail with `QuotaExceeded`.");
+    public static final Setting<Long> MEMBER_WATCH_BYTES = define("quorate.watchBytesLimit",
+            number(1 << 10, 1L << 40, "bytes"), "1099511627776",
+            "Watches of all sessions on this member, each counted as its path plus 250 bytes. Further watches fail "
+                    + "with `SystemError`. The default is capped at 1/4 of the heap.");
+
     // Storage.
     public static final Setting<Boolean> CREATE_DATA_DIR = define("datadir.autocreate", BOOLEAN, "true",
             "Creates `dataDir` and `dataLogDir` if they are missing. If false, the member exits instead.");

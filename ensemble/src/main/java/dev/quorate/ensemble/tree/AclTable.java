@@ -27,13 +27,21 @@ final class AclTable {
     private final List<Entry> entries = new ArrayList<>();
     private final List<Integer> unused = new ArrayList<>();
     private final List<Integer> idle = new ArrayList<>();
+    /** Fills the place of a dropped entry, so that its ACL can be collected. */
+    private final Entry vacant = new Entry(List.of());
+    private long sizeBytes;
+
+    /** The identities of the last permission check. Entries do not hold them, because each would keep its own copy. */
+    private @Nullable List<AuthIdentity> checkedIdentities;
+    /** Increases whenever {@link #checkedIdentities} changes. */
+    private long checkGeneration;
 
     private static final class Entry {
         private final List<Acl> acl;
         private final long hash;
         private final long bytes;
         private int references;
-        private @Nullable List<AuthIdentity> cachedIdentities;
+        private long cachedGeneration;
         private int cachedPermissions;
 
         private Entry(List<Acl> acl) {
@@ -104,9 +112,13 @@ final class AclTable {
             return true;
         }
         Entry entry = entries.get(number);
-        if (!identities.equals(entry.cachedIdentities)) {
+        if (!identities.equals(checkedIdentities)) {
+            checkedIdentities = identities;
+            checkGeneration++;
+        }
+        if (entry.cachedGeneration != checkGeneration) {
             entry.cachedPermissions = AccessControl.granted(entry.acl, identities);
-            entry.cachedIdentities = identities;
+            entry.cachedGeneration = checkGeneration;
         }
         return (entry.cachedPermissions & perm) != 0;
     }
@@ -115,13 +127,21 @@ final class AclTable {
         return entries.get(number).hash;
     }
 
+    /** Returns the {@link HeapEstimate} of the ACLs that znodes refer to, except {@link Acl#OPEN}. */
+    long sizeBytes() {
+        return sizeBytes;
+    }
+
     void retain(int number) {
-        entries.get(number).references++;
+        if (entries.get(number).references++ == 0 && number != OPEN) {
+            sizeBytes += HeapEstimate.acl(acl(number));
+        }
     }
 
     /** Drops a reference. The ACL stays until {@link #dropUnused}, so that a rollback can still find it. */
     void release(int number) {
         if (--entries.get(number).references == 0 && number != OPEN) {
+            sizeBytes -= HeapEstimate.acl(acl(number));
             idle.add(number);
         }
     }
@@ -131,7 +151,9 @@ final class AclTable {
         for (int i = 0; i < idle.size(); i++) {
             int number = idle.get(i);
             Entry entry = entries.get(number);
-            if (entry.references == 0 && numbers.remove(entry.acl) != null) {
+            if (entry.references == 0 && entry != vacant) {
+                numbers.remove(entry.acl);
+                entries.set(number, vacant);
                 unused.add(number);
             }
         }

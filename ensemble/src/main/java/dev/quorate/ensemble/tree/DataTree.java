@@ -86,7 +86,8 @@ public final class DataTree {
             return new Outcome.Failed(ErrorCode.UNIMPLEMENTED);
         }
         try {
-            return applier.apply(txn);
+            long bytesBefore = state.sizeBytes();
+            return state.sizeLimit.enforce(txn.command(), applier.apply(txn), bytesBefore);
         } catch (RuntimeException e) {
             fault = e;
             return new Outcome.Failed(ErrorCode.SYSTEM_ERROR);
@@ -200,6 +201,15 @@ public final class DataTree {
     /** Returns the total bytes of znode names and data. */
     public long approximateDataSize() {
         return state.contentBytes();
+    }
+
+    /** Returns the estimated heap use of the znodes, ACLs and sessions, to which the size limit applies. */
+    public long sizeBytes() {
+        return state.sizeBytes();
+    }
+
+    public SizeLimit sizeLimit() {
+        return state.sizeLimit;
     }
 
     public int sessionCount() {

@@ -133,7 +133,7 @@ final class ReadProcessor {
     }
 
     private boolean canAddWatch(Caller caller, String path, ReadLimits limits) {
-        return watches.canAdd(caller.sessionId(), path, limits.maxWatchBytes());
+        return watches.canAdd(caller.sessionId(), path, limits);
     }
 
     /**
@@ -353,7 +353,7 @@ final class ReadProcessor {
         for (String path : set.recursive()) {
             watches.watchPersistently(caller, path, AddWatchMode.PERSISTENT_RECURSIVE);
         }
-        return watches.isWithinRestoreLimit(session, limits.maxWatchBytes()) ? Response.Done.DONE : TOO_MANY_WATCHES;
+        return watches.isWithinRestoreLimit(session, limits) ? Response.Done.DONE : TOO_MANY_WATCHES;
     }
 
     private int find(String path) {

@@ -27,6 +27,7 @@ final class SessionTable {
     private Bytes clusterKey = Bytes.EMPTY;
     private @Nullable Mac mac;
     private int ephemeralCount;
+    private long ephemeralBytes;
     private long digest;
 
     /** Sets the secret from which session passwords are derived. */
@@ -50,6 +51,11 @@ final class SessionTable {
 
     int ephemeralCount() {
         return ephemeralCount;
+    }
+
+    /** Returns the {@link HeapEstimate} of the sessions and their sets of ephemerals. */
+    long sizeBytes() {
+        return (long) sessions.size() * HeapEstimate.SESSION_BYTES + ephemeralBytes;
     }
 
     long digest() {
@@ -105,6 +111,7 @@ final class SessionTable {
     void addEphemeral(long id, String path) {
         ephemerals.computeIfAbsent(id, key -> new TreeSet<>()).add(path);
         ephemeralCount++;
+        ephemeralBytes += HeapEstimate.ephemeral(path);
     }
 
     void removeEphemeral(long id, String path) {
@@ -113,6 +120,7 @@ final class SessionTable {
             throw new IllegalStateException("Znode " + path + " is not an ephemeral of session 0x" + Long.toHexString(id));
         }
         ephemeralCount--;
+        ephemeralBytes -= HeapEstimate.ephemeral(path);
         if (paths.isEmpty()) {
             ephemerals.remove(id);
         }

@@ -33,6 +33,7 @@ final class SnapshotWalk {
         sink.record(new SnapshotRecord.Header(state.lastZxid, state.lastTimeMs, state.digest(),
                 state.clusterId,
                 state.sessions.clusterKey(), state.membership));
+        state.sizeLimit.rows().forEach(sink::record);
     }
 
     /** Visits up to {@code budget} rows, and returns true if the snapshot is complete. */

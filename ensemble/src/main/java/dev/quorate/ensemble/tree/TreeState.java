@@ -18,6 +18,7 @@ final class TreeState {
     final AclTable acls = new AclTable();
     final SessionTable sessions = new SessionTable();
     final OriginTable origins = new OriginTable();
+    final SizeLimit sizeLimit = new SizeLimit(this);
     final TreeSet<Integer> containers = new TreeSet<>();
     final TtlIndex ttls = new TtlIndex();
 
@@ -35,6 +36,8 @@ final class TreeState {
     private long membershipDigest;
     private long znodeDigest;
     private long contentBytes;
+    /** The {@link HeapEstimate} of all znodes. */
+    private long znodeBytes;
 
     /** An undo record for one primitive mutation. */
     private sealed interface Undo {
@@ -47,14 +50,14 @@ final class TreeState {
         record ChildrenCounted(int id, int created, int count, long pzxid, long pathHash) implements Undo {}
     }
 
-    /** Returns a hash of the znodes, sessions, origins and membership. */
+    /** Returns a hash of the znodes, sessions, origins, size limit and membership. */
     long digest() {
         Membership present = membership;
         if (!Objects.equals(present, digested)) {
             digested = present;
             membershipDigest = present == null ? 0 : present.digest();
         }
-        return Hash.mix(znodeDigest + sessions.digest() + origins.digest(), membershipDigest);
+        return Hash.mix(znodeDigest + sessions.digest() + origins.digest() + sizeLimit.digest(), membershipDigest);
     }
 
     /** Returns the zxid of the transaction that set the configuration; 0 before bootstrap. */
@@ -74,6 +77,11 @@ final class TreeState {
 
     long contentBytes() {
         return contentBytes;
+    }
+
+    /** Returns the {@link HeapEstimate} of the znodes, ACLs and sessions. It is equal on all members. */
+    long sizeBytes() {
+        return znodeBytes + acls.sizeBytes() + sessions.sizeBytes();
     }
 
     /** Makes the current transaction's changes permanent. */
@@ -121,6 +129,7 @@ final class TreeState {
         int acl = Znode.acl(node);
         acls.retain(acl);
         contentBytes += Znode.contentBytes(node);
+        znodeBytes += HeapEstimate.znode(node);
         znodeDigest += Znode.hash(node, pathHash, acls.hash(acl)) + Znode.childrenHash(node, pathHash);
         if (Znode.owner(node) != 0) {
             sessions.addEphemeral(Znode.owner(node), znodes.path(id));
@@ -136,6 +145,7 @@ final class TreeState {
         byte[] node = znodes.node(id);
         int acl = Znode.acl(node);
         contentBytes -= Znode.contentBytes(node);
+        znodeBytes -= HeapEstimate.znode(node);
         znodeDigest -= Znode.hash(node, pathHash, acls.hash(acl)) + Znode.childrenHash(node, pathHash);
         acls.release(acl);
         if (Znode.owner(node) != 0) {
@@ -155,6 +165,7 @@ final class TreeState {
         byte[] before = znodes.node(id);
         acls.retain(Znode.acl(node));
         contentBytes += Znode.contentBytes(node) - Znode.contentBytes(before);
+        znodeBytes += HeapEstimate.znode(node) - HeapEstimate.znode(before);
         znodeDigest += Znode.hash(node, pathHash, acls.hash(Znode.acl(node)))
                 - Znode.hash(before, pathHash, acls.hash(Znode.acl(before)));
         acls.release(Znode.acl(before));

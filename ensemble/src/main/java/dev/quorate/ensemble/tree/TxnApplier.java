@@ -77,6 +77,7 @@ final class TxnApplier {
                 ErrorCode error = sessionError(txn.origin());
                 yield error != null ? fail(error) : membership.reconfig(reconfig, txn);
             }
+            case Command.AnnounceCapacity capacity -> state.sizeLimit.announce(txn.origin().id(), capacity.bytes());
             case Command.RaiseLevel raise -> membership.raiseLevel(raise, txn);
             case Command.Joint joint -> isLeader(txn) ? membership.joint(joint) : fail(ErrorCode.BAD_ARGUMENTS);
             case Command.Final done -> isLeader(txn) ? membership.finish(done) : fail(ErrorCode.BAD_ARGUMENTS);
@@ -114,6 +115,9 @@ final class TxnApplier {
     private Outcome createSession(Command.CreateSession create, Origin origin) {
         if (create.timeoutMs() <= 0) {
             return fail(ErrorCode.BAD_ARGUMENTS);
+        }
+        if (!state.sizeLimit.admitsSession()) {
+            return fail(ErrorCode.QUOTA_EXCEEDED);
         }
         long id = state.lastZxid;
         Bytes password = state.sessions.password(id);
@@ -186,7 +190,7 @@ final class TxnApplier {
         return new Outcome.MultiDone(results);
     }
 
-    private static Outcome multiFailed(int ops, int failedAt, ErrorCode error) {
+    static Outcome multiFailed(int ops, int failedAt, ErrorCode error) {
         List<ErrorCode> errors = new ArrayList<>(ops);
         for (int i = 0; i < ops; i++) {
             errors.add(i < failedAt ? ErrorCode.OK : i == failedAt ? error : ErrorCode.RUNTIME_INCONSISTENCY);

@@ -81,19 +81,26 @@ final class WatchManager {
         sink.onEvent(new WatchEvent(session, type, path, -1));
     }
 
-    /** Returns true if the session's limit allows a watch on this path. A path that it already watches is free. */
-    boolean canAdd(long session, String path, long maxBytes) {
-        return data.bytes(session) + child.bytes(session) + ReadLimits.BYTES_PER_WATCH + path.length() <= maxBytes
+    /** Returns true if the limits allow a watch on this path. A path that the session already watches is free. */
+    boolean canAdd(long session, String path, ReadLimits limits) {
+        long sessionBytes = data.bytes(session) + child.bytes(session) + ReadLimits.BYTES_PER_WATCH + path.length();
+        long memberBytes = heapBytes() + ReadLimits.HEAP_BYTES_PER_WATCH + path.length();
+        return (sessionBytes <= limits.maxWatchBytes() && memberBytes <= limits.maxMemberWatchBytes())
                 || contains(session, path, WatcherType.ANY);
     }
 
     /**
      * Returns true if the watches restored after a reconnect are within the limit. The limit is doubled here: a path
      * with a data and a child watch was admitted once but counts twice, and a session at the limit must be able to
-     * reconnect.
+     * reconnect. The member's limit is raised by a quarter, so that restoring watches wins over setting new ones.
      */
-    boolean isWithinRestoreLimit(long session, long maxBytes) {
-        return data.bytes(session) + child.bytes(session) <= 2 * maxBytes;
+    boolean isWithinRestoreLimit(long session, ReadLimits limits) {
+        return data.bytes(session) + child.bytes(session) <= 2 * limits.maxWatchBytes()
+                && heapBytes() - limits.maxMemberWatchBytes() <= limits.maxMemberWatchBytes() / 4;
+    }
+
+    private long heapBytes() {
+        return data.heapBytes() + child.heapBytes();
     }
 
     void watchData(Caller caller, String path) {

@@ -31,6 +31,8 @@ final class WatchTable {
     /** The number of recursive watches for each path hash code. */
     private final Map<Integer, Integer> recursive = new HashMap<>();
     private int size;
+    /** The sum of {@link Watcher#bytes} over the sessions that are not removed. */
+    private long bytes;
 
     /** The watches of one session on its current connection, and their approximate size. */
     private static final class Watcher {
@@ -82,6 +84,11 @@ final class WatchTable {
         return watcher == null ? 0 : watcher.bytes;
     }
 
+    /** Returns the approximate heap use of the watches of all sessions. */
+    long heapBytes() {
+        return bytes + (long) size * (ReadLimits.HEAP_BYTES_PER_WATCH - ReadLimits.BYTES_PER_WATCH);
+    }
+
     private static int bytesOf(String path) {
         return ReadLimits.BYTES_PER_WATCH + path.length();
     }
@@ -92,6 +99,7 @@ final class WatchTable {
         if (watcher != null) {
             watcher.isRemoved = true;
             size -= watcher.paths.size();
+            bytes -= watcher.bytes;
             removed.add(watcher);
         }
     }
@@ -172,14 +180,18 @@ final class WatchTable {
         if (after != 0) {
             shard(path).computeIfAbsent(path, key -> new LinkedHashMap<>(2)).put(watcher, after);
             watcher.paths.put(path, after);
-            watcher.bytes += before == 0 ? bytesOf(path) : 0;
-            size += before == 0 ? 1 : 0;
+            if (before == 0) {
+                watcher.bytes += bytesOf(path);
+                bytes += bytesOf(path);
+                size++;
+            }
             return;
         }
         size--;
         removeFromPath(watcher, path);
         watcher.paths.remove(path);
         watcher.bytes -= bytesOf(path);
+        bytes -= bytesOf(path);
         if (watcher.paths.isEmpty()) {
             bySession.remove(watcher.session);
         }

@@ -47,6 +47,7 @@ import java.util.function.ToIntFunction;
  * 28 FETCH               afterZxid, toZxid
  * 29 RECORDS             afterZxid, list of entries
  * 30 ELECTABLE           epoch
+ * 31 CAPACITY            bytes
  *
  * list    = count 4, elements
  * entry   = zxid, timeMs, payload
@@ -89,7 +90,8 @@ public final class PeerCodec {
         HAND_OVER(27),
         FETCH(28),
         RECORDS(29),
-        ELECTABLE(30);
+        ELECTABLE(30),
+        CAPACITY(31);
 
         private static final List<Kind> ALL = List.of(values());
 
@@ -184,6 +186,7 @@ public final class PeerCodec {
                 }
             }
             case MemberMessage.TouchAck m -> begin(Kind.TOUCH_ACK, out).writeLong(m.round()).writeBoolean(m.refusing());
+            case MemberMessage.Capacity m -> begin(Kind.CAPACITY, out).writeLong(m.bytes());
             case MemberMessage.SyncRequest m -> begin(Kind.SYNC_REQUEST, out).writeLong(m.token());
             case MemberMessage.SyncReply m -> writeLongs(Kind.SYNC_REPLY, m.token(), m.zxid(), out);
             case MemberMessage.SnapshotChunk m -> {
@@ -271,6 +274,7 @@ public final class PeerCodec {
             case FORWARD -> new MemberMessage.Forward(in.i64(), in.list(Integer.BYTES, PeerReader::payload));
             case TOUCH -> new MemberMessage.Touch(in.i64(), in.bool(), in.longs());
             case TOUCH_ACK -> new MemberMessage.TouchAck(in.i64(), in.bool());
+            case CAPACITY -> new MemberMessage.Capacity(in.i64());
             case SYNC_REQUEST -> new MemberMessage.SyncRequest(in.i64());
             case SYNC_REPLY -> new MemberMessage.SyncReply(in.i64(), in.i64());
             case SNAPSHOT_CHUNK -> snapshotChunk(in);

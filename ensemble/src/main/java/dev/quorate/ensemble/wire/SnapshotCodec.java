@@ -31,6 +31,8 @@ import java.util.List;
  *
  * Feature level 2:
  * 10 TTL_ZNODE  ttlMs 8, the fields of ZNODE
+ *
+ * 20 SIZE_LIMIT  member id 4, bytes 8 (feature level 2)
  * </pre>
  *
  * <p>HEADER is first and END is last. The other records come in any order, so a child may precede its parent. The root
@@ -49,6 +51,7 @@ public final class SnapshotCodec {
     private static final int SESSION = 3;
     private static final int ZNODE = 4;
     private static final int END = 5;
+    private static final int SIZE_LIMIT = 20;
     private static final int TTL_ZNODE = 10;
 
     private SnapshotCodec() {}
@@ -172,6 +175,11 @@ public final class SnapshotCodec {
                 out.writeInt(row.session().timeoutMs());
                 out.writeInt(row.session().owner());
             }
+            case SnapshotRecord.SizeLimitRow row -> {
+                out.writeByte(SIZE_LIMIT);
+                out.writeInt(row.memberId());
+                out.writeLong(row.bytes());
+            }
             case SnapshotRecord.Znode znode -> writeZnode(znode, out);
             case SnapshotRecord.End end -> {
                 out.writeByte(END);
@@ -224,6 +232,7 @@ public final class SnapshotCodec {
             case ORIGIN -> new SnapshotRecord.OriginRow(
                     new OriginSeq(new Origin(in.readInt(), in.readLong(), in.readLong()), in.readLong()));
             case SESSION -> new SnapshotRecord.SessionRow(new Session(in.readLong(), in.readInt(), in.readInt()));
+            case SIZE_LIMIT -> new SnapshotRecord.SizeLimitRow(in.readInt(), in.readLong());
             case ZNODE -> readZnode(0, in);
             case TTL_ZNODE -> readZnode(in.readLong(), in);
             case END -> new SnapshotRecord.End(in.readLong(), in.readLong());

@@ -48,6 +48,7 @@ import org.jspecify.annotations.Nullable;
  * 16 ABANDON           change zxid 8, {@link ErrorCode} 4
  * 17 RECOVER           feature level 4, highestId 4, members
  * 20 CREATE_TTL        the fields of CREATE, ttlMs 8; feature level 2, also in a MULTI
+ * 30 ANNOUNCE_CAPACITY bytes 8 (feature level 2)
  * </pre>
  */
 public final class TxnCodec {
@@ -93,6 +94,7 @@ public final class TxnCodec {
 
     // Feature level 2.
     private static final int FLAGS = 18;
+    private static final int ANNOUNCE_CAPACITY = 30;
     private static final int CREATE_TTL = 20;
 
     private static final VarHandle INT = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
@@ -273,6 +275,10 @@ public final class TxnCodec {
                 out.writeString(delete.path());
             }
             case Command.Reconfig reconfig -> writeReconfig(reconfig, out);
+            case Command.AnnounceCapacity capacity -> {
+                out.writeByte(ANNOUNCE_CAPACITY);
+                out.writeLong(capacity.bytes());
+            }
             case Command.RaiseLevel raise -> {
                 out.writeByte(RAISE_LEVEL);
                 out.writeInt(raise.level());
@@ -370,6 +376,7 @@ public final class TxnCodec {
             case DELETE_CONTAINER -> new Command.DeleteContainer(in.readString());
             case RECONFIG -> reconfig(in.readString(), in.readString(), in.readBoolean(), in.readString(),
                     in.readLong());
+            case ANNOUNCE_CAPACITY -> new Command.AnnounceCapacity(in.readLong());
             case RAISE_LEVEL -> new Command.RaiseLevel(in.readInt());
             case JOINT -> new Command.Joint(in.readLong(), ConfigurationCodec.read(in));
             case FINAL -> new Command.Final(in.readLong(), in.readInt(), in.readInt(),

@@ -39,6 +39,9 @@ public sealed interface MemberMessage extends Message {
     /** Leader to learner: the sync can be answered once {@code zxid} is applied. */
     record SyncReply(long token, long zxid) implements MemberMessage {}
 
+    /** To any peer that supports feature level 2, when the link comes up: how large a tree the sender can hold. */
+    record Capacity(long bytes) implements MemberMessage {}
+
     /**
      * Leader to learner: one chunk of a snapshot. Chunks are sent in order, starting at offset 0.
      *

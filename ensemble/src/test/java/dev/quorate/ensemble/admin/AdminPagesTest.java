@@ -54,6 +54,7 @@ class AdminPagesTest {
                 + "\"stayOutCode\":null,\"awaitsReadmission\":false,"
                 + "\"setAside\":null,\"clientAddress\":\"h:2181\",\"sessions\":6,\"connections\":5,\"znodes\":40,\"watches\":7,"
                 + "\"digest\":\"abc\",\"diskUsableBytes\":4096,\"diskShort\":false,\"writesRefused\":false,"
+                + "\"treeSize\":{\"bytes\":1000,\"limitBytes\":0,\"full\":false},"
                 + "\"settings\":{\"snapCount\":\"500\"}}\n");
         assertThat(fields(page.substring(page.indexOf('{')))).contains("stayOutReason", "digest");
     }

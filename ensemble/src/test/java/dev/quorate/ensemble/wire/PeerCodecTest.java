@@ -32,6 +32,7 @@ class PeerCodecTest {
             new Message.Fetch(5, 9),
             new Message.Records(5, List.of(new Entry(6, 2, PAYLOAD))),
             new MemberMessage.Forward(4, List.of(PAYLOAD, PAYLOAD)),
+            new MemberMessage.Capacity(1L << 33),
             new MemberMessage.TouchAck(3, true), new MemberMessage.SyncRequest(2), new MemberMessage.SyncReply(2, 11),
             new MemberMessage.SnapshotChunk(6, 1 << 20, PAYLOAD, true));
 

@@ -125,6 +125,8 @@ public final class UnknownWriteResolver {
             }
             case Command.Reconfig reconfig -> {
             }
+            case Command.AnnounceCapacity capacity -> {
+            }
             case Command.RaiseLevel raise -> {
             }
             case Command.Joint joint -> {

@@ -25,7 +25,6 @@ public final class SnapshotTaker {
     /** The longest time that one slice may occupy the loop. A batch ends at least every 10 ms. */
     private static final long SLICE_NS = 2_000_000;
     private static final int CHUNK_BYTES = 256 << 10;
-    private static final int MAX_BUFFERED_BYTES = 128 << 20;
     private static final int MAX_UNWRITTEN_CHUNKS = 4;
 
     private final Storage storage;
@@ -34,6 +33,7 @@ public final class SnapshotTaker {
     private final Histogram latency;
     private final Logger log;
     private final SnapshotSchedule schedule;
+    private final long maxBufferedBytes;
     private long startedNs;
     private int znodes;
     private long writtenBytes;
@@ -51,6 +51,7 @@ public final class SnapshotTaker {
         this.clock = clock;
         this.latency = latency;
         this.log = log;
+        this.maxBufferedBytes = settings.snapshotBufferBytes();
         this.schedule = new SnapshotSchedule(random.nextLong(), settings.snapCount());
     }
 
@@ -83,6 +84,8 @@ public final class SnapshotTaker {
             if (committed && !finishing && schedule.isDue(replica.tree().znodeCount())) {
                 begin();
             }
+        } else if (writer != null && writer.size() > maxBufferedBytes && unwrittenChunks > 0) {
+            abandon(); // Changed znodes are buffered faster than the disk writes. A later snapshot may succeed.
         } else {
             long untilNs = clock.monotonicNs() + SLICE_NS;
             while (walked != null && unwrittenChunks < MAX_UNWRITTEN_CHUNKS && clock.monotonicNs() < untilNs) {
@@ -109,10 +112,6 @@ public final class SnapshotTaker {
         SnapshotCodec.Writer bytes = writer;
         if (bytes == null) {
             throw new IllegalStateException("A snapshot is in progress but has no writer");
-        }
-        if (bytes.size() > MAX_BUFFERED_BYTES) {
-            abandon(); // Changed znodes are buffered faster than the disk writes. A later snapshot may succeed.
-            return;
         }
         boolean complete = false;
         for (int i = 0; i < SLICE_ZNODES && bytes.size() < CHUNK_BYTES && !complete; i++) {

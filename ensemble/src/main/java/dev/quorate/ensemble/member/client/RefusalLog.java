@@ -36,6 +36,8 @@ final class RefusalLog {
         BAD_AUTH,
         WRONG_ENSEMBLE,
         LOW_DISK_SPACE,
+        TREE_SIZE,
+        SESSIONS,
         RECONFIG_DISABLED,
         FEATURE_LEVEL,
         WATCHES,
@@ -121,6 +123,17 @@ final class RefusalLog {
                 + " grow the data. Delete znodes or enlarge the disks (quorate.diskReserveBytes)");
     }
 
+    void onTreeSizeLimit(Client client, long sizeBytes, long limitBytes) {
+        warn(Cause.TREE_SIZE, REFUSED_REQUEST, client, "the write would grow the tree from " + sizeBytes
+                + " bytes to more than its limit of " + limitBytes + " bytes. Delete znodes or give every voter a"
+                + " larger heap (quorate.treeBytesLimit)");
+    }
+
+    void onSessionLimit(Client client, long maxSessions) {
+        warn(Cause.SESSIONS, REFUSED_CONNECTION, client,
+                "the ensemble has reached its limit of " + maxSessions + " sessions (derived from quorate.treeBytesLimit)");
+    }
+
     void onReconfigDisabled(Client client) {
         warn(Cause.RECONFIG_DISABLED, REFUSED_REQUEST, client, "reconfig is disabled on this member (reconfigEnabled)");
     }
@@ -158,7 +171,8 @@ final class RefusalLog {
             boolean restored = read instanceof Request.SetWatches;
             warn(restored ? Cause.RESTORED_WATCHES : Cause.WATCHES, restored ? DISCONNECTED : REFUSED_REQUEST, client,
                     "its watches would exceed " + settings.reads().maxWatchBytes()
-                            + " bytes (quorate.sessionWatchBytesLimit)");
+                            + " bytes (quorate.sessionWatchBytesLimit), or those of all sessions "
+                            + settings.reads().maxMemberWatchBytes() + " bytes (quorate.watchBytesLimit)");
         } else if (error == ErrorCode.MARSHALLING_ERROR) {
             warn(Cause.REPLY_BYTES, REFUSED_REQUEST, client,
                     "the reply" + (read instanceof Request.ReadOp op ? " for " + LogText.quote(op.path()) : "")

@@ -5,6 +5,7 @@ import dev.quorate.ensemble.member.port.MemberSettings;
 import dev.quorate.ensemble.member.replica.Forwarder;
 import dev.quorate.ensemble.member.replica.OutcomeCallback;
 import dev.quorate.ensemble.member.replica.Replica;
+import dev.quorate.ensemble.tree.DataTree;
 import dev.quorate.ensemble.tree.model.Caller;
 import dev.quorate.ensemble.tree.model.Command;
 import dev.quorate.ensemble.tree.model.ErrorCode;
@@ -367,7 +368,12 @@ final class RequestPipeline {
             return;
         }
         client.output().reply(pending.xid, pending.zxid, response);
-        services.refusals().checkWrite(client, command, outcome);
+        DataTree tree = services.replica().tree();
+        if (tree.sizeLimit().hasRefused(pending.zxid)) {
+            services.refusals().onTreeSizeLimit(client, tree.sizeBytes(), tree.sizeLimit().bytes());
+        } else {
+            services.refusals().checkWrite(client, command, outcome);
+        }
     }
 
     private void reply(Pending pending, Response response) {

@@ -5,6 +5,7 @@ import dev.quorate.ensemble.member.replica.Forwarder;
 import dev.quorate.ensemble.member.replica.Replica;
 import dev.quorate.ensemble.tree.model.Bytes;
 import dev.quorate.ensemble.tree.model.Command;
+import dev.quorate.ensemble.tree.model.ErrorCode;
 import dev.quorate.ensemble.tree.model.Outcome;
 import java.util.HashMap;
 import java.util.Map;
@@ -97,6 +98,11 @@ final class SessionHandshake {
                 establish(client, created.sessionId(), created.timeoutMs(), created.password(), lastZxidSeen);
             case Outcome.SessionAttached attached ->
                 establish(client, attached.sessionId(), attached.timeoutMs(), attached.password(), lastZxidSeen);
+            case Outcome.Failed failed when failed.error() == ErrorCode.QUOTA_EXCEEDED -> {
+                // Without a response, the client retries. An expired session would make it give up.
+                refusals.onSessionLimit(client, replica.tree().sizeLimit().maxSessions());
+                sessions.close(client);
+            }
             default -> refuseAsExpired(client);
         }
     }

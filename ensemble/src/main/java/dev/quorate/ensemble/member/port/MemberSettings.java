@@ -15,6 +15,8 @@ import java.util.function.Supplier;
 
 /** The identity of a member and the settings that it runs with. Use {@link #get} to read any of the {@link Settings}. */
 public final class MemberSettings {
+    public static final long DEFAULT_SNAPSHOT_BUFFER_BYTES = 128 << 20;
+
     private static final int HEARTBEATS_PER_PEER_TIMEOUT = 10;
     /** Connected clients can have twice the outstanding limit in flight. Any more is from closed connections. */
     private static final int UNAPPLIED_PER_OUTSTANDING = 3;
@@ -26,6 +28,7 @@ public final class MemberSettings {
     private final String clusterId;
     private final int heartbeatMs;
     private final long maxUnappliedBytes;
+    private final long snapshotBufferBytes;
     private final IntConsumer clientPortListener;
     private final FeatureLevels levels;
 
@@ -37,6 +40,7 @@ public final class MemberSettings {
         clusterId = builder.clusterId;
         heartbeatMs = builder.heartbeatMs;
         maxUnappliedBytes = builder.maxUnappliedBytes;
+        snapshotBufferBytes = builder.snapshotBufferBytes;
         clientPortListener = builder.clientPortListener;
         levels = builder.levels;
     }
@@ -119,6 +123,11 @@ public final class MemberSettings {
         return maxUnappliedBytes;
     }
 
+    /** Returns the size of a snapshot's unwritten records at which the snapshot is abandoned. */
+    public long snapshotBufferBytes() {
+        return snapshotBufferBytes;
+    }
+
     /** Returns the listener that receives, on the loop, this member's client port in the current configuration. */
     public IntConsumer clientPort() {
         return clientPortListener;
@@ -136,7 +145,7 @@ public final class MemberSettings {
     }
 
     public ReadLimits reads() {
-        return new ReadLimits(get(Settings.REPLY_BYTES), get(Settings.WATCH_BYTES));
+        return new ReadLimits(get(Settings.REPLY_BYTES), get(Settings.WATCH_BYTES), get(Settings.MEMBER_WATCH_BYTES));
     }
 
     /** Returns the session timeout that a client is granted when it requests {@code requestedMs}. */
@@ -186,6 +195,7 @@ public final class MemberSettings {
         private String clusterId = "";
         private int heartbeatMs;
         private long maxUnappliedBytes;
+        private long snapshotBufferBytes = DEFAULT_SNAPSHOT_BUFFER_BYTES;
         private IntConsumer clientPortListener = port -> {};
         private FeatureLevels levels = FeatureLevels.SUPPORTED;
 
@@ -214,6 +224,11 @@ public final class MemberSettings {
 
         public Builder maxUnappliedBytes(long maxUnappliedBytes) {
             this.maxUnappliedBytes = maxUnappliedBytes;
+            return this;
+        }
+
+        public Builder snapshotBufferBytes(long snapshotBufferBytes) {
+            this.snapshotBufferBytes = snapshotBufferBytes;
             return this;
         }
 

@@ -112,11 +112,6 @@ public interface Storage {
     /** Returns the approximate number of bytes waiting to be written. Any thread may call this. */
     long queuedBytes();
 
-    /** Whether the write backlog exceeds {@link #MAX_QUEUED_BYTES}. */
-    default boolean isFull() {
-        return queuedBytes() > MAX_QUEUED_BYTES;
-    }
-
     /** Measures the free space, then calls {@link Listener#onFreeSpace}. Heavy writing also triggers that call. */
     void checkFreeSpace();
 

@@ -46,7 +46,7 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
 
     private static final int CHUNK_BYTES = 256 << 10;
     private static final int MIN_HANDSHAKE_TIMEOUT_MS = 2000;
-    private static final long MAX_UNPROCESSED_BYTES = 16 << 20;
+    private static final long MAX_UNPROCESSED_BYTES = Math.min(16 << 20, Runtime.getRuntime().maxMemory() / 32);
 
     /** Receives the events of connections. Methods run on the loop unless their comment names another thread. */
     interface Listener {

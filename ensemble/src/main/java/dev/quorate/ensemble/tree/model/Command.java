@@ -55,6 +55,18 @@ public sealed interface Command {
     record RaiseLevel(int level) implements Command {}
 
     /**
+     * Announces how large a tree the origin can hold.
+     *
+     * @param bytes 0 if the origin sets no limit
+     */
+    record AnnounceCapacity(long bytes) implements Command {
+        @Override
+        public int requiredLevel() {
+            return FeatureLevel.TWO;
+        }
+    }
+
+    /**
      * Enters a joint configuration, in which every decision needs a quorum of both the old and the new members. Only
      * the leader proposes it.
      *

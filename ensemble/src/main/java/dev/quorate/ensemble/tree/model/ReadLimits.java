@@ -6,8 +6,18 @@ package dev.quorate.ensemble.tree.model;
  * @param maxReplyBytes the maximum size of a list of children, and of a multiRead reply with several results
  * @param maxWatchBytes the maximum size of a session's watches; each counts as its path length plus {@value
  *     #BYTES_PER_WATCH}
+ * @param maxMemberWatchBytes the maximum size of all sessions' watches; each counts as its path length plus {@value
+ *     #HEAP_BYTES_PER_WATCH}
  */
-public record ReadLimits(int maxReplyBytes, long maxWatchBytes) {
-    /** The approximate memory overhead of a watch, excluding its path. */
+public record ReadLimits(int maxReplyBytes, long maxWatchBytes, long maxMemberWatchBytes) {
+    /** What a watch counts toward its session's limit, excluding its path. */
     public static final int BYTES_PER_WATCH = 100;
+
+    /** The heap that the only watch on a path occupies, excluding the path. */
+    public static final int HEAP_BYTES_PER_WATCH = 250;
+
+    /** Creates limits that apply to each session only. */
+    public ReadLimits(int maxReplyBytes, long maxWatchBytes) {
+        this(maxReplyBytes, maxWatchBytes, Long.MAX_VALUE);
+    }
 }

@@ -25,6 +25,14 @@ public sealed interface SnapshotRecord {
 
     record SessionRow(Session session) implements SnapshotRecord {}
 
+    /** The size of the tree that a member has announced it can hold. */
+    record SizeLimitRow(int memberId, long bytes) implements SnapshotRecord {
+        @Override
+        public int requiredLevel() {
+            return FeatureLevel.TWO;
+        }
+    }
+
     /**
      * A znode.
      *

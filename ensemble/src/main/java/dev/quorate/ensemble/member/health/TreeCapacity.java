@@ -1,0 +1,82 @@
+package dev.quorate.ensemble.member.health;
+
+import dev.quorate.ensemble.member.port.MemberSettings;
+import dev.quorate.ensemble.member.port.Transport;
+import dev.quorate.ensemble.member.replica.Forwarder;
+import dev.quorate.ensemble.member.replica.Replica;
+import dev.quorate.ensemble.settings.Settings;
+import dev.quorate.ensemble.tree.DataTree;
+import dev.quorate.ensemble.tree.SizeLimit;
+import dev.quorate.ensemble.tree.model.Caller;
+import dev.quorate.ensemble.tree.model.Command;
+import dev.quorate.ensemble.tree.model.FeatureLevel;
+import dev.quorate.ensemble.zab.Configuration;
+import dev.quorate.ensemble.zab.MemberMessage;
+import dev.quorate.ensemble.zab.PeerInfo;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * Tells the ensemble how large a tree this member can hold. From feature level 2, a transaction puts that size into the
+ * replicated {@link SizeLimit}. Members also exchange their sizes when a link comes up, so that each knows at feature
+ * level 1 which limit a higher level would bring.
+ */
+public final class TreeCapacity {
+    /** An announcement is repeated until the tree shows it, because its outcome is lost if a snapshot is installed. */
+    private static final long REPEAT_MS = 5_000;
+
+    private final int id;
+    private final long localBytes;
+    private final Replica replica;
+    private final Forwarder forwarder;
+    private final Transport transport;
+    /** The size that each peer last sent on a link. */
+    private final Map<Integer, Long> peerBytes = new TreeMap<>();
+
+    private long nextAnnouncementMs = Long.MIN_VALUE;
+
+    public TreeCapacity(MemberSettings settings, Replica replica, Forwarder forwarder, Transport transport) {
+        this.id = settings.id();
+        this.localBytes = settings.get(Settings.TREE_BYTES);
+        this.replica = replica;
+        this.forwarder = forwarder;
+        this.transport = transport;
+    }
+
+    /** Announces this member's size if the tree has another. The whole tree must be committed. */
+    public void announceIfChanged(long nowMs) {
+        DataTree tree = replica.tree();
+        Configuration configuration = tree.configuration();
+        if (configuration == null || configuration.member(id) == null || !tree.hasLevel(FeatureLevel.TWO)
+                || tree.sizeLimit().announcedBy(id) == localBytes || nowMs < nextAnnouncementMs) {
+            return;
+        }
+        nextAnnouncementMs = nowMs + REPEAT_MS;
+        forwarder.submit(Caller.ENSEMBLE, new Command.AnnounceCapacity(localBytes), (zxid, outcome) -> {});
+    }
+
+    public void onLinkUp(int peer, long link, PeerInfo info) {
+        peerBytes.remove(peer);
+        if (localBytes != SizeLimit.NONE && info.level() >= FeatureLevel.TWO) {
+            transport.send(peer, link, new MemberMessage.Capacity(localBytes));
+        }
+    }
+
+    public void onPeerCapacity(int peer, long bytes) {
+        peerBytes.put(peer, bytes);
+    }
+
+    /** Returns the limit in force or, at feature level 1, the limit that level 2 would bring. */
+    public long limitBytes() {
+        DataTree tree = replica.tree();
+        Configuration configuration = tree.configuration();
+        if (configuration == null || tree.hasLevel(FeatureLevel.TWO)) {
+            return tree.sizeLimit().bytes();
+        }
+        long limit = SizeLimit.NONE;
+        for (int voter : configuration.voters()) {
+            limit = SizeLimit.smaller(limit, voter == id ? localBytes : peerBytes.getOrDefault(voter, SizeLimit.NONE));
+        }
+        return limit;
+    }
+}

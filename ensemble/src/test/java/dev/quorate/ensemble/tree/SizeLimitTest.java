@@ -1,0 +1,175 @@
+package dev.quorate.ensemble.tree;
+
+import static dev.quorate.ensemble.tree.TestTree.assertFailed;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorate.ensemble.tree.model.Acl;
+import dev.quorate.ensemble.tree.model.AuthIdentity;
+import dev.quorate.ensemble.tree.model.Bytes;
+import dev.quorate.ensemble.tree.model.Caller;
+import dev.quorate.ensemble.tree.model.Command;
+import dev.quorate.ensemble.tree.model.CreateMode;
+import dev.quorate.ensemble.tree.model.ErrorCode;
+import dev.quorate.ensemble.tree.model.FeatureLevel;
+import dev.quorate.ensemble.tree.model.Origin;
+import dev.quorate.ensemble.tree.model.Outcome;
+import dev.quorate.ensemble.tree.model.ReadLimits;
+import dev.quorate.ensemble.tree.model.Request;
+import dev.quorate.ensemble.tree.model.Response;
+import dev.quorate.ensemble.wire.MalformedPacketException;
+import dev.quorate.ensemble.wire.SnapshotCodec;
+import dev.quorate.ensemble.zab.ConfigMember;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** Tests the estimate of the tree's size, and the limits on znodes, ACLs, sessions and watches. */
+class SizeLimitTest {
+    private static final String KILOBYTE = "x".repeat(1000);
+
+    private final TestTree tree = new TestTree(FeatureLevel.TWO);
+
+    @Test
+    void onlyWritesThatGrowTheTreeBeyondTheLimitAreRefused() {
+        tree.create("/a", KILOBYTE, CreateMode.PERSISTENT);
+        tree.create("/b", KILOBYTE, CreateMode.PERSISTENT);
+        long size = tree.tree.sizeBytes();
+        announce(1, size);
+        tree.read(new Request.Exists("/c", true));
+        assertFailed(tree.create("/c"), ErrorCode.QUOTA_EXCEEDED);
+        assertThat(tree.tree.sizeLimit().hasRefused(tree.zxid)).isTrue();
+        assertFailed(tree.setData("/a", KILOBYTE + KILOBYTE), ErrorCode.QUOTA_EXCEEDED);
+        assertFailed(tree.apply(new Command.SetAcl("/a", acl("user"), -1)), ErrorCode.QUOTA_EXCEEDED);
+        assertFailed(tree.create("/a"), ErrorCode.NODE_EXISTS);
+        assertThat(tree.tree.sizeBytes()).isEqualTo(size);
+        assertThat(tree.events).isEmpty();
+
+        announce(1, 1);
+        assertThat(tree.setData("/a", KILOBYTE)).isInstanceOf(Outcome.StatResult.class);
+        assertThat(tree.setData("/a", "shorter")).isInstanceOf(Outcome.StatResult.class);
+        assertThat(tree.delete("/b")).isInstanceOf(Outcome.Deleted.class);
+        tree.session(TestTree.ORIGIN);
+
+        announce(1, size);
+        assertThat(tree.create("/c")).isInstanceOf(Outcome.Created.class);
+    }
+
+    @Test
+    void onlyTheNetGrowthOfAMultiCounts() {
+        tree.create("/a", KILOBYTE, CreateMode.PERSISTENT);
+        announce(1, 1);
+        assertThat(tree.apply(replace("/a", "/b", KILOBYTE))).isInstanceOf(Outcome.MultiDone.class);
+        assertThat(tree.apply(replace("/b", "/c", KILOBYTE + KILOBYTE))).isEqualTo(
+                new Outcome.MultiFailed(List.of(ErrorCode.QUOTA_EXCEEDED, ErrorCode.RUNTIME_INCONSISTENCY)));
+        assertThat(tree.children("/")).containsExactlyInAnyOrder("zookeeper", "b");
+    }
+
+    @Test
+    void sizeCountsEachAclOnceAndReturnsToItsStart() {
+        long empty = tree.tree.sizeBytes();
+        Caller owner = tree.session(TestTree.ORIGIN);
+        tree.create(owner, "/a", null, CreateMode.EPHEMERAL, acl(KILOBYTE));
+        long one = tree.tree.sizeBytes();
+        tree.create(owner, "/b", null, CreateMode.EPHEMERAL, acl(KILOBYTE));
+        assertThat(one - empty).isGreaterThan(2000);
+        assertThat(tree.tree.sizeBytes() - one).isBetween(100L, 300L);
+        tree.apply(owner, new Command.CloseSession(owner.sessionId(), false));
+        assertThat(tree.tree.sizeBytes()).isEqualTo(empty);
+    }
+
+    @Test
+    void largeZnodeCountsAsWholeHeapRegions() {
+        long empty = tree.tree.sizeBytes();
+        tree.create("/a", KILOBYTE.repeat(600), CreateMode.PERSISTENT);
+        assertThat(tree.tree.sizeBytes() - empty).isEqualTo(1 << 20);
+        tree.setData("/a", "x".repeat((1 << 20) - 50));
+        assertThat(tree.tree.sizeBytes() - empty).isEqualTo(2 << 20);
+    }
+
+    @Test
+    void limitIsTheSmallestSizeAmongTheCurrentVoters() {
+        announce(1, 9000);
+        announce(2, 5000);
+        announce(3, 1000);
+        assertThat(tree.tree.sizeLimit().bytes()).isEqualTo(9000);
+        configure(member(1, true), member(2, true), member(3, false));
+        assertThat(tree.tree.sizeLimit().bytes()).isEqualTo(5000);
+        announce(2, SizeLimit.NONE);
+        assertThat(tree.tree.sizeLimit().bytes()).isEqualTo(9000);
+        announce(2, 7000);
+        configure(member(1, true), member(3, false));
+        assertThat(tree.tree.sizeLimit().bytes()).isEqualTo(9000);
+    }
+
+    @Test
+    void snapshotKeepsTheSizeAndTheLimit() throws MalformedPacketException {
+        tree.create(tree.caller, "/e", KILOBYTE, CreateMode.EPHEMERAL, acl("user"));
+        tree.create("/c", null, CreateMode.CONTAINER);
+        tree.create("/c/child");
+        tree.setData("/c/child", KILOBYTE);
+        announce(1, 12_345);
+        var writer = new SnapshotCodec.Writer();
+        tree.tree.startSnapshot(writer);
+        tree.tree.continueSnapshot(Integer.MAX_VALUE);
+        var reader = new SnapshotCodec.Reader(event -> {}, FeatureLevels.SUPPORTED);
+        reader.accept(writer.take());
+        DataTree loaded = reader.finish();
+        assertThat(loaded.sizeBytes()).isEqualTo(tree.tree.sizeBytes());
+        assertThat(loaded.sizeLimit().bytes()).isEqualTo(12_345);
+    }
+
+    @Test
+    void featureLevelOneHasNoLimit() {
+        var old = new TestTree(FeatureLevel.ONE);
+        assertFailed(old.apply(Caller.ENSEMBLE, new Command.AnnounceCapacity(1)), ErrorCode.UNIMPLEMENTED);
+        assertThat(old.create("/a")).isInstanceOf(Outcome.Created.class);
+    }
+
+    @Test
+    void sessionsAreLimitedInTotal() {
+        announce(1, 1);
+        while (tree.tree.sessionCount() < 10_000) {
+            tree.session(TestTree.ORIGIN);
+        }
+        assertFailed(tree.apply(new Command.CreateSession(1000)), ErrorCode.QUOTA_EXCEEDED);
+        tree.apply(new Command.CloseSession(tree.caller.sessionId(), false));
+        tree.session(TestTree.ORIGIN);
+    }
+
+    @Test
+    void watchesOfAllSessionsAreLimitedInTotal() {
+        var limits = new ReadLimits(1 << 20, 1 << 20, 2 * (ReadLimits.HEAP_BYTES_PER_WATCH + 2));
+        Caller other = tree.session(TestTree.ORIGIN);
+        assertFailed(tree.tree.read(new Request.Exists("/a", true), tree.caller, limits), ErrorCode.NO_NODE);
+        assertFailed(tree.tree.read(new Request.Exists("/b", true), other, limits), ErrorCode.NO_NODE);
+        Response refused = tree.tree.read(new Request.Exists("/c", true), other, limits);
+        assertFailed(refused, ErrorCode.SYSTEM_ERROR);
+        tree.tree.removeWatches(tree.caller.sessionId());
+        assertFailed(tree.tree.read(new Request.Exists("/c", true), other, limits), ErrorCode.NO_NODE);
+        tree.create("/b");
+        assertFailed(tree.tree.read(new Request.Exists("/d", true), other, limits), ErrorCode.NO_NODE);
+        assertFailed(tree.tree.read(new Request.Exists("/e", true), other, limits), ErrorCode.SYSTEM_ERROR);
+    }
+
+    private void announce(int member, long bytes) {
+        Origin origin = member == TestTree.ORIGIN.id() ? TestTree.ORIGIN : new Origin(member, 1, 1);
+        assertThat(tree.apply(origin, Caller.ENSEMBLE, new Command.AnnounceCapacity(bytes)))
+                .isInstanceOf(Outcome.Checked.class);
+    }
+
+    private void configure(ConfigMember... members) {
+        tree.apply(new Origin(0, 0, 0), Caller.ENSEMBLE, new Command.Recover(FeatureLevel.TWO, 3, List.of(members)));
+    }
+
+    private static ConfigMember member(int id, boolean voter) {
+        return new ConfigMember(id, 1, voter, "m" + id + ":2888:3888:" + (voter ? "participant" : "observer"));
+    }
+
+    private static Command.Multi replace(String deleted, String created, String data) {
+        return new Command.Multi(List.of(new Command.Create(created, Bytes.utf8(data), Acl.OPEN, CreateMode.PERSISTENT),
+                new Command.Delete(deleted, -1)));
+    }
+
+    private static List<Acl> acl(String user) {
+        return List.of(new Acl(Acl.READ, new AuthIdentity("digest", user + ":hash")));
+    }
+}
