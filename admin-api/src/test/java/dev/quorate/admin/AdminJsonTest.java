@@ -25,16 +25,16 @@ class AdminJsonTest {
             "stayOutReason":null,"awaitsReadmission":false,\
             "setAside":{"reason":"copy","epoch":2,"lastZxid":"0x200000003","damage":null},"clientAddress":"h:2181",\
             "sessions":6,"connections":5,"znodes":40,"watches":7,"digest":"abc","diskUsableBytes":4096,\
-            "diskShort":false,"writesRefused":false,"treeSize":{"bytes":9,"limitBytes":10,"full":true},\
-            "settings":{"snapCount":"500"}}""";
+            "diskShort":false,"writesRefused":false,"settings":{"snapCount":"500"}}""";
 
     @Test
-    void releasedStatusIsReadAndWrittenWithOnlyTheCodeAdded() {
+    void releasedStatusIsReadAndWrittenWithOnlyOptionalFieldsAdded() {
         var status = readStatus(RELEASED_STATUS);
         assertThat(status.role()).isEqualTo(MemberStatus.Role.BOOTSTRAPPING);
         assertThat(status.lastLoggedZxid()).isEqualTo(0x8000000200000009L);
         assertThat(AdminJson.write(status)).isEqualTo(
-                RELEASED_STATUS.replace("\"stayOutReason\":null,", "\"stayOutReason\":null,\"stayOutCode\":null,"));
+                RELEASED_STATUS.replace("\"stayOutReason\":null,", "\"stayOutReason\":null,\"stayOutCode\":null,")
+                        .replace("\"settings\":", "\"treeSize\":null,\"settings\":"));
     }
 
     @Test
