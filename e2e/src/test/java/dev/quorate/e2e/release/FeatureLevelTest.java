@@ -34,6 +34,7 @@ class FeatureLevelTest {
     private static final Duration LIMIT = Duration.ofSeconds(90);
     private static final String TOKEN = "the token of this ensemble";
     private static final int BUILD_TOO_OLD = 13;
+    private static final int SNAP_COUNT = 100;
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     Path folder;
@@ -48,7 +49,8 @@ class FeatureLevelTest {
     void prepare() throws Exception {
         Path token = Files.writeString(folder.resolve("admin.token"), TOKEN);
         ensemble = EnsembleProcesses.prepare(new EnsembleProcesses.Options(ServerKind.QUORATE, folder, 3)
-                .with(Map.of("quorate.adminTokenFile", token.toString(), "extendedTypesEnabled", "true")));
+                .with(Map.of("quorate.adminTokenFile", token.toString(), "extendedTypesEnabled", "true",
+                        "snapCount", Integer.toString(SNAP_COUNT))));
         first = ensemble.members().getFirst();
         last = ensemble.members().getLast();
     }
@@ -75,8 +77,14 @@ class FeatureLevelTest {
         try (var admin = new AdminClient(); ZooKeeper client = SampleData.connect(first.clientAddress())) {
             raiseLevel(admin);
             createWithTtl(client);
+            for (int i = 0; i < 10 * SNAP_COUNT; i++) {
+                client.setData("/ttl", new byte[0], i);
+            }
         }
         awaitAgreement(2);
+        // The previous release meets level 2 in a snapshot: first on its own disk, then in the leader's.
+        assertPreviousReleaseExitsAndDamagesNothing();
+        emptyDiskOfLast();
         assertPreviousReleaseExitsAndDamagesNothing();
     }
 
@@ -86,11 +94,15 @@ class FeatureLevelTest {
         try (ZooKeeper client = SampleData.connect(first.clientAddress())) {
             createWithTtl(client);
         }
+        emptyDiskOfLast();
+        assertPreviousReleaseExitsAndDamagesNothing();
+    }
+
+    private void emptyDiskOfLast() throws Exception {
         last.kill();
         Path data = last.folder().resolve("data");
         DataFolders.delete(data);
         Files.writeString(Files.createDirectory(data).resolve("myid"), last.id() + "\n");
-        assertPreviousReleaseExitsAndDamagesNothing();
     }
 
     private void assertPreviousReleaseExitsAndDamagesNothing() throws Exception {

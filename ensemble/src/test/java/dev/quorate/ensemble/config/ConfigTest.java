@@ -330,6 +330,19 @@ class ConfigTest {
                 .hasMessageContaining("-Dzookeeper.enforce.auth.enabled: client authentication cannot be enforced");
     }
 
+    @Test
+    void containerPropertiesHaveNoPrefix() throws Exception {
+        var flags = new Properties();
+        flags.setProperty("znode.container.checkIntervalMs", "50");
+        assertThat(load("clientPort=1\n", flags).get(Settings.CONTAINER_CHECK_INTERVAL_MS)).isEqualTo(50);
+    }
+
+    @Test
+    void unknownDigestAlgorithmIsRejected() {
+        assertThatThrownBy(() -> load("clientPort=1\nDigestAuthenticationProvider.digestAlg=SHA7\n"))
+                .hasMessageContaining("digestAlg=SHA7: expected a digest algorithm");
+    }
+
     private Config load(String lines, Properties flags) throws Exception {
         return Config.load(Files.writeString(folder.resolve("zoo.cfg"), basics + lines), Map.of(), null, flags);
     }

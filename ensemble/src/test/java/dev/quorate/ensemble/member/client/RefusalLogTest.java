@@ -112,6 +112,15 @@ class RefusalLogTest extends ClientRig {
     }
 
     @Test
+    void writeAboveTheFeatureLevelIsLoggedAndNotSubmitted() {
+        RecordedConnection connection = connect();
+        Command create = new Command.Create("/a", Bytes.EMPTY, Acl.OPEN, CreateMode.PERSISTENT_WITH_TTL, 1000);
+        send(connection, new Request.Write(create, Request.ReplyShape.PLAIN));
+        assertThat(forwarder.size()).isZero();
+        assertThat(log.lines()).singleElement().asString().contains("needs feature level 2", "POST /v1/level");
+    }
+
+    @Test
     void watchLimitIsLogged() {
         RecordedConnection connection = connect();
         List<String> paths = IntStream.range(0, 20).mapToObj(i -> "/" + i).toList();
