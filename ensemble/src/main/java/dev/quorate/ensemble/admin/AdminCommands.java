@@ -3,6 +3,7 @@ package dev.quorate.ensemble.admin;
 import dev.quorate.admin.AdminJson;
 import dev.quorate.admin.HandOverResponse;
 import dev.quorate.ensemble.admin.AdminPages.Reply;
+import dev.quorate.ensemble.zab.MemberIds;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.util.Map;
@@ -117,7 +118,7 @@ public final class AdminCommands {
         if (!view.isLeader()) {
             return CommandResult.error(409, peer.leader() == 0
                     ? "This member is not the leader, and no leader is known"
-                    : "This member is not the leader: member " + peer.leader() + " is");
+                    : "This member is not the leader: member " + MemberIds.number(peer.leader()) + " is");
         }
         if (peer.learners().stream().noneMatch(learner -> learner.voter() && learner.inSync())) {
             return CommandResult.error(409, "No other voter is in sync");

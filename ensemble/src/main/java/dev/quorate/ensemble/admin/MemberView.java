@@ -3,6 +3,7 @@ package dev.quorate.ensemble.admin;
 import dev.quorate.ensemble.member.ExclusionReason;
 import dev.quorate.ensemble.member.Status;
 import dev.quorate.ensemble.metrics.Histogram;
+import dev.quorate.ensemble.zab.MemberIds;
 import dev.quorate.ensemble.zab.PeerView;
 import dev.quorate.ensemble.zab.Zxid;
 
@@ -57,7 +58,7 @@ public record MemberView(Status status, Traffic traffic, boolean shuttingDown) {
             return ExclusionReason.of(exclusion).message().replaceAll("\\s+", " ");
         }
         if (status.peer().role() == PeerView.RoleName.BOOTSTRAPPING) {
-            return "Waiting for voters " + status.peer().configuration().voters()
+            return "Waiting for voters " + MemberIds.numbers(status.peer().configuration().voters())
                     + " to bootstrap the ensemble, or to rejoin it after a loss of data";
         }
         return "Not in sync with a quorum: " + role();

@@ -15,6 +15,7 @@ import dev.quorate.ensemble.tree.model.ServerLine;
 import dev.quorate.ensemble.tree.model.ServerLines;
 import dev.quorate.ensemble.zab.ConfigMember;
 import dev.quorate.ensemble.zab.Configuration;
+import dev.quorate.ensemble.zab.MemberIds;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -110,7 +111,7 @@ public final class MembershipCommands {
                 : ServerLines.parseAll(newMembers);
         for (var line : target) {
             if (current.member(line.id()) == null && line.id() <= current.highestId()) {
-                throw new InvalidServerLineException("Member id " + line.id()
+                throw new InvalidServerLineException("Member id " + MemberIds.number(line.id())
                         + " cannot be reused: choose an id above " + current.highestId());
             }
         }
@@ -120,10 +121,10 @@ public final class MembershipCommands {
         var lines = new ArrayList<ServerLine>();
         for (ConfigMember member : current.members()) {
             if (member.address().isEmpty()) {
-                throw new InvalidServerLineException("Member " + member.id() + " has no address yet, so other members"
+                throw new InvalidServerLineException("Member " + MemberIds.number(member.id()) + " has no address yet, so other members"
                         + " cannot reach it: first send a request whose members field holds only its server line");
             }
-            lines.add(ServerLine.parse("server." + member.id(), member.address()));
+            lines.add(ServerLine.parse(member.id(), member.address()));
         }
         return lines;
     }

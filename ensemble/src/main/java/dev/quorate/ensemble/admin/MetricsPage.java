@@ -2,6 +2,7 @@ package dev.quorate.ensemble.admin;
 
 import dev.quorate.ensemble.metrics.Histogram;
 import dev.quorate.ensemble.metrics.Latencies;
+import dev.quorate.ensemble.zab.MemberIds;
 import io.prometheus.client.Collector;
 import io.prometheus.client.Collector.MetricFamilySamples;
 import io.prometheus.client.Collector.MetricFamilySamples.Sample;
@@ -91,7 +92,8 @@ public final class MetricsPage {
         }
         families.add(
                 new MetricFamilySamples("role", Collector.Type.GAUGE, "1 for this member's current role, 0 for the others.", roles));
-        families.add(gauge("leader_id", "Id of the leader that this member knows, or 0 if it knows none.", peer.leader()));
+        families.add(gauge("leader_id", "Id of the leader that this member knows. If it knows none: 0, or -1 with a server.0.",
+                MemberIds.leaderNumber(peer.leader(), peer.configuration())));
         families.add(gauge("epoch", "Epoch of this member's history.", peer.epoch()));
         families.add(gauge("in_sync", "1 if this member is in sync with a quorum, otherwise 0.", peer.inSync() ? 1 : 0));
         families.add(gauge("quorum_size", "Number of voters in the committed configuration.", view.status().membership().voters().size()));
@@ -107,7 +109,7 @@ public final class MetricsPage {
         var lag = new ArrayList<Sample>();
         var inSync = new ArrayList<Sample>();
         for (var learner : learners) {
-            var labels = List.of(Integer.toString(learner.id()));
+            var labels = List.of(Integer.toString(MemberIds.number(learner.id())));
             lag.add(new Sample("learner_lag", List.of("id"), labels, (double) view.lag(learner)));
             inSync.add(new Sample("learner_in_sync", List.of("id"), labels, learner.inSync() ? 1 : 0));
         }

@@ -6,6 +6,7 @@ import dev.quorate.admin.RecoverRequest;
 import dev.quorate.admin.RecoverResponse;
 import dev.quorate.ensemble.tree.model.ConfigText;
 import dev.quorate.ensemble.zab.ForcedRecoveryResult;
+import dev.quorate.ensemble.zab.MemberIds;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -47,7 +48,7 @@ public final class RecoverCommand {
         var response = outcome.thenApply(RecoverCommand::toResult);
         // After the request has timed out, the recovery must not start.
         var unused = response.whenComplete((result, failure) -> outcome.cancel(false));
-        member.recover(request.lost().stream().map(Long::intValue).toList(), outcome);
+        member.recover(request.lost().stream().map(Long::intValue).map(MemberIds::fromNumber).toList(), outcome);
         return response;
     }
 
@@ -57,11 +58,12 @@ public final class RecoverCommand {
         int highestId = view.status().peer().epoch() == 0
                 ? Integer.MAX_VALUE
                 : view.status().peer().configuration().highestId();
+        boolean mayHaveServerZero = view.status().peer().configuration().member(MemberIds.SERVER_ZERO) != null;
         for (long id : request.lost()) {
-            if (id < 1 || id > highestId) {
+            if (id < 0 || id > highestId || (id == 0 && !mayHaveServerZero)) {
                 return "Member " + id + " has never existed: /v1/status lists the members";
             }
-            if (id == view.status().identity().id()) {
+            if (id == MemberIds.number(view.status().identity().id())) {
                 return "Member " + id + " received this request and cannot be lost: remove it from the list, or send"
                         + " the request to another member";
             }

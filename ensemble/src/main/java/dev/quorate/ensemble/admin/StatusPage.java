@@ -6,6 +6,7 @@ import dev.quorate.ensemble.member.ExclusionReason;
 import dev.quorate.ensemble.member.port.DataLoss;
 import dev.quorate.ensemble.member.port.QuarantinedData;
 import dev.quorate.ensemble.zab.ConfigMember;
+import dev.quorate.ensemble.zab.MemberIds;
 import dev.quorate.ensemble.zab.PeerView;
 import java.util.List;
 import java.util.SortedMap;
@@ -40,7 +41,7 @@ final class StatusPage {
         return new MemberStatus(
                 MemberStatus.API_VERSION,
                 version,
-                identity.id(),
+                MemberIds.number(identity.id()),
                 identity.clusterId(),
                 Long.toHexString(identity.incarnation()),
                 identity.boot(),
@@ -48,14 +49,14 @@ final class StatusPage {
                 supportedLevel,
                 role(peer),
                 peer.epoch(),
-                peer.leader(),
+                MemberIds.leaderNumber(peer.leader(), peer.configuration()),
                 peer.lastLoggedZxid(),
                 peer.committedZxid(),
                 tree.appliedZxid(),
                 membership.configVersion(),
                 membership.configuration().highestId(),
-                membership.voters(),
-                membership.observers(),
+                MemberIds.numbers(membership.voters()),
+                MemberIds.numbers(membership.observers()),
                 members(membership.configuration().members()),
                 change == null ? null : members(change),
                 learners(view),
@@ -91,7 +92,7 @@ final class StatusPage {
 
     private static List<MemberStatus.Member> members(List<ConfigMember> members) {
         return members.stream()
-                .map(member -> new MemberStatus.Member(member.id(),
+                .map(member -> new MemberStatus.Member(MemberIds.number(member.id()),
                         member.voter() ? MemberStatus.Member.VOTER : MemberStatus.Member.OBSERVER, member.address(),
                         Long.toHexString(member.incarnation())))
                 .toList();
@@ -99,7 +100,7 @@ final class StatusPage {
 
     private static List<MemberStatus.Learner> learners(MemberView view) {
         return view.status().peer().learners().stream()
-                .map(learner -> new MemberStatus.Learner(learner.id(), Long.toHexString(learner.incarnation()),
+                .map(learner -> new MemberStatus.Learner(MemberIds.number(learner.id()), Long.toHexString(learner.incarnation()),
                         learner.inSync(), view.lag(learner)))
                 .toList();
     }

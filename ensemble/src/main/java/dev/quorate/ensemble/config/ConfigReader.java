@@ -151,7 +151,8 @@ final class ConfigReader {
         var given = environment.get("QUORATE_ID");
         var myid = dataDir.resolve("myid");
         try {
-            if (given == null && Files.exists(myid)) {
+            // Files.exists would also be false in a directory that this user cannot enter.
+            if (given == null && !Files.notExists(myid)) {
                 given = TextFiles.read(myid).strip().lines().findFirst().orElse("");
             }
             if (given == null) {

@@ -1,5 +1,6 @@
 package dev.quorate.ensemble.member;
 
+import dev.quorate.ensemble.zab.MemberIds;
 import dev.quorate.ensemble.zab.PeerView.RoleName;
 import java.util.HashMap;
 import java.util.List;
@@ -59,14 +60,14 @@ final class BootstrapLog {
         if (!canBootstrap) {
             log.warn(
                     "Waiting for {} s to join the ensemble: no bootstrapped member is connected, unreachable voters {}",
-                    waitedSeconds, missing);
+                    waitedSeconds, MemberIds.numbers(missing));
         } else if (missing.isEmpty()) {
             log.warn("Bootstrap has waited {} s for the initial voters {} to agree: all are connected to this member;"
                     + " check that they can reach each other and have the same server lines", waitedSeconds,
-                    initialVoters);
+                    MemberIds.numbers(initialVoters));
         } else {
             log.warn("Bootstrap has waited {} s for members {}: all initial voters {} must be connected", waitedSeconds,
-                    missing, initialVoters);
+                    MemberIds.numbers(missing), MemberIds.numbers(initialVoters));
         }
     }
 }

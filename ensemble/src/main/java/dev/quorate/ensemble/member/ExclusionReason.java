@@ -3,6 +3,7 @@ package dev.quorate.ensemble.member;
 import dev.quorate.ensemble.member.port.DataLoss;
 import dev.quorate.ensemble.zab.Exclusion;
 import dev.quorate.ensemble.zab.Hole;
+import dev.quorate.ensemble.zab.MemberIds;
 import dev.quorate.ensemble.zab.Zxid;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -68,9 +69,9 @@ public record ExclusionReason(Code code, String message) {
                     "The ensemble was recovered without the data of this member, which is waiting for the leader of"
                             + " the recovered ensemble. If this member was declared lost, shut it down permanently");
             case Exclusion.Removed removed -> new ExclusionReason(Code.REMOVED,
-                    "Member " + removed.memberId() + " is not part of the ensemble any more (configuration "
-                            + Zxid.text(removed.version()) + "). Shut it down permanently. To add it again, give it a"
-                            + " new id above " + removed.highestId());
+                    "Member " + MemberIds.number(removed.memberId()) + " is not part of the ensemble any more"
+                            + " (configuration " + Zxid.text(removed.version()) + "). Shut it down permanently. To add"
+                            + " it again, give it a new id above " + removed.highestId());
             case Exclusion.AwaitingResync waiting ->
                 newIncarnation(waiting.memberId(), waiting.dataLoss(), resyncAdvice(waiting));
             case Exclusion.AwaitingReadmission waiting -> newIncarnation(waiting.memberId(), waiting.dataLoss(),
@@ -106,7 +107,7 @@ public record ExclusionReason(Code code, String message) {
 
     private static ExclusionReason newIncarnation(int memberId, @Nullable String dataLoss, String state) {
         String cause = dataLoss == null
-                ? "The configuration lists another disk for member " + memberId
+                ? "The configuration lists another disk for member " + MemberIds.number(memberId)
                 : DataLoss.describe(dataLoss);
         return new ExclusionReason(codeOf(dataLoss == null ? null : DataLoss.of(dataLoss)),
                 cause + ". This member runs under a new disk incarnation. " + state);

@@ -3,9 +3,9 @@ package dev.quorate.ensemble.member;
 import dev.quorate.ensemble.member.leader.Leadership;
 import dev.quorate.ensemble.member.port.QuarantinedData;
 import dev.quorate.ensemble.member.port.Storage;
-import dev.quorate.ensemble.tree.model.InvalidServerLineException;
 import dev.quorate.ensemble.tree.model.Caller;
 import dev.quorate.ensemble.tree.model.Command;
+import dev.quorate.ensemble.tree.model.InvalidServerLineException;
 import dev.quorate.ensemble.tree.model.ServerLine;
 import dev.quorate.ensemble.tree.model.Txn;
 import dev.quorate.ensemble.wire.TxnCodec;
@@ -13,6 +13,7 @@ import dev.quorate.ensemble.zab.ConfigMember;
 import dev.quorate.ensemble.zab.Configuration;
 import dev.quorate.ensemble.zab.Event;
 import dev.quorate.ensemble.zab.ForcedRecoveryResult;
+import dev.quorate.ensemble.zab.MemberIds;
 import dev.quorate.ensemble.zab.Payload;
 import dev.quorate.ensemble.zab.Peer;
 import java.util.ArrayList;
@@ -52,7 +53,8 @@ final class ForcedRecoveryRequests {
                     // Evaluate it again on the next tick.
                 }
                 case ForcedRecoveryResult.Possible possible -> {
-                    LOG.warn("Forced recovery: continuing with this member's data, without members {}", request.lost());
+                    LOG.warn("Forced recovery: continuing with this member's data, without members {}",
+                            MemberIds.numbers(request.lost()));
                     step.accept(new Event.Recover(payload(possible.next()), wallMs));
                 }
                 case ForcedRecoveryResult.Done done -> request.answer().complete(done);
@@ -83,7 +85,7 @@ final class ForcedRecoveryRequests {
 
     private static ConfigMember withRoleInAddress(ConfigMember member) {
         try {
-            ServerLine line = ServerLine.parse(Integer.toString(member.id()), member.address());
+            ServerLine line = ServerLine.parse(member.id(), member.address());
             return new ConfigMember(member.id(), member.incarnation(), member.voter(),
                     line.withVote(member.voter()).text());
         } catch (InvalidServerLineException e) {

@@ -7,6 +7,7 @@ import dev.quorate.ensemble.member.port.Transport.PeerAddress;
 import dev.quorate.ensemble.tree.model.ServerLine;
 import dev.quorate.ensemble.zab.ConfigMember;
 import dev.quorate.ensemble.zab.Configuration;
+import dev.quorate.ensemble.zab.MemberIds;
 import dev.quorate.ensemble.zab.Zxid;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -89,7 +90,8 @@ public final class PeerAddressBook {
     }
 
     private static String text(List<PeerAddress> members) {
-        return members.stream().map(member -> member.id() + "=" + ServerLine.address(member.host(), member.port()))
+        return members.stream().map(member -> MemberIds.number(member.id()) + "="
+                + ServerLine.address(member.host(), member.port()))
                 .collect(Collectors.joining(", "));
     }
 

@@ -4,6 +4,7 @@ import dev.quorate.ensemble.tree.model.Membership;
 import dev.quorate.ensemble.tree.model.Outcome;
 import dev.quorate.ensemble.zab.Configuration;
 import dev.quorate.ensemble.zab.Entry;
+import dev.quorate.ensemble.zab.MemberIds;
 import dev.quorate.ensemble.zab.Zxid;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -48,8 +49,8 @@ final class ReconfigLog {
             log.info("Reconfig abandoned at zxid {}{}: {}", Zxid.text(entry.zxid()), duration, failed.error());
         } else {
             log.info("Reconfig committed at zxid {}{}: voters {}, observers {}, feature level {}",
-                    Zxid.text(entry.zxid()), duration, configuration.voters(), configuration.observers(),
-                    configuration.level());
+                    Zxid.text(entry.zxid()), duration, MemberIds.numbers(configuration.voters()),
+                    MemberIds.numbers(configuration.observers()), configuration.level());
         }
     }
 }

@@ -2,6 +2,7 @@ package dev.quorate.ensemble.member;
 
 import dev.quorate.ensemble.member.port.Clock;
 import dev.quorate.ensemble.metrics.Histogram;
+import dev.quorate.ensemble.zab.MemberIds;
 import dev.quorate.ensemble.zab.PeerView;
 import dev.quorate.ensemble.zab.Zxid;
 import java.util.concurrent.TimeUnit;
@@ -32,7 +33,8 @@ final class RoleLog {
         }
         if (next.role() != previous.role() || next.leader() != previous.leader()) {
             log.info("{} in epoch {}, leader {}, last logged zxid {}", next.role(), next.epoch(),
-                    next.leader() == 0 ? "unknown" : Integer.toString(next.leader()), Zxid.text(next.lastLoggedZxid()));
+                    next.leader() == 0 ? "unknown" : Integer.toString(MemberIds.number(next.leader())),
+                    Zxid.text(next.lastLoggedZxid()));
         }
         if (next.inSync() && electing) {
             electing = false;
@@ -40,7 +42,7 @@ final class RoleLog {
             electionLatency.record(durationNs);
             log.info(
                     "Election finished in {} ms: member {} is the leader, this member is in sync in epoch {} at zxid {}",
-                    TimeUnit.NANOSECONDS.toMillis(durationNs), next.leader(), next.epoch(),
+                    TimeUnit.NANOSECONDS.toMillis(durationNs), MemberIds.number(next.leader()), next.epoch(),
                     Zxid.text(next.lastLoggedZxid()));
         } else if (next.inSync() && !previous.inSync()) {
             log.info("Back in sync in epoch {}", next.epoch());

@@ -19,6 +19,7 @@ import dev.quorate.ensemble.storage.meta.EpochFile;
 import dev.quorate.ensemble.storage.meta.PeerWatermarkFile;
 import dev.quorate.ensemble.storage.snapshot.SnapshotFormat;
 import dev.quorate.ensemble.storage.snapshot.SnapshotStore;
+import dev.quorate.ensemble.zab.MemberIds;
 import dev.quorate.ensemble.zab.Zxid;
 import java.io.Closeable;
 import java.io.IOException;
@@ -72,17 +73,23 @@ final class DataDirRecovery {
     }
 
     private RecoveredDataDir initialize() throws IOException {
-        if (disk.list(settings.dataDir()).contains("version-2")) {
-            throw new UnusableDataDirException(
-                    settings.dataDir() + " holds the data of an Apache ZooKeeper server, which cannot be read."
-                            + " Set dataDir to an empty directory.");
-        }
+        checkNoZooKeeperData("dataDir", settings.dataDir());
+        checkNoZooKeeperData("dataLogDir", settings.dataLogDir());
         DiskState state = DiskState.empty(settings, newIncarnation());
         if (settings.ensembleBootstrapped()) {
             return resetWipedDisk(state);
         }
         epochFile.write(state);
         return recover(state);
+    }
+
+    /** Init scripts and images create {@code version-2} in advance, so only a snapshot or a log counts as data. */
+    private void checkNoZooKeeperData(String key, String root) throws IOException {
+        if (disk.list(root).contains("version-2") && disk.list(root + "/version-2").stream()
+                .anyMatch(name -> name.startsWith("snapshot.") || name.startsWith("log."))) {
+            throw new UnusableDataDirException(root + " holds the data of an Apache ZooKeeper server in version-2,"
+                    + " which cannot be read. Set " + key + " to an empty directory.");
+        }
     }
 
     private RecoveredDataDir resetWipedDisk(DiskState state) throws IOException {
@@ -109,8 +116,9 @@ final class DataDirRecovery {
         DiskState.Owner owner = state.owner();
         if (owner.memberId() != settings.memberId()) {
             throw new UnusableDataDirException(
-                    settings.dataDir() + " belongs to member " + owner.memberId() + ", but this is member "
-                            + settings.memberId() + ". Correct the member id (myid, QUORATE_ID) or dataDir.");
+                    settings.dataDir() + " belongs to member " + MemberIds.number(owner.memberId())
+                            + ", but this is member " + MemberIds.number(settings.memberId())
+                            + ". Correct the member id (myid, QUORATE_ID) or dataDir.");
         }
         String clusterId = settings.clusterId();
         if (!clusterId.isEmpty() && !owner.clusterId().isEmpty() && !owner.clusterId().equals(clusterId)

@@ -9,6 +9,7 @@ import dev.quorate.ensemble.storage.meta.EpochFile;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.FileSystemException;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -39,6 +40,8 @@ record RecoveredDataDir(Storage.DiskIdentity identity, HistoryStore store, List<
             RecoveredDataDir opened = quarantineReason == null ? recovery.run() : recovery.quarantineOutdated(quarantineReason);
             done = true;
             return opened;
+        } catch (FileSystemException failure) {
+            throw UnusableDataDirException.ifMisconfigured(failure);
         } finally {
             if (!done) {
                 for (Closeable each : locks) {

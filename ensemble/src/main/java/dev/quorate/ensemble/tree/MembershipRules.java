@@ -120,7 +120,7 @@ final class MembershipRules {
         }
         List<ServerLine> current = new ArrayList<>();
         for (ConfigMember member : configuration.members()) {
-            current.add(ServerLine.parse(Integer.toString(member.id()), member.address()));
+            current.add(ServerLine.parse(member.id(), member.address()));
         }
         return ServerLines.applyChanges(current, reconfig.joining(), reconfig.leaving());
     }

@@ -3,7 +3,7 @@ package dev.quorate.ensemble.zab;
 /**
  * One member of a {@link Configuration}.
  *
- * @param id positive, and never reused for another member
+ * @param id positive or {@link MemberIds#SERVER_ZERO}, and never reused for another member
  * @param incarnation identifies the only disk whose votes count; 0 for an observer, which may use any disk
  * @param voter true if the member votes and its acknowledgments count; false for an observer
  * @param address the text after {@code server.N=} in ZooKeeper's syntax; opaque to the protocol

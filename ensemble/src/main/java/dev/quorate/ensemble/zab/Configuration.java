@@ -42,7 +42,7 @@ public record Configuration(
     /**
      * Sorts the members by id.
      *
-     * @throws IllegalArgumentException if there is no voter, or an id is not positive, is duplicated or exceeds {@code
+     * @throws IllegalArgumentException if there is no voter, or an id is invalid, is duplicated or exceeds {@code
      *     highestId}
      */
     public Configuration {
@@ -52,9 +52,9 @@ public record Configuration(
 
     private static List<ConfigMember> sorted(List<ConfigMember> members, int highestId) {
         List<ConfigMember> sorted = members.stream().sorted(Comparator.comparingInt(ConfigMember::id)).toList();
-        int last = 0;
+        long last = Long.MIN_VALUE;
         for (ConfigMember member : sorted) {
-            if (member.id() <= last || member.id() > highestId) {
+            if (!MemberIds.isValid(member.id()) || member.id() <= last || member.id() > highestId) {
                 throw new IllegalArgumentException("Invalid member id " + member.id()
                         + ": ids must be positive, unique and at most " + highestId);
             }
@@ -72,7 +72,7 @@ public record Configuration(
     }
 
     private static int highestId(List<ConfigMember> members) {
-        return members.stream().mapToInt(ConfigMember::id).max().orElse(0);
+        return members.stream().mapToInt(ConfigMember::id).reduce(0, Math::max);
     }
 
     /** Returns the joint configuration that starts a change to {@code nextMembers}. */

@@ -87,10 +87,10 @@ final class Following implements Role {
     public Next onTick() {
         long timeoutMs = context.settings().peerTimeoutMs();
         if (context.nowMs() - leader.heardMs() > timeoutMs) {
-            return disconnectLeader("leader " + leader.peer() + " timed out");
+            return disconnectLeader("leader " + MemberIds.number(leader.peer()) + " timed out");
         }
         if (phase == Phase.JOINING && pendingSaves == 0 && context.nowMs() - startedMs > JOIN_TIMEOUTS * timeoutMs) {
-            return disconnectLeader("leader " + leader.peer() + " did not send its epoch in time");
+            return disconnectLeader("leader " + MemberIds.number(leader.peer()) + " did not send its epoch in time");
         }
         if (context.nowMs() - lastAnswerMs > timeoutMs / 4) {
             // Heartbeats can queue behind catch-up data. Answer unprompted so that the leader does not time out.
@@ -194,7 +194,7 @@ final class Following implements Role {
     }
 
     private Next rejectUnexpected(String message) {
-        return disconnectLeader("leader " + leader.peer() + " sent an unexpected " + message + " in phase " + phase);
+        return disconnectLeader("leader " + MemberIds.number(leader.peer()) + " sent an unexpected " + message + " in phase " + phase);
     }
 
     private Next onHeartbeat(Message.Heartbeat message) {
@@ -339,7 +339,7 @@ final class Following implements Role {
 
     private Next onPropose(List<Entry> entries) {
         if (!target().isContinuedBy(entries)) {
-            return disconnectLeader("log entries from leader " + leader.peer() + " do not follow "
+            return disconnectLeader("log entries from leader " + MemberIds.number(leader.peer()) + " do not follow "
                     + Zxid.text(target().lastZxid()));
         }
         target().append(entries);

@@ -58,7 +58,7 @@ final class ForcedRecovery {
             Message.Ballot ballot = ballots.get(link.peer());
             if (ballot != null && ballot.currentEpoch() > 0) {
                 return refused(Reason.MEMBER_NEWER,
-                        "Only quarantined data is available here, and member " + link.peer() + " has data of its own."
+                        "Only quarantined data is available here, and member " + MemberIds.number(link.peer()) + " has data of its own."
                         + " Send the request to that member. If it cannot recover, stop it and declare it lost");
             }
             silent |= ballot == null;
@@ -85,7 +85,7 @@ final class ForcedRecovery {
     ForcedRecoveryResult decide() {
         List<Integer> alive = lost.stream().filter(this::isAlive).toList();
         if (!alive.isEmpty()) {
-            return refused(Reason.MEMBER_ALIVE, "Members " + alive + " are not lost: they are connected to this"
+            return refused(Reason.MEMBER_ALIVE, "Members " + MemberIds.numbers(alive) + " are not lost: they are connected to this"
                     + " member. Stop them first if their data is to be discarded");
         }
         if (context.configuration().isQuorum(this::mayCount)) {
@@ -96,7 +96,7 @@ final class ForcedRecovery {
                 .filter(member -> member.id() != context.id() && !lost.contains(member.id())).toList();
         List<Integer> missing = survivors.stream().map(ConfigMember::id).filter(id -> !heard.contains(id)).toList();
         if (!missing.isEmpty()) {
-            return refused(Reason.MEMBER_MISSING, "Members " + missing + " are not connected to this member and may"
+            return refused(Reason.MEMBER_MISSING, "Members " + MemberIds.numbers(missing) + " are not connected to this member and may"
                     + " have newer data. Start them, or declare them lost");
         }
         return compareHistories(survivors);
@@ -128,7 +128,7 @@ final class ForcedRecovery {
                 return new ForcedRecoveryResult.Undecided(); // That member may have a leader, or become one.
             }
             if (own.compareTo(new Vote(ballot.currentEpoch(), ballot.lastZxid(), member.id())) < 0) {
-                return refused(Reason.MEMBER_NEWER, "Member " + member.id() + " has data up to "
+                return refused(Reason.MEMBER_NEWER, "Member " + MemberIds.number(member.id()) + " has data up to "
                         + Zxid.text(ballot.lastZxid()) + ", and this member up to "
                         + Zxid.text(own.lastZxid()) + ". Recovery uses the newest data, and the highest"
                         + " id breaks a tie. Send the request to that member. If it cannot recover, stop it and"

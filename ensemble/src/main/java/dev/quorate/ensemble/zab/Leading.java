@@ -88,7 +88,7 @@ final class Leading implements Role {
 
     @Override
     public Next onTick() {
-        learners.silent().forEach(learner -> disconnect(learner, "learner " + learner.id() + " timed out"));
+        learners.silent().forEach(learner -> disconnect(learner, "learner " + MemberIds.number(learner.id()) + " timed out"));
         if (hasFailed()) {
             return new Next.Look(!isActivated());
         }
@@ -230,7 +230,7 @@ final class Leading implements Role {
     }
 
     private Next rejectLearner(Learner learner, String violation) {
-        disconnect(learner, "learner " + learner.id() + " broke the protocol: " + violation);
+        disconnect(learner, "learner " + MemberIds.number(learner.id()) + " broke the protocol: " + violation);
         return Next.STAY;
     }
 

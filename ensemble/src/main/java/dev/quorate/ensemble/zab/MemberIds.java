@@ -27,6 +27,11 @@ public final class MemberIds {
         return ids.stream().map(MemberIds::number).toList();
     }
 
+    /** Returns the number of the leader. "No leader" is 0, or -1 in an ensemble where 0 is a member's number. */
+    public static int leaderNumber(int leader, Configuration configuration) {
+        return leader == 0 && configuration.member(SERVER_ZERO) != null ? -1 : number(leader);
+    }
+
     static boolean isValid(int id) {
         return id > 0 || id == SERVER_ZERO;
     }

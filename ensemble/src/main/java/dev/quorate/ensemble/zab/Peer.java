@@ -152,7 +152,7 @@ public final class Peer {
         }
         return !isServing() || lost.stream().anyMatch(id -> present.member(id) != null)
                 ? new ForcedRecoveryResult.Refused(ForcedRecoveryResult.Reason.QUORUM_LEFT,
-                        "Recovery is not needed: a quorum is left, and member " + role.leader()
+                        "Recovery is not needed: a quorum is left, and member " + MemberIds.number(role.leader())
                         + " leads it. Use /v1/reconfig to change the members")
                 : new ForcedRecoveryResult.Done(present);
     }
@@ -178,7 +178,7 @@ public final class Peer {
         List<Integer> voters = context.links().all().stream().filter(context.membership()::isVoter).map(Link::peer)
                 .toList();
         return result instanceof ForcedRecoveryResult.Possible && !voters.isEmpty()
-                ? new ForcedRecoveryResult.Refused(ForcedRecoveryResult.Reason.MEMBER_ALIVE, "Members " + voters
+                ? new ForcedRecoveryResult.Refused(ForcedRecoveryResult.Reason.MEMBER_ALIVE, "Members " + MemberIds.numbers(voters)
                         + " have their own data, and this member has only quarantined data. Send the request to one"
                         + " of them, or stop them and declare them lost")
                 : result;

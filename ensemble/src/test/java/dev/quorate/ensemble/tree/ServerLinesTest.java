@@ -53,7 +53,7 @@ class ServerLinesTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"server.x", "server.", "server.0", "server.-1", "server.2147483648", "server.99999999999999999999"})
+    @CsvSource({"server.x", "server.", "server.-1", "server.2147483648", "server.99999999999999999999"})
     void memberIdMustBeAPositiveInt(String key) {
         assertThatThrownBy(() -> ServerLine.parse(key, "a:1:2")).isInstanceOf(InvalidServerLineException.class)
                 .hasMessageContaining("is not a member's number");

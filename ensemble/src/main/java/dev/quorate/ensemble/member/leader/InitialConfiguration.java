@@ -25,7 +25,7 @@ public final class InitialConfiguration {
     /** @throws IllegalStateException if the text is not a valid server line */
     public static ServerLine parseLine(int id, String text) {
         try {
-            return ServerLine.parse(Integer.toString(id), text);
+            return ServerLine.parse(id, text);
         } catch (InvalidServerLineException e) {
             throw new IllegalStateException("The configuration contains an invalid server line", e);
         }

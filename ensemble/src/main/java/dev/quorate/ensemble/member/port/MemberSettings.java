@@ -66,7 +66,7 @@ public final class MemberSettings {
 
         private Transport.PeerAddress peerAddress() {
             try {
-                var line = dev.quorate.ensemble.tree.model.ServerLine.parse("server." + id, text);
+                var line = dev.quorate.ensemble.tree.model.ServerLine.parse(id, text);
                 return new Transport.PeerAddress(id, line.host(), line.peerPort());
             } catch (InvalidServerLineException invalid) {
                 throw new IllegalArgumentException("Invalid server line for member " + id + ": " + text, invalid);

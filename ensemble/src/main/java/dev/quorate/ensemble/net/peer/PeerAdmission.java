@@ -5,6 +5,7 @@ import dev.quorate.ensemble.logging.RateLimitedLog;
 import dev.quorate.ensemble.member.port.Transport.LocalInfo;
 import dev.quorate.ensemble.member.rollback.DiskRollbackDetector;
 import dev.quorate.ensemble.net.EvictingConnectionLimit;
+import dev.quorate.ensemble.zab.MemberIds;
 import io.netty.channel.Channel;
 import java.security.SecureRandom;
 import java.util.Objects;
@@ -85,19 +86,19 @@ final class PeerAdmission {
         var peer = hello.member();
         var local = local();
         if (peer.id() == local.id()) {
-            return "both sides have member id " + local.id() + ". Member ids must be unique";
+            return "both sides have member id " + MemberIds.number(local.id()) + ". Member ids must be unique";
         }
         if (dialedId != PeerConnection.ACCEPTED && peer.id() != dialedId) {
-            return "the address of server." + dialedId + " leads to member " + peer.id();
+            return "the address of server." + MemberIds.number(dialedId) + " leads to member " + MemberIds.number(peer.id());
         }
         if (!peer.clusterId().isEmpty() && !local.clusterId().isEmpty()
                 && !peer.clusterId().equals(local.clusterId())) {
-            return "member " + peer.id() + " belongs to ensemble " + LogText.quote(peer.clusterId()) + ", but member "
-                    + local.id() + " belongs to " + LogText.quote(local.clusterId())
+            return "member " + MemberIds.number(peer.id()) + " belongs to ensemble " + LogText.quote(peer.clusterId()) + ", but member "
+                    + MemberIds.number(local.id()) + " belongs to " + LogText.quote(local.clusterId())
                     + ". Correct the server lines of the misplaced member, or start it with the data of its own ensemble";
         }
         if (hello.authenticates() != (proof != null)) {
-            return "member " + (proof == null ? local.id() : peer.id())
+            return "member " + MemberIds.number(proof == null ? local.id() : peer.id())
                     + " has no peer key, but the other side requires one. Set quorate.peerKeyFile on all members";
         }
         return null;
@@ -132,7 +133,7 @@ final class PeerAdmission {
     /** Logs that a dialed member refused this one. */
     void onRefusedByPeer(int dialedId, String reason) {
         warnings.warn(System.nanoTime() / 1_000_000, new LogKey(Refusal.REFUSED_BY_PEER, dialedId),
-                "Member {} refused the connection. It reports: {}", dialedId, reason);
+                "Member {} refused the connection. It reports: {}", MemberIds.number(dialedId), reason);
     }
 
     private LocalInfo local() {

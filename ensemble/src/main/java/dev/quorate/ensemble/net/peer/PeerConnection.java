@@ -2,11 +2,12 @@ package dev.quorate.ensemble.net.peer;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.quorate.ensemble.member.rollback.DiskWatermark;
 import dev.quorate.ensemble.member.port.Transport.LocalInfo;
+import dev.quorate.ensemble.member.rollback.DiskWatermark;
 import dev.quorate.ensemble.net.peer.PeerAdmission.Refusal;
 import dev.quorate.ensemble.wire.MalformedPacketException;
 import dev.quorate.ensemble.wire.PeerCodec;
+import dev.quorate.ensemble.zab.MemberIds;
 import dev.quorate.ensemble.zab.Message;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
@@ -374,7 +375,7 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
             refuse(Refusal.LOCAL_DISK_ROLLBACK, "it knows a later state of this member's data: " + against);
         } else if (evidence != null) {
             refuse(Refusal.PEER_DISK_ROLLBACK,
-                    "the data of member " + peer().id() + " was rolled back, so it must not vote: " + evidence);
+                    "the data of member " + MemberIds.number(peer().id()) + " was rolled back, so it must not vote: " + evidence);
         } else {
             open();
         }
@@ -462,7 +463,7 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
         var hello = peerHello;
         var address = String.valueOf(channel.remoteAddress());
         admission.onRefused(cause, dialedId,
-                hello == null ? address : "member " + hello.member().id() + " at " + address, reason);
+                hello == null ? address : "member " + MemberIds.number(hello.member().id()) + " at " + address, reason);
         send(PeerFrames.Kind.REFUSAL, reason.getBytes(UTF_8));
         close(reason);
     }

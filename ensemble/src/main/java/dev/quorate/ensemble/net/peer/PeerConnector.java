@@ -4,6 +4,7 @@ import dev.quorate.ensemble.logging.LogText;
 import dev.quorate.ensemble.logging.RateLimitedLog;
 import dev.quorate.ensemble.member.port.Transport.PeerAddress;
 import dev.quorate.ensemble.net.Network;
+import dev.quorate.ensemble.zab.MemberIds;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelOption;
@@ -98,7 +99,7 @@ final class PeerConnector implements PeerDialer.Connector {
     private void fail(PeerAddress peer, boolean resolved, String reason, Runnable onFailure) {
         if (!closed && !isLinked.test(peer.id())) {
             warnings.warn(System.nanoTime() / 1_000_000, new LogKey(peer.id(), resolved),
-                    "Cannot connect to member {} at {}: {}", peer.id(),
+                    "Cannot connect to member {} at {}: {}", MemberIds.number(peer.id()),
                     LogText.quote(peer.host() + ":" + peer.port()), reason);
         }
         onFailure.run();

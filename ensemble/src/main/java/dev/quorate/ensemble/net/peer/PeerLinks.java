@@ -3,6 +3,7 @@ package dev.quorate.ensemble.net.peer;
 import dev.quorate.ensemble.member.port.Transport;
 import dev.quorate.ensemble.member.port.Transport.Directory;
 import dev.quorate.ensemble.member.rollback.DiskRollbackDetector;
+import dev.quorate.ensemble.zab.MemberIds;
 import dev.quorate.ensemble.zab.Message;
 import java.net.InetAddress;
 import java.util.ArrayList;
@@ -182,7 +183,7 @@ final class PeerLinks implements PeerConnection.Listener {
     @Override
     public void onEncodeFailure(PeerConnection connection, Throwable cause) {
         counters.unwritable.increment();
-        log.error("Cannot encode a message for member {}; closing the link and reconnecting", connection.peer().id(),
+        log.error("Cannot encode a message for member {}; closing the link and reconnecting", MemberIds.number(connection.peer().id()),
                 cause);
     }
 
@@ -219,12 +220,12 @@ final class PeerLinks implements PeerConnection.Listener {
         broadcastDirectory();
         dialers.onLinkUp(link.peerId());
         counters.linksUp.increment();
-        log.info("Link {} to member {} is up", link.number(), link.peerId());
+        log.info("Link {} to member {} is up", link.number(), MemberIds.number(link.peerId()));
         listener().onLinkUp(link.peerId(), link.number(), link.peer().info(), link.peer().clusterId());
     }
 
     private void removeLink(PeerLink link, String reason) {
-        log.info("Link {} to member {} is down: {}", link.number(), link.peerId(), reason);
+        log.info("Link {} to member {} is down: {}", link.number(), MemberIds.number(link.peerId()), reason);
         links.remove(link.peerId());
         listener().onLinkDown(link.peerId(), link.number());
     }

@@ -7,8 +7,10 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;
+import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
+import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
@@ -59,7 +61,14 @@ public final class NioDisk implements Disk {
         if (parent != null) {
             createDirs(parent.toString());
         }
-        Files.createDirectory(path);
+        try {
+            Files.createDirectory(path);
+        } catch (FileAlreadyExistsException exists) {
+            // A path that ends in "." or ".." exists as soon as its parent does.
+            if (!Files.isDirectory(path)) {
+                throw new NotDirectoryException(dir);
+            }
+        }
         if (parent != null) {
             syncDir(parent.toString());
         }

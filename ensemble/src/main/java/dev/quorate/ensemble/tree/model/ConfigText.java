@@ -15,7 +15,7 @@ public final class ConfigText {
         StringBuilder text = new StringBuilder();
         for (ConfigMember member : configuration.members()) {
             if (!member.address().isEmpty()) {
-                text.append("server.").append(member.id()).append('=').append(member.address()).append('\n');
+                text.append(ServerLine.key(member.id())).append('=').append(member.address()).append('\n');
             }
         }
         return text.append("version=").append(Long.toHexString(configuration.version())).toString();

@@ -1,5 +1,6 @@
 package dev.quorate.ensemble.tree.model;
 
+import dev.quorate.ensemble.zab.MemberIds;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -9,7 +10,7 @@ import java.util.Locale;
  * server.N=host:peerPort:electionPort[:role][;[clientHost:]clientPort]}. Host names are never resolved here, so a line
  * means the same on every member at any time.
  *
- * @param id N, at least 1
+ * @param id the member id for N, see {@link MemberIds}
  * @param host the host at which other members reach it; an IPv6 address has no brackets
  * @param electionPort stored but unused, because elections use the peer port
  * @param observer true if the member has no vote
@@ -51,6 +52,16 @@ public record ServerLine(int id, String host, int peerPort, int electionPort, bo
         String clientHost = client.size() == 2 ? client.getFirst() : "";
         return new ServerLine(id, server.getFirst(), peerPort, electionPort, observer,
                 isWildcard(clientHost) ? "" : clientHost, client.isEmpty() ? 0 : port(key, client.getLast()));
+    }
+
+    /** Parses the address of the member with this id. */
+    public static ServerLine parse(int id, String value) throws InvalidServerLineException {
+        return parse(key(id), value);
+    }
+
+    /** Returns {@code server.N} for a member id. */
+    public static String key(int id) {
+        return "server." + MemberIds.number(id);
     }
 
     /** Returns a copy as a voter or as an observer. */
@@ -104,12 +115,12 @@ public record ServerLine(int id, String host, int peerPort, int electionPort, bo
     }
 
     private static int id(String text) throws InvalidServerLineException {
-        int id = number(text, 10);
-        if (id < 1) {
+        int number = number(text, 10);
+        if (number < 0) {
             throw new InvalidServerLineException(
-                    "\"" + text + "\" is not a member's number: write one from 1 to " + Integer.MAX_VALUE);
+                    "\"" + text + "\" is not a member's number: write one from 0 to " + Integer.MAX_VALUE);
         }
-        return id;
+        return MemberIds.fromNumber(number);
     }
 
     /** Parses the id of a member to remove. */

@@ -1,5 +1,6 @@
 package dev.quorate.ensemble.tree.model;
 
+import dev.quorate.ensemble.zab.MemberIds;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
@@ -31,7 +32,7 @@ public final class ServerLines {
             if (key.startsWith("server.")) {
                 ServerLine member = parseReachable(key, line.substring(equals + 1));
                 if (members.put(member.id(), member) != null) {
-                    throw new InvalidServerLineException("server." + member.id() + " is listed twice");
+                    throw new InvalidServerLineException(ServerLine.key(member.id()) + " is listed twice");
                 }
             }
         }
@@ -54,7 +55,11 @@ public final class ServerLines {
             members.put(member.id(), member);
         }
         for (String id : split(leaving == null ? "" : leaving)) {
-            members.remove(ServerLine.leavingId(id));
+            int leavingId = ServerLine.leavingId(id);
+            // Releases that do not support server.0 reject this request, and all members must decide alike.
+            if (members.remove(leavingId) == null && leavingId == MemberIds.SERVER_ZERO) {
+                throw new InvalidServerLineException("server.0 is not a member");
+            }
         }
         for (String line : split(joining == null ? "" : joining)) {
             int equals = line.indexOf('=');
@@ -74,7 +79,7 @@ public final class ServerLines {
     public static String text(List<ServerLine> members) {
         StringBuilder text = new StringBuilder();
         for (ServerLine member : members) {
-            text.append("server.").append(member.id()).append('=').append(member.text()).append('\n');
+            text.append(ServerLine.key(member.id())).append('=').append(member.text()).append('\n');
         }
         return text.toString();
     }
@@ -100,7 +105,7 @@ public final class ServerLines {
             boolean unique = addresses.add(member.peerAddress())
                     && (member.clientPort() == 0 || addresses.add(member.clientAddress()));
             if (!unique) {
-                throw new InvalidServerLineException("server." + member.id() + "=" + member.text()
+                throw new InvalidServerLineException(ServerLine.key(member.id()) + "=" + member.text()
                         + " has the address of another member: each needs its own");
             }
         }

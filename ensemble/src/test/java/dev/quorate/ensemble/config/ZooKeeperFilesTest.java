@@ -1,0 +1,170 @@
+package dev.quorate.ensemble.config;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.quorate.ensemble.settings.Settings;
+import dev.quorate.ensemble.tree.model.ServerLine;
+import dev.quorate.ensemble.zab.MemberIds;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Properties;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Reads files as the users of ZooKeeper, their editors and their templates write them. */
+class ZooKeeperFilesTest {
+    private static final String TWO = "server.0=127.0.0.1:2800:3800;2180\nserver.1=127.0.0.1:2801:3801;2181\n";
+
+    @TempDir
+    private Path folder;
+
+    @ParameterizedTest
+    @CsvSource({"UTF-8, true", "UTF-16LE, true", "UTF-16BE, true", "UTF-32LE, true", "UTF-32BE, true",
+            "UTF-16LE, false", "UTF-16BE, false", "windows-1252, false", "GBK, false", "Shift_JIS, false"})
+    void filesAreReadInAnyEncoding(String encoding, boolean byteOrderMark) throws Exception {
+        var charset = Charset.forName(encoding);
+        var start = byteOrderMark ? "\uFEFF" : "";
+        var token = Files.write(folder.resolve("token"), (start + "secret\r\n").getBytes(charset));
+        Files.write(folder.resolve("myid"), (start + "1\r\n").getBytes(charset));
+        var text = start + "dataDir=" + folder + "\n# Größe 表\n" + TWO + "quorate.adminTokenFile=" + token + "\n\032";
+        var file = Files.write(folder.resolve("zoo.cfg"), text.replace("\n", "\r\n").getBytes(charset));
+        var config = Config.load(file, Map.of(), null);
+        assertThat(config.get(Settings.DATA_DIR)).isEqualTo(folder);
+        assertThat(config.identity().id()).isEqualTo(1);
+        assertThat(config.adminToken()).isEqualTo("secret");
+        assertThat(config.warnings()).noneMatch(warning -> warning.contains("not known"));
+    }
+
+    @Test
+    void commentInAnotherEncodingDoesNotGarbleAValue() throws Exception {
+        var file = Files.write(folder.resolve("mixed"), new byte[] {'#', (byte) 0xF6, '\n', (byte) 0xC3, (byte) 0xB6});
+        assertThat(TextFiles.read(file)).isEqualTo("#ö\nö");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"%s\t ", "\"%s\"", "'%s' ", "“%s”", "\u00A0%s\u200B"})
+    void quotesAndInvisibleCharactersAreNotPartOfAValue(String form) throws Exception {
+        var config = load("dataDir=" + form.formatted(folder) + "\nreconfigEnabled=" + form.formatted("True")
+                + "\nserver.1=" + form.formatted("zk:2888:3888;2181"));
+        assertThat(config.get(Settings.DATA_DIR)).isEqualTo(folder);
+        assertThat(config.get(Settings.RECONFIG_ENABLED)).isTrue();
+        assertThat(config.clientAddress()).isEqualTo("zk:2181");
+    }
+
+    @Test
+    void byteOrderMarkStaysPartOfThePeerKey() throws Exception {
+        var key = Files.writeString(folder.resolve("peer.key"), "\uFEFF0123456789abcdef\r\n");
+        var config = load("clientPort=1\nquorate.peerKeyFile=" + key);
+        assertThat(config.peers().key()).isEqualTo("\uFEFF0123456789abcdef".getBytes(StandardCharsets.UTF_8));
+        assertThat(config.warnings()).singleElement().asString().contains("byte order mark");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"snapCount, 10, 10", "snapCount, 0, 2", "jute.maxbuffer, 100, 100",
+            "jute.maxbuffer, 104857600, 67108864", "autopurge.snapRetainCount, 0, 3", "autopurge.purgeInterval, -1, 0",
+            "maxSessionTimeout, 604800000, 604800000", "maxClientCnxns, -1, 0", "maxCnxns, 2147483647, 10000000",
+            "globalOutstandingLimit, 0, 1", "admin.serverPort, 0, 0"})
+    void numberIsUsedOrReplacedWithAWarning(String key, int given, int used) throws Exception {
+        var config = load("clientPort=1\n" + key + "=" + given);
+        var setting = Settings.all().stream().filter(declared -> declared.key().equals(key)).findFirst().orElseThrow();
+        assertThat((Object) config.get(setting)).isEqualTo(used);
+        assertThat(config.warnings()).hasSize(given == used ? 0 : 1).allMatch(line -> line.endsWith("using " + used));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"localhost", "0.0.0.0", "zk.example.com"})
+    void singleServerLineIsAStandaloneServer(String host) throws Exception {
+        var config = load("server.7=" + host + ":2888:3888;2181");
+        assertThat(config.identity().id()).isEqualTo(7);
+        assertThat(config.servers()).isEmpty();
+        assertThat(config.peers().listen()).isNull();
+        assertThat(config.ports().client().getPort()).isEqualTo(2181);
+        assertThat(config.warnings()).isEmpty();
+    }
+
+    @Test
+    void singleReplicaOfTheOperatorIsAnEnsemble() throws Exception {
+        var key = Files.writeString(folder.resolve("peer.key"), "0123456789abcdef");
+        var config = load("quorate.peerKeyFile=" + key + "\nserver.1=zk-1.zk:2888:3888;2181",
+                Map.of("QUORATE_ID", "1", "QUORATE_CLUSTER_ID", "c"), new Properties());
+        assertThat(config.servers()).extracting(ServerLine::host).containsExactly("zk-1.zk");
+        assertThat(config.peers().listen()).isNotNull();
+    }
+
+    @Test
+    void singleLineOfAnotherMemberIsASeed() throws Exception {
+        Files.writeString(folder.resolve("myid"), "2");
+        assertThat(load("clientPort=1\nserver.1=localhost:2888:3888").servers()).hasSize(1);
+    }
+
+    @Test
+    void serverZeroIsShownAsZero() throws Exception {
+        Files.writeString(folder.resolve("myid"), "0\n# written by a script\n");
+        var config = load(TWO);
+        assertThat(config.identity().id()).isEqualTo(MemberIds.SERVER_ZERO);
+        assertThat(config.summary()).startsWith("members=[0, 1],");
+        assertThat(config.conf(config.live().effective(), 2180)).containsEntry("serverId", "0");
+    }
+
+    @Test
+    void serverLinesComeFromTheDynamicFile() throws Exception {
+        Files.writeString(folder.resolve("myid"), "1");
+        var dynamic = Files.writeString(folder.resolve("zoo.cfg.dynamic.100000000"), TWO);
+        var line = "dynamicConfigFile=" + dynamic + "\n";
+        assertThat(load(line).servers()).hasSize(2);
+        assertThatThrownBy(() -> load(line + TWO)).hasMessageContaining("mutually exclusive");
+        Files.writeString(dynamic, TWO + "weight.1=2\ntickTime=5\n");
+        assertThatThrownBy(() -> load(line)).hasMessageContainingAll("weighted quorums", "move tickTime");
+    }
+
+    @Test
+    void serverLineDecidesTheRoleAndItsFirstAddressIsUsed() throws Exception {
+        Files.writeString(folder.resolve("myid"), "2");
+        var config = load(TWO + "server.2=127.0.0.2:1:2|127.0.0.3:1:2;2182\nserver.3=127.0.0.4:1:2;\n"
+                + "multiAddress.enabled=true\npeerType=Observer");
+        assertThat(config.servers().get(2).text()).isEqualTo("127.0.0.2:1:2:participant;127.0.0.2:2182");
+        assertThat(config.warnings()).anyMatch(line -> line.startsWith("peerType=Observer contradicts"))
+                .anyMatch(line -> line.contains("only the first is used"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"localSessionsEnabled", "localSessionsUpgradingEnabled", "forceSync", "leaderServes",
+            "quorumListenOnAllIPs", "snapshot.trust.empty", "ssl.keyStore.location", "metricsProvider.exportJvmInfo"})
+    void keyWithoutEffectIsListedFromFileAndFlag(String key) throws Exception {
+        var flags = new Properties();
+        flags.setProperty("zookeeper." + key, "true");
+        for (var config : new Config[] {load("clientPort=1\n" + key + "=true"), load("clientPort=1", Map.of(), flags)}) {
+            assertThat(config.ignoredKeys()).containsExactly(key);
+            assertThat(config.warnings()).isEmpty();
+        }
+    }
+
+    @Test
+    void featureThatIsOfferedButMissingIsExplained() throws Exception {
+        assertThat(load("""
+                clientPort=1
+                client.portUnification=true
+                authProvider.1=org.apache.zookeeper.server.auth.SASLAuthenticationProvider
+                authProvider.2=org.apache.zookeeper.server.auth.EnsembleAuthenticationProvider
+                audit.enable=false
+                """).warnings()).satisfiesExactly(
+                        warning -> assertThat(warning).startsWith("authProvider.1 has no effect: SASL"),
+                        warning -> assertThat(warning).startsWith("client.portUnification has no effect: TLS"));
+    }
+
+    private Config load(String lines) throws Exception {
+        return load(lines, Map.of(), new Properties());
+    }
+
+    private Config load(String lines, Map<String, String> environment, Properties flags) throws Exception {
+        var file = Files.writeString(folder.resolve("zoo.cfg"), "dataDir=" + folder + "\n" + lines + "\n");
+        return Config.load(file, environment, null, flags);
+    }
+}
