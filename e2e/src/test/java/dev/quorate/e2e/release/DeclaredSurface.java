@@ -112,7 +112,7 @@ final class DeclaredSurface {
     }
 
     private void addCommandLines() throws IOException {
-        files("bin").stream().filter(file -> file.getParent().endsWith("bin"))
+        files("bin").stream().filter(file -> !file.startsWith(ROOT.resolve("bin/lib")))
                 .forEach(script -> add("command", script.getFileName().toString()));
         addMatches("command-environment", "\\$\\{(QUORATE_[A-Z_]+)", "bin");
         String option = "@Option\\(names = \"([^\"]+)\"";

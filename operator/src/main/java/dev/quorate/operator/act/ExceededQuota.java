@@ -49,7 +49,7 @@ final class ExceededQuota {
         return amounts;
     }
 
-    /** Returns a Pod's usage of a quota resource, such as {@code limits.memory}, {@code cpu} or {@code pods}. */
+    /** Returns a Pod's usage of a quota resource, such as "limits.memory", "cpu" or "pods". */
     private static BigDecimal usage(Pod pod, String resource) {
         if (resource.endsWith("pods")) {
             return BigDecimal.ONE;
