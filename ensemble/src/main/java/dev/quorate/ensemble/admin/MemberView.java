@@ -37,6 +37,11 @@ public record MemberView(Status status, Traffic traffic, boolean shuttingDown) {
         return status.peer().inSync() && status.peer().exclusion() == null;
     }
 
+    /** Returns whether the member has no quorum and serves clients in read-only mode. */
+    public boolean isReadOnly() {
+        return status.readOnly();
+    }
+
     boolean isLeader() {
         return status.peer().role() == PeerView.RoleName.LEADING;
     }
@@ -86,8 +91,11 @@ public record MemberView(Status status, Traffic traffic, boolean shuttingDown) {
         };
     }
 
-    /** Returns ZooKeeper's server mode: the role, or {@code standalone} for the leader of an ensemble of one. */
+    /** Returns ZooKeeper's server mode: the role, {@code read-only}, or {@code standalone} for an ensemble of one. */
     public String mode() {
+        if (isReadOnly()) {
+            return "read-only";
+        }
         boolean alone = status.membership().voters().size() <= 1 && status.membership().observers().isEmpty();
         return alone && isLeader() ? "standalone" : role();
     }

@@ -57,7 +57,7 @@ final class EffectExecutor {
             case Effect.SendSnapshot snapshot -> catchUp.sendSnapshot(snapshot);
             case Effect.StageSnapshot stage -> {
                 // This member will never learn the outcomes of writes that the snapshot already contains.
-                clients.closeAll();
+                clients.closeAll("this member is receiving a snapshot from the leader");
                 logWriter.beginStaging(stage.generation());
             }
             case Effect.Installed installed -> commits.installSnapshot(installed.zxid());

@@ -235,7 +235,7 @@ public final class Member implements Loop.Handler {
                 storage.queuedBytes());
         return new Status(identity.memberInfo(), view, Status.membership(view, tree.membership()), 
                 Status.tree(tree, new Status.TreeSize(tree.sizeBytes(), capacity.limitBytes(), commits.sizeRefusals())),
-                work, disk, storage.quarantinedData());
+                work, disk, storage.quarantinedData(), clients.isReadOnly());
     }
 
     private void onWatchEvent(WatchEvent event) {
@@ -276,7 +276,7 @@ public final class Member implements Loop.Handler {
         driver.step(new Event.DiskFailed(operation));
         transport.flush();
         driver.halt();
-        clients.closeAll();
+        clients.closeAll("the disk of this member failed");
         clients.flush();
         fatal.onStorageFailure(operation, cause);
     }

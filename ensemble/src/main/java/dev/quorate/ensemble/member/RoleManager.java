@@ -63,9 +63,7 @@ final class RoleManager {
         if (next.role() != previous.role() || next.leader() != previous.leader()) {
             slowDisk.reset();
         }
-        if (next.exclusion() != null && previous.exclusion() == null) {
-            clients.closeAll();
-        }
+        clients.setExcluded(next.exclusion() != null);
         if (next.role() != RoleName.LEADING) {
             duties = learnerDuties;
             catchUp.stop();

@@ -16,13 +16,14 @@ import org.jspecify.annotations.Nullable;
  *
  * @param peer the state of the protocol
  * @param quarantinedData data that the member will not use without authorization; null if there is none
+ * @param readOnly whether the member has no quorum and serves clients in read-only mode
  */
 public record Status(MemberInfo identity, PeerView peer, MembershipInfo membership, Tree tree, Work work, Disk disk,
-        @Nullable QuarantinedData quarantinedData) {
+        @Nullable QuarantinedData quarantinedData, boolean readOnly) {
 
-    /** Creates the status of a member without quarantined data. */
+    /** Creates the status of a member that has no quarantined data and is not in read-only mode. */
     public Status(MemberInfo identity, PeerView peer, MembershipInfo membership, Tree tree, Work work, Disk disk) {
-        this(identity, peer, membership, tree, work, disk, null);
+        this(identity, peer, membership, tree, work, disk, null, false);
     }
 
     /**

@@ -60,7 +60,7 @@ final class TreeLoader {
     void reload(ResumeEvent event) {
         snapshots.abandon();
         // This member will never learn the outcomes of writes that reach the tree by loading.
-        clients.closeAll();
+        clients.closeAll("this member is reloading its data from disk");
         resumeEvent = event;
         driver.pause();
         replica.beginLoading();

@@ -50,7 +50,7 @@ public final class ClientCodec {
         out.writeLong(response.sessionId());
         JuteWriter.bytes(response.password(), out);
         if (response.withReadOnly()) {
-            out.writeBoolean(false);
+            out.writeBoolean(response.readOnly());
         }
         end(start, out);
     }

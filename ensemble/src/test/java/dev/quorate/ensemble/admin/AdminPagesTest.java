@@ -70,7 +70,7 @@ class AdminPagesTest {
     void statusReportsQuarantinedData() throws Exception {
         var status = looking(null);
         var quarantined = new Status(status.identity(), status.peer(), status.membership(), status.tree(), status.work(),
-                status.disk(), new QuarantinedData("it is a copy", 2, 0x200000003L, null));
+                status.disk(), new QuarantinedData("it is a copy", 2, 0x200000003L, null), false);
         assertThat(get(Runnable::run, quarantined, "/v1/status")).contains("\"setAside\":{\"reason\":\"it is a copy\","
                 + "\"epoch\":2,\"lastZxid\":\"0x200000003\",\"damage\":null},");
     }

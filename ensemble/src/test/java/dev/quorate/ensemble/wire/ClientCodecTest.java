@@ -50,9 +50,9 @@ class ClientCodecTest {
         byte[] expected = ReferenceServer.jute(
                 new org.apache.zookeeper.proto.ConnectResponse(0, 4_000, 9, PASSWORD, false));
         ByteBuf out = Unpooled.buffer();
-        ClientCodec.encodeConnect(new ConnectResponse(4_000, 9, new Bytes(PASSWORD), true), out);
+        ClientCodec.encodeConnect(new ConnectResponse(4_000, 9, new Bytes(PASSWORD), true, false), out);
         assertThat(unframed(out)).isEqualTo(expected);
-        ClientCodec.encodeConnect(new ConnectResponse(4_000, 9, new Bytes(PASSWORD), false), out);
+        ClientCodec.encodeConnect(new ConnectResponse(4_000, 9, new Bytes(PASSWORD), false, false), out);
         assertThat(unframed(out)).isEqualTo(Arrays.copyOf(expected, expected.length - 1));
     }
 

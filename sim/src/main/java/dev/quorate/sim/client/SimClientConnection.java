@@ -100,7 +100,12 @@ final class SimClientConnection implements ClientConnection {
     }
 
     @Override
-    public void sendConnectResponse(int timeoutMs, long sessionId, byte[] password) {
+    public boolean acceptsReadOnly() {
+        return false;
+    }
+
+    @Override
+    public void sendConnectResponse(int timeoutMs, long sessionId, byte[] password, boolean readOnly) {
         session = sessionId;
         beganZxid = process.status().tree().appliedZxid();
         queued.add(() -> client.connected(this, timeoutMs, sessionId, password));

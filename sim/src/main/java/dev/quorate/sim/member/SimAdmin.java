@@ -50,7 +50,12 @@ public final class SimAdmin implements ClientConnection {
     }
 
     @Override
-    public void sendConnectResponse(int timeoutMs, long sessionId, byte[] password) {
+    public boolean acceptsReadOnly() {
+        return false;
+    }
+
+    @Override
+    public void sendConnectResponse(int timeoutMs, long sessionId, byte[] password, boolean readOnly) {
         if (sessionId != 0) {
             askedNs = context.scheduler().nowNs();
             List<ClientRequest> requests = List.of(

@@ -52,6 +52,11 @@ public final class Client {
         return identityBytes;
     }
 
+    /** Whether the client has a session of {@link ReadOnlyMode}, which only this member knows. */
+    boolean isReadOnly() {
+        return ReadOnlyMode.isReadOnlySession(sessionId());
+    }
+
     boolean isClosed() {
         return closed;
     }

@@ -34,8 +34,8 @@ final class ClientOutput {
         this.batch = batch;
     }
 
-    void sendConnectResponse(int timeoutMs, long sessionId, byte[] password) {
-        connection.sendConnectResponse(timeoutMs, sessionId, password);
+    void sendConnectResponse(int timeoutMs, long sessionId, byte[] password, boolean readOnly) {
+        connection.sendConnectResponse(timeoutMs, sessionId, password, readOnly);
         joinBatch();
     }
 

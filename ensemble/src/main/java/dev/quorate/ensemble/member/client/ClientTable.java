@@ -32,6 +32,7 @@ public final class ClientTable implements ClientListener {
     private final Forwarder forwarder;
     private final Replica replica;
     private final DiskPressure diskPressure;
+    private final Logger log;
     /** All open clients, including those in the handshake. */
     private final Map<ClientConnection, Client> byConnection = new LinkedHashMap<>();
     /** The open clients that have a session. */
@@ -40,6 +41,7 @@ public final class ClientTable implements ClientListener {
     private final Authentication authentication;
     private final RefusalLog refusals;
     private final ServingState serving;
+    private final ReadOnlyMode readOnly;
     private final ReadScheduler reads;
     private final SessionLiveness liveness;
     private final SessionHandshake handshake;
@@ -57,12 +59,14 @@ public final class ClientTable implements ClientListener {
         this.forwarder = forwarder;
         this.replica = replica;
         this.diskPressure = diskPressure;
+        this.log = log;
         this.authentication = new Authentication(settings);
         this.refusals = new RefusalLog(settings, clock, log);
         this.serving = new ServingState(settings.noQuorumLimitMs(), clock.monotonicMs());
+        this.readOnly = new ReadOnlyMode(settings);
         this.reads = new ReadScheduler(replica, settings.reads(), clock);
         this.liveness = new SessionLiveness(clock, replica);
-        this.handshake = new SessionHandshake(settings, forwarder, replica, new EstablishedSessions(), refusals);
+        this.handshake = new SessionHandshake(settings, forwarder, syncs, replica, new EstablishedSessions(), refusals);
         this.pipelineServices = new RequestPipeline.Services(settings, forwarder, syncs, replica, reads, diskPressure,
                 serving, refusals, this::close);
     }
@@ -70,14 +74,18 @@ public final class ClientTable implements ClientListener {
     @Override
     public void onConnect(ClientConnection connection, long lastZxidSeen, int timeoutMs, long sessionId,
             byte[] password) {
-        if (!admit(connection, sessionId)) {
+        if (!readOnly.isActive() && !admit(connection, sessionId)) {
             connection.close();
             connection.flush();
             return;
         }
         Client client = newClient(connection);
         byConnection.put(connection, client);
-        handshake.start(client, lastZxidSeen, timeoutMs, sessionId, password);
+        if (readOnly.isActive()) {
+            handshake.startReadOnly(client, lastZxidSeen, timeoutMs, sessionId, readOnly);
+        } else {
+            handshake.start(client, lastZxidSeen, timeoutMs, sessionId, password);
+        }
     }
 
     @Override
@@ -87,7 +95,8 @@ public final class ClientTable implements ClientListener {
             return;
         }
         if (client.sessionId() == 0) {
-            close(client); // requests before the handshake has completed violate the protocol
+            refusals.onRequestBeforeSession(client);
+            close(client);
             return;
         }
         liveness.touch(client);
@@ -146,6 +155,11 @@ public final class ClientTable implements ClientListener {
     public void onSessionLeft(long sessionId) {
         Client client = bySession.get(sessionId);
         if (client != null && !client.pipeline().isClosingSession()) {
+            if (replica.tree().session(sessionId) == null) {
+                refusals.onSessionEnded(client);
+            } else {
+                refusals.onSessionMoved(client);
+            }
             close(client);
         }
     }
@@ -177,9 +191,30 @@ public final class ClientTable implements ClientListener {
 
     /** Sets whether this member is in sync with a quorum. Reads wait while it is not. */
     public void setServing(boolean inSync) {
+        if (inSync) {
+            if (readOnly.isActive()) {
+                log.info("Leaving read-only mode: this member is in sync with a quorum. Disconnecting {} read-only"
+                        + " clients", byConnection.size());
+                disconnectAll();
+            }
+            readOnly.onInSync();
+        }
         if (serving.update(inSync, clock.monotonicMs())) {
             List.copyOf(byConnection.values()).forEach(client -> client.pipeline().drain());
         }
+    }
+
+    /** Sets whether this member is excluded from the quorum. Becoming excluded disconnects all clients. */
+    public void setExcluded(boolean excluded) {
+        if (excluded && !readOnly.isExcluded()) {
+            closeAll("this member is excluded from the quorum");
+        }
+        readOnly.setExcluded(excluded);
+    }
+
+    /** Whether this member is in read-only mode. */
+    public boolean isReadOnly() {
+        return readOnly.isActive();
     }
 
     /** Resumes waiting reads and pings, and disconnects clients that this member may no longer serve. */
@@ -188,9 +223,17 @@ public final class ClientTable implements ClientListener {
         reads.resumeWaiting(client -> client.pipeline().drain());
         liveness.retryDeferredPings();
         serving.tick(nowMs);
+        if (readOnly.isActive()) {
+            expireReadOnlySessions(nowMs);
+            return;
+        }
         if (!serving.mayHaveClients(nowMs)) {
             byConnection.values().forEach(refusals::onNoQuorumLimit);
-            closeAll();
+            disconnectAll();
+            if (readOnly.tryStart()) {
+                log.warn("Entering read-only mode at zxid 0x{}: this member has had no quorum for more than {} ms",
+                        Long.toHexString(replica.tree().lastZxid()), settings.noQuorumLimitMs());
+            }
             return;
         }
         for (Client client : liveness.findLapsed(bySession.values(), settings.minSessionTimeoutMs(), nowMs)) {
@@ -199,10 +242,28 @@ public final class ClientTable implements ClientListener {
         }
     }
 
-    /** Disconnects all clients and refuses new ones until this member serves again. The sessions stay open. */
-    public void closeAll() {
+    /**
+     * Disconnects all clients and refuses new ones, also read-only ones, until this member is in sync again. Replicated
+     * sessions stay open.
+     *
+     * @param reason for the log
+     */
+    public void closeAll(String reason) {
+        readOnly.suspend();
+        byConnection.values().forEach(client -> refusals.onStoppedServing(client, reason));
+        disconnectAll();
+    }
+
+    private void disconnectAll() {
         serving.stop();
         List.copyOf(byConnection.values()).forEach(this::close);
+    }
+
+    private void expireReadOnlySessions(long nowMs) {
+        for (Client client : bySession.values().stream().filter(each -> each.lease().hasTimedOut(nowMs)).toList()) {
+            refusals.onReadOnlyTimeout(client);
+            close(client);
+        }
     }
 
     int connections() {
@@ -217,7 +278,11 @@ public final class ClientTable implements ClientListener {
     /** Returns whether a new connection is accepted, and logs the reason if it is not. */
     private boolean admit(ClientConnection connection, long sessionId) {
         if (!serving.mayHaveClients(clock.monotonicMs())) {
-            refusals.onNotServing(connection, sessionId);
+            if (readOnly.isEnabled() && connection.acceptsReadOnly() && !readOnly.isSafe()) {
+                refusals.onReadOnlyUnavailable(connection, sessionId);
+            } else {
+                refusals.onNotServing(connection, sessionId);
+            }
             return false;
         }
         if (forwarder.size() >= settings.maxUnapplied()) {

@@ -17,8 +17,8 @@ import java.util.List;
 import org.slf4j.Logger;
 
 /**
- * Logs a warning when a limit makes this member refuse a request or disconnect a client. Each line names the client and
- * the setting, or says that the limit is fixed. Lines are rate-limited for each cause.
+ * Logs a warning when this member refuses a request or disconnects a client. Each line names the client and the cause.
+ * For a limit, it names the setting or says that the limit is fixed. Lines are rate-limited for each cause.
  */
 final class RefusalLog {
     /** The tree's limit on the entries of an ACL. Its outcomes do not distinguish a long ACL from an invalid one. */
@@ -30,6 +30,15 @@ final class RefusalLog {
         UNAPPLIED_BYTES_AT_CONNECT,
         UNAPPLIED_BYTES_AT_WRITE,
         ZXID_AHEAD,
+        UNKNOWN_SESSION,
+        SESSION_ENDED,
+        SESSION_MOVED,
+        EARLY_REQUEST,
+        STOPPED_SERVING,
+        READ_ONLY_UNAVAILABLE,
+        NOT_READ_ONLY_CLIENT,
+        RESUME_IN_READ_ONLY_MODE,
+        READ_ONLY_TIMEOUT,
         NO_QUORUM,
         LEASE_LAPSED,
         IDENTITIES,
@@ -85,7 +94,55 @@ final class RefusalLog {
     void onZxidAhead(Client client, long sessionId, long lastZxidSeen, long lastZxid) {
         warn(Cause.ZXID_AHEAD, REFUSED_CONNECTION, client.connection(), sessionId,
                 "it has seen zxid 0x" + Long.toHexString(lastZxidSeen) + ", but this ensemble's last zxid is 0x"
-                        + Long.toHexString(lastZxid));
+                        + Long.toHexString(lastZxid) + ". The client comes from another ensemble, or the data was"
+                        + " reset or restored. Restart the client");
+    }
+
+    void onZxidAheadOfReadOnlyMember(Client client, long lastZxidSeen, long lastZxid) {
+        warn(Cause.ZXID_AHEAD, REFUSED_CONNECTION, client, "it has seen zxid 0x" + Long.toHexString(lastZxidSeen)
+                + ", but this member is in read-only mode at zxid 0x" + Long.toHexString(lastZxid));
+    }
+
+    void onUnknownSession(Client client, long sessionId) {
+        warn(Cause.UNKNOWN_SESSION, REFUSED_CONNECTION, client.connection(), sessionId,
+                "the session has expired or is closed, or the password is wrong");
+    }
+
+    void onSessionEnded(Client client) {
+        warn(Cause.SESSION_ENDED, DISCONNECTED, client, "its session has expired or is closed");
+    }
+
+    void onSessionMoved(Client client) {
+        warn(Cause.SESSION_MOVED, DISCONNECTED, client, "another connection has resumed its session");
+    }
+
+    void onRequestBeforeSession(Client client) {
+        warn(Cause.EARLY_REQUEST, DISCONNECTED, client, "it sent a request before it had a session");
+    }
+
+    void onStoppedServing(Client client, String reason) {
+        warn(Cause.STOPPED_SERVING, DISCONNECTED, client, reason);
+    }
+
+    void onReadOnlyUnavailable(ClientConnection connection, long sessionId) {
+        warn(Cause.READ_ONLY_UNAVAILABLE, REFUSED_CONNECTION, connection, sessionId,
+                "this member is not serving, not even in read-only mode. It is excluded from the quorum, or has not"
+                        + " been in sync since it loaded its data and cannot tell which transactions are committed");
+    }
+
+    void onNotReadOnlyClient(Client client, long sessionId) {
+        warn(Cause.NOT_READ_ONLY_CLIENT, REFUSED_CONNECTION, client.connection(), sessionId,
+                "this member has no quorum, and the client does not accept read-only mode");
+    }
+
+    void onResumeInReadOnlyMode(Client client, long sessionId) {
+        warn(Cause.RESUME_IN_READ_ONLY_MODE, REFUSED_CONNECTION, client.connection(), sessionId,
+                "this member is in read-only mode, and resuming a session needs a quorum");
+    }
+
+    void onReadOnlyTimeout(Client client) {
+        warn(Cause.READ_ONLY_TIMEOUT, DISCONNECTED, client,
+                "it sent nothing within its session timeout of " + client.lease().timeoutMs() + " ms");
     }
 
     void onNoQuorumLimit(Client client) {

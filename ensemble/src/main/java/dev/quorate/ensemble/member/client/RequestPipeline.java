@@ -52,6 +52,9 @@ final class RequestPipeline {
     /** Replaces a write that is rejected for lack of disk space. It is not proposed. */
     private static final Request LOW_DISK_SPACE =
             new Request.Malformed(ErrorCode.SYSTEM_ERROR, "no quorum has enough free disk space");
+    /** Replaces a write or a sync of a read-only session. */
+    private static final Request NOT_READ_ONLY =
+            new Request.Malformed(ErrorCode.NOT_READ_ONLY, "this member is in read-only mode");
 
     /**
      * The collaborators that all pipelines of a member share.
@@ -128,6 +131,10 @@ final class RequestPipeline {
 
     /** Queues a request. The caller must call {@link #drain()} after the last request of a batch. */
     void add(int xid, Request request) {
+        if (client.isReadOnly()) {
+            addReadOnly(xid, request);
+            return;
+        }
         switch (request) {
             case Request.Write write -> addWrite(xid, request, write.command());
             case Request.WriteMulti write -> addWrite(xid, request, write.multi());
@@ -147,7 +154,7 @@ final class RequestPipeline {
 
     /** Answers all requests that can be answered now, then submits the writes that no longer need to be held. */
     void drain() {
-        drain(services.serving().isServing());
+        drain(services.serving().isServing() || client.isReadOnly());
     }
 
     /** Holds further writes while another connection tries to resume the session. */
@@ -183,6 +190,17 @@ final class RequestPipeline {
         Pending pending = new Pending(xid, request);
         queue.add(pending);
         return pending;
+    }
+
+    /** Nothing of a read-only session goes to the leader, not even its close. */
+    private void addReadOnly(int xid, Request request) {
+        boolean needsLeader = request instanceof Request.Write || request instanceof Request.WriteMulti
+                || request instanceof Request.Sync;
+        Pending pending = enqueue(xid, needsLeader ? NOT_READ_ONLY : request);
+        if (request instanceof Request.CloseSession) {
+            pending.outcome = new Outcome.SessionClosed(client.sessionId());
+            pending.zxid = services.replica().tree().lastZxid();
+        }
     }
 
     private void addRead(int xid, Request.Read read) {
@@ -364,6 +382,7 @@ final class RequestPipeline {
     private void answerWrite(Pending pending, Command command, Outcome outcome, Response response) {
         // ZooKeeper closes the connection without a reply when the session has moved.
         if (outcome instanceof Outcome.Failed failed && failed.error() == ErrorCode.SESSION_MOVED) {
+            services.refusals().onSessionMoved(client);
             close();
             return;
         }

@@ -28,16 +28,18 @@ final class SessionHandshake {
 
     private final MemberSettings settings;
     private final Forwarder forwarder;
+    private final SyncRequests syncs;
     private final Replica replica;
     private final Sessions sessions;
     private final RefusalLog refusals;
     /** The CreateSession or AttachSession of each client whose handshake is not applied yet. */
     private final Map<Client, Forwarder.Unapplied> inFlight = new HashMap<>();
 
-    SessionHandshake(MemberSettings settings, Forwarder forwarder, Replica replica, Sessions sessions,
+    SessionHandshake(MemberSettings settings, Forwarder forwarder, SyncRequests syncs, Replica replica, Sessions sessions,
             RefusalLog refusals) {
         this.settings = settings;
         this.forwarder = forwarder;
+        this.syncs = syncs;
         this.replica = replica;
         this.sessions = sessions;
         this.refusals = refusals;
@@ -47,9 +49,35 @@ final class SessionHandshake {
     void start(Client client, long lastZxidSeen, int timeoutMs, long sessionId, byte[] password) {
         // Session ids are visible in Stats. A client that knows only the id must not delay the owner's writes.
         if (sessionId != 0 && replica.tree().isWrongPassword(sessionId, new Bytes(password))) {
-            refuseAsExpired(client);
-            return;
+            refuseAsExpired(client, sessionId);
+        } else if (sessionId == 0 && lastZxidSeen > replica.tree().lastZxid()) {
+            syncs.add(new CatchUp(client, lastZxidSeen, timeoutMs));
+        } else {
+            submit(client, lastZxidSeen, timeoutMs, sessionId, password);
         }
+    }
+
+    /** Answers at once with a new session of {@link ReadOnlyMode}, or refuses the client. */
+    void startReadOnly(Client client, long lastZxidSeen, int timeoutMs, long sessionId, ReadOnlyMode mode) {
+        if (!client.connection().acceptsReadOnly()) {
+            refusals.onNotReadOnlyClient(client, sessionId);
+            sessions.close(client);
+        } else if (ReadOnlyMode.isReadOnlySession(sessionId)) {
+            refuseAsExpired(client, sessionId); // it ended with its connection
+        } else if (sessionId != 0) {
+            // Only the leader knows whether the session is alive, so the client must not be told either way.
+            refusals.onResumeInReadOnlyMode(client, sessionId);
+            sessions.close(client);
+        } else if (lastZxidSeen > replica.tree().lastZxid()) {
+            refusals.onZxidAheadOfReadOnlyMember(client, lastZxidSeen, replica.tree().lastZxid());
+            sessions.close(client);
+        } else {
+            establish(client, mode.nextSessionId(), settings.negotiate(timeoutMs), new Bytes(new byte[PASSWORD_BYTES]),
+                    lastZxidSeen);
+        }
+    }
+
+    private void submit(Client client, long lastZxidSeen, int timeoutMs, long sessionId, byte[] password) {
         Command command = sessionId == 0
                 ? new Command.CreateSession(settings.negotiate(timeoutMs))
                 : new Command.AttachSession(sessionId, new Bytes(password));
@@ -61,7 +89,7 @@ final class SessionHandshake {
             if (previous != null) {
                 finishTakeover(previous, outcome instanceof Outcome.SessionAttached);
             }
-            onApplied(client, lastZxidSeen, outcome);
+            onApplied(client, lastZxidSeen, sessionId, outcome);
         }));
     }
 
@@ -82,13 +110,16 @@ final class SessionHandshake {
      */
     private void finishTakeover(Client previous, boolean succeeded) {
         if (succeeded) {
+            if (!previous.isClosed()) {
+                refusals.onSessionMoved(previous);
+            }
             sessions.close(previous);
         } else {
             previous.pipeline().onTakeoverFailed();
         }
     }
 
-    private void onApplied(Client client, long lastZxidSeen, Outcome outcome) {
+    private void onApplied(Client client, long lastZxidSeen, long sessionId, Outcome outcome) {
         inFlight.remove(client);
         if (client.isClosed()) {
             return;
@@ -103,7 +134,7 @@ final class SessionHandshake {
                 refusals.onSessionLimit(client, replica.tree().sizeLimit().maxSessions());
                 sessions.close(client);
             }
-            default -> refuseAsExpired(client);
+            default -> refuseAsExpired(client, sessionId);
         }
     }
 
@@ -116,15 +147,51 @@ final class SessionHandshake {
         }
         Client previous = sessions.find(sessionId);
         if (previous != null) {
+            refusals.onSessionMoved(previous);
             sessions.close(previous);
         }
         client.attachSession(sessionId, timeoutMs);
-        client.output().sendConnectResponse(timeoutMs, sessionId, password.toArray());
+        client.output().sendConnectResponse(timeoutMs, sessionId, password.toArray(), client.isReadOnly());
         sessions.add(client);
     }
 
-    private void refuseAsExpired(Client client) {
-        client.output().sendConnectResponse(0, 0, new byte[PASSWORD_BYTES]);
+    private void refuseAsExpired(Client client, long sessionId) {
+        refusals.onUnknownSession(client, sessionId);
+        client.output().sendConnectResponse(0, 0, new byte[PASSWORD_BYTES], false);
         sessions.close(client);
+    }
+
+    /**
+     * Delays a new session for a client that is ahead of this member. A sync shows whether the member only lags, and
+     * unlike a CreateSession it leaves nothing behind if the client is refused.
+     */
+    private final class CatchUp implements SyncRequests.Sync {
+        private final Client client;
+        private final long lastZxidSeen;
+        private final int timeoutMs;
+
+        CatchUp(Client client, long lastZxidSeen, int timeoutMs) {
+            this.client = client;
+            this.lastZxidSeen = lastZxidSeen;
+            this.timeoutMs = timeoutMs;
+        }
+
+        @Override
+        public Client client() {
+            return client;
+        }
+
+        @Override
+        public void release() {
+            if (client.isClosed()) {
+                return;
+            }
+            if (lastZxidSeen > replica.tree().lastZxid()) {
+                refusals.onZxidAhead(client, 0, lastZxidSeen, replica.tree().lastZxid());
+                sessions.close(client);
+            } else {
+                submit(client, lastZxidSeen, timeoutMs, 0, new byte[PASSWORD_BYTES]);
+            }
+        }
     }
 }

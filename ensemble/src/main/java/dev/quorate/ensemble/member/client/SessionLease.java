@@ -36,6 +36,10 @@ final class SessionLease {
         lastActiveMs = nowMs;
     }
 
+    boolean hasTimedOut(long nowMs) {
+        return nowMs - lastActiveMs > timeoutMs;
+    }
+
     boolean hasUnconfirmedActivity() {
         return lastActiveMs >= confirmedMs;
     }

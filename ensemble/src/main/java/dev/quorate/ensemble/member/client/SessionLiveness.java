@@ -37,7 +37,7 @@ final class SessionLiveness {
     }
 
     void onPing(Client client) {
-        if (lease.hasLapsed(client.lease(), client.lease().timeoutMs(), clock.monotonicMs())) {
+        if (!client.isReadOnly() && lease.hasLapsed(client.lease(), client.lease().timeoutMs(), clock.monotonicMs())) {
             deferredPings.add(client);
         } else {
             client.output().reply(PING_XID, replica.tree().lastZxid(), Response.Done.DONE);
@@ -88,7 +88,7 @@ final class SessionLiveness {
     }
 
     private void addToReport(Client client) {
-        if (client.lease().markAwaitingReport()) {
+        if (!client.isReadOnly() && client.lease().markAwaitingReport()) {
             touched.add(client);
         }
     }

@@ -11,13 +11,17 @@ public interface ClientConnection {
     /** Returns the client's address without the port, in the form used by {@code ip} ACLs. */
     String remoteAddress();
 
+    /** Whether the client's connect request says that it accepts a member in read-only mode. */
+    boolean acceptsReadOnly();
+
     /**
      * Answers the connect request.
      *
      * @param timeoutMs the negotiated timeout; 0 tells the client that its session has expired
      * @param password 16 bytes
+     * @param readOnly whether the session is a read-only one
      */
-    void sendConnectResponse(int timeoutMs, long sessionId, byte[] password);
+    void sendConnectResponse(int timeoutMs, long sessionId, byte[] password, boolean readOnly);
 
     /**
      * Answers a request.

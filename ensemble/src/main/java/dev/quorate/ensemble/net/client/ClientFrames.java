@@ -35,6 +35,12 @@ final class ClientFrames extends LengthFieldBasedFrameDecoder {
             in.skipBytes(in.readableBytes());
             return word;
         }
+        try {
+            WrongProtocolException.check(in);
+        } catch (WrongProtocolException wrong) {
+            in.skipBytes(in.readableBytes()); // closing the channel decodes the remaining bytes again
+            throw wrong;
+        }
         int length = in.getInt(in.readerIndex());
         if (length > MAX_CONNECT_BYTES) {
             throw new TooLongFrameException("Connect request of " + length + " bytes");

@@ -156,6 +156,10 @@ final class ClientHandler extends ChannelInboundHandlerAdapter {
                 : cause;
         switch (reason) {
             case TooLongFrameException tooLong -> onOversizedPacket();
+            case WrongProtocolException wrong -> {
+                server.traffic().malformed.increment();
+                warn(Cause.WRONG_PROTOCOL, String.valueOf(wrong.getMessage()));
+            }
             case CorruptedFrameException malformed -> onMalformedPacket(malformed);
             case MalformedPacketException malformed -> onMalformedPacket(malformed);
             case IOException e -> server.log().onConnectionLost(connection.remoteAddress(), e);
@@ -170,7 +174,8 @@ final class ClientHandler extends ChannelInboundHandlerAdapter {
         if (knownToLoop) {
             warn(Cause.REQUEST_SIZE, "a request exceeds " + server.limits().requests().maxPacketBytes() + " bytes");
         } else {
-            warn(Cause.CONNECT_REQUEST_SIZE, "its connect request exceeds " + ClientFrames.MAX_CONNECT_BYTES + " bytes");
+            warn(Cause.CONNECT_REQUEST_SIZE, "its connect request exceeds " + ClientFrames.MAX_CONNECT_BYTES
+                    + " bytes, so it is probably not a ZooKeeper client");
         }
     }
 
@@ -232,6 +237,7 @@ final class ClientHandler extends ChannelInboundHandlerAdapter {
         var request = ClientCodec.decodeConnect(packet);
         phase = Phase.CONNECTING;
         withReadOnly = request.hasReadOnly();
+        connection.setAcceptsReadOnly(request.readOnly());
         knownToLoop = true;
         server.loop().execute(() -> server.clients().onConnect(connection, request.lastZxidSeen(), request.timeoutMs(),
                 request.sessionId(), request.password().toArray()));
@@ -331,7 +337,7 @@ final class ClientHandler extends ChannelInboundHandlerAdapter {
         switch (item) {
             case Outgoing.Connected connected -> {
                 ClientCodec.encodeConnect(new ConnectResponse(connected.timeoutMs(), connected.sessionId(),
-                        new Bytes(connected.password()), withReadOnly), out);
+                        new Bytes(connected.password()), withReadOnly, connected.readOnly()), out);
                 if (connected.timeoutMs() > 0) {
                     phase = Phase.CONNECTED;
                     sessionId = connected.sessionId();

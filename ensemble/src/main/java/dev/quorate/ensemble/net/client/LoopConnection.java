@@ -28,6 +28,7 @@ final class LoopConnection implements ClientConnection {
     private volatile boolean drainAwaited;
     private volatile boolean evicted;
     private volatile boolean closed;
+    private volatile boolean acceptsReadOnly;
 
     LoopConnection(ClientHandler handler, OutboundBufferBudget budget, String remoteAddress) {
         this.handler = handler;
@@ -41,8 +42,18 @@ final class LoopConnection implements ClientConnection {
     }
 
     @Override
-    public void sendConnectResponse(int timeoutMs, long sessionId, byte[] password) {
-        queued.add(new Outgoing.Connected(timeoutMs, sessionId, password));
+    public boolean acceptsReadOnly() {
+        return acceptsReadOnly;
+    }
+
+    /** Runs on the channel's thread, before the loop learns of the connection. */
+    void setAcceptsReadOnly(boolean acceptsReadOnly) {
+        this.acceptsReadOnly = acceptsReadOnly;
+    }
+
+    @Override
+    public void sendConnectResponse(int timeoutMs, long sessionId, byte[] password, boolean readOnly) {
+        queued.add(new Outgoing.Connected(timeoutMs, sessionId, password, readOnly));
     }
 
     @Override

@@ -11,7 +11,7 @@ sealed interface Outgoing {
         return 0;
     }
 
-    record Connected(int timeoutMs, long sessionId, byte[] password) implements Outgoing {}
+    record Connected(int timeoutMs, long sessionId, byte[] password, boolean readOnly) implements Outgoing {}
 
     record Reply(int xid, long zxid, Response response, long bytes) implements Outgoing {}
 

@@ -46,7 +46,12 @@ abstract class ClientRig {
     final ArrayDeque<Payload> submitted = new ArrayDeque<>();
     long lastZxid = Zxid.of(1, 0);
 
-    static MemberSettings settings(boolean reconfigEnabled) {
+    /** Subclasses may change the settings. */
+    SettingValues adjust(SettingValues values) {
+        return values;
+    }
+
+    MemberSettings settings(boolean reconfigEnabled) {
         SettingValues values = SettingValues.DEFAULTS
                 .with(Settings.MIN_SESSION_TIMEOUT_MS, 4000)
                 .with(Settings.MAX_SESSION_TIMEOUT_MS, 40_000)
@@ -55,7 +60,7 @@ abstract class ClientRig {
                 .with(Settings.REPLY_BYTES, LIMITS.maxReplyBytes())
                 .with(Settings.WATCH_BYTES, LIMITS.maxWatchBytes())
                 .with(Settings.RECONFIG_ENABLED, reconfigEnabled);
-        return MemberSettings.builder(1, "127.0.0.1:2181", () -> values).maxUnappliedBytes(MAX_BYTES).build();
+        return MemberSettings.builder(1, "127.0.0.1:2181", () -> adjust(values)).maxUnappliedBytes(MAX_BYTES).build();
     }
 
     void onWatchEvent(WatchEvent event) {

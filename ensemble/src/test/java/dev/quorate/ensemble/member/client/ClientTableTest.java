@@ -130,7 +130,7 @@ class ClientTableTest extends ClientRig {
     @Test
     void closeAllRefusesNewClientsUntilTheMemberServesAgain() {
         RecordedConnection connection = connect();
-        clients.closeAll();
+        clients.closeAll("a test");
         clients.setServing(false);
         assertThat(connection.closed).isTrue();
         RecordedConnection early = new RecordedConnection();
@@ -324,9 +324,27 @@ class ClientTableTest extends ClientRig {
     void clientWithANewerZxidThanTheEnsembleIsDisconnected() {
         RecordedConnection connection = new RecordedConnection();
         clients.onConnect(connection, Long.MAX_VALUE, TIMEOUT_MS, 0, new byte[16]);
-        commitNext();
+        answerHandshakeSync();
         assertThat(connection.timeoutMs).isEqualTo(-1);
         assertThat(connection.closed).isTrue();
+        assertThat(forwarder.size()).as("no session is created").isZero();
+        assertThat(log.lines()).singleElement().asString().contains("it has seen zxid 0x7fffffffffffffff");
+    }
+
+    @Test
+    void clientAheadOfALaggingMemberGetsASessionOnceTheMemberHasCaughtUp() {
+        clients.onConnect(new RecordedConnection(), 0, TIMEOUT_MS, 0, new byte[16]);
+        RecordedConnection connection = new RecordedConnection();
+        clients.onConnect(connection, lastZxid + 1, TIMEOUT_MS, 0, new byte[16]);
+        commitNext();
+        answerHandshakeSync();
+        commitNext();
+        assertThat(connection.sessionId).isEqualTo(lastZxid);
+    }
+
+    private void answerHandshakeSync() {
+        syncs.onLeaderReply(syncs.takeUnsent().getFirst(), lastZxid);
+        assertThat(syncs.releaseNext(lastZxid)).isNotNull();
     }
 
     @Test

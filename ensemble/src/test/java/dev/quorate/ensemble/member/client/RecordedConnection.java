@@ -15,6 +15,8 @@ public final class RecordedConnection implements ClientConnection {
     int timeoutMs = -1;
     byte[] password = {};
     public boolean closed;
+    boolean acceptsReadOnly;
+    boolean readOnly;
     boolean full;
     int credit;
 
@@ -28,7 +30,13 @@ public final class RecordedConnection implements ClientConnection {
     }
 
     @Override
-    public void sendConnectResponse(int negotiatedMs, long id, byte[] secret) {
+    public boolean acceptsReadOnly() {
+        return acceptsReadOnly;
+    }
+
+    @Override
+    public void sendConnectResponse(int negotiatedMs, long id, byte[] secret, boolean isReadOnly) {
+        readOnly = isReadOnly;
         timeoutMs = negotiatedMs;
         sessionId = id;
         password = secret;

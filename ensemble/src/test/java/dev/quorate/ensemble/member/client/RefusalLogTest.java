@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.ensemble.tree.model.Acl;
 import dev.quorate.ensemble.tree.model.AuthIdentity;
 import dev.quorate.ensemble.tree.model.Bytes;
+import dev.quorate.ensemble.tree.model.Caller;
 import dev.quorate.ensemble.tree.model.Command;
 import dev.quorate.ensemble.tree.model.CreateMode;
 import dev.quorate.ensemble.tree.model.ErrorCode;
@@ -49,6 +50,37 @@ class RefusalLogTest extends ClientRig {
         write(connection, createWithAcl("/empty-acl", 0));
         assertThat(connection.replies()).hasSize(4).allMatch(reply -> reply.response() instanceof Response.Failed);
         assertThat(log.lines()).isEmpty();
+    }
+
+    @Test
+    void refusedResumeIsLogged() {
+        clients.onConnect(new RecordedConnection(), 0, TIMEOUT_MS, 0x77, new byte[16]);
+        assertThat(log.lines()).singleElement().asString().contains("(session 0x77): the session has expired");
+    }
+
+    @Test
+    void connectionThatLosesItsSessionIsLogged() {
+        RecordedConnection first = connect();
+        RecordedConnection second = connect(first.sessionId, first.password);
+        assertWarned(first, "Disconnected", "another connection has resumed its session");
+
+        forwarder.submit(Caller.ENSEMBLE, new Command.CloseSession(second.sessionId, true), (zxid, outcome) -> {});
+        commitNext();
+        assertWarned(second, "Disconnected", "its session has expired or is closed");
+    }
+
+    @Test
+    void exclusionIsLoggedForOpenConnections() {
+        RecordedConnection connection = connect();
+        clients.setExcluded(true);
+        assertWarned(connection, "Disconnected", "this member is excluded from the quorum");
+    }
+
+    @Test
+    void requestBeforeTheSessionIsLogged() {
+        RecordedConnection connection = tryConnect();
+        send(connection, new Request.Exists("/", false));
+        assertWarned(connection, "Disconnected", "before it had a session");
     }
 
     @Test

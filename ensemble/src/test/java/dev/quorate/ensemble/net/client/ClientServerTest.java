@@ -21,6 +21,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.AbstractList;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
@@ -30,6 +31,8 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ClientServerTest {
     private static final int EXISTS = 3;
@@ -426,6 +429,20 @@ class ClientServerTest {
         listen(100, 100);
         client().sendBytes(ByteBuffer.allocate(4).putInt(2000).array());
         assertWarned("Disconnected client 127.0.0.1: ", "fixed limit");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1603010200, TLS handshake", "474554202f, HTTP request", "505249202a, HTTP request",
+        "50524f5859, PROXY protocol", "0d0a0d0a00, PROXY protocol", "52554f4b0a, RUOK"})
+    void otherProtocolIsNamedInTheLog(String hex, String named) throws IOException {
+        listen(100, 100);
+        var client = client();
+        client.sendBytes(HexFormat.of().parseHex(hex));
+        assertThat(client.receive()).isNull();
+        assertWarned("Disconnected client 127.0.0.1: ", "wrong protocol");
+        assertThat(log.lines()).singleElement().asString().contains(named);
+        assertThat(traffic().tooLarge()).isZero();
+        assertThat(traffic().malformed()).isEqualTo(1);
     }
 
     @Test

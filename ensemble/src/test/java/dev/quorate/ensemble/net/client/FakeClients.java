@@ -29,10 +29,10 @@ final class FakeClients implements ClientListener {
             byte[] password) {
         connections.add(connection);
         if (refuseSessions) {
-            connection.sendConnectResponse(0, 0, new byte[16]);
+            connection.sendConnectResponse(0, 0, new byte[16], false);
             connection.close();
         } else {
-            connection.sendConnectResponse(timeoutMs, connections.size(), new byte[16]);
+            connection.sendConnectResponse(timeoutMs, connections.size(), new byte[16], false);
         }
         connection.flush();
     }

@@ -1,0 +1,78 @@
+package dev.quorate.ensemble;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import dev.quorate.ensemble.net.client.RawClient;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.apache.zookeeper.CreateMode;
+import org.apache.zookeeper.KeeperException;
+import org.apache.zookeeper.Op;
+import org.apache.zookeeper.ZooDefs;
+import org.apache.zookeeper.ZooKeeper;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests read-only mode with real members and ZooKeeper's client. */
+class ReadOnlyClientTest {
+    private static final Duration LIMIT = Duration.ofSeconds(60);
+    private static final byte[] DATA = {1, 2, 3};
+
+    @TempDir
+    Path folder;
+
+    private TestEnsemble startPair() throws Exception {
+        return new TestEnsemble(folder, 2, "readonlymode.enabled=true", "quorate.noQuorumLimitMs=300");
+    }
+
+    @Test
+    void clientReadsWithoutAQuorumAndWritesOnceItIsBack() throws Exception {
+        try (var ensemble = startPair()) {
+            try (var clients = new TestClients()) {
+                clients.connect(ensemble.address(1)).create("/a", DATA, ZooDefs.Ids.OPEN_ACL_UNSAFE,
+                        CreateMode.PERSISTENT);
+            }
+            ensemble.stop(2);
+            await().atMost(LIMIT).until(() -> ensemble.observe(1).isReadOnly());
+            assertThat(ensemble.observe(1).mode()).isEqualTo("read-only");
+
+            var client = new ZooKeeper(ensemble.address(1), TestClients.SESSION_TIMEOUT_MS, event -> {}, true);
+            try {
+                await().atMost(LIMIT).until(() -> client.getState() == ZooKeeper.States.CONNECTEDREADONLY);
+                assertThat(client.getData("/a", false, null)).isEqualTo(DATA);
+                assertThatThrownBy(() -> client.delete("/a", -1))
+                        .isInstanceOf(KeeperException.NotReadOnlyException.class);
+                assertThatThrownBy(() -> client.multi(List.of(Op.check("/a", -1))))
+                        .isInstanceOf(KeeperException.NotReadOnlyException.class);
+
+                ensemble.start(2);
+                await().atMost(LIMIT).until(() -> client.getState() == ZooKeeper.States.CONNECTED);
+                assertThat(client.getSessionId()).isPositive();
+                client.delete("/a", -1);
+            } finally {
+                client.close();
+            }
+        }
+    }
+
+    @Test
+    void memberThatRestartedWithoutAQuorumRefuses() throws Exception {
+        try (var ensemble = startPair()) {
+            ensemble.stop(2);
+            ensemble.stop(1);
+            ensemble.start(1);
+            await().atMost(LIMIT).until(() -> ensemble.observe(1).status().identity().uptimeMs() > 1_000);
+
+            assertThat(ensemble.observe(1).isReadOnly()).isFalse();
+            try (var client = new RawClient(ensemble.socketAddress(1))) {
+                client.send(ByteBuffer.allocate(45).putInt(0).putLong(0).putInt(10_000).putLong(0).putInt(16)
+                        .put(new byte[16]).put((byte) 1).array());
+                assertThat(client.receive()).isNull();
+            }
+        }
+    }
+}
