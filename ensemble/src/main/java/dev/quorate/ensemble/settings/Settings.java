@@ -147,6 +147,9 @@ public final class Settings {
             number(1 << 10, 1L << 40, "bytes"), "1099511627776",
             "Watches of all sessions on this member, each counted as its path plus 250 bytes. Further watches fail "
                     + "with `SystemError`. The default is capped at 1/4 of the heap.");
+    public static final Setting<Boolean> READ_ONLY_MODE = define("readonlymode.enabled", BOOLEAN, "false",
+            "After `quorate.noQuorumLimitMs` without a quorum, serves possibly stale reads to clients that ask "
+                    + "for read-only mode.");
 
     // Storage.
     public static final Setting<Boolean> CREATE_DATA_DIR = define("datadir.autocreate", BOOLEAN, "true",
