@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.io.StringReader;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -21,6 +22,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,6 +39,8 @@ final class ConfigFile {
     private final Set<String> problems = new LinkedHashSet<>();
     private final Set<String> warnings = new LinkedHashSet<>();
     private final Set<String> ignoredKeys = new TreeSet<>();
+    /** Warnings that are also reported with the problems, because a misspelled key may be their cause. */
+    private final List<String> spellingHints = new ArrayList<>();
 
     /** @param flags the system properties, of which those that ZooKeeper reads are settings */
     ConfigFile(Path file, Properties flags) throws ConfigException {
@@ -77,11 +81,18 @@ final class ConfigFile {
         return values;
     }
 
-    /** Removes whitespace and quotes. ZooKeeper takes quotes as part of a path, so data may exist under that name. */
+    /**
+     * Removes whitespace, quotes and a trailing comment. ZooKeeper takes quotes and comments as part of a path, so data
+     * may exist under that name.
+     */
     private static String clean(String key, String value) {
         var text = value.strip();
         boolean isDirectory = key.equals(Settings.DATA_DIR.key()) || key.equals(Settings.DATA_LOG_DIR.key());
-        return isDirectory && new File(text).isDirectory() ? text : TextFiles.unquote(text);
+        if (isDirectory && new File(text).isDirectory()) {
+            return text;
+        }
+        var unquoted = TextFiles.unquote(text);
+        return unquoted.equals(text) ? TextFiles.unquote(text.replaceFirst("\\s+#\\s.*", "")) : unquoted;
     }
 
     private void addDynamicConfig(Path file) throws ConfigException {
@@ -204,7 +215,7 @@ final class ConfigFile {
     /** @throws ConfigException if any problem was recorded */
     void throwProblems() throws ConfigException {
         if (!problems.isEmpty()) {
-            throw new ConfigException(List.copyOf(problems));
+            throw new ConfigException(Stream.concat(problems.stream(), spellingHints.stream()).toList());
         }
     }
 
@@ -246,7 +257,18 @@ final class ConfigFile {
         } else if (ZooKeeperKeys.contains(key)) {
             ignoredKeys.add(key);
         } else {
-            warning((source.equals(key) ? "The key " : "The flag ") + source + " is not known and has no effect");
+            warnOfUnknown(key, (source.equals(key) ? "The key " : "The flag ") + source);
+        }
+    }
+
+    private void warnOfUnknown(String key, String subject) {
+        var intended = ZooKeeperKeys.intendedKey(key);
+        if (intended == null) {
+            warning(subject + " is not known and has no effect");
+        } else {
+            var hint = subject + " has no effect: write the key as " + intended;
+            warning(hint);
+            spellingHints.add(hint);
         }
     }
 }

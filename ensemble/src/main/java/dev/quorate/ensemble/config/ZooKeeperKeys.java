@@ -1,7 +1,11 @@
 package dev.quorate.ensemble.config;
 
+import dev.quorate.ensemble.settings.Setting;
+import dev.quorate.ensemble.settings.Settings;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Lists the keys that a ZooKeeper 3.9 server reads, so that they are not reported as unknown. A key in this list has no
@@ -80,13 +84,28 @@ final class ZooKeeperKeys {
             sasl.client.username sasl.client.canonicalize.hostname
             """;
 
-    private static final Set<String> KEYS = Set.of(
-            (SESSIONS_AND_CLIENTS + THROTTLING + STORAGE + QUORUM + MONITORING + SECURITY + JAVA_CLIENT).split("\\s+"));
+    /** The administrator's guide lists settings under these names, although ZooKeeper reads other ones. */
+    private static final String GUIDE_HEADINGS = """
+            connectionMaxTokens connectionTokenFillTime connectionTokenFillCount connectionFreezeTime
+            connectionDropIncrease connectionDropDecrease connectionDecreaseRatio requestThrottleLimit
+            requestThrottleStallTime requestThrottleDropStale requestStaleLatencyCheck requestStaleConnectionCheck
+            advancedFlowControlEnabled maxConcurrentSnapSyncs maxConcurrentDiffSyncs outstandingHandshake.limit
+            throttledOpWaitTime maxTimeToWaitForEpoch traceFile
+            """;
+
+    private static final Set<String> KEYS = Set.of((SESSIONS_AND_CLIENTS + THROTTLING + STORAGE + QUORUM + MONITORING
+            + SECURITY + JAVA_CLIENT + GUIDE_HEADINGS).split("\\s+"));
 
     private ZooKeeperKeys() {}
 
     static boolean contains(String key) {
         return KEYS.contains(key) || FAMILIES.stream().anyMatch(key::startsWith);
+    }
+
+    /** Returns the known key that this one differs from only in case or by the prefix of a flag, or null. */
+    static @Nullable String intendedKey(String misspelled) {
+        return Stream.concat(Settings.all().stream().map(Setting::key), KEYS.stream())
+                .filter(keyOfFlag(misspelled)::equalsIgnoreCase).findFirst().orElse(null);
     }
 
     /** Returns whether ZooKeeper takes this system property for a setting. */

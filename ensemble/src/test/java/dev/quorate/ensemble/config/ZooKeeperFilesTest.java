@@ -49,13 +49,28 @@ class ZooKeeperFilesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"%s\t ", "\"%s\"", "'%s' ", "“%s”", "\u00A0%s\u200B"})
-    void quotesAndInvisibleCharactersAreNotPartOfAValue(String form) throws Exception {
+    @ValueSource(strings = {"%s\t ", "\"%s\"", "'%s' ", "“%s”", "%s  # checked", "'%s' # checked",
+            "\u00A0%s\u200B"})
+    void quotesCommentsAndInvisibleCharactersAreNotPartOfAValue(String form) throws Exception {
         var config = load("dataDir=" + form.formatted(folder) + "\nreconfigEnabled=" + form.formatted("True")
                 + "\nserver.1=" + form.formatted("zk:2888:3888;2181"));
         assertThat(config.get(Settings.DATA_DIR)).isEqualTo(folder);
         assertThat(config.get(Settings.RECONFIG_ENABLED)).isTrue();
         assertThat(config.clientAddress()).isEqualTo("zk:2181");
+    }
+
+    @Test
+    void existingDirectoryKeepsANameThatLooksLikeAComment() throws Exception {
+        var directory = Files.createDirectory(folder.resolve("data # fast disk"));
+        assertThat(load("clientPort=1\ndataDir=" + directory).get(Settings.DATA_DIR)).isEqualTo(directory);
+    }
+
+    @Test
+    void misspelledKeyIsCorrected() throws Exception {
+        assertThat(load("clientPort=1\nzookeeper.forceSync=no").warnings())
+                .containsExactly("The key zookeeper.forceSync has no effect: write the key as forceSync");
+        assertThatThrownBy(() -> load("ClientPort=1"))
+                .hasMessageContainingAll("clientPort is missing", "ClientPort has no effect");
     }
 
     @Test
