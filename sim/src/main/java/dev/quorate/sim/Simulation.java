@@ -60,6 +60,8 @@ public final class Simulation {
     private static final long RUINED_NS = 20 * SECOND_NS;
     /** The share of runs in which some members set {@code skipACL}. */
     private static final double SKIP_ACL_SHARE = 0.15;
+    /** The share of runs in which the clients use TTL znodes and quotas. */
+    private static final double TTL_QUOTA_SHARE = 0.3;
 
     private final Schedule schedule;
     private final long durationNs;
@@ -151,6 +153,10 @@ public final class Simulation {
             clients.forEach(SimClient::actAsSuperuser);
         }
         allMembers.forEach(member -> member.setEnforcesQuota(random.chance(0.5)));
+        if (random.chance(TTL_QUOTA_SHARE)) {
+            allMembers.forEach(member -> member.setAllowsTtl(random.chance(0.8)));
+            clients.forEach(client -> client.useTtlsAndQuotas(random.split()));
+        }
     }
 
     /**

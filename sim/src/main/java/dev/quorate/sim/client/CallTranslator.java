@@ -29,6 +29,7 @@ final class CallTranslator {
             case Call.SetAcl set ->
                 new Request.Write(new Command.SetAcl(set.path(), DigestUsers.acl(set.acl()), -1), Request.ReplyShape.PLAIN);
             case Call.CloseSession close -> new Request.CloseSession();
+            case Call.Expire _ -> throw new IllegalArgumentException("Only the leader expires znodes");
             case Call.GetData get -> new Request.GetData(get.path(), get.watch());
             case Call.Exists exists -> new Request.Exists(exists.path(), exists.watch());
             case Call.GetChildren get -> new Request.GetChildren(get.path(), get.watch(), false);
@@ -42,7 +43,8 @@ final class CallTranslator {
     private static Command.Op command(Call.Step step) {
         return switch (step) {
             case Call.Create create ->
-                new Command.Create(create.path(), Bytes.utf8(create.data()), Acl.OPEN, mode(create));
+                new Command.Create(create.path(), Bytes.utf8(create.data()), Acl.OPEN, mode(create),
+                        create.ttl() ? Call.Create.TTL_MS : Command.Create.NO_TTL);
             case Call.SetData set -> new Command.SetData(set.path(), Bytes.utf8(set.data()), set.version());
             case Call.Delete delete -> new Command.Delete(delete.path(), delete.version());
             case Call.Check check -> new Command.Check(check.path(), check.version());
@@ -50,6 +52,9 @@ final class CallTranslator {
     }
 
     private static CreateMode mode(Call.Create create) {
+        if (create.ttl()) {
+            return create.sequential() ? CreateMode.PERSISTENT_SEQUENTIAL_WITH_TTL : CreateMode.PERSISTENT_WITH_TTL;
+        }
         if (create.ephemeral()) {
             return create.sequential() ? CreateMode.EPHEMERAL_SEQUENTIAL : CreateMode.EPHEMERAL;
         }

@@ -50,6 +50,6 @@ public final class ClientHistory {
      */
     public void check(List<Entry> committed) {
         SortedMap<Long, Op> settled = UnknownWriteResolver.resolve(ops, committed);
-        HistoryChecker.check(ops, fired, watching, settled, users);
+        HistoryChecker.check(ops, fired, watching, settled, users, TxnContexts.byZxid(committed));
     }
 }

@@ -77,6 +77,11 @@ public final class SimClient implements SimClientConnection.Inbound {
         user = AclEntry.SUPERUSER;
     }
 
+    /** Adds calls on TTL znodes and quotas to the workload. They draw from their own random stream. */
+    public void useTtlsAndQuotas(SimRandom stream) {
+        workload.addTtlsAndQuotas(stream);
+    }
+
     public void start() {
         soon(0, this::connect);
         scheduleRequest();

@@ -70,7 +70,7 @@ public final class UnknownWriteResolver {
      *
      * @param ops all operations of all clients
      * @param committed the log from its first entry up to at least the last zxid that a client saw
-     * @return by zxid, the committed writes of unknown outcome and the session expirations
+     * @return by zxid, the committed writes of unknown outcome and the expirations of sessions and TTL znodes
      * @throws HistoryViolation if the operations contradict the log
      */
     public static SortedMap<Long, Op> resolve(List<Op> ops, List<Entry> committed) {
@@ -121,8 +121,8 @@ public final class UnknownWriteResolver {
             case Command.Bootstrap found -> {
             }
             case Command.SetAcl set -> write(zxid, txn);
-            case Command.DeleteContainer delete -> {
-            }
+            case Command.DeleteContainer delete ->
+                placed.put(zxid, new Op(0, Long.MAX_VALUE, 0, new Call.Expire(delete.path()), null));
             case Command.Reconfig reconfig -> {
             }
             case Command.AnnounceCapacity capacity -> {
@@ -171,7 +171,7 @@ public final class UnknownWriteResolver {
         return op != null;
     }
 
-    private static Txn decode(Entry entry) {
+    static Txn decode(Entry entry) {
         try {
             return TxnCodec.decode(entry.payload());
         } catch (MalformedPacketException malformed) {
@@ -198,8 +198,7 @@ public final class UnknownWriteResolver {
             case Command.Create create -> {
                 CreateMode mode = create.mode();
                 yield new Call.Create(create.path(), create.data() == null ? "" : create.data().text(),
-                        mode.isEphemeral(),
-                        mode.isSequential());
+                        mode.isEphemeral(), mode.isSequential(), mode.hasTtl());
             }
             case Command.SetData set ->
                 new Call.SetData(set.path(), set.data() == null ? "" : set.data().text(), set.version());

@@ -8,6 +8,7 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Chooses what a client does next. Registers {@code /r/k} are created, set and deleted by all clients; {@code /q} holds
@@ -22,6 +23,7 @@ final class Workload {
     private final int client;
     private final Map<String, Integer> versions = new HashMap<>();
     private final Deque<String> queued = new ArrayDeque<>();
+    private @Nullable TtlQuotaWorkload ttlsAndQuotas;
     private int values;
     private int rootsAsked;
 
@@ -31,9 +33,16 @@ final class Workload {
         this.client = client;
     }
 
+    void addTtlsAndQuotas(SimRandom stream) {
+        ttlsAndQuotas = new TtlQuotaWorkload(stream, this::value);
+    }
+
     Call next() {
         if (rootsAsked < ROOTS.size()) {
             return new Call.Create(ROOTS.get(rootsAsked++), "", false, false);
+        }
+        if (ttlsAndQuotas != null && ttlsAndQuotas.isNext()) {
+            return ttlsAndQuotas.next();
         }
         if (random.chance(options.readShare())) {
             return read();

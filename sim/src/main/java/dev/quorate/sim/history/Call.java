@@ -20,8 +20,19 @@ public sealed interface Call {
         String path();
     }
 
-    /** @param sequential the result's path has ten more digits */
-    record Create(String path, String data, boolean ephemeral, boolean sequential) implements Step {}
+    /**
+     * Creates a znode.
+     *
+     * @param sequential the result's path has ten more digits
+     * @param ttl the znode expires after {@link #TTL_MS}
+     */
+    record Create(String path, String data, boolean ephemeral, boolean sequential, boolean ttl) implements Step {
+        public static final long TTL_MS = 700;
+
+        public Create(String path, String data, boolean ephemeral, boolean sequential) {
+            this(path, data, ephemeral, sequential, false);
+        }
+    }
 
     /** @param version -1 for any */
     record SetData(String path, String data, int version) implements Step {}
@@ -40,6 +51,9 @@ public sealed interface Call {
 
     /** Closes the operation's session and deletes its ephemeral znodes. */
     record CloseSession() implements Write {}
+
+    /** The leader's attempt to delete an expired TTL znode. No client sends it. */
+    record Expire(String path) implements Write {}
 
     record GetData(String path, boolean watch) implements Read {}
 

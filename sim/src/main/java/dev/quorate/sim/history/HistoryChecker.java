@@ -26,14 +26,16 @@ public final class HistoryChecker {
     private final List<WatchRegistration> watching;
     private final @Nullable SortedMap<Long, Op> settled;
     private final Map<Long, String> users;
+    private final Map<Long, TxnContext> contexts;
 
     private HistoryChecker(List<Op> ops, List<FiredWatch> fired, List<WatchRegistration> watching,
-            @Nullable SortedMap<Long, Op> settled, Map<Long, String> users) {
+            @Nullable SortedMap<Long, Op> settled, Map<Long, String> users, Map<Long, TxnContext> contexts) {
         this.ops = ops;
         this.fired = fired;
         this.watching = watching;
         this.settled = settled;
         this.users = users;
+        this.contexts = contexts;
     }
 
     /**
@@ -42,7 +44,7 @@ public final class HistoryChecker {
      * @throws HistoryViolation if the history is inconsistent
      */
     public static void check(List<Op> ops, List<FiredWatch> fired) {
-        new HistoryChecker(ops, fired, List.of(), null, Map.of()).run();
+        new HistoryChecker(ops, fired, List.of(), null, Map.of(), Map.of()).run();
     }
 
     /**
@@ -56,15 +58,25 @@ public final class HistoryChecker {
      */
     public static void check(List<Op> ops, List<FiredWatch> fired, List<WatchRegistration> watching, SortedMap<Long, Op> settled,
             Map<Long, String> users) {
-        new HistoryChecker(ops, fired, watching, settled, users).run();
+        check(ops, fired, watching, settled, users, Map.of());
+    }
+
+    /**
+     * Checks a history that may also have TTL znodes and quotas.
+     *
+     * @param contexts the context of each committed transaction, by zxid
+     */
+    public static void check(List<Op> ops, List<FiredWatch> fired, List<WatchRegistration> watching,
+            SortedMap<Long, Op> settled, Map<Long, String> users, Map<Long, TxnContext> contexts) {
+        new HistoryChecker(ops, fired, watching, settled, users, contexts).run();
     }
 
     private void run() {
         checkSessions();
         IdentityHashMap<Op, Long> floors = checkRealTime();
         List<Timeline.Placed> placed = new HistoryReplay(new Timeline(ops, floors, settled), new OpDependencies(ops),
-                new TreeModel(users)).run();
-        TreeChanges changes = new TreeChanges(placed, users);
+                new TreeModel(users, contexts)).run();
+        TreeChanges changes = new TreeChanges(placed, users, contexts);
         new WatchCheck(changes, ops, fired, settled != null).run();
         if (settled != null) {
             new PersistentWatchCheck(changes, ops, fired, watching).run();

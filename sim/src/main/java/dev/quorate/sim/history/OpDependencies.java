@@ -69,6 +69,7 @@ final class OpDependencies {
                 }
             }
             case Call.Delete delete -> found.createsOrDeletes(delete.path());
+            case Call.Expire expire -> found.createsOrDeletes(expire.path());
             case Call.SetData set -> {
                 found.reads(set.path());
                 found.writes.add(set.path());

@@ -27,7 +27,7 @@ final class ReplyMatcher {
                     : "The session may not read this at 0x" + Long.toHexString(done.zxid());
         }
         Result expected = switch (read) {
-            case Call.GetData unused -> new Result.Data(node.data(), stat);
+            case Call.GetData unused -> new Result.Data(QuotaModel.data(model, read.path(), node), stat);
             case Call.Exists unused -> new Result.Stated(stat);
             case Call.GetChildren unused -> new Result.Children(List.copyOf(model.children(read.path())));
         };

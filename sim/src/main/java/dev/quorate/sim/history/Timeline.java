@@ -33,7 +33,7 @@ final class Timeline {
         if (settled != null) {
             settled.forEach((zxid, op) -> {
                 settledAt.put(op, zxid);
-                if (op.call() instanceof Call.CloseSession) {
+                if (op.call() instanceof Call.CloseSession || op.call() instanceof Call.Expire) {
                     items.add(new Placed(zxid, op));
                 }
             });
@@ -79,7 +79,9 @@ final class Timeline {
     private static Map<String, Long> zxidByValue(List<Op> ops) {
         Map<String, Long> seen = new HashMap<>();
         for (Op op : ops) {
-            if (op.done() != null && op.done().result() instanceof Result.Data read && !read.data().isEmpty()) {
+            // The data of a quota's znodes is not unique.
+            boolean isQuota = op.call() instanceof Call.Read get && get.path().startsWith(QuotaModel.ROOT);
+            if (!isQuota && op.done() != null && op.done().result() instanceof Result.Data read && !read.data().isEmpty()) {
                 Long other = seen.put(read.data(), read.stat().mzxid());
                 if (other != null && other != read.stat().mzxid()) {
                     throw new HistoryViolation("One write was seen at two zxids: 0x" + Long.toHexString(other) + "\n  " + op);
@@ -146,6 +148,7 @@ final class Timeline {
                 yield null;
             }
             case Call.Delete unused -> null;
+            case Call.Expire _ -> null;
             case Call.Check unused -> null;
             case Call.SetAcl unused -> null;
             case Call.CloseSession unused -> null;

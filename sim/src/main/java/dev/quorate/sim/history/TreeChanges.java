@@ -17,9 +17,9 @@ final class TreeChanges {
 
     private final AclHistory access;
 
-    /** @param users the user of each session */
-    TreeChanges(List<Timeline.Placed> placed, Map<Long, String> users) {
-        TreeModel model = new TreeModel(users);
+    /** The maps are those of {@link TreeModel}. */
+    TreeChanges(List<Timeline.Placed> placed, Map<Long, String> users, Map<Long, TxnContext> contexts) {
+        TreeModel model = new TreeModel(users, contexts);
         access = new AclHistory(users);
         for (Timeline.Placed item : placed) {
             if (item.op().call() instanceof Call.Write write) {
@@ -51,6 +51,8 @@ final class TreeChanges {
         List<String> gone = new ArrayList<>();
         if (write instanceof Call.CloseSession) {
             gone.addAll(model.ephemerals(item.op().session()));
+        } else if (write instanceof Call.Expire expire) {
+            gone.add(expire.path());
         }
         TreeModel.Outcome outcome = model.apply(write, item.op().session(), item.zxid());
         model.forgetUndo();

@@ -14,13 +14,17 @@ final class TreeModel {
     static final long UNKNOWN_ZXID = -1;
 
     private final Map<Long, String> users;
+    private final Map<Long, TxnContext> contexts;
     private final Map<String, Node> nodes = new HashMap<>();
     private final Map<String, Set<String>> children = new HashMap<>();
     private final Map<Long, Set<String>> ephemerals = new HashMap<>();
     private final List<Runnable> undo = new ArrayList<>();
+    /** The hard quotas that the current write must respect, as they were before its first step. */
+    private Map<String, QuotaModel.Size> headroom = Map.of();
 
     /** @param creates the number of children ever created, which is the next sequence number */
-    record Node(String data, int version, long czxid, long mzxid, long owner, int creates, List<AclEntry> acl) {}
+    record Node(String data, int version, long czxid, long mzxid, long owner, int creates, List<AclEntry> acl,
+            boolean ttl) {}
 
     record Outcome(int error, Result result) {
         static Outcome failed(int error) {
@@ -28,10 +32,17 @@ final class TreeModel {
         }
     }
 
-    /** @param users the user of each session; other sessions are anonymous */
-    TreeModel(Map<Long, String> users) {
+    /**
+     * Creates an empty tree.
+     *
+     * @param users the user of each session; other sessions are anonymous
+     * @param contexts the context of each committed transaction, by zxid
+     */
+    TreeModel(Map<Long, String> users, Map<Long, TxnContext> contexts) {
         this.users = users;
-        nodes.put("/", new Node("", 0, 0, 0, 0, 0, AclEntry.OPEN));
+        this.contexts = contexts;
+        nodes.put("/", new Node("", 0, 0, 0, 0, 0, AclEntry.OPEN, false));
+        nodes.put(QuotaModel.ROOT, new Node("", 0, 0, 0, 0, 0, AclEntry.OPEN, false));
         children.put("/", new TreeSet<>());
     }
 
@@ -79,7 +90,9 @@ final class TreeModel {
 
     /** Applies a write. A failed write changes nothing. */
     Outcome apply(Call.Write write, long session, long zxid) {
+        headroom = context(zxid).enforcesQuota() ? QuotaModel.headroom(this) : Map.of();
         return switch (write) {
+            case Call.Expire expire -> expire(expire.path(), zxid);
             case Call.Step step -> applyStep(step, session, zxid);
             case Call.Multi multi -> applyMulti(multi, session, zxid);
             case Call.SetAcl set -> setAcl(set, session);
@@ -90,6 +103,20 @@ final class TreeModel {
                 yield new Outcome(Errors.OK, Result.NONE);
             }
         };
+    }
+
+    private TxnContext context(long zxid) {
+        return contexts.getOrDefault(zxid, TxnContext.DEFAULT);
+    }
+
+    private Outcome expire(String path, long zxid) {
+        Node node = nodes.get(path);
+        if (node == null || !node.ttl || !children(path).isEmpty()
+                || context(zxid).timeMs() - context(node.mzxid).timeMs() <= Call.Create.TTL_MS) {
+            return Outcome.failed(Errors.BAD_VERSION);
+        }
+        remove(path);
+        return new Outcome(Errors.OK, Result.NONE);
     }
 
     private Outcome applyMulti(Call.Multi multi, long session, long zxid) {
@@ -117,6 +144,10 @@ final class TreeModel {
     }
 
     private Outcome create(Call.Create create, long session, long zxid) {
+        if ((create.ttl() && !context(zxid).allowsTtl())
+                || (create.path().startsWith(QuotaModel.ROOT) && context(zxid).featureLevel() < 2)) {
+            return Outcome.failed(Errors.UNIMPLEMENTED);
+        }
         String parentPath = parentOf(create.path());
         Node parent = nodes.get(parentPath);
         if (parent == null) {
@@ -132,10 +163,13 @@ final class TreeModel {
         if (parent.owner != 0) {
             return Outcome.failed(Errors.NO_CHILDREN_FOR_EPHEMERALS);
         }
+        if (QuotaModel.exceeds(headroom, path, 1, create.data().length())) {
+            return Outcome.failed(Errors.QUOTA_EXCEEDED);
+        }
         put(parentPath, new Node(parent.data, parent.version, parent.czxid, parent.mzxid, parent.owner,
-                parent.creates + 1, parent.acl));
+                parent.creates + 1, parent.acl, parent.ttl));
         long owner = create.ephemeral() ? session : 0;
-        put(path, new Node(create.data(), 0, zxid, zxid, owner, 0, AclEntry.OPEN));
+        put(path, new Node(create.data(), 0, zxid, zxid, owner, 0, AclEntry.OPEN, create.ttl()));
         addTo(children, parentPath, path.substring(path.lastIndexOf('/') + 1));
         if (owner != 0) {
             addTo(ephemerals, owner, path);
@@ -146,11 +180,15 @@ final class TreeModel {
     private Outcome set(Call.SetData set, long session, long zxid) {
         int error = error(set.path(), set.version(), session, AclEntry.WRITE);
         Node node = nodes.get(set.path());
+        if (node != null && error != Errors.NO_AUTH
+                && QuotaModel.exceeds(headroom, set.path(), 0, set.data().length() - node.data.length())) {
+            return Outcome.failed(Errors.QUOTA_EXCEEDED);
+        }
         if (error != Errors.OK || node == null) {
             return Outcome.failed(error);
         }
         put(set.path(), new Node(set.data(), node.version + 1, node.czxid, zxid, node.owner, node.creates,
-                node.acl));
+                node.acl, node.ttl));
         return stated(set.path());
     }
 
@@ -160,7 +198,8 @@ final class TreeModel {
         if (error != Errors.OK || node == null) {
             return Outcome.failed(error);
         }
-        put(set.path(), new Node(node.data, node.version, node.czxid, node.mzxid, node.owner, node.creates, set.acl()));
+        put(set.path(), new Node(node.data, node.version, node.czxid, node.mzxid, node.owner, node.creates, set.acl(),
+                node.ttl));
         return stated(set.path());
     }
 

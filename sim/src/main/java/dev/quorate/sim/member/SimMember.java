@@ -36,6 +36,7 @@ public final class SimMember {
     private int build = SimBuilds.NEWER;
     private boolean skipsAcl;
     private boolean enforcesQuota;
+    private boolean allowsTtl;
     /** The server lines of its config file; empty before the first start. */
     private List<MemberSettings.ServerLine> serverLines = List.of();
 
@@ -82,6 +83,16 @@ public final class SimMember {
     /** Must be called before the first start. */
     public void setEnforcesQuota(boolean enforces) {
         enforcesQuota = enforces;
+    }
+
+    /** Whether its config file sets {@code extendedTypesEnabled}. */
+    boolean allowsTtl() {
+        return allowsTtl;
+    }
+
+    /** Must be called before the first start. */
+    public void setAllowsTtl(boolean allows) {
+        allowsTtl = allows;
     }
 
     /**

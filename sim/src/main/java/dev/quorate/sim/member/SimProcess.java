@@ -141,6 +141,8 @@ public final class SimProcess implements NetworkHost {
                 .with(Settings.WATCH_BYTES, 1L << 20)
                 .with(Settings.SKIP_ACL, skipsAcl())
                 .with(Settings.ENFORCE_QUOTA, owner.enforcesQuota())
+                .with(Settings.EXTENDED_TYPES_ENABLED, owner.allowsTtl())
+                .with(Settings.CONTAINER_CHECK_INTERVAL_MS, 300)
                 .with(Settings.RECONFIG_ENABLED, true)
                 .with(Settings.SUPER_DIGEST, SUPER_DIGEST);
         return MemberSettings.builder(id(), EnsembleSettings.clientAddress(id()), () -> values)

@@ -21,7 +21,7 @@ class LostSessionsTest {
     private static final String LOCK = "/e/lock";
 
     private final List<Op> ops = new ArrayList<>();
-    private final TreeModel tree = new TreeModel(Map.of());
+    private final TreeModel tree = new TreeModel(Map.of(), Map.of());
     private final long[] sessions = new long[CLIENTS];
     private final boolean[] ephemeral = new boolean[CLIENTS];
     private final boolean[] holds = new boolean[CLIENTS];

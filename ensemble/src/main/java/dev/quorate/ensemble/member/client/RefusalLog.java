@@ -10,7 +10,9 @@ import dev.quorate.ensemble.tree.ZnodePaths;
 import dev.quorate.ensemble.tree.model.Acl;
 import dev.quorate.ensemble.tree.model.Command;
 import dev.quorate.ensemble.tree.model.ErrorCode;
+import dev.quorate.ensemble.tree.model.FeatureLevel;
 import dev.quorate.ensemble.tree.model.Outcome;
+import dev.quorate.ensemble.tree.model.QuotaViolation;
 import dev.quorate.ensemble.tree.model.Request;
 import dev.quorate.ensemble.tree.model.Response;
 import java.util.List;
@@ -49,6 +51,9 @@ final class RefusalLog {
         SESSIONS,
         RECONFIG_DISABLED,
         FEATURE_LEVEL,
+        TTL_DISABLED,
+        HARD_QUOTA,
+        QUOTA_WARNING,
         WATCHES,
         RESTORED_WATCHES,
         REPLY_BYTES,
@@ -195,6 +200,21 @@ final class RefusalLog {
         warn(Cause.RECONFIG_DISABLED, REFUSED_REQUEST, client, "reconfig is disabled on this member (reconfigEnabled)");
     }
 
+    void onTtlDisabled(Client client) {
+        warn(Cause.TTL_DISABLED, REFUSED_REQUEST, client, "TTL znodes are disabled on this member (extendedTypesEnabled)");
+    }
+
+    void onQuotaExceeded(Client client, QuotaViolation quota) {
+        String reason = "it brings " + LogText.quote(quota.path()) + " to " + quota.usage() + " " + quota.unit()
+                + ", above the " + (quota.hard() ? "hard" : "soft") + " quota of " + quota.limit();
+        if (quota.refused()) {
+            warn(Cause.HARD_QUOTA, REFUSED_REQUEST, client, reason);
+        } else {
+            warn(Cause.QUOTA_WARNING, "Quota exceeded by a write from", client,
+                    quota.hard() ? reason + ", which this member does not enforce (enforceQuota)" : reason);
+        }
+    }
+
     void onFeatureLevelTooLow(Client client, int requiredLevel) {
         warn(Cause.FEATURE_LEVEL, REFUSED_REQUEST, client, "it needs feature level " + requiredLevel
                 + ". Once all members are upgraded, raise the level: send {\"level\": " + requiredLevel
@@ -248,6 +268,9 @@ final class RefusalLog {
         } else if (error == ErrorCode.QUOTA_EXCEEDED) {
             warn(Cause.EPHEMERALS, REFUSED_REQUEST, client,
                     "the session has the maximum number of ephemeral znodes (fixed limit)");
+        } else if (error == ErrorCode.UNIMPLEMENTED && command instanceof Command.Create create
+                && !create.mode().hasTtl() && ZnodePaths.isQuotaPath(create.path())) {
+            onFeatureLevelTooLow(client, FeatureLevel.TWO);
         } else if (error == ErrorCode.INVALID_ACL && command instanceof Command.Create create) {
             checkAcl(client, create.path(), create.acl());
         } else if (error == ErrorCode.INVALID_ACL && command instanceof Command.SetAcl set) {

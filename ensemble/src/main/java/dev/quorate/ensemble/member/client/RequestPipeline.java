@@ -11,6 +11,7 @@ import dev.quorate.ensemble.tree.model.Command;
 import dev.quorate.ensemble.tree.model.ErrorCode;
 import dev.quorate.ensemble.tree.model.FeatureLevel;
 import dev.quorate.ensemble.tree.model.Outcome;
+import dev.quorate.ensemble.tree.model.QuotaViolation;
 import dev.quorate.ensemble.tree.model.Request;
 import dev.quorate.ensemble.tree.model.Response;
 import dev.quorate.ensemble.tree.model.TxnFlags;
@@ -76,6 +77,7 @@ final class RequestPipeline {
         /** Set, together with {@link #zxid}, once the write is applied on this member. */
         private @Nullable Outcome outcome;
         private long zxid;
+        private @Nullable QuotaViolation quotaViolation;
         private boolean syncReleased;
         /** The estimated reply size of a read that arrived behind a write in flight; otherwise 0. */
         private long replyBytes;
@@ -94,6 +96,7 @@ final class RequestPipeline {
         public void onApplied(long zxid, Outcome outcome) {
             this.zxid = zxid;
             this.outcome = outcome;
+            quotaViolation = services.replica().tree().quotaViolation();
             drain(true); // the reads behind this write cannot wait, even without a quorum
         }
 
@@ -211,7 +214,8 @@ final class RequestPipeline {
         }
     }
 
-    private void addWrite(int xid, Request request, Command command) {
+    private void addWrite(int xid, Request request, Command requested) {
+        Command command = TtlGate.hasTtl(requested) ? admitTtl(requested) : requested;
         if (!services.replica().tree().hasLevel(command.requiredLevel())) {
             services.refusals().onFeatureLevelTooLow(client, command.requiredLevel());
             enqueue(xid, LEVEL_TOO_LOW);
@@ -224,6 +228,18 @@ final class RequestPipeline {
         } else {
             submitOrHold(enqueue(xid, request), command);
         }
+    }
+
+    /** Returns the command to propose for a request that has a TTL. */
+    private Command admitTtl(Command command) {
+        if (!services.settings().extendedTypesEnabled()) {
+            services.refusals().onTtlDisabled(client);
+        } else if (!services.replica().tree().hasLevel(FeatureLevel.TWO)) {
+            services.refusals().onFeatureLevelTooLow(client, FeatureLevel.TWO);
+        } else {
+            return command;
+        }
+        return TtlGate.withoutTtl(command);
     }
 
     private void submitOrHold(Pending write, Command command) {
@@ -387,10 +403,14 @@ final class RequestPipeline {
             return;
         }
         client.output().reply(pending.xid, pending.zxid, response);
+        QuotaViolation violation = pending.quotaViolation;
+        if (violation != null) {
+            services.refusals().onQuotaExceeded(client, violation);
+        }
         DataTree tree = services.replica().tree();
         if (tree.sizeLimit().hasRefused(pending.zxid)) {
             services.refusals().onTreeSizeLimit(client, tree.sizeBytes(), tree.sizeLimit().bytes());
-        } else {
+        } else if (violation == null || !violation.refused()) {
             services.refusals().checkWrite(client, command, outcome);
         }
     }

@@ -182,6 +182,10 @@ public final class MemberSettings {
         return get(Settings.RECONFIG_ENABLED);
     }
 
+    public boolean extendedTypesEnabled() {
+        return get(Settings.EXTENDED_TYPES_ENABLED);
+    }
+
     public String superDigest() {
         return get(Settings.SUPER_DIGEST);
     }
