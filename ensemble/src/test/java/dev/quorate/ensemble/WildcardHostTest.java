@@ -8,6 +8,7 @@ import dev.quorate.ensemble.config.Config;
 import dev.quorate.ensemble.zab.ConfigMember;
 import java.io.IOException;
 import java.net.ServerSocket;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -15,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.apache.zookeeper.admin.ZooKeeperAdmin;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -53,6 +55,33 @@ class WildcardHostTest {
                 .extracting(ConfigMember::address)
                 .containsExactly("localhost:%d:1:participant".formatted(ports[3]),
                         "localhost:%d:1:participant".formatted(ports[4]));
+    }
+
+    @Test
+    void newMemberJoinsALoopbackEnsembleByItsWildcardAddress() throws Exception {
+        int[] ports = freePorts(6);
+        var lines = new StringBuilder("admin.enableServer=false\nreconfigEnabled=true\nskipACL=yes\n");
+        for (int id = 1; id <= 2; id++) {
+            lines.append("server.%d=127.0.0.1:%d:1;127.0.0.1:%d\n".formatted(id, ports[id + 2], ports[id - 1]));
+        }
+        start(1, lines);
+        start(2, lines);
+        await().atMost(60, TimeUnit.SECONDS).until(() -> observe(servers.getFirst()).isServing());
+        start(3, lines.append("server.3=127.0.0.1:%d:1;127.0.0.1:%d\n".formatted(ports[5], ports[2])));
+        await().atMost(60, TimeUnit.SECONDS).until(() -> observe(servers.getLast()).status().peer().inSync());
+        try (var client = new ZooKeeperAdmin("127.0.0.1:" + ports[0], 30_000, event -> {})) {
+            String joining = "server.3=0.0.0.0:%d:1;%d".formatted(ports[5], ports[2]);
+            assertThat(client.reconfigure(joining, null, null, -1, null)).asString(StandardCharsets.UTF_8)
+                    .contains("server.3=127.0.0.1:%d:1:participant".formatted(ports[5]));
+        }
+    }
+
+    private void start(int id, CharSequence settings) throws Exception {
+        var file = Files.writeString(folder.resolve(id + ".cfg"), settings + "dataDir=" + folder.resolve("data" + id));
+        servers.add(Server.start(Config.load(file, Map.of("QUORATE_ID", Integer.toString(id)), "127.0.0.1"),
+                (code, what, cause) -> {
+                    throw new AssertionError(what, cause);
+                }));
     }
 
     private static MemberView observe(Server server) {

@@ -4,6 +4,7 @@ import dev.quorate.ensemble.member.catchup.SnapshotTaker;
 import dev.quorate.ensemble.member.leader.Leadership;
 import dev.quorate.ensemble.member.port.Clock;
 import dev.quorate.ensemble.member.replica.Replica;
+import dev.quorate.ensemble.tree.model.Command;
 import dev.quorate.ensemble.tree.model.Outcome;
 import dev.quorate.ensemble.tree.model.Txn;
 import dev.quorate.ensemble.zab.Effect;
@@ -51,6 +52,9 @@ final class CommitProcessor {
         }
         if (replica.tree().sizeLimit().hasRefused(entry.zxid())) {
             sizeRefusals++;
+        }
+        if (txn.command() instanceof Command.Reconfig reconfig && outcome instanceof Outcome.Failed failed) {
+            reconfigLog.onRefused(entry.zxid(), reconfig, failed.error(), replica.tree().configuration());
         }
         reconfigLog.onApplied(entry, outcome, replica.tree().membership());
         requests.onApplied(entry.zxid(), txn, outcome);

@@ -1,5 +1,10 @@
 package dev.quorate.ensemble.member;
 
+import dev.quorate.ensemble.logging.LogText;
+import dev.quorate.ensemble.tree.ReconfigParser;
+import dev.quorate.ensemble.tree.model.Command;
+import dev.quorate.ensemble.tree.model.ErrorCode;
+import dev.quorate.ensemble.tree.model.InvalidServerLineException;
 import dev.quorate.ensemble.tree.model.Membership;
 import dev.quorate.ensemble.tree.model.Outcome;
 import dev.quorate.ensemble.zab.Configuration;
@@ -36,6 +41,31 @@ final class ReconfigLog {
         }
     }
 
+    /** Logs why a request failed. It has changed nothing, so the reason follows from the current configuration. */
+    void onRefused(long zxid, Command.Reconfig reconfig, ErrorCode error, @Nullable Configuration configuration) {
+        if (configuration == null) {
+            return;
+        }
+        String reason = switch (error) {
+            case BAD_ARGUMENTS -> invalidReason(reconfig, configuration);
+            case BAD_VERSION -> "it expects configuration version " + Zxid.text(reconfig.fromVersion())
+                    + ", but the current one is " + Zxid.text(configuration.version());
+            case RECONFIG_IN_PROGRESS -> "another change has not finished";
+            case NO_AUTH -> "the client may not write /zookeeper/config";
+            default -> "the client's session has expired or moved";
+        };
+        log.warn("Reconfig refused at zxid {} with {}: {}", Zxid.text(zxid), error, reason);
+    }
+
+    private static String invalidReason(Command.Reconfig reconfig, Configuration configuration) {
+        try {
+            ReconfigParser.requestedMembers(reconfig, configuration);
+            return "the request is invalid";
+        } catch (InvalidServerLineException e) {
+            return LogText.quote(e.getMessage());
+        }
+    }
+
     /** Forgets the reconfig in progress, because a snapshot has replaced the tree. */
     void reset() {
         first = null;
@@ -46,7 +76,9 @@ final class ReconfigLog {
         // A forced recovery fails the pending reconfig, but commits a configuration of its own.
         if (configuration.version() != entry.zxid() && outcome instanceof Outcome.ChangeDone done
                 && done.result() instanceof Outcome.Failed failed) {
-            log.info("Reconfig abandoned at zxid {}{}: {}", Zxid.text(entry.zxid()), duration, failed.error());
+            log.info("Reconfig abandoned at zxid {}{}: {}. A new voter, or a quorum of the new voters, was not in sync"
+                    + " with the leader in time; or a member does not support the requested feature level",
+                    Zxid.text(entry.zxid()), duration, failed.error());
         } else {
             log.info("Reconfig committed at zxid {}{}: voters {}, observers {}, feature level {}",
                     Zxid.text(entry.zxid()), duration, MemberIds.numbers(configuration.voters()),

@@ -9,15 +9,11 @@ import dev.quorate.ensemble.tree.model.InvalidServerLineException;
 import dev.quorate.ensemble.tree.model.Membership;
 import dev.quorate.ensemble.tree.model.Outcome;
 import dev.quorate.ensemble.tree.model.PendingChange;
-import dev.quorate.ensemble.tree.model.ServerLine;
-import dev.quorate.ensemble.tree.model.ServerLines;
 import dev.quorate.ensemble.tree.model.Txn;
 import dev.quorate.ensemble.zab.ConfigMember;
 import dev.quorate.ensemble.zab.Configuration;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Applies the transactions that change the membership or the feature level.
@@ -27,8 +23,6 @@ import org.jspecify.annotations.Nullable;
  * change. A proposed configuration takes effect on a member as soon as it is in the log, so it is never rejected here.
  */
 final class MembershipRules {
-    private static final int MAX_IDS_SKIPPED = 1_000_000;
-
     private final TreeState state;
     private final WatchManager watches;
 
@@ -57,8 +51,10 @@ final class MembershipRules {
         if (reconfig.fromVersion() != Command.ANY_VERSION && reconfig.fromVersion() != configuration.version()) {
             return fail(ErrorCode.BAD_VERSION);
         }
-        List<ConfigMember> requested = requested(reconfig, configuration);
-        if (requested == null) {
+        List<ConfigMember> requested;
+        try {
+            requested = ReconfigParser.requestedMembers(reconfig, configuration);
+        } catch (InvalidServerLineException e) {
             return fail(ErrorCode.BAD_ARGUMENTS);
         }
         byte[] node = state.znodes.node(configZnode());
@@ -87,42 +83,6 @@ final class MembershipRules {
         PendingChange change = new PendingChange(state.lastZxid, txn.origin(), txn.seq(), level, requested);
         state.membership = new Membership(current().configuration(), 0, change);
         return new Outcome.ChangeAccepted();
-    }
-
-    /** A new id makes all lower ids unusable, so the gap is limited to keep a typo from exhausting them. */
-    private static boolean isNew(int id, int highestId) {
-        return id > highestId && id - highestId <= MAX_IDS_SKIPPED;
-    }
-
-    /**
-     * Returns the requested members, or null if the request is invalid. A new id must exceed every id ever assigned.
-     */
-    private static @Nullable List<ConfigMember> requested(Command.Reconfig reconfig, Configuration configuration) {
-        List<ConfigMember> requested = new ArrayList<>();
-        try {
-            for (ServerLine line : lines(reconfig, configuration)) {
-                if (configuration.member(line.id()) == null && !isNew(line.id(), configuration.highestId())) {
-                    return null;
-                }
-                requested.add(new ConfigMember(line.id(), 0, !line.observer(), line.text()));
-            }
-        } catch (InvalidServerLineException e) {
-            return null;
-        }
-        return requested;
-    }
-
-    private static List<ServerLine> lines(Command.Reconfig reconfig, Configuration configuration)
-            throws InvalidServerLineException {
-        String newMembers = reconfig.newMembers();
-        if (newMembers != null) {
-            return ServerLines.parseAll(newMembers);
-        }
-        List<ServerLine> current = new ArrayList<>();
-        for (ConfigMember member : configuration.members()) {
-            current.add(ServerLine.parse(member.id(), member.address()));
-        }
-        return ServerLines.applyChanges(current, reconfig.joining(), reconfig.leaving());
     }
 
     Outcome joint(Command.Joint joint) {

@@ -4,6 +4,7 @@ import dev.quorate.ensemble.tree.model.Acl;
 import dev.quorate.ensemble.tree.model.AddWatchMode;
 import dev.quorate.ensemble.tree.model.Bytes;
 import dev.quorate.ensemble.tree.model.Caller;
+import dev.quorate.ensemble.tree.model.ChildFilter;
 import dev.quorate.ensemble.tree.model.ChildNames;
 import dev.quorate.ensemble.tree.model.ErrorCode;
 import dev.quorate.ensemble.tree.model.EventType;
@@ -32,6 +33,9 @@ final class ReadProcessor {
     /** The estimated size of one name in a list of children. */
     private static final int NAME_BYTES = 24;
 
+    /** What a child that a filter leaves out counts toward the size of a multiRead reply. */
+    private static final int SKIPPED_CHILD_BYTES = 8;
+
     /** The estimated size of one path in a list of ephemerals. */
     private static final int PATH_BYTES = 64;
 
@@ -51,7 +55,6 @@ final class ReadProcessor {
 
     Response answer(Request.Read request, Caller caller, ReadLimits limits) {
         return switch (request) {
-            case Request.Exists exists -> exists(exists, caller, limits);
             case Request.ReadOp op -> readOp(op, caller, limits);
             case Request.GetAcl get -> getAcl(get, caller);
             case Request.GetEphemerals get -> getEphemerals(get, caller);
@@ -69,6 +72,7 @@ final class ReadProcessor {
 
     private Response readOp(Request.ReadOp op, Caller caller, ReadLimits limits) {
         return switch (op) {
+            case Request.Exists exists -> exists(exists, caller, limits);
             case Request.GetData get -> getData(get, caller, limits);
             case Request.GetChildren get -> getChildren(get, caller, limits);
         };
@@ -120,7 +124,7 @@ final class ReadProcessor {
         if (get.watch() && !canAddWatch(caller, get.path(), limits)) {
             return TOO_MANY_WATCHES;
         }
-        ChildNames names = childNames(id, limits.maxReplyBytes());
+        ChildNames names = childNames(id, get.filter(), limits.maxReplyBytes());
         if (names == null) {
             return TOO_LARGE;
         }
@@ -140,14 +144,14 @@ final class ReadProcessor {
      * Returns the names of a znode's children, or null if they exceed {@code maxBytes}. A long list is cached until the
      * children change.
      */
-    private @Nullable ChildNames childNames(int id, int maxBytes) {
+    private @Nullable ChildNames childNames(int id, ChildFilter filter, int maxBytes) {
         byte[] parent = state.znodes.node(id);
         int count = Znode.children(parent);
-        if (count < MIN_CACHED_CHILDREN) {
-            return packNames(id, count, maxBytes);
+        if (count < MIN_CACHED_CHILDREN || filter != ChildFilter.ALL) {
+            return packNames(id, count, filter, maxBytes);
         }
         if (id != cachedParentId || Znode.pzxid(parent) != cachedPzxid) {
-            ChildNames names = packNames(id, count, maxBytes);
+            ChildNames names = packNames(id, count, filter, maxBytes);
             if (names == null) {
                 return null;
             }
@@ -158,11 +162,16 @@ final class ReadProcessor {
         return cachedChildren.packed().length() > maxBytes ? null : cachedChildren;
     }
 
-    private @Nullable ChildNames packNames(int id, int count, int maxBytes) {
+    private @Nullable ChildNames packNames(int id, int count, ChildFilter filter, int maxBytes) {
         byte[] packed = new byte[(int) Math.min(count * 20L, maxBytes)];
         int at = 0;
+        int included = 0;
         for (int child = state.znodes.firstChild(id); child != ZnodeTable.NONE; child = state.znodes.nextSibling(child)) {
             byte[] node = state.znodes.node(child);
+            if (filter != ChildFilter.ALL && !filter.includes(Znode.owner(node) != 0)) {
+                continue;
+            }
+            included++;
             int length = Znode.nameLength(node);
             if (at + length + 4L > maxBytes) {
                 return null;
@@ -177,7 +186,7 @@ final class ReadProcessor {
             System.arraycopy(node, Znode.nameAt(node), packed, at + 4, length);
             at += 4 + length;
         }
-        return new ChildNames(count, new Bytes(packed, 0, at));
+        return new ChildNames(included, new Bytes(packed, 0, at));
     }
 
     /**
@@ -208,6 +217,7 @@ final class ReadProcessor {
 
     private long estimate(Request.ReadOp op) {
         return switch (op) {
+            case Request.Exists exists -> Response.FIXED_BYTES;
             case Request.GetData get -> {
                 int id = find(get.path());
                 Bytes data = id == ZnodeTable.NONE ? null : Znode.data(state.znodes.node(id));
@@ -279,7 +289,7 @@ final class ReadProcessor {
         List<Response.Part> parts = new ArrayList<>(multi.ops().size());
         long bytes = 0;
         for (Request.ReadOp op : multi.ops()) {
-            Response response = readOp(op, caller, limits);
+            Response response = readOp(multi.keeperDialect() ? op : withoutWatch(op), caller, limits);
             bytes += PART_BYTES + contentBytes(response);
             // Stop at an oversized list: it was expensive to build, and the request may repeat it many times.
             if (TOO_LARGE.equals(response) || (bytes > limits.maxReplyBytes() && !parts.isEmpty())) {
@@ -287,17 +297,35 @@ final class ReadProcessor {
             }
             Response.Kind kind = switch (op) {
                 case Request.GetData get -> Response.Kind.GET_DATA;
-                case Request.GetChildren get -> Response.Kind.GET_CHILDREN;
+                case Request.GetChildren get ->
+                    get.withStat() ? Response.Kind.FILTERED_LIST : Response.Kind.GET_CHILDREN;
+                case Request.Exists exists -> Response.Kind.EXISTS;
             };
-            parts.add(new Response.Part(response instanceof Response.Failed ? Response.Kind.ERROR : kind, response));
+            boolean asError = response instanceof Response.Failed && !multi.keeperDialect();
+            parts.add(new Response.Part(asError ? Response.Kind.ERROR : kind, response));
         }
         return new Response.Multi(parts);
     }
 
-    private static int contentBytes(Response response) {
+    /** ZooKeeper ignores the watch flags in a multiRead. */
+    private static Request.ReadOp withoutWatch(Request.ReadOp op) {
+        if (!op.watch()) {
+            return op;
+        }
+        return switch (op) {
+            case Request.Exists exists -> new Request.Exists(op.path(), false);
+            case Request.GetData get -> new Request.GetData(op.path(), false);
+            case Request.GetChildren get -> new Request.GetChildren(op.path(), false, get.withStat(), get.filter());
+        };
+    }
+
+    /** A child that a filter left out counts too, so that the limit on the reply also bounds the work. */
+    private static long contentBytes(Response response) {
         return switch (response) {
             case Response.Data read -> read.data() == null ? 0 : read.data().length();
             case Response.Children children -> children.names().packed().length();
+            case Response.ChildrenWithStat children -> children.names().packed().length()
+                    + (long) SKIPPED_CHILD_BYTES * (children.stat().numChildren() - children.names().count());
             default -> 0;
         };
     }

@@ -17,6 +17,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,6 +29,7 @@ final class TxnApplier {
     private final WatchManager watches;
     private final MembershipRules membership;
     private final QuotaRules quotas;
+    private final SubtreeCollector subtrees;
     private Caller caller = Caller.ENSEMBLE;
     private boolean digestDisabled;
 
@@ -36,6 +38,7 @@ final class TxnApplier {
         this.watches = watches;
         this.membership = new MembershipRules(state, watches);
         this.quotas = quotas;
+        this.subtrees = new SubtreeCollector(state);
     }
 
     /** Creates the znodes that every tree starts with. */
@@ -63,6 +66,7 @@ final class TxnApplier {
     Outcome apply(Txn txn) {
         caller = txn.caller();
         digestDisabled = txn.hasFlag(TxnFlags.DIGEST_DISABLED);
+        subtrees.begin();
         quotas.begin(txn.hasFlag(TxnFlags.ENFORCE_QUOTA));
         if (state.membership == null && !(txn.command() instanceof Command.Bootstrap)) {
             return fail(ErrorCode.SYSTEM_ERROR);
@@ -204,6 +208,9 @@ final class TxnApplier {
             case Command.Delete delete -> delete(delete);
             case Command.SetData set -> setData(set);
             case Command.Check check -> check(check);
+            case Command.CheckNotExists check -> checkNotExists(check);
+            case Command.CreateIfNotExists conditional -> createIfNotExists(conditional.create());
+            case Command.RemoveRecursive remove -> removeRecursive(remove);
         };
     }
 
@@ -372,6 +379,60 @@ final class TxnApplier {
             return fail(ErrorCode.BAD_VERSION);
         }
         return new Outcome.Checked();
+    }
+
+    /** Needs the same permission as {@code exists}. */
+    private Outcome checkNotExists(Command.CheckNotExists check) {
+        if (!ZnodePaths.isValid(check.path())) {
+            return fail(ErrorCode.BAD_ARGUMENTS);
+        }
+        int id = find(check.path());
+        if (id == ZnodeTable.NONE) {
+            return new Outcome.Checked();
+        }
+        byte[] node = state.znodes.node(id);
+        if (!isAllowed(node, Acl.READ)) {
+            return fail(ErrorCode.NO_AUTH);
+        }
+        boolean matches = check.version() == Command.ANY_VERSION || check.version() == Znode.version(node);
+        return matches ? fail(ErrorCode.NODE_EXISTS) : new Outcome.Checked();
+    }
+
+    private Outcome createIfNotExists(Command.Create create) {
+        if (create.mode().isSequential()) {
+            return fail(ErrorCode.BAD_ARGUMENTS);
+        }
+        Outcome outcome = create(create);
+        if (outcome instanceof Outcome.Failed failed && failed.error() == ErrorCode.NODE_EXISTS) {
+            return new Outcome.Created(create.path(), Znode.stat(state.znodes.node(find(create.path()))));
+        }
+        return outcome;
+    }
+
+    /** Needs the same permissions, and fires the same watches, as deleting the znodes one by one. */
+    private Outcome removeRecursive(Command.RemoveRecursive remove) {
+        if (!ZnodePaths.isValid(remove.path()) || ZnodePaths.isSystemPath(remove.path())) {
+            return fail(ErrorCode.BAD_ARGUMENTS);
+        }
+        byte[] bytes = remove.path().getBytes(StandardCharsets.UTF_8);
+        Target top = target(bytes);
+        if (top != null && !isAllowed(state.znodes.node(top.parent()), Acl.DELETE)) {
+            return fail(ErrorCode.NO_AUTH);
+        }
+        if (top == null || top.id() == ZnodeTable.NONE) {
+            return new Outcome.Deleted();
+        }
+        List<Integer> ids = subtrees.collect(top.id(), bytes.length, Integer.toUnsignedLong(remove.limit()));
+        if (ids == null) {
+            return fail(ErrorCode.NOT_EMPTY);
+        }
+        if (!subtrees.mayDeleteChildren(ids, caller)) {
+            return fail(ErrorCode.NO_AUTH);
+        }
+        for (String path : subtrees.pathsInDeletionOrder(ids)) {
+            remove(path, path.lastIndexOf('/'), Objects.requireNonNull(target(path.getBytes(StandardCharsets.UTF_8))));
+        }
+        return new Outcome.Deleted();
     }
 
     /** A resolved path. The parent exists; {@code id} is {@link ZnodeTable#NONE} if the znode does not. */

@@ -32,5 +32,11 @@ final class OpCode {
     static final int WHO_AM_I = 107;
     static final int CLOSE_SESSION = -11;
 
+    // ClickHouse Keeper's extensions.
+    static final int FILTERED_LIST = 500;
+    static final int CHECK_NOT_EXISTS = 501;
+    static final int CREATE_IF_NOT_EXISTS = 502;
+    static final int REMOVE_RECURSIVE = 503;
+
     private OpCode() {}
 }

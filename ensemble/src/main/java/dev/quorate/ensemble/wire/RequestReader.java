@@ -3,6 +3,7 @@ package dev.quorate.ensemble.wire;
 import dev.quorate.ensemble.tree.model.Acl;
 import dev.quorate.ensemble.tree.model.AddWatchMode;
 import dev.quorate.ensemble.tree.model.Bytes;
+import dev.quorate.ensemble.tree.model.ChildFilter;
 import dev.quorate.ensemble.tree.model.Command;
 import dev.quorate.ensemble.tree.model.CreateMode;
 import dev.quorate.ensemble.tree.model.ErrorCode;
@@ -33,7 +34,9 @@ final class RequestReader {
                         ? new Request.Malformed(ErrorCode.BAD_ARGUMENTS, "Unknown create mode")
                         : new Request.Write(create, shape(opcode));
             }
-            case OpCode.DELETE, OpCode.SET_DATA -> new Request.Write(op(opcode, in), ReplyShape.PLAIN);
+            case OpCode.DELETE, OpCode.SET_DATA, OpCode.CHECK_NOT_EXISTS, OpCode.CREATE_IF_NOT_EXISTS,
+                    OpCode.REMOVE_RECURSIVE ->
+                new Request.Write(op(opcode, in), ReplyShape.PLAIN);
             case OpCode.SET_ACL -> new Request.Write(new Command.SetAcl(in.readString(), in.readNullableAcl(),
                     in.readInt()), ReplyShape.PLAIN);
             case OpCode.RECONFIG -> new Request.Write(new Command.Reconfig(in.readNullableString(),
@@ -43,6 +46,7 @@ final class RequestReader {
             case OpCode.GET_DATA -> new Request.GetData(in.readString(), in.readBoolean());
             case OpCode.GET_CHILDREN -> new Request.GetChildren(in.readString(), in.readBoolean(), false);
             case OpCode.GET_CHILDREN2 -> new Request.GetChildren(in.readString(), in.readBoolean(), true);
+            case OpCode.FILTERED_LIST -> filteredList(in);
             case OpCode.GET_ACL -> new Request.GetAcl(in.readString());
             case OpCode.SYNC -> new Request.Sync(in.readString());
             case OpCode.PING -> new Request.Ping();
@@ -79,16 +83,31 @@ final class RequestReader {
 
     private static Request multiRead(ByteReader in) throws MalformedPacketException {
         List<Request.ReadOp> ops = new ArrayList<>();
+        boolean keeperDialect = false;
         for (int opcode = multiHeader(in); opcode != OpCode.ERROR; opcode = multiHeader(in)) {
-            String path = in.readString();
-            in.readBoolean();
+            keeperDialect |= opcode == OpCode.EXISTS || opcode == OpCode.FILTERED_LIST;
             ops.add(switch (opcode) {
-                case OpCode.GET_DATA -> new Request.GetData(path, false);
-                case OpCode.GET_CHILDREN -> new Request.GetChildren(path, false, false);
+                case OpCode.GET_DATA -> new Request.GetData(in.readString(), in.readBoolean());
+                case OpCode.GET_CHILDREN -> new Request.GetChildren(in.readString(), in.readBoolean(), false);
+                case OpCode.EXISTS -> new Request.Exists(in.readString(), in.readBoolean());
+                case OpCode.FILTERED_LIST -> filteredList(in);
                 default -> throw new MalformedPacketException("Opcode " + opcode + " is not allowed in a multiRead");
             });
         }
-        return new Request.MultiRead(ops);
+        return new Request.MultiRead(ops, keeperDialect);
+    }
+
+    private static Request.GetChildren filteredList(ByteReader in) throws MalformedPacketException {
+        String path = in.readString();
+        boolean watch = in.readBoolean();
+        byte type = in.readByte();
+        ChildFilter filter = switch (type) {
+            case 0 -> ChildFilter.ALL;
+            case 1 -> ChildFilter.PERSISTENT;
+            case 2 -> ChildFilter.EPHEMERAL;
+            default -> throw new MalformedPacketException("Unknown list type " + type);
+        };
+        return new Request.GetChildren(path, watch, true, filter);
     }
 
     /** Reads a multi header. Returns the next operation's opcode, or ERROR after the last operation. */
@@ -104,16 +123,19 @@ final class RequestReader {
 
     private static Command.Op op(int opcode, ByteReader in) throws MalformedPacketException {
         return switch (opcode) {
-            case OpCode.CREATE, OpCode.CREATE2, OpCode.CREATE_CONTAINER, OpCode.CREATE_TTL -> {
+            case OpCode.CREATE, OpCode.CREATE2, OpCode.CREATE_CONTAINER, OpCode.CREATE_TTL,
+                    OpCode.CREATE_IF_NOT_EXISTS -> {
                 Command.Create create = create(opcode, in);
                 if (create == null) {
-                    throw new MalformedPacketException("Unknown create mode in a multi");
+                    throw new MalformedPacketException("Unknown create mode");
                 }
-                yield create;
+                yield opcode == OpCode.CREATE_IF_NOT_EXISTS ? new Command.CreateIfNotExists(create) : create;
             }
             case OpCode.DELETE -> new Command.Delete(in.readString(), in.readInt());
             case OpCode.SET_DATA -> new Command.SetData(in.readString(), in.readNullableBytes(), in.readInt());
             case OpCode.CHECK -> new Command.Check(in.readString(), in.readInt());
+            case OpCode.CHECK_NOT_EXISTS -> new Command.CheckNotExists(in.readString(), in.readInt());
+            case OpCode.REMOVE_RECURSIVE -> new Command.RemoveRecursive(in.readString(), in.readInt());
             default -> throw new MalformedPacketException("Opcode " + opcode + " is not allowed in a multi");
         };
     }

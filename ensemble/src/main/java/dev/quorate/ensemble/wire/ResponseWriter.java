@@ -72,6 +72,11 @@ final class ResponseWriter {
             case CHECK -> OpCode.CHECK;
             case GET_DATA -> OpCode.GET_DATA;
             case GET_CHILDREN -> OpCode.GET_CHILDREN;
+            case EXISTS -> OpCode.EXISTS;
+            case FILTERED_LIST -> OpCode.FILTERED_LIST;
+            case CHECK_NOT_EXISTS -> OpCode.CHECK_NOT_EXISTS;
+            case CREATE_IF_NOT_EXISTS -> OpCode.CREATE_IF_NOT_EXISTS;
+            case REMOVE_RECURSIVE -> OpCode.REMOVE_RECURSIVE;
             case ERROR -> OpCode.ERROR;
         };
     }

@@ -49,6 +49,9 @@ import org.jspecify.annotations.Nullable;
  * 17 RECOVER           feature level 4, highestId 4, members
  * 20 CREATE_TTL        the fields of CREATE, ttlMs 8; feature level 2, also in a MULTI
  * 30 ANNOUNCE_CAPACITY bytes 8 (feature level 2)
+ * 40 CHECK_NOT_EXISTS      path string, version 4; feature level 2, also in a MULTI
+ * 41 CREATE_IF_NOT_EXISTS  a command of type 2 or 20; feature level 2, also in a MULTI
+ * 42 REMOVE_RECURSIVE      path string, limit 4; feature level 2, also in a MULTI
  * </pre>
  */
 public final class TxnCodec {
@@ -96,6 +99,9 @@ public final class TxnCodec {
     private static final int FLAGS = 18;
     private static final int ANNOUNCE_CAPACITY = 30;
     private static final int CREATE_TTL = 20;
+    private static final int CHECK_NOT_EXISTS = 40;
+    private static final int CREATE_IF_NOT_EXISTS = 41;
+    private static final int REMOVE_RECURSIVE = 42;
 
     private static final VarHandle INT = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
     private static final VarHandle LONG = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
@@ -349,6 +355,20 @@ public final class TxnCodec {
                 out.writeBytes(set.data());
                 out.writeInt(set.version());
             }
+            case Command.CheckNotExists check -> {
+                out.writeByte(CHECK_NOT_EXISTS);
+                out.writeString(check.path());
+                out.writeInt(check.version());
+            }
+            case Command.CreateIfNotExists conditional -> {
+                out.writeByte(CREATE_IF_NOT_EXISTS);
+                writeOp(conditional.create(), out);
+            }
+            case Command.RemoveRecursive remove -> {
+                out.writeByte(REMOVE_RECURSIVE);
+                out.writeString(remove.path());
+                out.writeInt(remove.limit());
+            }
             case Command.Check check -> {
                 out.writeByte(CHECK);
                 out.writeString(check.path());
@@ -424,6 +444,15 @@ public final class TxnCodec {
             case DELETE -> new Command.Delete(in.readString(), in.readInt());
             case SET_DATA -> new Command.SetData(in.readString(), in.readNullableBytes(), in.readInt());
             case CHECK -> new Command.Check(in.readString(), in.readInt());
+            case CHECK_NOT_EXISTS -> new Command.CheckNotExists(in.readString(), in.readInt());
+            case CREATE_IF_NOT_EXISTS -> {
+                int inner = in.readByte();
+                if (inner != CREATE && inner != CREATE_TTL) {
+                    throw new MalformedPacketException("Command type " + inner + " is not a create");
+                }
+                yield new Command.CreateIfNotExists((Command.Create) readOp(inner, in));
+            }
+            case REMOVE_RECURSIVE -> new Command.RemoveRecursive(in.readString(), in.readInt());
             default -> throw new MalformedPacketException("Unknown command type " + type);
         };
     }

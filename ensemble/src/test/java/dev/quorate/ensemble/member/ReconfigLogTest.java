@@ -3,6 +3,7 @@ package dev.quorate.ensemble.member;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.ensemble.logging.RecordingLogger;
+import dev.quorate.ensemble.tree.model.Command;
 import dev.quorate.ensemble.tree.model.ErrorCode;
 import dev.quorate.ensemble.tree.model.Membership;
 import dev.quorate.ensemble.tree.model.Origin;
@@ -13,8 +14,10 @@ import dev.quorate.ensemble.zab.Entry;
 import dev.quorate.ensemble.zab.Payload;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
-/** Tests the log lines for committed and abandoned reconfigs. */
+/** Tests the log lines for committed, abandoned and refused reconfigs. */
 class ReconfigLogTest {
     private static final Origin ORIGIN = new Origin(1, 11, 1);
 
@@ -44,7 +47,24 @@ class ReconfigLogTest {
     void abandonedReconfigIsLoggedWithItsError() {
         apply(0x10, 1000, new Outcome.ChangeAccepted(), 1);
         apply(0x11, 3000, new Outcome.ChangeDone(ORIGIN, 1, new Outcome.Failed(ErrorCode.NEW_CONFIG_NO_QUORUM)), 1);
-        assertThat(log.lines())
-                .containsExactly("INFO Reconfig abandoned at zxid 0x11 after 2000 ms: NEW_CONFIG_NO_QUORUM");
+        assertThat(log.lines()).containsExactly("INFO Reconfig abandoned at zxid 0x11 after 2000 ms:"
+                + " NEW_CONFIG_NO_QUORUM. A new voter, or a quorum of the new voters, was not in sync with the leader"
+                + " in time; or a member does not support the requested feature level");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            BAD_ARGUMENTS        | server.6=0.0.0.0:1:2;3 | other members cannot connect to 0.0.0.0
+            BAD_ARGUMENTS        | server.4=b:1:2;3       | server.4 cannot join: a new id must exceed 5
+            BAD_ARGUMENTS        | server.6=b:1:2         | has no client port
+            BAD_VERSION          | server.6=b:1:2;3       | expects configuration version 0x7, but the current one is 0x8
+            RECONFIG_IN_PROGRESS | server.6=b:1:2;3       | another change has not finished
+            NO_AUTH              | server.6=b:1:2;3       | may not write /zookeeper/config
+            """)
+    void refusedReconfigIsLoggedWithItsReason(ErrorCode error, String joining, String reason) {
+        var configuration = new Configuration(8, 2, 5, List.of(new ConfigMember(1, 11, true, "a:1:2;3")), null);
+        reconfigs.onRefused(0x10, new Command.Reconfig(joining, "", null, 7), error, configuration);
+        assertThat(log.lines()).singleElement().asString()
+                .startsWith("WARN Reconfig refused at zxid 0x10 with " + error).contains(reason);
     }
 }

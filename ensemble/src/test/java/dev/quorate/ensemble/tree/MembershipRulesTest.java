@@ -62,6 +62,19 @@ class MembershipRulesTest {
         assertThat(outcome).isEqualTo(new Outcome.Failed(error));
     }
 
+    /** Curator's tests write the joining server's host as the wildcard address. */
+    @Test
+    void wildcardHostJoinsOnlyALoopbackEnsembleAtFeatureLevelTwo() {
+        Command join = new Command.Reconfig("server.2=0.0.0.0:2889:3889;2182", "", null, -1);
+        leader(new Command.Final(0, 1, 1, List.of(voter(1, 11, "localhost:2888:3888:participant"))));
+        assertFailed(tree.apply(root, join), ErrorCode.BAD_ARGUMENTS);
+        leader(new Command.Final(0, 2, 1, List.of(voter(1, 11, "a:2888:3888:participant"))));
+        assertFailed(tree.apply(root, join), ErrorCode.BAD_ARGUMENTS);
+        leader(new Command.Final(0, 2, 1, List.of(voter(1, 11, "localhost:2888:3888:participant"))));
+        assertThat(tree.apply(root, join)).isEqualTo(new Outcome.ChangeAccepted());
+        assertThat(pending().members().getLast().address()).isEqualTo("127.0.0.1:2889:3889:participant;127.0.0.1:2182");
+    }
+
     @Test
     void acceptedChangeIsPendingAndHasNoEffectYet() {
         String before = configText();

@@ -12,6 +12,8 @@ public final class Client {
     private Caller caller;
     private int identityBytes;
     private boolean closed;
+    /** True once the client has read {@link KeeperFeatureFlags}. */
+    private boolean keeperDialect;
 
     Client(ClientConnection connection, Caller caller, ClientOutput.Batch batch, RequestPipeline.Services services,
             long nowMs) {
@@ -59,6 +61,14 @@ public final class Client {
 
     boolean isClosed() {
         return closed;
+    }
+
+    boolean usesKeeperDialect() {
+        return keeperDialect;
+    }
+
+    void switchToKeeperDialect() {
+        keeperDialect = true;
     }
 
     void attachSession(long sessionId, int timeoutMs) {

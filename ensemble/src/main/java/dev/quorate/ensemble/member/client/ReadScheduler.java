@@ -39,6 +39,10 @@ final class ReadScheduler {
      */
     @Nullable
     Response read(Client client, Request.Read read, Caller caller, boolean mayWait) {
+        if (read instanceof Request.GetData get && KeeperFeatureFlags.answers(get, replica.tree(), caller, limits)) {
+            client.switchToKeeperDialect();
+            return KeeperFeatureFlags.response(replica.tree());
+        }
         if (read instanceof Request.GetData || read instanceof Request.Exists) {
             return replica.tree().read(read, caller, limits);
         }
@@ -47,7 +51,10 @@ final class ReadScheduler {
             return null;
         }
         long startNs = clock.monotonicNs();
-        Response response = replica.tree().read(read, caller, limits);
+        Request.Read inDialect = client.usesKeeperDialect() && read instanceof Request.MultiRead multi
+                ? new Request.MultiRead(multi.ops(), true)
+                : read;
+        Response response = replica.tree().read(inDialect, caller, limits);
         spentNs += clock.monotonicNs() - startNs;
         return response;
     }

@@ -150,6 +150,49 @@ public sealed interface Command {
     /** Checks a znode's version. Outside a multi it fails with UNIMPLEMENTED, as in ZooKeeper. */
     record Check(String path, int version) implements Op {}
 
+    /** ClickHouse Keeper's extension: fails with NODE_EXISTS if the znode exists with this version. */
+    record CheckNotExists(String path, int version) implements Op {
+        @Override
+        public int requiredLevel() {
+            return FeatureLevel.TWO;
+        }
+    }
+
+    /** ClickHouse Keeper's extension: a create that succeeds without a change if the znode exists. */
+    record CreateIfNotExists(Create create) implements Op {
+        @Override
+        public String path() {
+            return create.path();
+        }
+
+        @Override
+        public int requiredLevel() {
+            return FeatureLevel.TWO;
+        }
+
+        @Override
+        public boolean mayGrowData() {
+            return true;
+        }
+    }
+
+    /**
+     * ClickHouse Keeper's extension: deletes a znode with all its descendants, and succeeds if it is missing.
+     *
+     * @param limit unsigned; a subtree with more znodes fails with NOT_EMPTY
+     */
+    record RemoveRecursive(String path, int limit) implements Op {
+        /** The most znodes that one transaction removes recursively. It bounds the time that the loop spends. */
+        public static final int MAX_ZNODES = 10_000;
+        /** The maximum total length of their paths. */
+        public static final int MAX_PATH_BYTES = 4 << 20;
+
+        @Override
+        public int requiredLevel() {
+            return FeatureLevel.TWO;
+        }
+    }
+
     /** Applies all operations atomically, or none. */
     record Multi(List<Op> ops) implements Command {
         @Override

@@ -11,14 +11,20 @@ public sealed interface Request {
     /** A read that is allowed in a {@link MultiRead}. */
     sealed interface ReadOp extends Read {
         String path();
+
+        boolean watch();
     }
 
-    record Exists(String path, boolean watch) implements Read {}
+    record Exists(String path, boolean watch) implements ReadOp {}
 
     record GetData(String path, boolean watch) implements ReadOp {}
 
-    /** @param withStat true if the reply includes the znode's stat (getChildren2) */
-    record GetChildren(String path, boolean watch, boolean withStat) implements ReadOp {}
+    /** @param withStat true if the reply includes the znode's stat (getChildren2 and FilteredList) */
+    record GetChildren(String path, boolean watch, boolean withStat, ChildFilter filter) implements ReadOp {
+        public GetChildren(String path, boolean watch, boolean withStat) {
+            this(path, watch, withStat, ChildFilter.ALL);
+        }
+    }
 
     record GetAcl(String path) implements Read {}
 
@@ -30,7 +36,17 @@ public sealed interface Request {
 
     record WhoAmI() implements Read {}
 
-    record MultiRead(List<ReadOp> ops) implements Read {}
+    /**
+     * Several reads of one state.
+     *
+     * @param keeperDialect true for ClickHouse Keeper's form, in which the operations may set watches, and a failed
+     *     operation is answered with its own opcode
+     */
+    record MultiRead(List<ReadOp> ops, boolean keeperDialect) implements Read {
+        public MultiRead(List<ReadOp> ops) {
+            this(ops, false);
+        }
+    }
 
     record AddWatch(String path, AddWatchMode mode) implements Read {}
 

@@ -85,6 +85,11 @@ public sealed interface Response {
         CHECK,
         GET_DATA,
         GET_CHILDREN,
+        EXISTS,
+        FILTERED_LIST,
+        CHECK_NOT_EXISTS,
+        CREATE_IF_NOT_EXISTS,
+        REMOVE_RECURSIVE,
         ERROR
     }
 
@@ -101,7 +106,7 @@ public sealed interface Response {
                 for (int i = 0; i < done.results().size(); i++) {
                     Outcome result = done.results().get(i);
                     Request.ReplyShape shape = write.shapes().get(i);
-                    parts.add(new Part(kind(result, shape), single(result, shape)));
+                    parts.add(new Part(kind(write.multi().ops().get(i), shape), single(result, shape)));
                 }
                 yield new Multi(parts);
             }
@@ -131,13 +136,15 @@ public sealed interface Response {
         };
     }
 
-    private static Kind kind(Outcome outcome, Request.ReplyShape shape) {
-        return switch (outcome) {
-            case Outcome.Created done -> shape == Request.ReplyShape.WITH_STAT ? Kind.CREATE_WITH_STAT : Kind.CREATE;
-            case Outcome.Deleted done -> Kind.DELETE;
-            case Outcome.StatResult done -> Kind.SET_DATA;
-            case Outcome.Checked done -> Kind.CHECK;
-            default -> throw new IllegalStateException("Unexpected outcome of an operation in a multi: " + outcome);
+    private static Kind kind(Command.Op op, Request.ReplyShape shape) {
+        return switch (op) {
+            case Command.Create create -> shape == Request.ReplyShape.WITH_STAT ? Kind.CREATE_WITH_STAT : Kind.CREATE;
+            case Command.Delete delete -> Kind.DELETE;
+            case Command.SetData set -> Kind.SET_DATA;
+            case Command.Check check -> Kind.CHECK;
+            case Command.CheckNotExists check -> Kind.CHECK_NOT_EXISTS;
+            case Command.CreateIfNotExists create -> Kind.CREATE_IF_NOT_EXISTS;
+            case Command.RemoveRecursive remove -> Kind.REMOVE_RECURSIVE;
         };
     }
 }

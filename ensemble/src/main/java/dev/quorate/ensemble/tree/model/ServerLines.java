@@ -22,6 +22,12 @@ public final class ServerLines {
      * @throws InvalidServerLineException if the list is invalid
      */
     public static List<ServerLine> parseAll(String newMembers) throws InvalidServerLineException {
+        return parseAll(newMembers, false);
+    }
+
+    /** Parses a complete list. If {@code wildcardIsLoopback}, a wildcard host becomes the loopback address. */
+    public static List<ServerLine> parseAll(String newMembers, boolean wildcardIsLoopback)
+            throws InvalidServerLineException {
         TreeMap<Integer, ServerLine> members = new TreeMap<>();
         for (String line : split(newMembers.replace('\r', ',').replace('\n', ','))) {
             int equals = line.indexOf('=');
@@ -30,7 +36,7 @@ public final class ServerLines {
                 throw new InvalidServerLineException(line + " is not understood: write server.N=... for each member");
             }
             if (key.startsWith("server.")) {
-                ServerLine member = parseReachable(key, line.substring(equals + 1));
+                ServerLine member = parseReachable(key, line.substring(equals + 1), wildcardIsLoopback);
                 if (members.put(member.id(), member) != null) {
                     throw new InvalidServerLineException(ServerLine.key(member.id()) + " is listed twice");
                 }
@@ -50,6 +56,12 @@ public final class ServerLines {
      */
     public static List<ServerLine> applyChanges(List<ServerLine> present, @Nullable String joining, @Nullable String leaving)
             throws InvalidServerLineException {
+        return applyChanges(present, joining, leaving, false);
+    }
+
+    /** Applies an incremental change. If {@code wildcardIsLoopback}, a wildcard host becomes the loopback address. */
+    public static List<ServerLine> applyChanges(List<ServerLine> present, @Nullable String joining,
+            @Nullable String leaving, boolean wildcardIsLoopback) throws InvalidServerLineException {
         TreeMap<Integer, ServerLine> members = new TreeMap<>();
         for (ServerLine member : present) {
             members.put(member.id(), member);
@@ -66,7 +78,8 @@ public final class ServerLines {
             if (equals < 0) {
                 throw new InvalidServerLineException(line + " is not understood: write server.N=... for each member that joins");
             }
-            ServerLine member = parseReachable(line.substring(0, equals).strip(), line.substring(equals + 1));
+            ServerLine member =
+                    parseReachable(line.substring(0, equals).strip(), line.substring(equals + 1), wildcardIsLoopback);
             if (member.clientPort() == 0) {
                 throw new InvalidServerLineException(line + " has no client port: add ;clientPort");
             }
@@ -84,9 +97,13 @@ public final class ServerLines {
         return text.toString();
     }
 
-    private static ServerLine parseReachable(String key, String value) throws InvalidServerLineException {
+    private static ServerLine parseReachable(String key, String value, boolean wildcardIsLoopback)
+            throws InvalidServerLineException {
         ServerLine member = ServerLine.parse(key, value);
         if (ServerLine.isWildcard(member.host())) {
+            if (wildcardIsLoopback) {
+                return member.withHost(member.host().contains(":") ? "::1" : "127.0.0.1");
+            }
             throw new InvalidServerLineException(key + "=" + value + ": other members cannot connect to " + member.host()
                     + ": write its host name. A member listens on all of its addresses anyway");
         }

@@ -1,0 +1,174 @@
+package dev.quorate.ensemble;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.net.Socket;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests ClickHouse Keeper's opcodes byte for byte, as ClickHouse sends and reads them. */
+class KeeperProtocolTest {
+    private static final String FLAGS = "/keeper/feature_flags";
+    private static final int NO_NODE = -101;
+    private static final int NODE_EXISTS = -110;
+    private static final int NOT_EMPTY = -111;
+    private static final int STAT_BYTES = 68;
+    private static final byte[] OPEN_ACL = jute(1, 31, "world", "anyone");
+    private static final byte[] END = jute(-1, true, -1);
+
+    private final List<String> eventPaths = new ArrayList<>();
+    private TestEnsemble ensemble;
+    private Socket socket;
+
+    private record Reply(int error, ByteBuffer body) {
+        byte[] bytes() {
+            return Arrays.copyOfRange(body.array(), body.position(), body.limit());
+        }
+    }
+
+    @BeforeEach
+    void connect(@TempDir Path folder) throws Exception {
+        ensemble = new TestEnsemble(folder, 1);
+        socket = new Socket();
+        socket.connect(ensemble.socketAddress(1));
+        socket.setSoTimeout(30_000);
+        send(jute(0, 0L, 30_000, 0L, 16, new byte[16]));
+        receive();
+    }
+
+    @AfterEach
+    void close() throws IOException {
+        socket.close();
+        ensemble.close();
+    }
+
+    private static byte[] jute(Object... fields) {
+        ByteBuffer out = ByteBuffer.allocate(1024);
+        for (Object field : fields) {
+            switch (field) {
+                case Integer number -> out.putInt(number);
+                case Long number -> out.putLong(number);
+                case Byte number -> out.put(number);
+                case Boolean flag -> out.put((byte) (flag ? 1 : 0));
+                case String text -> out.putInt(text.length()).put(text.getBytes(UTF_8));
+                default -> out.put((byte[]) field);
+            }
+        }
+        return Arrays.copyOf(out.array(), out.position());
+    }
+
+    private static byte[] part(int opcode, Object... fields) {
+        return jute(opcode, false, -1, jute(fields));
+    }
+
+    private void send(byte[] packet) throws IOException {
+        socket.getOutputStream().write(jute(packet.length, packet));
+    }
+
+    private ByteBuffer receive() throws IOException {
+        var in = new DataInputStream(socket.getInputStream());
+        return ByteBuffer.wrap(in.readNBytes(in.readInt()));
+    }
+
+    private Reply call(int opcode, Object... fields) throws IOException {
+        send(jute(1, opcode, jute(fields)));
+        ByteBuffer packet = receive();
+        while (packet.getInt(0) == -1) {
+            eventPaths.add(new String(packet.array(), 28, packet.getInt(24), UTF_8));
+            packet = receive();
+        }
+        return new Reply(packet.getInt(12), packet.position(16));
+    }
+
+    private void create(String path, int mode) throws IOException {
+        assertThat(call(1, path, "", OPEN_ACL, mode).error()).isZero();
+    }
+
+    private byte[] stat(String path) throws IOException {
+        return call(3, path, false).bytes();
+    }
+
+    @Test
+    void featureFlagsAreReadableButNotInTheTree() throws IOException {
+        assertThat(call(4, FLAGS, false).bytes()).startsWith(jute(1, (byte) 0xfc)).hasSize(5 + STAT_BYTES);
+        assertThat(call(8, "/", false).bytes()).isEqualTo(jute(1, "zookeeper"));
+        assertThat(call(3, FLAGS, false).error()).isEqualTo(NO_NODE);
+    }
+
+    @Test
+    void ownKeeperZnodeHidesTheFeatureFlags() throws IOException {
+        create("/keeper", 0);
+        assertThat(call(4, FLAGS, false).error()).isEqualTo(NO_NODE);
+        create(FLAGS, 0);
+        assertThat(call(4, FLAGS, false).bytes()).isEqualTo(jute("", stat(FLAGS)));
+        assertThat(call(22, part(4, "/b", false), END).bytes()).isEqualTo(jute(-1, false, NO_NODE, NO_NODE, END));
+    }
+
+    @Test
+    void filteredListSelectsByType() throws IOException {
+        create("/a", 0);
+        create("/a/p", 0);
+        create("/a/e", 1);
+        assertThat(call(500, "/a", false, (byte) 0).bytes()).startsWith(jute(2)).endsWith(stat("/a"));
+        assertThat(call(500, "/a", false, (byte) 1).bytes()).isEqualTo(jute(1, "p", stat("/a")));
+        assertThat(call(500, "/a", true, (byte) 2).bytes()).isEqualTo(jute(1, "e", stat("/a")));
+        assertThat(call(500, "/a", false, (byte) 3).error()).isEqualTo(-5);
+        create("/a/q", 0);
+        assertThat(eventPaths).containsExactly("/a");
+    }
+
+    @Test
+    void multiReadChangesItsDialectOnceTheFlagsAreRead() throws IOException {
+        create("/a", 0);
+        byte[] request = jute(part(4, "/a", true), part(4, "/b", false), END);
+        assertThat(call(22, request).bytes())
+                .isEqualTo(jute(4, false, 0, "", stat("/a"), -1, false, NO_NODE, NO_NODE, END));
+        call(5, "/a", "", -1);
+        assertThat(eventPaths).isEmpty();
+
+        call(4, FLAGS, false);
+        assertThat(call(22, request).bytes()).isEqualTo(jute(4, false, 0, "", stat("/a"), 4, false, NO_NODE, END));
+        call(5, "/a", "", -1);
+        assertThat(eventPaths).containsExactly("/a");
+    }
+
+    @Test
+    void multiReadHasExistsAndFilteredList() throws IOException {
+        create("/a", 0);
+        assertThat(call(22, part(3, "/a", false), part(3, "/a/b", true), part(500, "/a", true, (byte) 0), END).bytes())
+                .isEqualTo(jute(3, false, 0, stat("/a"), 3, false, NO_NODE, 500, false, 0, 0, stat("/a"), END));
+        create("/a/b", 0);
+        assertThat(eventPaths).containsExactly("/a/b", "/a");
+    }
+
+    @Test
+    void writesWorkAlone() throws IOException {
+        assertThat(call(501, "/a", -1).error()).isZero();
+        assertThat(call(502, "/a", "", OPEN_ACL, 0).bytes()).isEqualTo(jute("/a"));
+        assertThat(call(502, "/a", "", OPEN_ACL, 0).bytes()).isEqualTo(jute("/a"));
+        assertThat(call(501, "/a", -1).error()).isEqualTo(NODE_EXISTS);
+        create("/a/b", 0);
+        assertThat(call(503, "/a", 1).error()).isEqualTo(NOT_EMPTY);
+        assertThat(call(503, "/a", 2).error()).isZero();
+        assertThat(call(3, "/a", false).error()).isEqualTo(NO_NODE);
+    }
+
+    @Test
+    void writesWorkInAMulti() throws IOException {
+        byte[] create = part(502, "/a", "", OPEN_ACL, 0);
+        assertThat(call(14, part(501, "/a", -1), create, part(503, "/a", 1), END).bytes())
+                .isEqualTo(jute(501, false, 0, 502, false, 0, "/a", 503, false, 0, END));
+        assertThat(call(14, create, part(501, "/a", -1), END).bytes())
+                .isEqualTo(jute(-1, false, 0, 0, -1, false, NODE_EXISTS, NODE_EXISTS, END));
+    }
+}
