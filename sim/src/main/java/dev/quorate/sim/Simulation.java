@@ -62,6 +62,8 @@ public final class Simulation {
     private static final double SKIP_ACL_SHARE = 0.15;
     /** The share of runs in which the clients use TTL znodes and quotas. */
     private static final double TTL_QUOTA_SHARE = 0.3;
+    /** The share of runs whose clients use ClickHouse Keeper's extensions. */
+    private static final double KEEPER_SHARE = 0.3;
 
     private final Schedule schedule;
     private final long durationNs;
@@ -156,6 +158,9 @@ public final class Simulation {
         if (random.chance(TTL_QUOTA_SHARE)) {
             allMembers.forEach(member -> member.setAllowsTtl(random.chance(0.8)));
             clients.forEach(client -> client.useTtlsAndQuotas(random.split()));
+        }
+        if (random.chance(KEEPER_SHARE)) {
+            clients.forEach(client -> client.useKeeperExtensions(random.split()));
         }
     }
 

@@ -47,6 +47,10 @@ final class CallTranslator {
                         create.ttl() ? Call.Create.TTL_MS : Command.Create.NO_TTL);
             case Call.SetData set -> new Command.SetData(set.path(), Bytes.utf8(set.data()), set.version());
             case Call.Delete delete -> new Command.Delete(delete.path(), delete.version());
+            case Call.CheckNotExists check -> new Command.CheckNotExists(check.path(), check.version());
+            case Call.CreateIfNotExists conditional ->
+                new Command.CreateIfNotExists((Command.Create) command(conditional.create()));
+            case Call.RemoveRecursive remove -> new Command.RemoveRecursive(remove.path(), remove.limit());
             case Call.Check check -> new Command.Check(check.path(), check.version());
         };
     }

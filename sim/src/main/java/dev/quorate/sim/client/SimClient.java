@@ -1,6 +1,7 @@
 package dev.quorate.sim.client;
 
 import dev.quorate.ensemble.tree.model.EventType;
+import dev.quorate.ensemble.tree.model.FeatureLevel;
 import dev.quorate.ensemble.tree.model.Request;
 import dev.quorate.ensemble.tree.model.Response;
 import dev.quorate.ensemble.tree.model.WatchEvent;
@@ -80,6 +81,11 @@ public final class SimClient implements SimClientConnection.Inbound {
     /** Adds calls on TTL znodes and quotas to the workload. They draw from their own random stream. */
     public void useTtlsAndQuotas(SimRandom stream) {
         workload.addTtlsAndQuotas(stream);
+    }
+
+    /** Adds the writes of ClickHouse Keeper's extensions to the workload. They draw from their own random stream. */
+    public void useKeeperExtensions(SimRandom stream) {
+        workload.addKeeperExtensions(stream);
     }
 
     public void start() {
@@ -175,11 +181,19 @@ public final class SimClient implements SimClientConnection.Inbound {
                 if (scripted != null) {
                     send(scripted);
                 } else if (!paused) {
-                    send(workload.next());
+                    send(workload.next(this::memberHasLevelTwo));
                 }
             }
             scheduleRequest();
         });
+    }
+
+    private boolean memberHasLevelTwo() {
+        if (connection == null || !connection.process().isRunning()) {
+            return false;
+        }
+        var membership = connection.process().status().membership();
+        return membership != null && membership.configuration().level() >= FeatureLevel.TWO;
     }
 
     /** No request may follow a closeSession. */

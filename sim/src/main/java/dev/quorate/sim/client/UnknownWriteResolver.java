@@ -203,6 +203,10 @@ public final class UnknownWriteResolver {
             case Command.SetData set ->
                 new Call.SetData(set.path(), set.data() == null ? "" : set.data().text(), set.version());
             case Command.Delete delete -> new Call.Delete(delete.path(), delete.version());
+            case Command.CheckNotExists check -> new Call.CheckNotExists(check.path(), check.version());
+            case Command.CreateIfNotExists conditional ->
+                new Call.CreateIfNotExists((Call.Create) step(conditional.create()));
+            case Command.RemoveRecursive remove -> new Call.RemoveRecursive(remove.path(), remove.limit());
             case Command.Check check -> new Call.Check(check.path(), check.version());
         };
     }

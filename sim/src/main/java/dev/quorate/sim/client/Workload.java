@@ -8,6 +8,7 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,6 +25,7 @@ final class Workload {
     private final Map<String, Integer> versions = new HashMap<>();
     private final Deque<String> queued = new ArrayDeque<>();
     private @Nullable TtlQuotaWorkload ttlsAndQuotas;
+    private @Nullable KeeperWorkload keeperExtensions;
     private int values;
     private int rootsAsked;
 
@@ -37,12 +39,20 @@ final class Workload {
         ttlsAndQuotas = new TtlQuotaWorkload(stream, this::value);
     }
 
-    Call next() {
+    void addKeeperExtensions(SimRandom stream) {
+        keeperExtensions = new KeeperWorkload(stream, this::value);
+    }
+
+    /** @param hasLevelTwo tells whether the client's member is at feature level 2 */
+    Call next(BooleanSupplier hasLevelTwo) {
         if (rootsAsked < ROOTS.size()) {
             return new Call.Create(ROOTS.get(rootsAsked++), "", false, false);
         }
         if (ttlsAndQuotas != null && ttlsAndQuotas.isNext()) {
             return ttlsAndQuotas.next();
+        }
+        if (keeperExtensions != null && keeperExtensions.isNext() && hasLevelTwo.getAsBoolean()) {
+            return keeperExtensions.next();
         }
         if (random.chance(options.readShare())) {
             return read();

@@ -43,6 +43,20 @@ public sealed interface Call {
     /** Succeeds if the znode has this version, or exists if the version is -1. Only valid in a {@link Multi}. */
     record Check(String path, int version) implements Step {}
 
+    /** Fails if the znode has this version, or exists if the version is -1. */
+    record CheckNotExists(String path, int version) implements Step {}
+
+    /** Succeeds without a change if the znode exists. */
+    record CreateIfNotExists(Create create) implements Step {
+        @Override
+        public String path() {
+            return create.path();
+        }
+    }
+
+    /** Deletes a subtree of at most {@code limit} znodes. */
+    record RemoveRecursive(String path, int limit) implements Step {}
+
     /** All steps or none. */
     record Multi(List<Step> steps) implements Write {}
 

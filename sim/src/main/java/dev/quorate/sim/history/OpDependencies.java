@@ -15,13 +15,17 @@ final class OpDependencies {
 
     /**
      * The read and write sets of an operation. They hold paths, {@code path/*} for a child list, and {@code path/?} for
-     * any sequential child. Two writes that only add to or remove from a child list are independent.
+     * any sequential child. {@code path/**} stands for the removal of a subtree. Two writes that only add to or remove
+     * from a child list are independent.
      */
     private record Touched(Set<String> reads, Set<String> writes) {
         void reads(String path) {
             reads.add(path);
             reads.add(path + "/*");
             reads.add(TreeModel.parentOf(path) + "/?");
+            for (String top = path; !top.equals("/"); top = TreeModel.parentOf(top)) {
+                reads.add(top + "/**");
+            }
         }
 
         void createsOrDeletes(String path) {
@@ -78,6 +82,12 @@ final class OpDependencies {
                 found.reads(set.path());
                 found.writes.add(set.path());
             }
+            case Call.CheckNotExists check -> found.reads(check.path());
+            case Call.CreateIfNotExists conditional -> touch(conditional.create(), session, found);
+            case Call.RemoveRecursive remove -> {
+                found.createsOrDeletes(remove.path());
+                found.writes.add(remove.path() + "/**");
+            }
             case Call.Check check -> found.reads(check.path());
             case Call.Read read -> found.reads(read.path());
             case Call.Watch unused -> {
@@ -94,6 +104,8 @@ final class OpDependencies {
                 Result of = result instanceof Result.Steps steps ? steps.results().get(i) : Result.NONE;
                 addEphemerals(session, multi.steps().get(i), of);
             }
+        } else if (call instanceof Call.CreateIfNotExists conditional) {
+            addEphemerals(session, conditional.create(), result);
         } else if (call instanceof Call.Create create && create.ephemeral()) {
             ephemerals.computeIfAbsent(session, key -> new HashSet<>())
                     .add(result instanceof Result.Created made ? made.path() : create.path());

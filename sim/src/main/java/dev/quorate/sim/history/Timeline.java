@@ -149,6 +149,9 @@ final class Timeline {
             }
             case Call.Delete unused -> null;
             case Call.Expire _ -> null;
+            case Call.CreateIfNotExists conditional -> observedZxid(conditional.create());
+            case Call.CheckNotExists unused -> null;
+            case Call.RemoveRecursive unused -> null;
             case Call.Check unused -> null;
             case Call.SetAcl unused -> null;
             case Call.CloseSession unused -> null;

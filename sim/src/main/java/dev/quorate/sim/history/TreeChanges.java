@@ -48,39 +48,16 @@ final class TreeChanges {
     }
 
     private void change(TreeModel model, Timeline.Placed item, Call.Write write) {
-        List<String> gone = new ArrayList<>();
-        if (write instanceof Call.CloseSession) {
-            gone.addAll(model.ephemerals(item.op().session()));
-        } else if (write instanceof Call.Expire expire) {
-            gone.add(expire.path());
-        }
         TreeModel.Outcome outcome = model.apply(write, item.op().session(), item.zxid());
         model.forgetUndo();
         if (outcome.error() != Errors.OK || item.zxid() == TreeModel.UNKNOWN_ZXID) {
             return;
         }
-        for (String path : gone) {
-            changed(path, true, false, item.zxid());
+        for (TreeModel.Change change : model.lastChanges()) {
+            changed(change.path(), change.membership(), change.exists(), item.zxid());
         }
-        if (write instanceof Call.Multi multi && outcome.result() instanceof Result.Steps done) {
-            for (int i = 0; i < multi.steps().size(); i++) {
-                step(multi.steps().get(i), done.results().get(i), item.zxid());
-            }
-        } else if (write instanceof Call.Step step) {
-            step(step, outcome.result(), item.zxid());
-        } else if (write instanceof Call.SetAcl set) {
+        if (write instanceof Call.SetAcl set) {
             access.set(set.path(), item.zxid(), set.acl());
-        }
-    }
-
-    private void step(Call.Step step, Result result, long zxid) {
-        switch (step) {
-            case Call.Create create ->
-                changed(result instanceof Result.Created made ? made.path() : create.path(), true, true, zxid);
-            case Call.Delete delete -> changed(delete.path(), true, false, zxid);
-            case Call.SetData set -> changed(set.path(), false, true, zxid);
-            case Call.Check unused -> {
-            }
         }
     }
 

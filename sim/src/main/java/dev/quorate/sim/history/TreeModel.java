@@ -2,6 +2,7 @@ package dev.quorate.sim.history;
 
 import dev.quorate.sim.history.Result.NodeStat;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -19,12 +20,16 @@ final class TreeModel {
     private final Map<String, Set<String>> children = new HashMap<>();
     private final Map<Long, Set<String>> ephemerals = new HashMap<>();
     private final List<Runnable> undo = new ArrayList<>();
+    private final List<Change> changes = new ArrayList<>();
     /** The hard quotas that the current write must respect, as they were before its first step. */
     private Map<String, QuotaModel.Size> headroom = Map.of();
 
     /** @param creates the number of children ever created, which is the next sequence number */
     record Node(String data, int version, long czxid, long mzxid, long owner, int creates, List<AclEntry> acl,
             boolean ttl) {}
+
+    /** A change that triggers watches. {@code membership} is true if the znode was created or deleted. */
+    record Change(String path, boolean membership, boolean exists) {}
 
     record Outcome(int error, Result result) {
         static Outcome failed(int error) {
@@ -88,8 +93,14 @@ final class TreeModel {
         undo.clear();
     }
 
+    /** Returns the changes of the last write, in order. They are valid only if it succeeded. */
+    List<Change> lastChanges() {
+        return changes;
+    }
+
     /** Applies a write. A failed write changes nothing. */
     Outcome apply(Call.Write write, long session, long zxid) {
+        changes.clear();
         headroom = context(zxid).enforcesQuota() ? QuotaModel.headroom(this) : Map.of();
         return switch (write) {
             case Call.Expire expire -> expire(expire.path(), zxid);
@@ -138,6 +149,14 @@ final class TreeModel {
             case Call.Create create -> create(create, session, zxid);
             case Call.SetData set -> set(set, session, zxid);
             case Call.Delete delete -> delete(delete, session);
+            case Call.CheckNotExists check -> checkNotExists(check, session);
+            case Call.CreateIfNotExists conditional -> {
+                Outcome outcome = create(conditional.create(), session, zxid);
+                yield outcome.error == Errors.NODE_EXISTS
+                        ? new Outcome(Errors.OK, new Result.Created(conditional.path()))
+                        : outcome;
+            }
+            case Call.RemoveRecursive remove -> removeRecursive(remove, session);
             case Call.Check check ->
                 new Outcome(error(check.path(), check.version(), session, AclEntry.READ), Result.NONE);
         };
@@ -174,6 +193,7 @@ final class TreeModel {
         if (owner != 0) {
             addTo(ephemerals, owner, path);
         }
+        changes.add(new Change(path, true, true));
         return new Outcome(Errors.OK, new Result.Created(path));
     }
 
@@ -189,6 +209,7 @@ final class TreeModel {
         }
         put(set.path(), new Node(set.data(), node.version + 1, node.czxid, zxid, node.owner, node.creates,
                 node.acl, node.ttl));
+        changes.add(new Change(set.path(), false, true));
         return stated(set.path());
     }
 
@@ -209,8 +230,7 @@ final class TreeModel {
     }
 
     private Outcome delete(Call.Delete delete, long session) {
-        Node parent = nodes.get(parentOf(delete.path()));
-        if (parent != null && !isAllowed(session, parent, AclEntry.DELETE)) {
+        if (!mayDelete(delete.path(), session)) {
             return Outcome.failed(Errors.NO_AUTH);
         }
         int error = error(delete.path(), delete.version(), session, 0);
@@ -221,6 +241,35 @@ final class TreeModel {
             remove(delete.path());
         }
         return new Outcome(error, Result.NONE);
+    }
+
+    private Outcome checkNotExists(Call.CheckNotExists check, long session) {
+        return new Outcome(switch (error(check.path(), check.version(), session, AclEntry.READ)) {
+            case Errors.OK -> Errors.NODE_EXISTS;
+            case Errors.NO_AUTH -> Errors.NO_AUTH;
+            default -> Errors.OK;
+        }, Result.NONE);
+    }
+
+    private Outcome removeRecursive(Call.RemoveRecursive remove, long session) {
+        List<String> subtree = nodes.keySet().stream().filter(path -> (path + "/").startsWith(remove.path() + "/"))
+                .sorted(Comparator.reverseOrder()).toList();
+        if (!mayDelete(remove.path(), session)) {
+            return Outcome.failed(Errors.NO_AUTH);
+        }
+        if (subtree.size() > remove.limit()) {
+            return Outcome.failed(Errors.NOT_EMPTY);
+        }
+        if (!subtree.stream().allMatch(path -> mayDelete(path, session))) {
+            return Outcome.failed(Errors.NO_AUTH);
+        }
+        subtree.forEach(this::remove);
+        return new Outcome(Errors.OK, Result.NONE);
+    }
+
+    private boolean mayDelete(String path, long session) {
+        Node parent = nodes.get(parentOf(path));
+        return parent == null || isAllowed(session, parent, AclEntry.DELETE);
     }
 
     /** @param perm the required permission; 0 for none */
@@ -243,6 +292,7 @@ final class TreeModel {
                 removeFrom(ephemerals, node.owner, path);
             }
             nodes.remove(path);
+            changes.add(new Change(path, true, false));
             undo.add(() -> nodes.put(path, node));
         }
     }

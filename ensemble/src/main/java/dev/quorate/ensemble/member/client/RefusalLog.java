@@ -273,15 +273,14 @@ final class RefusalLog {
             onFeatureLevelTooLow(client, FeatureLevel.TWO);
         } else if (error == ErrorCode.INVALID_ACL && command instanceof Command.Create create) {
             checkAcl(client, create.path(), create.acl());
+        } else if (error == ErrorCode.INVALID_ACL && command instanceof Command.CreateIfNotExists conditional) {
+            checkAcl(client, conditional.path(), conditional.create().acl());
         } else if (error == ErrorCode.INVALID_ACL && command instanceof Command.SetAcl set) {
             checkAcl(client, set.path(), set.acl());
         } else if (error == ErrorCode.BAD_ARGUMENTS) {
             switch (command) {
-                case Command.Create create -> checkPath(client, create.path());
-                case Command.Delete delete -> checkPath(client, delete.path());
-                case Command.SetData set -> checkPath(client, set.path());
+                case Command.Op op -> checkPath(client, op.path());
                 case Command.SetAcl set -> checkPath(client, set.path());
-                case Command.Check check -> checkPath(client, check.path());
                 default -> {}
             }
         }
