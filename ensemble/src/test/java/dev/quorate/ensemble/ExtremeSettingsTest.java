@@ -10,13 +10,14 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Runs a member with the most extreme values that ZooKeeper's settings accept. */
 class ExtremeSettingsTest {
+    /** The session lasts 6 days. From about 6.2 days, the Java client overflows an int and expires it at once. */
     @Test
     void memberServesAndRestarts(@TempDir Path folder) throws Exception {
         try (var ensemble = new TestEnsemble(folder, 1, "snapCount=1", "jute.maxbuffer=100", "globalOutstandingLimit=0",
-                "autopurge.snapRetainCount=0", "minSessionTimeout=604800000", "maxSessionTimeout=2147483647")) {
+                "autopurge.snapRetainCount=0", "minSessionTimeout=518400000", "maxSessionTimeout=2147483647")) {
             try (var clients = new TestClients()) {
                 var client = clients.connect(ensemble.address(1));
-                assertThat(client.getSessionTimeout()).isEqualTo(604_800_000);
+                assertThat(client.getSessionTimeout()).isEqualTo(518_400_000);
                 for (int i = 0; i < 20; i++) {
                     client.create("/" + i, new byte[8], ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
                 }
