@@ -3,6 +3,8 @@ package dev.quorate.ensemble;
 import dev.quorate.admin.Routes;
 import dev.quorate.ensemble.admin.AdminCommands;
 import dev.quorate.ensemble.admin.AdminPages;
+import dev.quorate.ensemble.admin.CommandPages;
+import dev.quorate.ensemble.admin.Diagnostics;
 import dev.quorate.ensemble.admin.FourLetterWords;
 import dev.quorate.ensemble.admin.LoopGateway;
 import dev.quorate.ensemble.admin.MemberView;
@@ -10,6 +12,7 @@ import dev.quorate.ensemble.admin.MembershipCommands;
 import dev.quorate.ensemble.admin.MetricsPage;
 import dev.quorate.ensemble.admin.RecoverCommand;
 import dev.quorate.ensemble.admin.SettingsCommand;
+import dev.quorate.ensemble.admin.ZooKeeperMetrics;
 import dev.quorate.ensemble.config.ComponentSettings;
 import dev.quorate.ensemble.config.Config;
 import dev.quorate.ensemble.config.HeapBudget;
@@ -24,6 +27,7 @@ import dev.quorate.ensemble.member.port.Storage;
 import dev.quorate.ensemble.member.rollback.DiskRollbackDetector;
 import dev.quorate.ensemble.member.rollback.DiskWatermark;
 import dev.quorate.ensemble.member.rollback.ReplicationState;
+import dev.quorate.ensemble.metrics.ClientMetrics;
 import dev.quorate.ensemble.metrics.Latencies;
 import dev.quorate.ensemble.net.Network;
 import dev.quorate.ensemble.net.client.ClientServer;
@@ -69,6 +73,7 @@ public final class Server implements AutoCloseable {
     private final Loop loop;
     private final ClientServer clients;
     private final HttpServer http;
+    private final HttpServer metricsHttp;
     private final LiveSettings live;
     private final WatermarkThread watermarkThread;
     private final CompletableFuture<Restart> restart = new CompletableFuture<>();
@@ -121,11 +126,15 @@ public final class Server implements AutoCloseable {
         loopExecutor.bind(loop::post);
         storage.setListener(member.disk());
         var ask = new LoopGateway(loopExecutor, this::observe, ANSWER_TIMEOUT_MS);
-        var words = new FourLetterWords(ask, () -> live.get(Settings.WORDS),
+        var metrics = new ZooKeeperMetrics(latencies, new ClientMetrics(), member.inspector().metrics());
+        var diagnostics = new Diagnostics(ask, member.inspector(), metrics, live::values,
                 () -> config.conf(live.values(), clientPort()), build.zooKeeperText());
+        var words = new FourLetterWords(diagnostics);
         clients = new ClientServer(network, config.clients(), loopExecutor, member.clients(), words::answer,
-                latencies.request);
-        http = new HttpServer(network, pages(ask, config.adminToken()));
+                latencies.request, metrics.clients());
+        var pages = pages(ask, metrics);
+        http = new HttpServer(network, adminRoutes(ask, pages, new CommandPages(diagnostics), config.adminToken()));
+        metricsHttp = new HttpServer(network, new MetricsRoutes(pages));
     }
 
     /**
@@ -175,6 +184,7 @@ public final class Server implements AutoCloseable {
         try {
             loop.stop();
             http.close();
+            metricsHttp.close();
             clients.close();
             transport.close();
             watermarkThread.close();
@@ -192,6 +202,10 @@ public final class Server implements AutoCloseable {
             var admin = config.ports().admin();
             if (admin != null) {
                 http.listen(admin);
+            }
+            var metrics = config.ports().metrics();
+            if (metrics != null) {
+                metricsHttp.listen(metrics);
             }
         } catch (IOException taken) {
             throw new BindFailedException(taken);
@@ -220,12 +234,16 @@ public final class Server implements AutoCloseable {
         return loop;
     }
 
-    private HttpServer.Handler pages(LoopGateway ask, String adminToken) {
-        var metrics = new MetricsPage(latencies);
+    private AdminPages pages(LoopGateway ask, ZooKeeperMetrics zooKeeperMetrics) {
+        var metrics = new MetricsPage(zooKeeperMetrics);
         metrics.addCounter("peer_messages_unwritable",
                 "Messages to other members that could not be encoded. Each one closed its connection.",
                 transport.counters()::unwritable);
-        var pages = new AdminPages(ask, metrics, live::overrides, build.version(), FeatureLevels.SUPPORTED.highest());
+        return new AdminPages(ask, metrics, live::overrides, build.version(), FeatureLevels.SUPPORTED.highest());
+    }
+
+    private HttpServer.Handler adminRoutes(LoopGateway ask, AdminPages pages, CommandPages commandPages,
+            String adminToken) {
         var membership = new MembershipCommands(member::submit);
         var commands = new AdminCommands(ask, adminToken, COMMAND_LIMIT_MS,
                 Map.of(Routes.HAND_OVER, AdminCommands.handOver(member::handOver), Routes.RECONFIG, membership::reconfig,
@@ -234,7 +252,12 @@ public final class Server implements AutoCloseable {
         return new HttpServer.Handler() {
             @Override
             public void get(String path, Consumer<HttpServer.Answer> answer) {
-                pages.get(path, (status, type, text) -> answer.accept(new HttpServer.Answer(status, type, text)));
+                AdminPages.Reply reply = (status, type, text) -> answer.accept(new HttpServer.Answer(status, type, text));
+                if (CommandPages.serves(path)) {
+                    commandPages.get(path, reply);
+                } else {
+                    pages.get(path, reply);
+                }
             }
 
             @Override

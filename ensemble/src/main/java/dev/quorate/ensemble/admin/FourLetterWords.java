@@ -1,148 +1,157 @@
 package dev.quorate.ensemble.admin;
 
-import com.sun.management.UnixOperatingSystemMXBean;
-import dev.quorate.ensemble.metrics.Histogram;
+import dev.quorate.ensemble.metrics.ConnectionStats;
+import dev.quorate.ensemble.settings.Settings;
 import dev.quorate.ensemble.tree.model.ConfigText;
 import dev.quorate.ensemble.zab.Zxid;
-import java.lang.management.ManagementFactory;
-import java.util.Locale;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 
 /**
  * Answers ZooKeeper's four-letter words in ZooKeeper's formats. Tools depend on the details: ZooKeeper's test client
  * expects {@code stat} to begin with "Zookeeper version:", and monitors parse {@code srvr} and {@code mntr} by line.
  */
 public final class FourLetterWords {
-    private static final String NOT_SERVING = "This ZooKeeper instance is not currently serving requests\n";
-    private static final Set<String> WORDS = Set.of("ruok", "srvr", "stat", "mntr", "conf", "isro");
+    private static final Set<String> LONG_ANSWERS = Set.of("stat", "cons", "dump", "wchc", "wchp");
 
-    private final LoopGateway loop;
-    private final Supplier<Set<String>> allowed;
-    private final Supplier<Map<String, String>> settings;
-    private final String version;
+    private final Diagnostics member;
+
+    public FourLetterWords(Diagnostics member) {
+        this.member = member;
+    }
 
     /**
-     * @param allowed the words that are currently enabled; {@code *} enables all
-     * @param settings the current settings, in the order in which {@code conf} lists them
-     * @param version the release in ZooKeeper's format: {@code 3.9.5-..., built on MM/dd/yyyy HH:mm UTC}
+     * Answers a word. The reply is the complete text, and may be sent later and from another thread.
+     *
+     * @param request the word; {@code stmk} may be followed by a space and its mask in decimal
      */
-    public FourLetterWords(LoopGateway loop, Supplier<Set<String>> allowed, Supplier<Map<String, String>> settings,
-            String version) {
-        this.loop = loop;
-        this.allowed = allowed;
-        this.settings = settings;
-        this.version = version;
-    }
-
-    /** Answers a word. The reply is the complete text, and may be sent later and from another thread. */
-    public void answer(String word, Consumer<String> reply) {
-        Set<String> listed = allowed.get();
-        if (!listed.contains(word) && !listed.contains("*")) {
+    public void answer(String request, Consumer<String> reply) {
+        String word = request.substring(0, 4);
+        if (!isAllowed(word)) {
             reply.accept(word + " is not executed because it is not in the whitelist.\n");
-        } else if (!WORDS.contains(word)) {
-            reply.accept(word + " is not executed because this server does not offer it.\n");
-        } else {
-            loop.observe(view -> reply.accept(render(word, view)), () -> reply.accept(NOT_SERVING));
+            return;
         }
+        member.answer(LONG_ANSWERS.contains(word), view -> render(word, request.substring(4).strip(), view), reply,
+                error -> reply.accept(error + "\n"));
     }
 
-    private String render(String word, MemberView view) {
-        if (word.equals("ruok")) {
-            return "imok";
-        }
-        if (!view.isServing()) {
-            return NOT_SERVING;
-        }
+    /** As in ZooKeeper, {@code zkServer.sh} may always ask {@code srvr}, and read-only clients {@code isro}. */
+    private boolean isAllowed(String word) {
+        Set<String> listed = member.settings().get(Settings.WORDS);
+        return listed.contains(word) || listed.contains("*") || word.equals("srvr")
+                || (word.equals("isro") && member.settings().get(Settings.READ_ONLY_MODE));
+    }
+
+    private String render(String word, String argument, MemberView view) {
         return switch (word) {
-            case "isro" -> "rw";
-            case "srvr" -> renderServer(view, "");
-            case "stat" -> renderServer(view, "Clients:\n\n");
-            case "conf" -> renderConf(view);
-            default -> renderMonitor(view);
+            case "ruok" -> "imok";
+            case "envi" -> "Environment:\n" + lines(Environment.describe(member.version), "", "=");
+            case "gtmk" -> Long.toString(member.traceMask);
+            case "stmk" -> setTraceMask(argument);
+            case "isro" -> view.isReadOnly() ? "ro" : view.isServing() ? "rw" : "null";
+            default -> view.isServing() || view.isReadOnly()
+                    ? renderWhileServing(word, view)
+                    : Diagnostics.NOT_SERVING + "\n";
         };
+    }
+
+    private String renderWhileServing(String word, MemberView view) {
+        return switch (word) {
+            case "srvr" -> renderServer(view, "");
+            case "stat" -> renderServer(view, "Clients:\n" + ListingText.connections(member.connections(), false));
+            case "mntr" -> lines(member.monitor(view), "zk_", "\t");
+            case "conf" -> renderConf(view);
+            case "cons" -> ListingText.connections(member.connections(), true);
+            case "dump" -> ListingText.dump(view.isLeader(), member.listings.sessions(),
+                    member.listings.ephemeralsBySession(), member.connections());
+            case "wchs" -> renderWatchSummary();
+            case "wchc" -> ListingText.watchesBySession(member.listings.watchesBySession());
+            case "wchp" -> ListingText.watchesByPath(member.listings.watchesByPath());
+            case "dirs" -> "datadir_size: " + member.dataDirBytes() + "\nlogdir_size: " + member.logDirBytes() + "\n";
+            case "hash" -> renderDigests();
+            case "crst" -> {
+                member.metrics.clients().connections.forEach(ConnectionStats::reset);
+                yield "Connection stats reset.\n";
+            }
+            case "srst" -> {
+                member.stats.reset(view);
+                yield "Server stats reset.\n";
+            }
+            default -> word + " is not executed because this server does not offer it.\n";
+        };
+    }
+
+    private String setTraceMask(String argument) {
+        if (argument.isEmpty()) {
+            return "stmk is not executed because it must be followed by a mask of 8 bytes.\n";
+        }
+        member.traceMask = Long.parseLong(argument);
+        return argument;
     }
 
     private String renderServer(MemberView view, String clients) {
-        var traffic = view.traffic();
+        var stats = member.stats.read(view);
         var tree = view.status().tree();
-        return "Zookeeper version: " + version + "\n" + clients
-                + "Latency min/avg/max: " + String.join("/", latency(traffic.latencyNs())) + "\n"
-                + "Received: " + traffic.received() + "\n"
-                + "Sent: " + traffic.sent() + "\n"
-                + "Connections: " + traffic.connections() + "\n"
-                + "Outstanding: " + traffic.outstanding() + "\n"
+        var proposals = member.metrics.replication().proposalBytes;
+        return "Zookeeper version: " + member.version + "\n"
+                + (view.isReadOnly() ? "READ-ONLY mode; serving only read-only clients\n" : "") + clients
+                + "Latency min/avg/max: " + stats.minLatencyMs() + "/" + stats.avgLatencyMs() + "/"
+                + stats.maxLatencyMs() + "\n"
+                + "Received: " + stats.received() + "\n"
+                + "Sent: " + stats.sent() + "\n"
+                + "Connections: " + view.traffic().connections() + "\n"
+                + "Outstanding: " + view.traffic().outstanding() + "\n"
                 + "Zxid: " + Zxid.text(tree.appliedZxid()) + "\n"
                 + "Mode: " + view.mode() + "\n"
-                + "Node count: " + tree.znodes() + "\n";
+                + "Node count: " + tree.znodes() + "\n"
+                + (view.mode().equals("leader")
+                        ? "Proposal sizes last/min/max: " + proposals.last() + "/" + proposals.min() + "/"
+                                + proposals.max() + "\n"
+                        : "");
     }
 
     private String renderConf(MemberView view) {
-        var text = new StringBuilder();
-        settings.get().forEach((key, value) -> text.append(key).append('=').append(value).append('\n'));
-        return text.append("membership: \n").append(ConfigText.of(view.status().membership().configuration()))
-                .append('\n').toString();
+        var values = new LinkedHashMap<String, Object>();
+        member.conf().forEach((key, value) -> {
+            values.put(key, value);
+            if (key.equals(Settings.DATA_DIR.key())) {
+                values.put("dataDirSize", member.dataDirBytes());
+            } else if (key.equals(Settings.DATA_LOG_DIR.key())) {
+                values.put("dataLogSize", member.logDirBytes());
+            }
+        });
+        values.put("clientPortListenBacklog", Diagnostics.DEFAULT_BACKLOG);
+        var own = Diagnostics.serverLines(view).get(view.status().identity().id());
+        if (own != null) {
+            values.put("initLimit", member.settings().get(Settings.INIT_LIMIT));
+            values.put("syncLimit", member.settings().get(Settings.SYNC_LIMIT));
+            values.put("electionAlg", 3); // the only value that ZooKeeper accepts
+            values.put("electionPort", own.electionPort());
+            values.put("quorumPort", own.peerPort());
+            values.put("peerType", own.observer() ? 1 : 0);
+        }
+        return lines(values, "", "=") + "membership: \n" + ConfigText.of(view.status().membership().configuration())
+                + "\n";
     }
 
-    private String renderMonitor(MemberView view) {
+    private String renderWatchSummary() {
+        var summary = member.watchSummary();
+        return summary.sessions() + " connections watching " + summary.paths() + " paths\nTotal watches:"
+                + summary.watches() + "\n";
+    }
+
+    private String renderDigests() {
         var text = new StringBuilder();
-        var latency = latency(view.traffic().latencyNs());
-        var tree = view.status().tree();
-        appendLine(text, "version", version);
-        appendLine(text, "server_state", view.mode());
-        appendLine(text, "peer_state", peerState(view));
-        appendLine(text, "min_latency", latency[0]);
-        appendLine(text, "avg_latency", latency[1]);
-        appendLine(text, "max_latency", latency[2]);
-        appendLine(text, "packets_received", view.traffic().received());
-        appendLine(text, "packets_sent", view.traffic().sent());
-        appendLine(text, "num_alive_connections", view.traffic().connections());
-        appendLine(text, "outstanding_requests", view.traffic().outstanding());
-        appendLine(text, "znode_count", tree.znodes());
-        appendLine(text, "watch_count", tree.watches());
-        appendLine(text, "ephemerals_count", tree.ephemerals());
-        appendLine(text, "approximate_data_size", tree.dataBytes());
-        appendLine(text, "global_sessions", tree.sessions());
-        appendLine(text, "uptime", view.status().identity().uptimeMs());
-        appendLine(text, "quorum_size", view.status().membership().voters().size());
-        if (ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix) {
-            appendLine(text, "open_file_descriptor_count", unix.getOpenFileDescriptorCount());
-            appendLine(text, "max_file_descriptor_count", unix.getMaxFileDescriptorCount());
-        }
-        if (view.isLeader()) {
-            appendLeaderLines(view, text);
-        }
+        member.digests().forEach(entry -> text.append(Long.toHexString(entry.zxid())).append(": ")
+                .append(entry.digest()).append('\n'));
         return text.toString();
     }
 
-    private static void appendLeaderLines(MemberView view, StringBuilder text) {
-        var learners = view.status().peer().learners();
-        appendLine(text, "learners", learners.size());
-        appendLine(text, "synced_followers", learners.stream().filter(learner -> learner.inSync() && learner.voter()).count());
-        appendLine(text, "synced_observers", learners.stream().filter(learner -> learner.inSync() && !learner.voter()).count());
-        appendLine(text, "pending_syncs", learners.stream().filter(learner -> !learner.inSync()).count());
-    }
-
-    private static String peerState(MemberView view) {
-        return switch (view.status().peer().role()) {
-            case LEADING -> "leading - broadcast";
-            case FOLLOWING -> "following - broadcast";
-            case OBSERVING -> "observing - broadcast";
-            case BOOTSTRAPPING, LOOKING, STOPPED -> "looking";
-        };
-    }
-
-    private static void appendLine(StringBuilder text, String name, Object value) {
-        text.append("zk_").append(name).append('\t').append(value).append('\n');
-    }
-
-    /** Returns the minimum, mean and maximum in milliseconds. Parsers expect integers for minimum and maximum. */
-    private static String[] latency(Histogram latencyNs) {
-        long count = latencyNs.count();
-        double meanMs = count == 0 ? 0 : latencyNs.sum() / 1e6 / count;
-        return new String[]{Long.toString(latencyNs.min() / 1_000_000), String.format(Locale.ROOT, "%.4f", meanMs),
-                Long.toString(latencyNs.max() / 1_000_000)};
+    private static String lines(Map<String, ?> values, String prefix, String separator) {
+        var text = new StringBuilder();
+        values.forEach((key, value) -> text.append(prefix).append(key).append(separator).append(value).append('\n'));
+        return text.toString();
     }
 }

@@ -1,6 +1,7 @@
 package dev.quorate.ensemble.admin;
 
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -32,6 +33,28 @@ public final class LoopGateway {
         this.loop = loop;
         this.view = view;
         this.timeoutMs = timeoutMs;
+    }
+
+    /** Thrown when the loop does not respond in time. */
+    static final class NoResponseException extends RuntimeException {
+        private static final long serialVersionUID = 1;
+
+        NoResponseException(Throwable cause) {
+            super(NO_RESPONSE, cause);
+        }
+    }
+
+    /** Runs {@code work} on the loop and waits for its result. Must not be called on the loop. */
+    <T> T await(Supplier<T> work) {
+        try {
+            return CompletableFuture.supplyAsync(work, loop).orTimeout(timeoutMs, TimeUnit.MILLISECONDS).join();
+        } catch (CompletionException failure) {
+            throw failure.getCause() instanceof TimeoutException ? new NoResponseException(failure) : failure;
+        }
+    }
+
+    MemberView awaitView() {
+        return await(view);
     }
 
     /** Fetches the member's current state. See {@link #call}. */

@@ -33,11 +33,13 @@ public final class MetricsPage {
     private static final double NS_PER_SECOND = 1e9;
 
     private final Latencies latencies;
+    private final ZooKeeperMetrics zooKeeperMetrics;
     private final Map<String, Counter> counters = new LinkedHashMap<>();
     private @Nullable CollectorRegistry jvm;
 
-    public MetricsPage(Latencies latencies) {
-        this.latencies = latencies;
+    public MetricsPage(ZooKeeperMetrics zooKeeperMetrics) {
+        this.latencies = zooKeeperMetrics.latencies();
+        this.zooKeeperMetrics = zooKeeperMetrics;
     }
 
     private record Counter(String help, LongSupplier value) {}
@@ -80,6 +82,13 @@ public final class MetricsPage {
         addDataMetrics(view, families);
         addTrafficMetrics(view.traffic(), families);
         addLatencyMetrics(families);
+        for (Metric metric : zooKeeperMetrics.list(view)) {
+            families.add(switch (metric) {
+                case Metric.Gauge(String name, String help, long value) -> gauge(name, help, value);
+                case Metric.Counter(String name, String help, long value) -> counter(name, help, value);
+                case Metric.Summary(String name, String help, Histogram ns) -> summary(name, help, ns);
+            });
+        }
         counters.forEach((name, added) -> families.add(counter(name, added.help(), added.value().getAsLong())));
         return families;
     }
@@ -177,6 +186,11 @@ public final class MetricsPage {
     private void addLatencyMetrics(List<MetricFamilySamples> families) {
         families.add(summary("request_latency_ms", "Request latency since the start, in milliseconds.", latencies.request));
         families.add(summary("fsynctime", "Duration of fsync calls since the start, in milliseconds.", latencies.fsync));
+        // ZooKeeper's snapshottime is a summary. The released gauge has that name, so the totals are added beside it.
+        families.add(counter("snapshottime_count", "Number of snapshots taken (ZooKeeper's name).",
+                latencies.snapshot.count()));
+        families.add(counter("snapshottime_sum", "Total duration of snapshots, in milliseconds.",
+                latencies.snapshot.sum() / NS_PER_MS));
         families.add(histogram("quorate_request_duration_seconds",
                 "Time from the arrival of a client request until its reply, in seconds.", latencies.request));
         families.add(histogram("quorate_fsync_duration_seconds", "Duration of fsync calls, in seconds.",

@@ -42,9 +42,11 @@ public record Config(Identity identity, Live live, List<ServerLine> servers, Por
      * The listen addresses. The peer port is in {@link TransportSettings}.
      *
      * @param admin null if the admin port is disabled
+     * @param metrics null if only the admin port serves the metrics
      * @param advertisedHost the host at which clients reach the client port
      */
-    public record Ports(InetSocketAddress client, @Nullable InetSocketAddress admin, String advertisedHost) {}
+    public record Ports(InetSocketAddress client, @Nullable InetSocketAddress admin,
+            @Nullable InetSocketAddress metrics, String advertisedHost) {}
 
     /**
      * The state of {@link LiveSettings}: the values of all settings, and which live ones are set explicitly.

@@ -250,7 +250,14 @@ final class ConfigReader {
                 ? address(file.text(Settings.ADMIN_ADDRESS), values.get(Settings.ADMIN_PORT))
                 : null;
         boolean hasNoHost = standalone && own != null && ServerLine.isWildcard(own.host());
-        return new Config.Ports(client, admin, advertisedHost(hasNoHost ? null : own, client));
+        return new Config.Ports(client, admin, metricsAddress(admin), advertisedHost(hasNoHost ? null : own, client));
+    }
+
+    private @Nullable InetSocketAddress metricsAddress(@Nullable InetSocketAddress admin) {
+        int port = values.get(Settings.METRICS_PORT);
+        boolean enabled = values.get(Settings.METRICS_PROVIDER).endsWith("PrometheusMetricsProvider");
+        boolean isAdminPort = admin != null && admin.getPort() == port;
+        return enabled && !isAdminPort ? address(file.text(Settings.METRICS_ADDRESS), port) : null;
     }
 
     /** Prefers the listen address, unless that is the wildcard address, which a client cannot connect to. */

@@ -15,6 +15,7 @@ import dev.quorate.ensemble.zab.Payload;
 import dev.quorate.ensemble.zab.Peer;
 import dev.quorate.ensemble.zab.PeerView;
 import java.util.List;
+import java.util.OptionalLong;
 
 /**
  * The duties of an activated leader: proposes writes, answers syncs, acknowledges session reports and drives
@@ -135,5 +136,10 @@ final class LeaderDuties implements RoleDuties {
     @Override
     public void onApplied(Outcome outcome) {
         leadership.onApplied(outcome, clock.monotonicMs());
+    }
+
+    @Override
+    public OptionalLong sessionDeadlineMs(long sessionId) {
+        return leadership.sessionDeadlineMs(sessionId);
     }
 }

@@ -78,6 +78,7 @@ public final class Member implements Loop.Handler {
     private final HandOverTrigger handOver;
     private final ForcedRecoveryRequests forcedRecovery;
     private final ProposalMetrics proposals;
+    private final ReplicationMeter meter;
     private final SessionExpiryLog expiryLog;
     private final BootstrapLog bootstrapLog;
     private final BootstrapLevel bootstrapLevel;
@@ -133,6 +134,7 @@ public final class Member implements Loop.Handler {
         addressBook = new PeerAddressBook(settings.id(), transport, settings.seeds());
         handOver = new HandOverTrigger(driver, slowDisk, diskPressure, catchUp, clock, log);
         forcedRecovery = new ForcedRecoveryRequests(storage);
+        meter = new ReplicationMeter(clock);
         proposals = new ProposalMetrics(clock, latencies.commit);
         expiryLog = new SessionExpiryLog(log);
         bootstrapLog = new BootstrapLog(settings.id(), initial.voters(), disk.recovered().dataLoss() != null, log);
@@ -238,15 +240,22 @@ public final class Member implements Loop.Handler {
                 work, disk, storage.quarantinedData(), clients.isReadOnly());
     }
 
+    /** Any thread may call this. */
+    public MemberInspector inspector() {
+        return new MemberInspector(replica, roles, snapshots, meter.metrics(), clock);
+    }
+
     private void onWatchEvent(WatchEvent event) {
         clients.onWatchEvent(event);
     }
 
     private void execute(Effect effect) {
+        meter.observe(effect);
         effects.execute(effect);
     }
 
     private void startProtocol() {
+        meter.onLoaded();
         driver.attach(new Peer(peerSettings, settings.initialMembers(), storage.identity().recovered(),
                 replica.loadedConfigurations(), random::nextLong));
         transport.start(peerMessages, identity.localInfo());

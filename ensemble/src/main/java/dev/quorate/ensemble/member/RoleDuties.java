@@ -5,6 +5,7 @@ import dev.quorate.ensemble.zab.Effect;
 import dev.quorate.ensemble.zab.Entry;
 import dev.quorate.ensemble.zab.MemberMessage;
 import java.util.List;
+import java.util.OptionalLong;
 
 /**
  * The work of a member that depends on its role. {@link LeaderDuties} is used from a leader's activation until it stops
@@ -34,4 +35,9 @@ sealed interface RoleDuties permits LeaderDuties, LearnerDuties {
     default void onCommit(long zxid) {}
 
     default void onApplied(Outcome outcome) {}
+
+    /** Returns when a session expires, on the monotonic clock. Only a leader knows. */
+    default OptionalLong sessionDeadlineMs(long sessionId) {
+        return OptionalLong.empty();
+    }
 }

@@ -86,6 +86,7 @@ final class TreeLoader {
         ResumeEvent event = resumeEvent;
         resumeEvent = null;
         long snapshotZxid = replica.loadedSnapshotZxid();
+        snapshots.onLoaded(snapshotZxid);
         log.info("{} from disk in {} ms: {}, {} transactions replayed, last zxid {}, {} znodes, {} sessions",
                 event == null ? "Recovered" : "Reloaded", clock.monotonicMs() - startedMs,
                 snapshotZxid == Zxid.NONE ? "no snapshot" : "snapshot at zxid " + Zxid.text(snapshotZxid),

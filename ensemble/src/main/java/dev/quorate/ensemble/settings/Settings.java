@@ -185,13 +185,22 @@ public final class Settings {
     // Administration and the process.
     public static final Setting<Set<String>> WORDS = define("4lw.commands.whitelist",
             FOUR_LETTER_WORDS, "srvr, stat, mntr, conf, isro, ruok",
-            "The four-letter words that are answered.", LIVE);
+            "The four-letter words that are answered. `srvr` always is.", LIVE);
     public static final Setting<Boolean> ADMIN_ENABLED = define("admin.enableServer", BOOLEAN, "true",
             "Enables the admin HTTP port.");
     public static final Setting<Integer> ADMIN_PORT = define("admin.serverPort", PORT, "8080",
             "The admin HTTP port.");
     public static final Setting<String> ADMIN_ADDRESS = optional("admin.serverAddress", HOST, "",
             "Listen address of the admin port; all addresses if unset.");
+    public static final Setting<Boolean> ADMIN_DETAILS = define("quorate.adminDetails", BOOLEAN, "false",
+            "Serves the `/commands` pages that reveal znode paths, session ids, client addresses and the environment.");
+    public static final Setting<String> METRICS_PROVIDER = optional("metricsProvider.className",
+            new SettingType<String>("a class name", text -> text), "",
+            "A name that ends in `PrometheusMetricsProvider` opens the metrics port. No class is loaded.");
+    public static final Setting<Integer> METRICS_PORT = define("metricsProvider.httpPort", integer(0, 65_535, "port"),
+            "7000", "The metrics port, which serves only `/metrics`.");
+    public static final Setting<String> METRICS_ADDRESS = optional("metricsProvider.httpHost", HOST, "",
+            "Listen address of the metrics port; all addresses if unset.");
     public static final Setting<Path> ADMIN_TOKEN_FILE = optional("quorate.adminTokenFile", PATH, Path.of(""),
             "File with the bearer token for admin commands that change state.");
     public static final Setting<Integer> NETWORK_THREADS = define("quorate.networkThreads",

@@ -220,6 +220,10 @@ public final class DataTree {
         return state.sessions.get(sessionId);
     }
 
+    public TreeListings listings() {
+        return new TreeListings(state.sessions, watches.dataWatches());
+    }
+
     /** Returns all sessions, sorted by id. */
     public List<Session> sessions() {
         return state.sessions.all();

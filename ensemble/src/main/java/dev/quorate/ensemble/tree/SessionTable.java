@@ -3,6 +3,7 @@ package dev.quorate.ensemble.tree;
 import dev.quorate.ensemble.tree.model.Bytes;
 import dev.quorate.ensemble.tree.model.Hash;
 import dev.quorate.ensemble.tree.model.Session;
+import dev.quorate.ensemble.tree.model.SessionPath;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.util.ArrayList;
@@ -69,6 +70,19 @@ final class SessionTable {
 
     List<Session> all() {
         return new ArrayList<>(sessions.values());
+    }
+
+    List<Session> after(long id, int limit) {
+        List<Session> slice = new ArrayList<>();
+        for (var next = sessions.higherEntry(id); next != null && slice.size() < limit;
+                next = sessions.higherEntry(next.getKey())) {
+            slice.add(next.getValue());
+        }
+        return slice;
+    }
+
+    List<SessionPath> ephemeralsAfter(SessionPath last, int limit) {
+        return TreeListings.slice(ephemerals, paths -> paths, last, limit);
     }
 
     void put(Session session) {

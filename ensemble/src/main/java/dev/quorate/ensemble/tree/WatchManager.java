@@ -33,6 +33,10 @@ final class WatchManager {
         this.sink = sink;
     }
 
+    WatchTable dataWatches() {
+        return data;
+    }
+
     int size() {
         return data.size() + child.size();
     }

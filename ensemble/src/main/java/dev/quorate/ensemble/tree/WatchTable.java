@@ -1,6 +1,7 @@
 package dev.quorate.ensemble.tree;
 
 import dev.quorate.ensemble.tree.model.ReadLimits;
+import dev.quorate.ensemble.tree.model.SessionPath;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -55,6 +56,15 @@ final class WatchTable {
     /** Returns the number of (session, path) pairs. */
     int size() {
         return size;
+    }
+
+    List<SessionPath> after(SessionPath last, int limit) {
+        return TreeListings.slice(bySession, watcher -> watcher.paths.navigableKeySet(), last, limit);
+    }
+
+    /** The number of paths includes those whose inactive watches are not freed yet. */
+    TreeListings.WatchSummary summary() {
+        return new TreeListings.WatchSummary(bySession.size(), byPath.stream().mapToInt(Map::size).sum(), size);
     }
 
     void add(long session, String path, int mode) {

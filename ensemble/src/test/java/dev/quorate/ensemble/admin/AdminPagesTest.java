@@ -6,7 +6,9 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonToken;
 import dev.quorate.ensemble.member.Status;
 import dev.quorate.ensemble.member.port.QuarantinedData;
+import dev.quorate.ensemble.metrics.ClientMetrics;
 import dev.quorate.ensemble.metrics.Latencies;
+import dev.quorate.ensemble.metrics.ReplicationMetrics;
 import dev.quorate.ensemble.zab.ConfigMember;
 import dev.quorate.ensemble.zab.Configuration;
 import dev.quorate.ensemble.zab.Exclusion;
@@ -17,10 +19,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -31,7 +31,6 @@ import org.junit.jupiter.api.Test;
 /** Tests the GET routes of the admin port and the four-letter words. */
 class AdminPagesTest {
     private long votingIncarnation = 0xff;
-    private static final String VERSION = "3.9.5-quorate-1.2.3, built on 11/21/2026 00:00 UTC";
     private static final Executor HUNG = input -> {};
 
     private final Latencies latencies = new Latencies();
@@ -172,77 +171,14 @@ class AdminPagesTest {
         }
     }
 
-    @Test
-    void wordsHaveZooKeepersFormats() throws Exception {
-        latencies.request.record(2_000_000);
-        assertThat(word("ruok", leader())).isEqualTo("imok");
-        assertThat(word("isro", leader())).isEqualTo("rw");
-        assertThat(word("srvr", leader())).matches("(?s)Zookeeper version: ([A-Za-z0-9.\\-]+), built on "
-                + "(\\d\\d/\\d\\d/\\d\\d\\d\\d \\d\\d:\\d\\d [A-Za-z0-9:+\\-]+)\nLatency min/avg/max: (\\d+)/([0-9.]+)/(\\d+)\n"
-                + "Received: 11\nSent: 12\nConnections: 5\nOutstanding: 1\nZxid: 0x200000007\nMode: leader\n"
-                + "Node count: 40\n");
-        assertThat(word("stat", leader())).startsWith("Zookeeper version:").contains("\nClients:\n");
-        assertThat(word("conf", leader())).isEqualTo("""
-                clientPort=2181
-                serverId=1
-                membership:\s
-                server.1=a1:1:2:participant
-                server.2=a2:1:2:participant
-                server.3=a3:1:2:participant
-                server.4=a4:1:2:observer
-                version=100000001
-                """);
-        assertThat(word("mntr", leader()).lines()).contains("zk_server_state\tleader", "zk_znode_count\t40",
-                "zk_avg_latency\t2.0000", "zk_synced_followers\t1", "zk_pending_syncs\t1")
-                .anyMatch(line -> line.matches("zk_open_file_descriptor_count\t[1-9]\\d*"))
-                .anyMatch(line -> line.matches("zk_max_file_descriptor_count\t[1-9]\\d*"));
-    }
-
-    @Test
-    void wordsReportThatAMemberIsNotServing() throws Exception {
-        assertThat(word("ruok", looking(null))).isEqualTo("imok");
-        for (var word : List.of("srvr", "stat", "mntr", "conf", "isro")) {
-            assertThat(word(word, looking(null)))
-                    .isEqualTo("This ZooKeeper instance is not currently serving requests\n");
-        }
-    }
-
-    @Test
-    void onlyListedWordsAreAnswered() throws Exception {
-        assertThat(word("dump", leader())).isEqualTo("dump is not executed because it is not in the whitelist.\n");
-        assertThat(word("mntr", leader(), Set.of("srvr"))).contains("not in the whitelist");
-        assertThat(word("cons", leader(), Set.of("*")))
-                .isEqualTo("cons is not executed because this server does not offer it.\n");
-    }
-
-    @Test
-    void singleMemberIsStandalone() throws Exception {
-        var lone = status(RoleName.LEADING, true, null, List.of(), List.of(1), List.of());
-        assertThat(word("srvr", lone)).contains("Mode: standalone");
-    }
-
     private String get(Executor loop, Status status, String path) throws Exception {
-        var metrics = new MetricsPage(latencies);
+        var metrics = new MetricsPage(new ZooKeeperMetrics(latencies, new ClientMetrics(), new ReplicationMetrics()));
         metrics.addCounter("peer_messages_unwritable",
                 "Messages to other members that could not be encoded. Each one closed its connection.", () -> 3);
         var response = new CompletableFuture<String>();
         new AdminPages(new LoopGateway(loop, () -> memberView(status), 50), metrics,
                 () -> new TreeMap<>(Map.of("snapCount", "500")), "1.2.3", 2).get(path,
                         (code, type, body) -> response.complete(code + " " + type + " " + body));
-        return response.get(10, TimeUnit.SECONDS);
-    }
-
-    private String word(String word, Status status) throws Exception {
-        return word(word, status, Set.of("ruok", "srvr", "stat", "mntr", "conf", "isro"));
-    }
-
-    private String word(String word, Status status, Set<String> allowed) throws Exception {
-        var settings = new LinkedHashMap<>(Map.of("clientPort", "2181"));
-        settings.put("serverId", "1");
-        var response = new CompletableFuture<String>();
-        new FourLetterWords(new LoopGateway(Runnable::run, () -> memberView(status), 50), () -> allowed, () -> settings,
-                VERSION)
-                .answer(word, response::complete);
         return response.get(10, TimeUnit.SECONDS);
     }
 

@@ -39,6 +39,7 @@ public final class SnapshotTaker {
     private long writtenBytes;
     private long lastDurationMs;
     private long taken;
+    private Latest latest = new Latest(Zxid.NONE, 0);
     private int unwrittenChunks;
     private boolean finishing;
     private SnapshotCodec.@Nullable Writer writer;
@@ -57,6 +58,22 @@ public final class SnapshotTaker {
 
     public long taken() {
         return taken;
+    }
+
+    /**
+     * The snapshot that this process took or loaded last.
+     *
+     * @param zxid {@link Zxid#NONE} if there is none
+     * @param timeMs when it was taken or loaded, in milliseconds since 1970
+     */
+    public record Latest(long zxid, long timeMs) {}
+
+    public Latest latest() {
+        return latest;
+    }
+
+    public void onLoaded(long snapshotZxid) {
+        latest = new Latest(snapshotZxid, clock.wallMs());
     }
 
     public long lastDurationMs() {
@@ -149,6 +166,7 @@ public final class SnapshotTaker {
             return;
         }
         taken++;
+        latest = new Latest(zxid, clock.wallMs());
         long durationNs = clock.monotonicNs() - startedNs;
         lastDurationMs = TimeUnit.NANOSECONDS.toMillis(durationNs);
         latency.record(durationNs);

@@ -20,6 +20,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -249,5 +250,10 @@ public final class Leadership {
             throw new IllegalStateException("Unknown sync token " + token);
         }
         return route;
+    }
+
+    /** Returns when a session expires unless it is touched, on the monotonic clock. */
+    public OptionalLong sessionDeadlineMs(long sessionId) {
+        return sessions.deadlineMs(sessionId);
     }
 }

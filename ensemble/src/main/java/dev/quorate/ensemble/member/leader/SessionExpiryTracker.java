@@ -5,6 +5,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.PriorityQueue;
 
 /**
@@ -89,5 +90,10 @@ final class SessionExpiryTracker {
     int timeoutMs(long sessionId) {
         Deadline deadline = deadlines.get(sessionId);
         return deadline == null ? 0 : deadline.timeoutMs;
+    }
+
+    OptionalLong deadlineMs(long sessionId) {
+        Deadline deadline = deadlines.get(sessionId);
+        return deadline == null ? OptionalLong.empty() : OptionalLong.of(deadline.atMs);
     }
 }

@@ -29,6 +29,7 @@ public final class Replica {
 
     private final WatchSink events;
     private final FeatureLevels levels;
+    private final DigestLog digests = new DigestLog();
     private DataTree tree;
     private SnapshotCodec.@Nullable Reader loading;
     private SnapshotCodec.@Nullable Reader staging;
@@ -206,6 +207,7 @@ public final class Replica {
             if (outcome instanceof Outcome.Failed failed && failed.error() == ErrorCode.SYSTEM_ERROR) {
                 logFault(entry);
             }
+            digests.onApplied(tree);
             listener.onApplied(entry, txn, outcome);
         }
     }
@@ -224,5 +226,9 @@ public final class Replica {
         } catch (MalformedPacketException e) {
             throw new IllegalStateException("Cannot decode a log entry with a valid checksum", e);
         }
+    }
+
+    public DigestLog digests() {
+        return digests;
     }
 }

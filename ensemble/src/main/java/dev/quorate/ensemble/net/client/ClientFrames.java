@@ -32,6 +32,9 @@ final class ClientFrames extends LengthFieldBasedFrameDecoder {
         }
         if (startsWithWord(in)) {
             var word = in.readCharSequence(LENGTH_BYTES, StandardCharsets.US_ASCII).toString();
+            if (word.equals("stmk") && in.readableBytes() >= Long.BYTES) {
+                word += " " + in.readLong(); // the only word with an argument
+            }
             in.skipBytes(in.readableBytes());
             return word;
         }

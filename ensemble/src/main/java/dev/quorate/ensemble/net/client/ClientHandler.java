@@ -2,13 +2,13 @@ package dev.quorate.ensemble.net.client;
 
 import dev.quorate.ensemble.logging.LogText;
 import dev.quorate.ensemble.member.port.ClientListener.ClientRequest;
+import dev.quorate.ensemble.metrics.ConnectionStats;
 import dev.quorate.ensemble.net.client.ClientPortLog.Cause;
 import dev.quorate.ensemble.tree.model.Bytes;
 import dev.quorate.ensemble.wire.ClientCodec;
 import dev.quorate.ensemble.wire.ConnectResponse;
 import dev.quorate.ensemble.wire.MalformedPacketException;
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
@@ -18,7 +18,7 @@ import io.netty.handler.codec.CorruptedFrameException;
 import io.netty.handler.codec.DecoderException;
 import io.netty.handler.codec.TooLongFrameException;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
+import java.net.InetSocketAddress;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -55,7 +55,7 @@ final class ClientHandler extends ChannelInboundHandlerAdapter {
     private final ClientServer server;
     private final Channel channel;
     private final LoopConnection connection;
-    private final RequestStartTimes startTimes = new RequestStartTimes();
+    private final ConnectionMeter meter;
     private final ArrayDeque<Outgoing> outgoing = new ArrayDeque<>();
     private List<ClientRequest> batch = new ArrayList<>();
     private long batchBytes;
@@ -78,15 +78,22 @@ final class ClientHandler extends ChannelInboundHandlerAdapter {
         this.server = server;
         this.channel = channel;
         this.connection = new LoopConnection(this, server.outputBudget(), remoteAddress);
+        this.meter = new ConnectionMeter(server.traffic(), new ConnectionStats(
+                (InetSocketAddress) channel.remoteAddress(), server.limits().connections().handshakeTimeoutMs()));
     }
 
     /** Registers the new connection and starts the handshake timeout. */
     void onOpened() {
         server.outputBudget().register(connection);
-        channel.closeFuture().addListener(closed -> connection.onClosed());
+        meter.onOpened();
+        channel.closeFuture().addListener(closed -> {
+            connection.onClosed();
+            meter.onClosed();
+        });
         int timeoutMs = server.limits().connections().handshakeTimeoutMs();
         channel.eventLoop().schedule(() -> {
-            if (phase == Phase.NEW) {
+            if (phase == Phase.NEW && channel.isActive()) {
+                server.traffic().metrics().handshakeTimeouts.increment();
                 warn(Cause.HANDSHAKE_TIMEOUT, "it sent no connect request within " + timeoutMs + " ms");
                 channel.close();
             }
@@ -100,7 +107,8 @@ final class ClientHandler extends ChannelInboundHandlerAdapter {
                 return;
             }
             phase = Phase.ANSWERING;
-            server.words().answer(word, text -> channel.eventLoop().execute(() -> writeWord(text)));
+            meter.onWord();
+            server.words().answer(word, text -> server.wordAnswers().send(channel, text));
             return;
         }
         var packet = (ByteBuf) message;
@@ -235,6 +243,7 @@ final class ClientHandler extends ChannelInboundHandlerAdapter {
 
     private void connect(ByteBuf packet) throws MalformedPacketException {
         var request = ClientCodec.decodeConnect(packet);
+        meter.onConnectRequest(request.sessionId());
         phase = Phase.CONNECTING;
         withReadOnly = request.hasReadOnly();
         connection.setAcceptsReadOnly(request.readOnly());
@@ -246,6 +255,7 @@ final class ClientHandler extends ChannelInboundHandlerAdapter {
     private void addRequest(ByteBuf packet) throws MalformedPacketException {
         batchBytes += packet.readableBytes();
         var decoded = ClientCodec.decodeRequest(packet);
+        meter.onDecoded(decoded.request());
         batch.add(new ClientRequest(decoded.xid(), decoded.request()));
     }
 
@@ -259,8 +269,7 @@ final class ClientHandler extends ChannelInboundHandlerAdapter {
         outstanding += requests.size();
         outstandingBytes += batchBytes;
         server.admission().acquire(requests.size(), batchBytes);
-        server.traffic().packetsReceived.add(requests.size());
-        startTimes.add(requests.size(), System.nanoTime());
+        meter.onSubmitted(requests.size(), batchBytes);
         batchBytes = 0;
         server.loop().execute(() -> server.clients().onRequests(connection, requests));
     }
@@ -334,6 +343,7 @@ final class ClientHandler extends ChannelInboundHandlerAdapter {
     }
 
     private void encode(Outgoing item, ByteBuf out, long nowNs) {
+        int start = out.writerIndex();
         switch (item) {
             case Outgoing.Connected connected -> {
                 ClientCodec.encodeConnect(new ConnectResponse(connected.timeoutMs(), connected.sessionId(),
@@ -341,17 +351,17 @@ final class ClientHandler extends ChannelInboundHandlerAdapter {
                 if (connected.timeoutMs() > 0) {
                     phase = Phase.CONNECTED;
                     sessionId = connected.sessionId();
+                    meter.onSessionEstablished(connected.sessionId(), connected.timeoutMs());
                     submit();
                 }
             }
             case Outgoing.Reply reply -> {
                 ClientCodec.encodeReply(reply.xid(), reply.zxid(), reply.response(), out);
-                server.traffic().latencyNs().record(nowNs - startTimes.takeOldest(nowNs));
-                server.traffic().packetsSent.increment();
+                meter.onReply(reply, out.writerIndex() - start, nowNs);
             }
             case Outgoing.Event event -> {
                 ClientCodec.encodeEvent(event.event(), out);
-                server.traffic().packetsSent.increment();
+                meter.onWatchEvent(out.writerIndex() - start);
             }
             case Outgoing.Close close -> phase = Phase.CLOSING;
         }
@@ -378,6 +388,7 @@ final class ClientHandler extends ChannelInboundHandlerAdapter {
         }
         if (channel.config().isAutoRead() != shouldRead) {
             channel.config().setAutoRead(shouldRead);
+            meter.setReading(shouldRead);
         }
     }
 
@@ -462,10 +473,5 @@ final class ClientHandler extends ChannelInboundHandlerAdapter {
         warn(cause, reason);
         phase = Phase.CLOSING;
         channel.close();
-    }
-
-    private void writeWord(String text) {
-        channel.writeAndFlush(Unpooled.copiedBuffer(text, StandardCharsets.UTF_8))
-                .addListener(ChannelFutureListener.CLOSE);
     }
 }

@@ -1,5 +1,6 @@
 package dev.quorate.ensemble.net.client;
 
+import dev.quorate.ensemble.metrics.ClientMetrics;
 import dev.quorate.ensemble.metrics.Histogram;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
@@ -14,8 +15,10 @@ public final class ClientPortCounters {
     final LongAdder tooLarge = new LongAdder();
     final LongAdder slowClosed = new LongAdder();
     private final Histogram latencyNs;
+    private final ClientMetrics metrics;
 
-    ClientPortCounters(Histogram latencyNs) {
+    ClientPortCounters(Histogram latencyNs, ClientMetrics metrics) {
+        this.metrics = metrics;
         this.latencyNs = latencyNs;
     }
 
@@ -57,5 +60,9 @@ public final class ClientPortCounters {
     /** The time from the arrival of a request until its reply is encoded, in nanoseconds. */
     public Histogram latencyNs() {
         return latencyNs;
+    }
+
+    ClientMetrics metrics() {
+        return metrics;
     }
 }

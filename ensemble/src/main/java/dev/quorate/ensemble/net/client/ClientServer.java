@@ -1,6 +1,7 @@
 package dev.quorate.ensemble.net.client;
 
 import dev.quorate.ensemble.member.port.ClientListener;
+import dev.quorate.ensemble.metrics.ClientMetrics;
 import dev.quorate.ensemble.metrics.Histogram;
 import dev.quorate.ensemble.net.ListeningPort;
 import dev.quorate.ensemble.net.Network;
@@ -36,6 +37,7 @@ public final class ClientServer implements AutoCloseable {
     private final RequestAdmission admission;
     private final OutboundBufferBudget outputBudget;
     private final ClientPortLog log;
+    private final WordAnswers wordAnswers;
     private final Map<InetAddress, Integer> perAddress = new ConcurrentHashMap<>();
     private volatile int connectionsPerAddress;
     private final ListeningPort port;
@@ -52,13 +54,16 @@ public final class ClientServer implements AutoCloseable {
      * @param requestLatencyNs receives the latency of each request
      */
     public ClientServer(Network network, ClientLimits limits, Executor loop, ClientListener clients, FourLetterWordHandler words,
-            Histogram requestLatencyNs) {
-        this(network, limits, loop, clients, words, requestLatencyNs, LoggerFactory.getLogger(ClientServer.class));
+            Histogram requestLatencyNs, ClientMetrics metrics) {
+        this(network, limits, loop, clients, words, requestLatencyNs, metrics,
+                LoggerFactory.getLogger(ClientServer.class));
     }
 
     ClientServer(Network network, ClientLimits limits, Executor loop, ClientListener clients, FourLetterWordHandler words,
-            Histogram requestLatencyNs, Logger log) {
-        this.traffic = new ClientPortCounters(requestLatencyNs);
+            Histogram requestLatencyNs, ClientMetrics metrics, Logger log) {
+        this.traffic = new ClientPortCounters(requestLatencyNs, metrics);
+        this.wordAnswers = new WordAnswers(limits.connections().maxTotalUnreadBytes(),
+                limits.connections().slowTimeoutMs());
         this.log = new ClientPortLog(log);
         this.limits = limits;
         this.connectionsPerAddress = limits.connections().perAddress();
@@ -135,6 +140,10 @@ public final class ClientServer implements AutoCloseable {
 
     FourLetterWordHandler words() {
         return words;
+    }
+
+    WordAnswers wordAnswers() {
+        return wordAnswers;
     }
 
     RequestAdmission admission() {

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.quorate.ensemble.logging.RecordingLogger;
 import dev.quorate.ensemble.member.port.ClientConnection;
+import dev.quorate.ensemble.metrics.ClientMetrics;
 import dev.quorate.ensemble.metrics.Histogram;
 import dev.quorate.ensemble.net.Network;
 import dev.quorate.ensemble.tree.model.Bytes;
@@ -509,7 +510,8 @@ class ClientServerTest {
         var limits = new ClientLimits(
                 new ClientLimits.Connections(perAddress, total, 300, slowTimeoutMs, 2000, 16 << 20, TOTAL_UNREAD_BYTES),
                 new ClientLimits.Requests(1_048_575, PER_CONNECTION, GLOBAL_LIMIT, 1 << 20));
-        server = new ClientServer(network, limits, loop, clients, this::answerWord, new Histogram(), log);
+        server = new ClientServer(network, limits, loop, clients, this::answerWord, new Histogram(),
+                new ClientMetrics(), log);
         address = server.listen(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
     }
 

@@ -1,0 +1,89 @@
+package dev.quorate.ensemble.admin;
+
+import dev.quorate.ensemble.member.MemberInspector;
+import dev.quorate.ensemble.member.MemberInspector.SessionExpiry;
+import dev.quorate.ensemble.tree.model.SessionPath;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Function;
+
+/**
+ * Collects long lists from the loop, one bounded slice at a time, so that requests are served in between. The methods
+ * block, and must not run on the loop.
+ */
+final class Listings {
+    static final int SLICE = 1000;
+    /** The approximate memory that an element needs besides its path, until its answer is sent. */
+    private static final int ELEMENT_BYTES = 64;
+
+    private final LoopGateway loop;
+    private final MemberInspector member;
+    private final long maxBytes;
+
+    /** Thrown instead of building an answer that could exhaust the heap. */
+    static final class TooLongException extends RuntimeException {
+        private static final long serialVersionUID = 1;
+
+        TooLongException(long maxBytes) {
+            super("The answer is not sent because it exceeds " + maxBytes + " bytes, the limit for this heap size.");
+        }
+    }
+
+    Listings(LoopGateway loop, MemberInspector member, long maxBytes) {
+        this.loop = loop;
+        this.member = member;
+        this.maxBytes = maxBytes;
+    }
+
+    List<SessionExpiry> sessions() {
+        var sessions = new ArrayList<SessionExpiry>();
+        List<SessionExpiry> slice;
+        do {
+            long after = sessions.isEmpty() ? Long.MIN_VALUE : sessions.getLast().id();
+            slice = loop.await(() -> member.sessionsAfter(after, SLICE));
+            sessions.addAll(slice);
+            checkSize((long) sessions.size() * ELEMENT_BYTES);
+        } while (slice.size() == SLICE);
+        return sessions;
+    }
+
+    Map<Long, List<String>> ephemeralsBySession() {
+        return collect(last -> member.tree().ephemeralsAfter(last, SLICE));
+    }
+
+    Map<Long, List<String>> watchesBySession() {
+        return collect(last -> member.tree().watchesAfter(last, SLICE));
+    }
+
+    Map<String, List<Long>> watchesByPath() {
+        var byPath = new TreeMap<String, List<Long>>();
+        watchesBySession().forEach((session, paths) -> paths
+                .forEach(path -> byPath.computeIfAbsent(path, _ -> new ArrayList<>(1)).add(session)));
+        return byPath;
+    }
+
+    private Map<Long, List<String>> collect(Function<SessionPath, List<SessionPath>> sliceAfter) {
+        var bySession = new LinkedHashMap<Long, List<String>>();
+        long bytes = 0;
+        List<SessionPath> slice = List.of(SessionPath.START);
+        do {
+            SessionPath last = slice.getLast();
+            slice = loop.await(() -> sliceAfter.apply(last));
+            for (SessionPath element : slice) {
+                bySession.computeIfAbsent(element.sessionId(), _ -> new ArrayList<>()).add(element.path());
+                bytes += ELEMENT_BYTES + element.path().length();
+            }
+            checkSize(bytes);
+        } while (slice.size() == SLICE);
+        return bySession;
+    }
+
+    private void checkSize(long bytes) {
+        if (bytes > maxBytes) {
+            throw new TooLongException(maxBytes);
+        }
+    }
+}

@@ -1,0 +1,29 @@
+package dev.quorate.ensemble.metrics;
+
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.LongAdder;
+
+/** What the client port measures about requests and connections. Any thread may record and read. */
+public final class ClientMetrics {
+    /** The open connections. */
+    public final Set<ConnectionStats> connections = ConcurrentHashMap.newKeySet();
+    /** The latency of the requests that a member answers by itself, including pings. */
+    public final Histogram readLatencyNs = new Histogram();
+    /** The latency of the requests that go through the leader. */
+    public final Histogram updateLatencyNs = new Histogram();
+    /** The latency of all requests since the last {@code srst}. */
+    public final Range latencyNs = new Range();
+    /** The size of the replies since the last {@code srst}. */
+    public final Range replyBytes = new Range();
+    public final LongAdder receivedBytes = new LongAdder();
+    public final LongAdder totalReplyBytes = new LongAdder();
+    public final LongAdder watchEventBytes = new LongAdder();
+    public final LongAdder connectRequests = new LongAdder();
+    /** Connect requests that resume a session. */
+    public final LongAdder resumeRequests = new LongAdder();
+    /** Connections of sessions that have closed, for any reason. */
+    public final LongAdder droppedConnections = new LongAdder();
+    public final LongAdder handshakeTimeouts = new LongAdder();
+    public final LongAdder authFailures = new LongAdder();
+}

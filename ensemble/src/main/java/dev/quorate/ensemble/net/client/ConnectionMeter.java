@@ -1,0 +1,106 @@
+package dev.quorate.ensemble.net.client;
+
+import dev.quorate.ensemble.metrics.ClientMetrics;
+import dev.quorate.ensemble.metrics.ConnectionStats;
+import dev.quorate.ensemble.tree.model.ErrorCode;
+import dev.quorate.ensemble.tree.model.Request;
+import dev.quorate.ensemble.tree.model.Response;
+import java.util.ArrayDeque;
+
+/** Records the traffic of one connection, in its own statistics and in the port's. Runs on the channel's thread. */
+final class ConnectionMeter {
+    private static final int PING_XID = -2;
+
+    private final ClientPortCounters port;
+    private final ClientMetrics metrics;
+    private final ConnectionStats stats;
+    private final RequestStartTimes startTimes = new RequestStartTimes();
+    /** The unanswered requests in order. Pings are only counted, because their replies overtake the others. */
+    private final ArrayDeque<Operation> unanswered = new ArrayDeque<>(4);
+    private int unansweredPings;
+    private boolean hasSession;
+
+    ConnectionMeter(ClientPortCounters port, ConnectionStats stats) {
+        this.port = port;
+        this.metrics = port.metrics();
+        this.stats = stats;
+    }
+
+    void onOpened() {
+        metrics.connections.add(stats);
+    }
+
+    void onClosed() {
+        metrics.connections.remove(stats);
+        if (hasSession) {
+            metrics.droppedConnections.increment();
+        }
+    }
+
+    void onWord() {
+        stats.onFirstPacket();
+    }
+
+    void onConnectRequest(long sessionId) {
+        stats.onFirstPacket();
+        metrics.connectRequests.increment();
+        if (sessionId != 0) {
+            metrics.resumeRequests.increment();
+        }
+    }
+
+    void onSessionEstablished(long sessionId, int timeoutMs) {
+        hasSession = true;
+        stats.onSessionEstablished(sessionId, timeoutMs);
+    }
+
+    void onDecoded(Request request) {
+        var operation = Operation.of(request);
+        if (operation == Operation.PING) {
+            unansweredPings++;
+        } else {
+            unanswered.add(operation);
+        }
+    }
+
+    void onSubmitted(int requests, long bytes) {
+        long nowNs = System.nanoTime();
+        port.packetsReceived.add(requests);
+        metrics.receivedBytes.add(bytes);
+        startTimes.add(requests, nowNs);
+        stats.onRequests(requests, nowNs);
+    }
+
+    void onReply(Outgoing.Reply reply, int bytes, long nowNs) {
+        var operation = takeOperation(reply.xid());
+        long latencyNs = Math.max(0, nowNs - startTimes.takeOldest(nowNs));
+        port.packetsSent.increment();
+        port.latencyNs().record(latencyNs);
+        (operation.isUpdate ? metrics.updateLatencyNs : metrics.readLatencyNs).record(latencyNs);
+        metrics.latencyNs.record(latencyNs);
+        metrics.replyBytes.record(bytes);
+        metrics.totalReplyBytes.add(bytes);
+        if (reply.response() instanceof Response.Failed failed && failed.error() == ErrorCode.AUTH_FAILED) {
+            metrics.authFailures.increment();
+        }
+        stats.onReply(operation.name(), reply.xid(), reply.zxid(), latencyNs, nowNs);
+    }
+
+    void onWatchEvent(int bytes) {
+        port.packetsSent.increment();
+        metrics.watchEventBytes.add(bytes);
+        stats.onWatchEvent();
+    }
+
+    void setReading(boolean reading) {
+        stats.setReading(reading);
+    }
+
+    private Operation takeOperation(int xid) {
+        if (xid == PING_XID && unansweredPings > 0) {
+            unansweredPings--;
+            return Operation.PING;
+        }
+        return unanswered.isEmpty() ? Operation.NA : unanswered.remove();
+    }
+}
