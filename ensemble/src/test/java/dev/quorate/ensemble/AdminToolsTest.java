@@ -43,8 +43,16 @@ class AdminToolsTest {
 
             assertThat(word(port, "ruok")).isEqualTo("imok");
             assertThat(word(port, "isro")).isEqualTo("rw");
-            String counters = "Latency min/avg/max: \\d+/[0-9.]+/\\d+\nReceived: \\d+\nSent: \\d+\nConnections: \\d+\n"
-                    + "Outstanding: \\d+\nZxid: 0x\\w+\nMode: standalone\nNode count: \\d+\n";
+            String counters = """
+                    Latency min/avg/max: \\d+/[0-9.]+/\\d+
+                    Received: \\d+
+                    Sent: \\d+
+                    Connections: \\d+
+                    Outstanding: \\d+
+                    Zxid: 0x\\w+
+                    Mode: standalone
+                    Node count: \\d+
+                    """;
             String version = "Zookeeper version: 3\\.9\\.5-.*, built on \\d\\d/\\d\\d/\\d{4} \\d\\d:\\d\\d UTC\n";
             assertThat(word(port, "srvr")).matches(version + counters);
             assertThat(word(port, "stat")).matches(version + "Clients:\n(" + CLIENT + "\\)\n){2,}\n" + counters);

@@ -171,7 +171,7 @@ public final class Diagnostics {
                 return FileVisitResult.CONTINUE;
             }
 
-            /** Skips files that were purged meanwhile, and unreadable directories such as lost+found. */
+            // Skips files that were purged meanwhile, and unreadable directories such as lost+found.
             @Override
             public FileVisitResult visitFileFailed(Path file, IOException cause) {
                 return FileVisitResult.CONTINUE;
