@@ -37,7 +37,8 @@ class OperatorUpgradeTest {
             });
             assertThat(ensemble.uids()).isEqualTo(before);
             ensemble.scenario("members upgraded from the previous release", () -> {
-                ensemble.change("{\"image\":\"" + cluster.image() + "\"}");
+                // The ensemble settles only after the operator has raised its feature level.
+                ensemble.change("{\"image\":\"" + cluster.image() + "\",\"levelSettleSeconds\":0}");
                 ensemble.awaitSettled(3);
             });
             assertThat(ensemble.uids()).hasSize(3).doesNotContainAnyElementsOf(before);
