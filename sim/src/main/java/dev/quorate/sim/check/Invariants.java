@@ -131,11 +131,23 @@ public final class Invariants {
         if (status.tree().appliedZxid() != process.appliedZxid) {
             checkApplied(member, process, status.tree());
         }
+        if (status.readOnly()) {
+            checkReadOnly(member, status);
+        }
         for (long zxid : answered) {
             InvariantViolation.unless(zxid <= lastCommitted(), () -> "Member %d replied with zxid %s, but the last committed zxid is %s"
                     .formatted(member, Zxid.text(zxid), Zxid.text(lastCommitted())));
         }
         answered.clear();
+    }
+
+    /** Checks the tree from which a member in read-only mode would answer any read. */
+    private void checkReadOnly(int member, Status status) {
+        long zxid = status.tree().appliedZxid();
+        InvariantViolation.unless(committedAt.containsKey(zxid),
+                () -> "Member %d serves the uncommitted %s in read-only mode".formatted(member, Zxid.text(zxid)));
+        InvariantViolation.unless(status.peer().exclusion() == null && !status.peer().inSync(),
+                () -> "Member %d is in read-only mode although it is excluded or in sync".formatted(member));
     }
 
     private void checkLeader(int member, ProcessState process, PeerView view) {

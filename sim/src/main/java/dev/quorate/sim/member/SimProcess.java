@@ -144,6 +144,7 @@ public final class SimProcess implements NetworkHost {
                 .with(Settings.EXTENDED_TYPES_ENABLED, owner.allowsTtl())
                 .with(Settings.CONTAINER_CHECK_INTERVAL_MS, 300)
                 .with(Settings.RECONFIG_ENABLED, true)
+                .with(Settings.READ_ONLY_MODE, true)
                 .with(Settings.SUPER_DIGEST, SUPER_DIGEST);
         return MemberSettings.builder(id(), EnsembleSettings.clientAddress(id()), () -> values)
                 .servers(owner.serverLines()).clusterId(settings.clusterId()).heartbeatMs(200)
