@@ -6,6 +6,9 @@
     </encoder>
   </appender>
   <logger name="org.apache.zookeeper" level="WARN"/>
+  <!-- ZooKeeper's server logs a stack trace for each invalid request of the differential test. -->
+  <logger name="org.apache.zookeeper.server" level="OFF"/>
+  <logger name="org.apache.zookeeper.CreateMode" level="OFF"/>
   <logger name="io.netty" level="WARN"/>
   <!-- The storage tests recover from thousands of damaged disks. -->
   <logger name="dev.quorate.ensemble.storage" level="ERROR"/>

@@ -6,6 +6,7 @@ import static org.apache.zookeeper.ZooDefs.Ids.CREATOR_ALL_ACL;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.util.Arrays;
@@ -21,6 +22,7 @@ import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.data.ACL;
 import org.apache.zookeeper.data.ClientInfo;
 import org.apache.zookeeper.data.Id;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -35,8 +37,17 @@ class AccessSettingsTest {
         return new ZooKeeper(ensemble.address(1), 30_000, event -> {});
     }
 
-    private static List<ACL> acl(String scheme, String id) {
+    private static List<ACL> acl(@Nullable String scheme, @Nullable String id) {
         return Arrays.asList(new ACL(Perms.ALL, new Id(scheme, id)));
+    }
+
+    @Test
+    void whoAmIListsTheSuperIdentityOfASuperuser() throws Exception {
+        var setting = "DigestAuthenticationProvider.superDigest=super:D/InIHSb7yEEbrWz8b9l71RjZJU=";
+        try (var ensemble = new TestEnsemble(folder, 1, setting); var client = connect(ensemble)) {
+            client.addAuthInfo("digest", "super:test".getBytes(StandardCharsets.UTF_8));
+            assertThat(client.whoAmI()).extracting(ClientInfo::getAuthScheme).containsExactly("ip", "digest", "super");
+        }
     }
 
     @Test

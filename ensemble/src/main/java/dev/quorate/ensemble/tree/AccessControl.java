@@ -54,8 +54,11 @@ final class AccessControl {
      * Returns the ACL to store for a requested one: duplicates are removed, and {@code auth} is expanded to the
      * client's digest identities. Returns null if the ACL is invalid or too long. A long ACL would slow down every
      * request that checks it.
+     *
+     * @param ignoreTrailingColons true from feature level 2: as in ZooKeeper, the digest id {@code user:} has no hash
      */
-    static @Nullable List<Acl> resolve(List<Acl> requested, List<AuthIdentity> identities) {
+    static @Nullable List<Acl> resolve(List<Acl> requested, List<AuthIdentity> identities,
+            boolean ignoreTrailingColons) {
         if (requested.size() == 1 && requested.getFirst().equals(Acl.OPEN.getFirst())) {
             return Acl.OPEN;
         }
@@ -72,7 +75,7 @@ final class AccessControl {
                 if (!expand(entry.perms(), identities, resolved)) {
                     return null;
                 }
-            } else if (isValid(entry.identity())) {
+            } else if (isValid(entry.identity(), ignoreTrailingColons)) {
                 resolved.add(entry);
             } else {
                 return null;
@@ -109,10 +112,10 @@ final class AccessControl {
         return any;
     }
 
-    private static boolean isValid(AuthIdentity identity) {
+    private static boolean isValid(AuthIdentity identity, boolean ignoreTrailingColons) {
         return switch (identity.scheme()) {
             case "world" -> identity.equals(AuthIdentity.ANYONE);
-            case DIGEST -> identity.id().split(":", -1).length == 2;
+            case DIGEST -> identity.id().split(":", ignoreTrailingColons ? 0 : -1).length == 2;
             case IP -> IpScheme.isValid(identity.id());
             default -> false;
         };

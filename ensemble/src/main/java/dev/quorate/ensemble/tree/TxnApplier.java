@@ -475,7 +475,7 @@ final class TxnApplier {
     private @Nullable List<Acl> resolveAcl(List<Acl> requested) {
         return digestDisabled && AccessControl.hasDigest(requested)
                 ? null
-                : AccessControl.resolve(requested, caller.identities());
+                : AccessControl.resolve(requested, caller.identities(), state.hasLevel(FeatureLevel.TWO));
     }
 
     private boolean isAllowed(byte[] node, int perm) {

@@ -32,7 +32,7 @@ final class RequestReader {
                 Command.Create create = create(opcode, in);
                 yield create == null
                         ? new Request.Malformed(ErrorCode.BAD_ARGUMENTS, "Unknown create mode")
-                        : new Request.Write(create, shape(opcode));
+                        : new Request.Write(containerOnlyByOpcode(opcode, create), shape(opcode));
             }
             case OpCode.DELETE, OpCode.SET_DATA, OpCode.CHECK_NOT_EXISTS, OpCode.CREATE_IF_NOT_EXISTS,
                     OpCode.REMOVE_RECURSIVE ->
@@ -148,6 +148,13 @@ final class RequestReader {
         CreateMode mode = CreateMode.ofFlag(in.readInt());
         long ttlMs = opcode == OpCode.CREATE_TTL ? in.readLong() : -1;
         return mode == null ? null : new Command.Create(path, data, acl, mode, ttlMs(mode, ttlMs));
+    }
+
+    /** Outside a multi, ZooKeeper makes a container only for createContainer. Otherwise the znode is never reaped. */
+    private static Command.Create containerOnlyByOpcode(int opcode, Command.Create create) {
+        return create.mode() == CreateMode.CONTAINER && opcode != OpCode.CREATE_CONTAINER
+                ? new Command.Create(create.path(), create.data(), create.acl(), CreateMode.PERSISTENT, create.ttlMs())
+                : create;
     }
 
     /** On the wire, a TTL mode needs a positive TTL, and any other mode a negative one. */

@@ -86,8 +86,11 @@ final class ResponseWriter {
         int countAt = out.writerIndex();
         out.writeInt(0);
         int count = 0;
+        boolean authenticated = false;
         for (AuthIdentity identity : whoAmI.identities()) {
-            if (!identity.scheme().equals(AuthIdentity.SUPER.scheme())) {
+            authenticated |= identity.scheme().equals("digest");
+            // A super identity that precedes every digest identity stands for skipACL, which ZooKeeper does not list.
+            if (authenticated || !identity.scheme().equals(AuthIdentity.SUPER.scheme())) {
                 int colon = identity.scheme().equals("digest") ? identity.id().indexOf(':') : -1;
                 JuteWriter.string(identity.scheme(), out);
                 JuteWriter.string(colon < 0 ? identity.id() : identity.id().substring(0, colon), out);

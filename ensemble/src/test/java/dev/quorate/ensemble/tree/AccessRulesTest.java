@@ -110,6 +110,13 @@ class AccessRulesTest {
                 List.of(new Acl(Acl.READ, new AuthIdentity("ip", expression)))), ErrorCode.INVALID_ACL);
     }
 
+    @ParameterizedTest
+    @CsvSource({"1, user:, true", "1, user:hash:, false", "2, user:, false", "2, user:hash:, true"})
+    void trailingColonsOfADigestIdAreIgnoredFromFeatureLevel2(int level, String id, boolean valid) {
+        Outcome outcome = new TestTree(level).apply(new Command.SetAcl("/", entries(1, "digest", id), -1));
+        assertThat(outcome).isInstanceOf(valid ? Outcome.StatResult.class : Outcome.Failed.class);
+    }
+
     @Test
     void aclLengthIsLimited() {
         List<Acl> longest = entries(AccessControl.MAX_ENTRIES, "digest", "u:h");

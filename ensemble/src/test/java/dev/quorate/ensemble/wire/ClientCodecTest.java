@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.quorate.ensemble.tree.model.Acl;
 import dev.quorate.ensemble.tree.model.Bytes;
 import dev.quorate.ensemble.tree.model.Command;
+import dev.quorate.ensemble.tree.model.CreateMode;
 import dev.quorate.ensemble.tree.model.ErrorCode;
 import dev.quorate.ensemble.tree.model.EventType;
 import dev.quorate.ensemble.tree.model.AuthIdentity;
@@ -22,6 +23,7 @@ import org.apache.zookeeper.MultiOperationRecord;
 import org.apache.zookeeper.Op;
 import org.apache.zookeeper.Watcher;
 import org.apache.zookeeper.ZooDefs.OpCode;
+import org.apache.zookeeper.proto.CreateRequest;
 import org.apache.zookeeper.proto.GetDataRequest;
 import org.apache.zookeeper.proto.ReconfigRequest;
 import org.apache.zookeeper.proto.ReplyHeader;
@@ -73,6 +75,17 @@ class ClientCodecTest {
         ByteBuf out = Unpooled.buffer();
         ClientCodec.encodeReply(7, 3, new Response.Failed(ErrorCode.NO_NODE), out);
         assertThat(unframed(out)).isEqualTo(ReferenceServer.jute(new ReplyHeader(7, 3, -101)));
+    }
+
+    @Test
+    void containerModeNeedsTheContainerOpcode() throws Exception {
+        CreateRequest container = new CreateRequest("/a", null, List.of(), CreateMode.CONTAINER.flag());
+        assertThat(decode(ReferenceServer.request(1, OpCode.createContainer, container))).extracting("command.mode")
+                .isEqualTo(CreateMode.CONTAINER);
+        for (int opcode : List.of(OpCode.create, OpCode.create2)) {
+            assertThat(decode(ReferenceServer.request(1, opcode, container))).extracting("command.mode")
+                    .isEqualTo(CreateMode.PERSISTENT);
+        }
     }
 
     @Test

@@ -1,58 +1,45 @@
 package dev.quorate.ensemble.wire;
 
 import java.io.ByteArrayOutputStream;
-import java.io.DataInputStream;
-import java.io.DataOutputStream;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.Socket;
 import java.nio.file.Path;
+import java.util.Map;
 import org.apache.jute.BinaryOutputArchive;
 import org.apache.jute.Record;
-import org.apache.zookeeper.proto.ConnectRequest;
+import org.apache.zookeeper.metrics.impl.NullMetricsProvider;
 import org.apache.zookeeper.proto.RequestHeader;
 import org.apache.zookeeper.server.ServerCnxnFactory;
+import org.apache.zookeeper.server.ServerMetrics;
 import org.apache.zookeeper.server.ZooKeeperServer;
 import org.jspecify.annotations.Nullable;
 
-/** Runs Apache ZooKeeper's server in this process and holds one raw connection to it. */
+/** Runs Apache ZooKeeper's server in this process, and encodes requests with ZooKeeper's own classes. */
 final class ReferenceServer implements AutoCloseable {
     private final ServerCnxnFactory factory;
-    private final Socket socket;
-    private final DataInputStream in;
-    private final DataOutputStream out;
 
-    ReferenceServer(Path dir) throws IOException, InterruptedException {
+    /** @param settings ZooKeeper reads some of them only once in a JVM, so all callers must pass the same */
+    ReferenceServer(Path dir, int tickMs, Map<String, String> settings) throws IOException, InterruptedException {
+        // These settings save work that no client can observe.
         System.setProperty("zookeeper.forceSync", "no");
-        System.setProperty("zookeeper.admin.enableServer", "false");
-        ZooKeeperServer server = new ZooKeeperServer(dir.toFile(), dir.toFile(), 3_000);
-        factory = ServerCnxnFactory.createFactory(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 10);
+        System.setProperty("zookeeper.digest.enabled", "false");
+        System.setProperty("zookeeper.nio.numWorkerThreads", "0");
+        System.setProperty("zookeeper.nio.numSelectorThreads", "1");
+        System.setProperty("zookeeper.preAllocSize", "1024");
+        ServerMetrics.metricsProviderInitialized(NullMetricsProvider.INSTANCE);
+        settings.forEach((key, value) -> System.setProperty("zookeeper." + key, value));
+        ZooKeeperServer server = new ZooKeeperServer(dir.toFile(), dir.toFile(), tickMs);
+        factory = ServerCnxnFactory.createFactory(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         factory.startup(server);
-        socket = new Socket(InetAddress.getLoopbackAddress(), factory.getLocalPort());
-        socket.setSoTimeout(20_000);
-        socket.setTcpNoDelay(true);
-        in = new DataInputStream(socket.getInputStream());
-        out = new DataOutputStream(socket.getOutputStream());
-        send(jute(new ConnectRequest(0, 0, 30_000, 0, new byte[16], false)));
-        receive();
     }
 
-    void send(byte[] packet) throws IOException {
-        out.writeInt(packet.length);
-        out.write(packet);
-        out.flush();
-    }
-
-    byte[] receive() throws IOException {
-        byte[] packet = new byte[in.readInt()];
-        in.readFully(packet);
-        return packet;
+    InetSocketAddress address() {
+        return factory.getLocalAddress();
     }
 
     @Override
-    public void close() throws IOException {
-        socket.close();
+    public void close() {
         factory.shutdown();
     }
 
