@@ -203,6 +203,16 @@ class AdminToolsTest {
         }
     }
 
+    @Test
+    void whitelistIgnoresItemsThatAreNotWordsAndAlwaysHasSrvr() throws Exception {
+        try (var ensemble = new TestEnsemble(folder, 1, "4lw.commands.whitelist=ruok, foo")) {
+            var port = ensemble.socketAddress(1);
+            assertThat(word(port, "ruok")).isEqualTo("imok");
+            assertThat(word(port, "srvr")).contains("Mode: standalone");
+            assertThat(word(port, "isro")).contains("not in the whitelist");
+        }
+    }
+
     private TestEnsemble withAdminPort(InetSocketAddress admin, String settings) throws Exception {
         return new TestEnsemble(folder, 1, "admin.enableServer=true", "admin.serverAddress=127.0.0.1",
                 "admin.serverPort=" + admin.getPort(), settings);

@@ -9,6 +9,7 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,7 +25,7 @@ record SettingType<T>(String accepted, Function<String, @Nullable T> parser,
     static final SettingType<String> HOST = new SettingType<>("a host name or address", text -> text);
     static final SettingType<Integer> PORT = integer(0, 65_535, "port");
     static final SettingType<Boolean> BOOLEAN = new SettingType<>("true or false",
-            text -> text.equalsIgnoreCase("true") || text.equalsIgnoreCase("false") ? Boolean.valueOf(text) : null);
+            text -> (text.equalsIgnoreCase("true") || text.equalsIgnoreCase("false")) ? Boolean.valueOf(text) : null);
     /** ZooKeeper turns such a setting on only for {@code yes}, so even {@code true} means no. */
     static final SettingType<Boolean> YES = new SettingType<>("yes; anything else means no", "yes"::equals);
     static final SettingType<String> DIGEST_ALGORITHM = new SettingType<>(
@@ -32,7 +33,7 @@ record SettingType<T>(String accepted, Function<String, @Nullable T> parser,
     static final SettingType<Set<String>> NAMES = new SettingType<>("names separated by commas",
             text -> Arrays.stream(text.split(",")).map(String::strip).collect(Collectors.toUnmodifiableSet()));
     static final SettingType<Set<String>> FOUR_LETTER_WORDS = new SettingType<>(
-            "four-letter words separated by commas, or *", SettingType::parseWords);
+            "four-letter words separated by commas, or *", SettingType::parseWords, SettingType::validWords);
 
     SettingType(String accepted, Function<String, @Nullable T> parser) {
         this(accepted, parser, text -> null);
@@ -102,8 +103,16 @@ record SettingType<T>(String accepted, Function<String, @Nullable T> parser,
     }
 
     private static @Nullable Set<String> parseWords(String text) {
-        Set<String> words = Arrays.stream(text.split(",")).map(String::strip).filter(word -> !word.isEmpty())
-                .collect(Collectors.toUnmodifiableSet());
-        return words.stream().allMatch(word -> word.matches("\\*|[a-z]{4}")) ? words : null;
+        Set<String> words = validWords(text);
+        return listItems(text).allMatch(words::contains) ? words : null;
+    }
+
+    /** ZooKeeper ignores the items of the whitelist that are not words. */
+    private static Set<String> validWords(String text) {
+        return listItems(text).filter(word -> word.matches("\\*|[a-z]{4}")).collect(Collectors.toUnmodifiableSet());
+    }
+
+    private static Stream<String> listItems(String text) {
+        return Arrays.stream(text.split(",")).map(String::strip).filter(item -> !item.isEmpty());
     }
 }

@@ -247,7 +247,6 @@ class ConfigTest {
             clientPort=1\\ntickTime=0 => tickTime=0: expected 1
             clientPort=1\\nminSessionTimeout=70000 => minSessionTimeout (70000 ms) is above
             clientPort=1\\nadmin.enableServer=yes => admin.enableServer=yes: expected true or false
-            clientPort=1\\n4lw.commands.whitelist=srvr,foo => whitelist=srvr,foo: expected four-letter words
             clientPort=1\\ndynamicConfigFile=x => x does not exist: correct dynamicConfigFile
             clientPort=1\\nweight.1=2 => weighted quorums are not supported
             clientPort=1\\nenforce.auth.enabled=true => enforce.auth.enabled: client authentication cannot be enforced
