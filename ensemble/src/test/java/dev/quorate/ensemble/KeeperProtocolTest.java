@@ -32,7 +32,9 @@ class KeeperProtocolTest {
 
     private record Reply(int error, ByteBuffer body) {
         byte[] bytes() {
-            return Arrays.copyOfRange(body.array(), body.position(), body.limit());
+            byte[] bytes = new byte[body.remaining()];
+            body.get(body.position(), bytes);
+            return bytes;
         }
     }
 
@@ -84,7 +86,7 @@ class KeeperProtocolTest {
         send(jute(1, opcode, jute(fields)));
         ByteBuffer packet = receive();
         while (packet.getInt(0) == -1) {
-            eventPaths.add(new String(packet.array(), 28, packet.getInt(24), UTF_8));
+            eventPaths.add(UTF_8.decode(packet.slice(28, packet.getInt(24))).toString());
             packet = receive();
         }
         return new Reply(packet.getInt(12), packet.position(16));
