@@ -30,6 +30,7 @@ class MembershipCommandsTest {
     private final List<Command> submitted = new ArrayList<>();
     private final List<OutcomeCallback> callbacks = new ArrayList<>();
     private boolean inSync = true;
+    private long treeBytes = 1;
 
     @Test
     void incrementalChangeIsAnsweredOnceApplied() throws Exception {
@@ -87,6 +88,14 @@ class MembershipCommandsTest {
     }
 
     @Test
+    void featureLevelIsNotRaisedIfItsSizeLimitWouldRefuseWrites() throws Exception {
+        treeBytes = 900;
+        assertThat(text(post("/v1/level", "{\"level\":2}"))).startsWith("409 {\"code\":\"QuotaExceeded\"")
+                .contains("to 1000 bytes, and it has 900", "quorate.treeBytesLimit");
+        assertThat(submitted).isEmpty();
+    }
+
+    @Test
     void memberOutsideAQuorumAnswers503() throws Exception {
         inSync = false;
         assertThat(text(post("/v1/reconfig", ADD))).startsWith("503 {\"error\":\"This member is not part of a quorum");
@@ -107,7 +116,8 @@ class MembershipCommandsTest {
                 new ConfigMember(2, 1, true, "b:1:2;3"), new ConfigMember(4, 1, false, "d:1:2:observer;3")), null);
         var view = new PeerView(RoleName.FOLLOWING, 2, 1, 5, inSync, 1, 1, 1, List.of(), 1, configuration, null);
         var status = new Status(new Status.MemberInfo(1, "c", 1, 1, true, "h:2181", 5), view,
-                new Status.MembershipInfo(configuration, null), new Status.Tree(1, 1, 1, 1, 1, 1, 1),
+                new Status.MembershipInfo(configuration, null),
+                new Status.Tree(1, 1, 1, 1, 1, 1, 1, new Status.TreeSize(treeBytes, 1000, 0)),
                 new Status.Work(1, 1, 1, 1, 1, 1), new Status.Disk(1, false, false, 1));
         var memberView = new MemberView(status, new MemberView.Traffic(0, 0, 0, 0, 0, 0, 0, 0, new Histogram()), false);
         var membership = new MembershipCommands((command, outcome) -> {

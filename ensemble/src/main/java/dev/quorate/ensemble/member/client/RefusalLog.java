@@ -247,9 +247,9 @@ final class RefusalLog {
         if (error == ErrorCode.SYSTEM_ERROR) {
             boolean restored = read instanceof Request.SetWatches;
             warn(restored ? Cause.RESTORED_WATCHES : Cause.WATCHES, restored ? DISCONNECTED : REFUSED_REQUEST, client,
-                    "its watches would exceed " + settings.reads().maxWatchBytes()
-                            + " bytes (quorate.sessionWatchBytesLimit), or those of all sessions "
-                            + settings.reads().maxMemberWatchBytes() + " bytes (quorate.watchBytesLimit)");
+                    "the watches of all sessions would exceed " + settings.reads().maxMemberWatchBytes()
+                            + " bytes (quorate.watchBytesLimit), or its own " + settings.reads().maxWatchBytes()
+                            + " bytes (quorate.sessionWatchBytesLimit)");
         } else if (error == ErrorCode.MARSHALLING_ERROR) {
             warn(Cause.REPLY_BYTES, REFUSED_REQUEST, client,
                     "the reply" + (read instanceof Request.ReadOp op ? " for " + LogText.quote(op.path()) : "")

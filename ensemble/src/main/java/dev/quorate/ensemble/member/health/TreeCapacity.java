@@ -29,18 +29,27 @@ public final class TreeCapacity {
     private final long localBytes;
     private final Replica replica;
     private final Forwarder forwarder;
-    private final Transport transport;
+    private final Sender sender;
     /** The size that each peer last sent on a link. */
     private final Map<Integer, Long> peerBytes = new TreeMap<>();
 
     private long nextAnnouncementMs = Long.MIN_VALUE;
 
+    /** Sends a message on a link. */
+    interface Sender {
+        void send(int peer, long link, MemberMessage message);
+    }
+
     public TreeCapacity(MemberSettings settings, Replica replica, Forwarder forwarder, Transport transport) {
+        this(settings, replica, forwarder, (Sender) transport::send);
+    }
+
+    TreeCapacity(MemberSettings settings, Replica replica, Forwarder forwarder, Sender sender) {
         this.id = settings.id();
         this.localBytes = settings.get(Settings.TREE_BYTES);
         this.replica = replica;
         this.forwarder = forwarder;
-        this.transport = transport;
+        this.sender = sender;
     }
 
     /** Announces this member's size if the tree has another. The whole tree must be committed. */
@@ -58,7 +67,7 @@ public final class TreeCapacity {
     public void onLinkUp(int peer, long link, PeerInfo info) {
         peerBytes.remove(peer);
         if (localBytes != SizeLimit.NONE && info.level() >= FeatureLevel.TWO) {
-            transport.send(peer, link, new MemberMessage.Capacity(localBytes));
+            sender.send(peer, link, new MemberMessage.Capacity(localBytes));
         }
     }
 

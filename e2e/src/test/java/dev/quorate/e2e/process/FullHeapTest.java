@@ -1,0 +1,142 @@
+package dev.quorate.e2e.process;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.function.IntConsumer;
+import org.apache.zookeeper.CreateMode;
+import org.apache.zookeeper.KeeperException;
+import org.apache.zookeeper.KeeperException.Code;
+import org.apache.zookeeper.Op;
+import org.apache.zookeeper.ZooDefs.Ids;
+import org.apache.zookeeper.ZooKeeper;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** One client tries to fill three members that have 128 MiB of heap each. */
+class FullHeapTest {
+    private static final Duration LIMIT = Duration.ofSeconds(120);
+    private static final long TREE_LIMIT_BYTES = 32 << 20;
+    private static final List<String> JVM_FLAGS = List.of("-Xmx128m", "-XX:+UseG1GC", "-XX:+UseCompactObjectHeaders",
+            "-XX:+ExitOnOutOfMemoryError", "-XX:TieredStopAtLevel=1");
+    /** The members purge their logs early, so that a member that was down needs a snapshot. */
+    private static final Map<String, String> SETTINGS =
+            Map.of("snapCount", "100", "autopurge.snapRetainCount", "1", "quorate.peerTimeoutMs", "5000");
+    private static final int IN_FLIGHT = 200;
+
+    @TempDir
+    Path folder;
+
+    @ParameterizedTest(name = "{0} multis of {1} znodes of {2} bytes")
+    @CsvSource({"2000, 1, 100000", "200, 1, 1000000", "500, 1000, 0"})
+    void excessIsRefusedAndNoMemberExits(int requests, int znodesPerRequest, int znodeBytes) throws Exception {
+        var options = new EnsembleProcesses.Options(ServerKind.QUORATE, folder, 3, SETTINGS, JVM_FLAGS,
+                EnsembleProcesses.ownClassPath());
+        try (var ensemble = EnsembleProcesses.start(options); var client = connect(ensemble.awaitLeader(LIMIT))) {
+            var leader = ensemble.leader();
+            var follower = ensemble.members().stream().filter(member -> member != leader).findFirst().orElseThrow();
+            var data = new byte[znodeBytes];
+            client.create("/small", null, Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
+
+            var results = sendAll(requests, (i, done) -> client.multi(creates(i, znodesPerRequest, data),
+                    (code, path, context, parts) -> done.accept(code), null));
+            assertThat(results).containsOnlyKeys(Code.OK, Code.QUOTAEXCEEDED);
+            assertThat(leader.assertStatus().treeSize()).isNotNull().satisfies(size -> {
+                assertThat(size.limitBytes()).isEqualTo(TREE_LIMIT_BYTES);
+                assertThat(size.bytes()).isLessThanOrEqualTo(TREE_LIMIT_BYTES);
+                assertThat(size.full()).isTrue();
+            });
+            assertThat(Files.readString(leader.log())).contains("quorate.treeBytesLimit");
+            try (var newcomer = connect(follower)) {
+                newcomer.sync("/");
+                assertThat(newcomer.getData("/n0-0", false, null)).hasSize(znodeBytes);
+            }
+
+            follower.kill();
+            follower.start();
+            awaitEqualTrees(ensemble);
+
+            // The follower holds a full tree while it receives the leader's.
+            follower.kill();
+            long snapshotsBefore = snapshotsReceived(follower);
+            overflowTheLog(client);
+            follower.start();
+            awaitEqualTrees(ensemble);
+            assertThat(snapshotsReceived(follower)).isGreaterThan(snapshotsBefore);
+
+            var excess = creates(requests, znodesPerRequest, data);
+            assertThatThrownBy(() -> client.multi(excess)).isInstanceOf(KeeperException.QuotaExceededException.class);
+            for (int i = 0; i < 3; i++) {
+                client.multi(creates(i, znodesPerRequest, data).stream().map(op -> Op.delete(op.getPath(), -1)).toList());
+            }
+            client.multi(excess);
+            awaitEqualTrees(ensemble);
+        }
+    }
+
+    private static List<Op> creates(int request, int count, byte[] data) {
+        List<Op> ops = new ArrayList<>();
+        for (int i = 0; i < count; i++) {
+            ops.add(Op.create("/n" + request + "-" + i, data, Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT));
+        }
+        return ops;
+    }
+
+    /** Logs more than the members keep, in enough transactions for a snapshot. Failed writes are logged too. */
+    private static void overflowTheLog(ZooKeeper client) throws InterruptedException {
+        var large = new byte[100_000];
+        assertThat(sendAll(2_000, (i, done) -> client.setData("/missing", large, -1,
+                (code, path, context, stat) -> done.accept(code), null))).containsOnlyKeys(Code.NONODE);
+        assertThat(sendAll(200_000, (i, done) -> client.setData("/small", null, -1,
+                (code, path, context, stat) -> done.accept(code), null))).containsOnlyKeys(Code.OK);
+    }
+
+    private interface Sender {
+        void send(int index, IntConsumer onResultCode);
+    }
+
+    /** Sends requests without waiting for each reply, and counts their results. */
+    private static Map<Code, Integer> sendAll(int count, Sender sender) throws InterruptedException {
+        var results = new ConcurrentHashMap<Code, Integer>();
+        var window = new Semaphore(IN_FLIGHT);
+        for (int i = 0; i < count; i++) {
+            assertThat(window.tryAcquire(LIMIT.toSeconds(), TimeUnit.SECONDS)).isTrue();
+            sender.send(i, code -> {
+                results.merge(Code.get(code), 1, Integer::sum);
+                window.release();
+            });
+        }
+        assertThat(window.tryAcquire(IN_FLIGHT, LIMIT.toSeconds(), TimeUnit.SECONDS)).isTrue();
+        return results;
+    }
+
+    private static ZooKeeper connect(MemberProcess member) throws IOException {
+        var client = new ZooKeeper(member.clientAddress(), 40_000, event -> {});
+        await().atMost(LIMIT).until(() -> client.getState().isConnected());
+        return client;
+    }
+
+    /** Fails at once if a member has exited. */
+    private static void awaitEqualTrees(EnsembleProcesses ensemble) {
+        await().atMost(LIMIT).untilAsserted(() -> {
+            var statuses = ensemble.members().stream().map(MemberProcess::assertStatus).toList();
+            assertThat(statuses).allMatch(status -> status.inSync() && status.digest().equals(statuses.getFirst().digest()));
+        });
+    }
+
+    private static long snapshotsReceived(MemberProcess member) throws IOException {
+        return Files.readAllLines(member.log()).stream().filter(line -> line.contains("(SNAP)")).count();
+    }
+}
