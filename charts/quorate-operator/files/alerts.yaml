@@ -103,6 +103,24 @@ groups:
         annotations:
           summary: Disk space is low on {{ $labels.namespace }}/{{ $labels.pod }}
           description: All members hold the same data, and they reject writes once no quorum has free space. Raise spec.storage.size.
+      - alert: QuorateTreeNearLimit
+        expr: >-
+          max by (namespace, quorate_dev_ensemble) (tree_size_bytes{quorate_dev_ensemble!=""}
+          / (tree_size_limit_bytes{quorate_dev_ensemble!=""} > 0)) > 0.75
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: The tree of ensemble {{ $labels.namespace }}/{{ $labels.quorate_dev_ensemble }} is above 75% of its size limit
+          description: At the limit, writes that grow the tree fail. Delete znodes, or raise spec.resources.limits.memory.
+      - alert: QuorateTreeFull
+        expr: max by (namespace, quorate_dev_ensemble) (increase(tree_size_refusals{quorate_dev_ensemble!=""}[5m])) > 0
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: Ensemble {{ $labels.namespace }}/{{ $labels.quorate_dev_ensemble }} is rejecting writes because its tree is at the size limit
+          description: Reads and deletes still work. Delete znodes, or raise spec.resources.limits.memory.
       - alert: QuorateHeapShort
         # The minimum over time approximates the heap that is live after garbage collection.
         expr: >-

@@ -129,6 +129,33 @@ tests:
             exp_annotations:
               summary: The API server is rejecting the operator's requests for the rule Bootstrap
               description: The usual causes are a quota, an admission policy or a missing permission. Check the Ensemble's events for the API server's response.
+  - name: a tree that fills up and is emptied, and one without a limit
+    interval: 1m
+    input_series:
+      - {series: 'tree_size_bytes{namespace="a", pod="zk-1", quorate_dev_ensemble="zk"}', values: '70x9 80x9 99x9 10x20'}
+      - {series: 'tree_size_limit_bytes{namespace="a", pod="zk-1", quorate_dev_ensemble="zk"}', values: '100x50'}
+      - {series: 'tree_size_refusals{namespace="a", pod="zk-1", quorate_dev_ensemble="zk"}', values: '0x19 1+1x9 10x20'}
+      - {series: 'tree_size_bytes{namespace="a", pod="free-1", quorate_dev_ensemble="free"}', values: '99x50'}
+      - {series: 'tree_size_limit_bytes{namespace="a", pod="free-1", quorate_dev_ensemble="free"}', values: '0x50'}
+    alert_rule_test:
+      - {eval_time: 9m, alertname: QuorateTreeNearLimit}
+      - eval_time: 18m
+        alertname: QuorateTreeNearLimit
+        exp_alerts:
+          - exp_labels: {severity: warning, namespace: a, quorate_dev_ensemble: zk}
+            exp_annotations:
+              summary: The tree of ensemble a/zk is above 75% of its size limit
+              description: At the limit, writes that grow the tree fail. Delete znodes, or raise spec.resources.limits.memory.
+      - {eval_time: 18m, alertname: QuorateTreeFull}
+      - eval_time: 23m
+        alertname: QuorateTreeFull
+        exp_alerts:
+          - exp_labels: {severity: critical, namespace: a, quorate_dev_ensemble: zk}
+            exp_annotations:
+              summary: Ensemble a/zk is rejecting writes because its tree is at the size limit
+              description: Reads and deletes still work. Delete znodes, or raise spec.resources.limits.memory.
+      - {eval_time: 40m, alertname: QuorateTreeNearLimit}
+      - {eval_time: 40m, alertname: QuorateTreeFull}
   - name: full disks and heaps
     interval: 1m
     input_series:

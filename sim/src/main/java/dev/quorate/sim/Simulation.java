@@ -64,6 +64,8 @@ public final class Simulation {
     private static final double TTL_QUOTA_SHARE = 0.3;
     /** The share of runs whose clients use ClickHouse Keeper's extensions. */
     private static final double KEEPER_SHARE = 0.3;
+    /** The share of the runs without TTL znodes in which the members have small heaps of different sizes. */
+    private static final double SIZE_LIMIT_SHARE = 0.3;
 
     private final Schedule schedule;
     private final long durationNs;
@@ -155,12 +157,19 @@ public final class Simulation {
             clients.forEach(SimClient::actAsSuperuser);
         }
         allMembers.forEach(member -> member.setEnforcesQuota(random.chance(0.5)));
-        if (random.chance(TTL_QUOTA_SHARE)) {
+        boolean usesTtls = random.chance(TTL_QUOTA_SHARE);
+        if (usesTtls) {
             allMembers.forEach(member -> member.setAllowsTtl(random.chance(0.8)));
             clients.forEach(client -> client.useTtlsAndQuotas(random.split()));
         }
         if (random.chance(KEEPER_SHARE)) {
             clients.forEach(client -> client.useKeeperExtensions(random.split()));
+        }
+        if (!usesTtls && random.chance(SIZE_LIMIT_SHARE)) {
+            for (SimMember member : allMembers) {
+                SimRandom heaps = random.split();
+                member.setTreeCapacity(() -> heaps.chance(0.1) ? 0 : heaps.logUniform(3_000, 30_000));
+            }
         }
     }
 

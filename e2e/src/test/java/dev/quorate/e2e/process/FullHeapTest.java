@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import dev.quorate.admin.MemberStatus;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,9 +22,8 @@ import org.apache.zookeeper.KeeperException.Code;
 import org.apache.zookeeper.Op;
 import org.apache.zookeeper.ZooDefs.Ids;
 import org.apache.zookeeper.ZooKeeper;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 /** One client tries to fill three members that have 128 MiB of heap each. */
 class FullHeapTest {
@@ -39,9 +39,23 @@ class FullHeapTest {
     @TempDir
     Path folder;
 
-    @ParameterizedTest(name = "{0} multis of {1} znodes of {2} bytes")
-    @CsvSource({"2000, 1, 100000", "200, 1, 1000000", "500, 1000, 0"})
-    void excessIsRefusedAndNoMemberExits(int requests, int znodesPerRequest, int znodeBytes) throws Exception {
+    @Test
+    void znodesOfHundredKilobytes() throws Exception {
+        assertExcessIsRefusedAndNoMemberExits(1_500, 1, 100_000);
+    }
+
+    @Test
+    void znodesOfOneMegabyte() throws Exception {
+        assertExcessIsRefusedAndNoMemberExits(200, 1, 1_000_000);
+    }
+
+    @Test
+    void emptyZnodes() throws Exception {
+        assertExcessIsRefusedAndNoMemberExits(400, 1_000, 0);
+    }
+
+    private void assertExcessIsRefusedAndNoMemberExits(int requests, int znodesPerRequest, int znodeBytes)
+            throws Exception {
         var options = new EnsembleProcesses.Options(ServerKind.QUORATE, folder, 3, SETTINGS, JVM_FLAGS,
                 EnsembleProcesses.ownClassPath());
         try (var ensemble = EnsembleProcesses.start(options); var client = connect(ensemble.awaitLeader(LIMIT))) {
@@ -53,7 +67,9 @@ class FullHeapTest {
             var results = sendAll(requests, (i, done) -> client.multi(creates(i, znodesPerRequest, data),
                     (code, path, context, parts) -> done.accept(code), null));
             assertThat(results).containsOnlyKeys(Code.OK, Code.QUOTAEXCEEDED);
-            assertThat(leader.assertStatus().treeSize()).isNotNull().satisfies(size -> {
+            var status = await().atMost(LIMIT).ignoreExceptionsInstanceOf(AssertionError.class)
+                    .until(leader::assertStatus, MemberStatus::inSync);
+            assertThat(status.treeSize()).isNotNull().satisfies(size -> {
                 assertThat(size.limitBytes()).isEqualTo(TREE_LIMIT_BYTES);
                 assertThat(size.bytes()).isLessThanOrEqualTo(TREE_LIMIT_BYTES);
                 assertThat(size.full()).isTrue();
@@ -71,7 +87,7 @@ class FullHeapTest {
             // The follower holds a full tree while it receives the leader's.
             follower.kill();
             long snapshotsBefore = snapshotsReceived(follower);
-            overflowTheLog(client);
+            overflowTheLog(client, (int) status.znodes());
             follower.start();
             awaitEqualTrees(ensemble);
             assertThat(snapshotsReceived(follower)).isGreaterThan(snapshotsBefore);
@@ -95,11 +111,11 @@ class FullHeapTest {
     }
 
     /** Logs more than the members keep, in enough transactions for a snapshot. Failed writes are logged too. */
-    private static void overflowTheLog(ZooKeeper client) throws InterruptedException {
+    private static void overflowTheLog(ZooKeeper client, int znodes) throws InterruptedException {
         var large = new byte[100_000];
-        assertThat(sendAll(2_000, (i, done) -> client.setData("/missing", large, -1,
+        assertThat(sendAll(1_500, (i, done) -> client.setData("/missing", large, -1,
                 (code, path, context, stat) -> done.accept(code), null))).containsOnlyKeys(Code.NONODE);
-        assertThat(sendAll(200_000, (i, done) -> client.setData("/small", null, -1,
+        assertThat(sendAll(znodes + 200, (i, done) -> client.setData("/small", null, -1,
                 (code, path, context, stat) -> done.accept(code), null))).containsOnlyKeys(Code.OK);
     }
 

@@ -17,11 +17,14 @@ final class TxnContexts {
 
     static Map<Long, TxnContext> byZxid(List<Entry> committed) {
         Map<Long, TxnContext> contexts = new HashMap<>();
+        SizeAllowance allowance = new SizeAllowance();
         int level = 0;
         for (Entry entry : committed) {
             Txn txn = UnknownWriteResolver.decode(entry);
             contexts.put(entry.zxid(),
-                    new TxnContext(entry.timeMs(), level, hasTtl(txn.command()), txn.hasFlag(TxnFlags.ENFORCE_QUOTA)));
+                    new TxnContext(entry.timeMs(), level, hasTtl(txn.command()), txn.hasFlag(TxnFlags.ENFORCE_QUOTA),
+                            allowance.bytes()));
+            allowance.apply(entry, txn);
             Configuration configuration = TxnCodec.configuration(entry);
             level = configuration == null ? level : configuration.level();
         }

@@ -100,6 +100,21 @@ final class TreeModel {
 
     /** Applies a write. A failed write changes nothing. */
     Outcome apply(Call.Write write, long session, long zxid) {
+        long allowedBytes = context(zxid).allowedBytes();
+        if (allowedBytes == TxnContext.UNLIMITED) {
+            return execute(write, session, zxid);
+        }
+        int mark = mark();
+        long bytesBefore = SizeModel.bytes(nodes);
+        Outcome outcome = execute(write, session, zxid);
+        if (SizeModel.bytes(nodes) > Math.max(bytesBefore, allowedBytes)) {
+            undoTo(mark);
+            return Outcome.failed(Errors.QUOTA_EXCEEDED);
+        }
+        return outcome;
+    }
+
+    private Outcome execute(Call.Write write, long session, long zxid) {
         changes.clear();
         headroom = context(zxid).enforcesQuota() ? QuotaModel.headroom(this) : Map.of();
         return switch (write) {

@@ -15,6 +15,7 @@ import dev.quorate.sim.kernel.SimRandom;
 import java.io.IOException;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** A simulated member across restarts: its disk, its clocks and its current process, if any. */
@@ -36,6 +37,7 @@ public final class SimMember {
     private int build = SimBuilds.NEWER;
     private boolean skipsAcl;
     private boolean enforcesQuota;
+    private LongSupplier treeCapacity = () -> 0;
     private boolean allowsTtl;
     /** The server lines of its config file; empty before the first start. */
     private List<MemberSettings.ServerLine> serverLines = List.of();
@@ -83,6 +85,16 @@ public final class SimMember {
     /** Must be called before the first start. */
     public void setEnforcesQuota(boolean enforces) {
         enforcesQuota = enforces;
+    }
+
+    /** Returns {@code quorate.treeBytesLimit} for a new process. The older build has no such setting. */
+    long nextTreeCapacity() {
+        return build == SimBuilds.OLDER ? 0 : treeCapacity.getAsLong();
+    }
+
+    /** @param bytes is called at each start, because a restart may change the heap */
+    public void setTreeCapacity(LongSupplier bytes) {
+        treeCapacity = bytes;
     }
 
     /** Whether its config file sets {@code extendedTypesEnabled}. */

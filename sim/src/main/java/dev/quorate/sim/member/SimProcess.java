@@ -140,6 +140,7 @@ public final class SimProcess implements NetworkHost {
                 .with(Settings.REPLY_BYTES, 1 << 20)
                 .with(Settings.WATCH_BYTES, 1L << 20)
                 .with(Settings.SKIP_ACL, skipsAcl())
+                .with(Settings.TREE_BYTES, owner.nextTreeCapacity())
                 .with(Settings.ENFORCE_QUOTA, owner.enforcesQuota())
                 .with(Settings.EXTENDED_TYPES_ENABLED, owner.allowsTtl())
                 .with(Settings.CONTAINER_CHECK_INTERVAL_MS, 300)
