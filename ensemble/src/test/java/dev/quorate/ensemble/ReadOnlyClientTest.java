@@ -14,6 +14,7 @@ import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.Op;
 import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.ZooKeeper;
+import org.apache.zookeeper.client.FourLetterWordMain;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -29,6 +30,11 @@ class ReadOnlyClientTest {
         return new TestEnsemble(folder, 2, "readonlymode.enabled=true", "quorate.noQuorumLimitMs=300");
     }
 
+    private static String word(TestEnsemble ensemble, String word) throws Exception {
+        var address = ensemble.socketAddress(1);
+        return FourLetterWordMain.send4LetterWord("127.0.0.1", address.getPort(), word);
+    }
+
     @Test
     void clientReadsWithoutAQuorumAndWritesOnceItIsBack() throws Exception {
         try (var ensemble = startPair()) {
@@ -38,7 +44,9 @@ class ReadOnlyClientTest {
             }
             ensemble.stop(2);
             await().atMost(LIMIT).until(() -> ensemble.observe(1).isReadOnly());
-            assertThat(ensemble.observe(1).mode()).isEqualTo("read-only");
+            assertThat(word(ensemble, "isro")).isEqualToIgnoringNewLines("ro");
+            assertThat(word(ensemble, "srvr")).contains("Mode: read-only\n");
+            assertThat(word(ensemble, "mntr")).contains("zk_server_state\tread-only\n");
 
             var client = new ZooKeeper(ensemble.address(1), TestClients.SESSION_TIMEOUT_MS, event -> {}, true);
             try {
