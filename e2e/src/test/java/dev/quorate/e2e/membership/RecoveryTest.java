@@ -24,7 +24,7 @@ class RecoveryTest extends MembershipTestBase {
         var last = ensemble.member(3);
         try (var client = new ZooKeeperAdminClient(last)) {
             create(client, "/kept", "1");
-            assertRefused(last, "[1,2]", "QuorumLeft", "change the members by /v1/reconfig");
+            assertRefused(last, "[1,2]", "QuorumLeft", "Use /v1/reconfig to change the members");
             lose(ensemble.member(1));
             lose(ensemble.member(2));
             assertThat(recover(last, "[3]")).startsWith("400").contains("Member 3 received this request");
@@ -98,7 +98,7 @@ class RecoveryTest extends MembershipTestBase {
         lose(ensemble.member(1));
         lose(ensemble.member(2));
         await().atMost(ZooKeeperAdminClient.LIMIT).until(() -> !recover(last, "[1,2]").contains("leads it"));
-        assertRefused(last, "[1,2]", "MemberMissing", "members [4] are not linked");
+        assertRefused(last, "[1,2]", "MemberMissing", "Members [4] are not connected");
         observer.start();
         await().atMost(ZooKeeperAdminClient.LIMIT).until(() -> observer.status().orElse("").contains("\"role\":\"looking\""));
         await().atMost(ZooKeeperAdminClient.LIMIT).until(() -> !recover(last, "[1,2]").contains("MemberMissing"));
