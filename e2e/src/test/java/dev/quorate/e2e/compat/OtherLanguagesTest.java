@@ -69,7 +69,7 @@ class OtherLanguagesTest {
     private void assertPasses(String name, String command) throws IOException, InterruptedException {
         var result = run(command);
         assertThat(result.code()).as(result.output()).isZero();
-        assertThat(result.output()).contains(name + ": all held");
+        assertThat(result.output()).contains(name + ": all checks passed");
     }
 
     private Result run(String command) throws IOException, InterruptedException {

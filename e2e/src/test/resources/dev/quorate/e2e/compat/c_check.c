@@ -100,6 +100,6 @@ int main(int count, char **arguments) {
     sequence(client);
     ephemeral_goes_with_its_session(client, arguments[1]);
     HOLDS(zookeeper_close(client) == ZOK);
-    puts("c: all held");
+    puts("c: all checks passed");
     return 0;
 }

@@ -118,5 +118,5 @@ func main() {
 	childrenAndSequences(conn)
 	lockIsHandedOn(conn, hosts)
 	conn.Close()
-	fmt.Println("go: all held")
+	fmt.Println("go: all checks passed")
 }

@@ -95,7 +95,7 @@ def main():
     lock_is_handed_on(client, hosts)
     client.stop()
     client.close()
-    print("kazoo: all held")
+    print("kazoo: all checks passed")
 
 
 main()

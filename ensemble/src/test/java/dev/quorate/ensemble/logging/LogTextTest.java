@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
+/** Client-supplied text is escaped and truncated before it reaches a log line. */
 class LogTextTest {
     @Test
     void lineBreaksQuotesAndControlCharactersAreEscaped() {

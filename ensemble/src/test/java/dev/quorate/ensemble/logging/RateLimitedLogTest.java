@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
+/** Repeated log lines are suppressed and counted, separately for each key. */
 class RateLimitedLogTest {
     private final RecordingLogger logger = new RecordingLogger();
     private final RateLimitedLog log = new RateLimitedLog(logger, 1000);

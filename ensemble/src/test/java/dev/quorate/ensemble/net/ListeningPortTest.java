@@ -16,6 +16,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
+/** Binding and closing a listening port. */
 class ListeningPortTest {
     private final Network network = new Network(1);
     private final ExecutorService loop = Executors.newSingleThreadExecutor();

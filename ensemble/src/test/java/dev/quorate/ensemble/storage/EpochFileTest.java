@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
+/** The two copies of the epoch file survive crashes and damage. */
 class EpochFileTest {
     private static final List<String> COPIES = List.of("data/epoch.0", "data/epoch.1");
     private static final List<InitialMember> INITIAL_MEMBERS = List.of(new InitialMember(1, 11), new InitialMember(2, 22));

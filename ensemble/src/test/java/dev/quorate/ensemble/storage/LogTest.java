@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
+/** Appending to, truncating and recovering the transaction log. */
 class LogTest {
     private static List<String> segments(FakeDisk disk) {
         return disk.files().stream().filter(each -> each.startsWith("log/history-1/log-")).toList();

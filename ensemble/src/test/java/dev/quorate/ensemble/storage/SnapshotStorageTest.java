@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
+/** Writing, loading and purging snapshot files. */
 class SnapshotStorageTest {
     private static List<String> files(FakeDisk disk, String prefix) {
         return disk.files().stream().filter(each -> each.contains("/" + prefix)).toList();

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/** Quota accounting and enforcement in the data tree. */
 class QuotaRulesTest {
     private static final String STATS = "/zookeeper/quota/a/zookeeper_stats";
 

@@ -12,6 +12,7 @@ import dev.quorate.ensemble.tree.model.Outcome;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
+/** Creation and expiry of TTL znodes in the data tree. */
 class TtlRulesTest {
     private final TestTree tree = new TestTree(2);
 

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
+/** Peer messages survive encoding and decoding, and malformed bytes are rejected. */
 class PeerCodecTest {
     private static final Payload PAYLOAD = new Payload(new byte[]{1, 2, 3});
     private static final List<InitialMember> MEMBERS = List.of(new InitialMember(1, Long.MIN_VALUE),

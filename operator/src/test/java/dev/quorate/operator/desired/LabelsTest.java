@@ -7,6 +7,7 @@ import io.fabric8.kubernetes.api.model.PersistentVolumeClaimBuilder;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
+/** Which member an object's labels assign it to. */
 class LabelsTest {
     private static final ResourceNames NAMES = new ResourceNames("ns", "zk");
 

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
+/** The inputs that define a member's Pod survive their JSON form. */
 class PodInputsTest {
     /** Otherwise the operator would rewrite the PVC's annotation on every reconciliation. */
     @Test

@@ -14,6 +14,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
+/** Validation of an Ensemble's spec beyond its schema. */
 class SpecCheckTest {
     @Test
     void validSpecHasNoProblems() {

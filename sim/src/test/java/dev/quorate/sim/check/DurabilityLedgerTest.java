@@ -10,6 +10,7 @@ import dev.quorate.ensemble.zab.Zxid;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
+/** The simulator's durability check detects lost transactions. */
 class DurabilityLedgerTest {
     private static final long OLD = Zxid.of(1, 5);
     private static final long NEW = Zxid.of(2, 9);

@@ -10,6 +10,7 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
+/** The simulator detects logs that disagree at the same zxid. */
 class LogMatchingCheckTest {
     private static final Entry LAST_OF_ONE = entry(1, 2, 7);
     private static final Entry FIRST_OF_TWO = entry(2, 1, 8);

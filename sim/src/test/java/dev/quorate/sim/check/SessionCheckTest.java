@@ -12,6 +12,7 @@ import dev.quorate.ensemble.zab.Entry;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
+/** The simulator detects sessions that expire too early or are served on a stale connection. */
 class SessionCheckTest {
     private static final long SESSION = 5;
     private static final long SECOND_NS = 1_000_000_000;

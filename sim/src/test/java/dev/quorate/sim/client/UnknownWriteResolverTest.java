@@ -24,6 +24,7 @@ import java.util.SortedMap;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
+/** Writes with an unknown outcome are resolved from the committed log. */
 class UnknownWriteResolverTest {
     private static final Origin FIRST = new Origin(1, 11, 1);
     private static final Origin SECOND = new Origin(2, 22, 1);

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
+/** The simulated disk loses and keeps data as a real one may. */
 class SimDiskTest {
     private static final DiskOptions OPTIONS = new DiskOptions(1_000_000, 1_000, 0, true, false, true);
 

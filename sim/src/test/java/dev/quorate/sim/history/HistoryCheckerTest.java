@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
+/** The history checker accepts valid client histories and rejects invalid ones. */
 class HistoryCheckerTest {
     private static final long ONE = 0x101;
     private static final long TWO = 0x102;

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
+/** The simulator's scheduler runs tasks in the order of virtual time. */
 class SchedulerTest {
     private final Scheduler scheduler = new Scheduler();
     private final List<String> ran = new ArrayList<>();

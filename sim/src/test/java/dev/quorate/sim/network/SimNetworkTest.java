@@ -19,6 +19,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
+/** The simulated network delivers, delays and drops messages. */
 class SimNetworkTest {
     private static final long SECOND_NS = 1_000_000_000L;
 

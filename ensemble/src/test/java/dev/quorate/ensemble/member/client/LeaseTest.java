@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
+/** The lease that lets a member answer pings depends on the leader's acknowledgments. */
 class LeaseTest {
     private final Lease lease = new Lease(0);
 

@@ -9,6 +9,7 @@ import dev.quorate.ensemble.tree.model.Request;
 import dev.quorate.ensemble.tree.model.Response;
 import org.junit.jupiter.api.Test;
 
+/** A member without a quorum serves read-only clients, and only from committed state. */
 class ReadOnlyModeTest extends ClientRig {
     private static final Response NOT_READ_ONLY = new Response.Failed(ErrorCode.NOT_READ_ONLY);
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
+/** Tracks {@code sync} requests from the client's call to the leader's answer. */
 class SyncRequestsTest extends ClientRig {
     private final Client client = clients.newClient(new RecordedConnection());
 

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
+/** Members exchange disk watermarks, and detect a disk that went back in time. */
 class DiskRollbackDetectorTest {
     private static final long DISK = 22;
     private static final DiskWatermark SEEN = new DiskWatermark(2, DISK, 7, 70, 0x50);

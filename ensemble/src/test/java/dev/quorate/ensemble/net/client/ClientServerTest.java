@@ -35,6 +35,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+/** The client port over real sockets: framing, limits and back pressure. */
 class ClientServerTest {
     private static final int EXISTS = 3;
     private static final int PER_CONNECTION = 10;

@@ -10,6 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
+/** A client that does not read a long four-letter answer cannot hold its memory forever. */
 class WordAnswersTest {
     private static final int TIMEOUT_MS = 60_000;
     private static final String LONG_ANSWER = "x".repeat(20_000);

@@ -26,6 +26,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
+/** The admin port's HTTP server over real sockets. */
 class HttpServerTest {
     private final RecordingLogger log = new RecordingLogger();
     private final Network network = new Network(1);

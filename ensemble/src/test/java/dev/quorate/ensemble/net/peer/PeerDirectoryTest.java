@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
+/** Encoding and validation of the peer addresses that members exchange. */
 class PeerDirectoryTest {
     private static final Directory DIRECTORY = new Directory(0x300000007L,
             List.of(new PeerAddress(1, "zk-1.example", 2888), new PeerAddress(70_000, "fe80::1", 65_535)));

@@ -11,6 +11,7 @@ import io.netty.buffer.Unpooled;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
+/** The largest transaction fits into one frame of the peer link. */
 class PeerFramesTest {
     /** A transaction too large for a frame could never be committed, and neither could any later one. */
     @Test

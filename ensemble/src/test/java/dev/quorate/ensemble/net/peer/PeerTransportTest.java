@@ -28,6 +28,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
+/** Peer links over real sockets: handshake, authentication, reconnects and queue limits. */
 class PeerTransportTest {
     private static final byte[] KEY = "a key that all members share".getBytes(UTF_8);
 

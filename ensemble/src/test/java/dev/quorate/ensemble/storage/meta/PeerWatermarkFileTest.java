@@ -12,6 +12,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/** The file of peer watermarks is written, read back, and tolerates damage. */
 class PeerWatermarkFileTest {
     private static final DiskWatermark SECOND = new DiskWatermark(2, -22, 7, -70, 0x5_0000_0001L);
     private static final DiskWatermark THIRD = new DiskWatermark(3, 33, 1, 10, 0);
