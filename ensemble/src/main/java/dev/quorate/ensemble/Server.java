@@ -126,7 +126,8 @@ public final class Server implements AutoCloseable {
         loopExecutor.bind(loop::post);
         storage.setListener(member.disk());
         var ask = new LoopGateway(loopExecutor, this::observe, ANSWER_TIMEOUT_MS);
-        var metrics = new ZooKeeperMetrics(latencies, new ClientMetrics(), member.inspector().metrics());
+        var metrics = new ZooKeeperMetrics(latencies, new ClientMetrics(), member.inspector().metrics(),
+                member.inspector().sessionMetrics());
         var diagnostics = new Diagnostics(ask, member.inspector(), metrics, live::values,
                 () -> config.conf(live.values(), clientPort()), build.zooKeeperText());
         var words = new FourLetterWords(diagnostics);

@@ -87,6 +87,33 @@ class AdminToolsTest {
     }
 
     @Test
+    void mntrCountsFiredWatchesAndEnsembleAuthentications() throws Exception {
+        try (var ensemble = new TestEnsemble(folder, 1, "ensembleAuthName=blue"); var clients = new TestClients()) {
+            var port = ensemble.socketAddress(1);
+            var first = clients.connect(ensemble.address(1));
+            var second = clients.connect(ensemble.address(1));
+            first.addAuthInfo("ensemble", "blue".getBytes(UTF_8));
+            second.addAuthInfo("ensemble", new byte[0]);
+            first.exists("/a", true);
+            second.exists("/a", true);
+            first.getChildren("/", true);
+            first.create("/a", new byte[0], Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
+            first.exists("/a", true);
+            first.setData("/a", new byte[1], -1);
+            first.exists("/a", true);
+            first.delete("/a", -1);
+
+            assertThat(word(port, "mntr")).contains("zk_cnt_node_created_watch_count\t1\n",
+                    "zk_sum_node_created_watch_count\t2\n", "zk_min_node_created_watch_count\t2\n",
+                    "zk_sum_node_children_watch_count\t1\n", "zk_sum_node_changed_watch_count\t1\n",
+                    "zk_sum_node_deleted_watch_count\t1\n", "zk_ensemble_auth_success\t1\n",
+                    "zk_ensemble_auth_skip\t1\n", "zk_ensemble_auth_fail\t0\n", "zk_cnt_unavailable_time\t0\n");
+            second.addAuthInfo("ensemble", "green".getBytes(UTF_8));
+            await().untilAsserted(() -> assertThat(word(port, "mntr")).containsPattern("zk_ensemble_auth_fail\t[1-9]"));
+        }
+    }
+
+    @Test
     void listingsOfSeveralSlicesAreComplete() throws Exception {
         try (var ensemble = new TestEnsemble(folder, 1, ALL_WORDS); var clients = new TestClients()) {
             var expected = new ArrayList<String>();
@@ -123,7 +150,9 @@ class AdminToolsTest {
             assertThat(word(leader, "mntr")).contains("zk_synced_followers\t1\n", "zk_leader_uptime\t")
                     .containsPattern("zk_(diff|snap)_count\t[1-9]");
             assertThat(word(follower, "mntr")).containsPattern("zk_cnt_follower_sync_time\t[1-9]")
-                    .containsPattern("zk_learner_commit_received_count\t1\\d\\d");
+                    .containsPattern("zk_learner_commit_received_count\t1\\d\\d")
+                    .containsPattern("zk_cnt_proposal_latency\t1\\d\\d")
+                    .containsPattern("zk_cnt_propagation_latency\t1\\d\\d");
             assertThat(word(follower, "dump")).containsPattern("Global Sessions\\(1\\):\n0x\\w+\t\\d+ms\n");
             assertThat(word(follower, "conf")).contains("\nquorumPort=", "\npeerType=0\nmembership: \nserver.1=");
 
@@ -134,6 +163,12 @@ class AdminToolsTest {
             for (String word : List.of("srvr", "stat", "mntr", "conf", "cons", "dump", "wchs")) {
                 assertThat(word(leader, word)).isEqualTo(NOT_SERVING);
             }
+            ensemble.start(followerId);
+            await().untilAsserted(
+                    () -> assertThat(word(leader, "mntr")).containsPattern("zk_cnt_unavailable_time\t[1-9]"));
+            await().untilAsserted(() -> assertThat(word(ensemble.socketAddress(followerId), "mntr"))
+                    .containsPattern("zk_sum_startup_txns_loaded\t1\\d\\d")
+                    .contains("zk_cnt_startup_snap_load_time\t1\n", "zk_cnt_startup_txns_load_time\t1\n"));
         }
     }
 

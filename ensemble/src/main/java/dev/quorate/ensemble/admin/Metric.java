@@ -1,6 +1,7 @@
 package dev.quorate.ensemble.admin;
 
 import dev.quorate.ensemble.metrics.Histogram;
+import dev.quorate.ensemble.metrics.Tally;
 
 /** A metric under ZooKeeper's name, for both {@code mntr} and the Prometheus page. */
 sealed interface Metric {
@@ -10,4 +11,7 @@ sealed interface Metric {
 
     /** Durations, reported in milliseconds. */
     record Summary(String name, String help, Histogram ns) implements Metric {}
+
+    /** A summary of counts, without quantiles. */
+    record Counts(String name, String help, Tally.Values values) implements Metric {}
 }

@@ -2,6 +2,7 @@ package dev.quorate.ensemble.admin;
 
 import dev.quorate.ensemble.metrics.Histogram;
 import dev.quorate.ensemble.metrics.Latencies;
+import dev.quorate.ensemble.metrics.Tally;
 import dev.quorate.ensemble.zab.MemberIds;
 import io.prometheus.client.Collector;
 import io.prometheus.client.Collector.MetricFamilySamples;
@@ -87,6 +88,7 @@ public final class MetricsPage {
                 case Metric.Gauge(String name, String help, long value) -> gauge(name, help, value);
                 case Metric.Counter(String name, String help, long value) -> counter(name, help, value);
                 case Metric.Summary(String name, String help, Histogram ns) -> summary(name, help, ns);
+                case Metric.Counts(String name, String help, Tally.Values values) -> summary(name, help, values);
             });
         }
         counters.forEach((name, added) -> families.add(counter(name, added.help(), added.value().getAsLong())));
@@ -218,6 +220,12 @@ public final class MetricsPage {
 
     private static String formatSeconds(long ns) {
         return BigDecimal.valueOf(ns, 9).stripTrailingZeros().toPlainString();
+    }
+
+    private static MetricFamilySamples summary(String name, String help, Tally.Values values) {
+        return new MetricFamilySamples(name, Collector.Type.SUMMARY, help,
+                List.of(new Sample(name + "_count", List.of(), List.of(), (double) values.samples()),
+                        new Sample(name + "_sum", List.of(), List.of(), (double) values.sum())));
     }
 
     private static MetricFamilySamples summary(String name, String help, Histogram ns) {

@@ -1,6 +1,7 @@
 package dev.quorate.ensemble.admin;
 
 import dev.quorate.ensemble.metrics.Histogram;
+import dev.quorate.ensemble.metrics.Tally;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.util.LinkedHashMap;
@@ -25,6 +26,7 @@ final class MonitorValues {
                 case Metric.Gauge gauge -> monitor.values.put(gauge.name(), gauge.value());
                 case Metric.Counter counter -> monitor.values.put(counter.name(), counter.value());
                 case Metric.Summary summary -> monitor.addSummary(summary.name(), summary.ns());
+                case Metric.Counts counts -> monitor.addCounts(counts.name(), counts.values());
             }
         }
         monitor.addSummary("fsynctime", metrics.latencies().fsync);
@@ -74,6 +76,15 @@ final class MonitorValues {
         values.put("proposal_count", work.proposals());
         values.put("commit_count", work.commits());
         values.put("stale_sessions_expired", work.sessionsExpired());
+    }
+
+    private void addCounts(String name, Tally.Values counts) {
+        values.put("avg_" + name, BigDecimal.valueOf(counts.sum())
+                .divide(BigDecimal.valueOf(Math.max(1, counts.samples())), 4, RoundingMode.HALF_UP));
+        values.put("min_" + name, counts.min());
+        values.put("max_" + name, counts.max());
+        values.put("cnt_" + name, counts.samples());
+        values.put("sum_" + name, counts.sum());
     }
 
     private void addSummary(String name, Histogram ns) {

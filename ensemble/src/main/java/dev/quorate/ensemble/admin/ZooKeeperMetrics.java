@@ -2,12 +2,14 @@ package dev.quorate.ensemble.admin;
 
 import com.sun.management.UnixOperatingSystemMXBean;
 import dev.quorate.ensemble.admin.Metric.Counter;
+import dev.quorate.ensemble.admin.Metric.Counts;
 import dev.quorate.ensemble.admin.Metric.Gauge;
 import dev.quorate.ensemble.admin.Metric.Summary;
 import dev.quorate.ensemble.metrics.ClientMetrics;
 import dev.quorate.ensemble.metrics.Latencies;
 import dev.quorate.ensemble.metrics.Range;
 import dev.quorate.ensemble.metrics.ReplicationMetrics;
+import dev.quorate.ensemble.metrics.SessionMetrics;
 import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,10 +18,12 @@ import java.util.List;
  * ZooKeeper's metrics that {@code mntr} and the Prometheus page report alike. The metrics of ZooKeeper's request
  * processors, caches and throttles are absent, because this server has no such stages.
  */
-public record ZooKeeperMetrics(Latencies latencies, ClientMetrics clients, ReplicationMetrics replication) {
+public record ZooKeeperMetrics(Latencies latencies, ClientMetrics clients, ReplicationMetrics replication,
+        SessionMetrics sessions) {
     List<Metric> list(MemberView view) {
         var metrics = new ArrayList<Metric>();
         addClientMetrics(metrics);
+        addSessionMetrics(metrics);
         addReplicationMetrics(metrics);
         if (view.isLeader()) {
             addLeaderMetrics(view, metrics);
@@ -53,7 +57,38 @@ public record ZooKeeperMetrics(Latencies latencies, ClientMetrics clients, Repli
         metrics.add(new Counter("auth_failed_count", "Number of failed authentications.", clients.authFailures.sum()));
     }
 
+    private void addSessionMetrics(List<Metric> metrics) {
+        metrics.add(new Gauge("local_sessions", "Always 0, because every session is global.", 0));
+        metrics.add(new Counts("node_created_watch_count", "Number of sessions notified per creation of a znode.",
+                sessions.createdWatches.values()));
+        metrics.add(new Counts("node_deleted_watch_count", "Number of sessions notified per deletion of a znode.",
+                sessions.deletedWatches.values()));
+        metrics.add(new Counts("node_changed_watch_count", "Number of sessions notified per change of a znode's data.",
+                sessions.changedWatches.values()));
+        metrics.add(new Counts("node_children_watch_count",
+                "Number of sessions notified per change of a znode's children.", sessions.childrenWatches.values()));
+        metrics.add(new Counter("ensemble_auth_success", "Number of ensemble authentications with a matching name.",
+                sessions.ensembleAuthSuccesses.sum()));
+        metrics.add(new Counter("ensemble_auth_fail", "Number of ensemble authentications with a wrong name.",
+                sessions.ensembleAuthFailures.sum()));
+        metrics.add(new Counter("ensemble_auth_skip",
+                "Number of ensemble authentications in which the client or the member had no name.",
+                sessions.ensembleAuthSkips.sum()));
+    }
+
     private void addReplicationMetrics(List<Metric> metrics) {
+        metrics.add(new Summary("unavailable_time",
+                "Time from losing the quorum until this member is in sync again, in milliseconds.",
+                replication.unavailableNs));
+        metrics.add(new Summary("leader_unavailable_time",
+                "Time from losing the quorum until this member is in sync as leader, in milliseconds.",
+                replication.leaderUnavailableNs));
+        metrics.add(new Summary("proposal_latency",
+                "Time from a transaction's timestamp until this learner receives it, in milliseconds.",
+                replication.proposalLatencyNs));
+        metrics.add(new Summary("propagation_latency",
+                "Time from a transaction's timestamp until this member commits it, in milliseconds.",
+                replication.propagationLatencyNs));
         metrics.add(new Summary("quorum_ack_latency",
                 "Time from the leader's proposal of a transaction until its commit, in milliseconds.",
                 latencies.commit));
@@ -66,6 +101,12 @@ public record ZooKeeperMetrics(Latencies latencies, ClientMetrics clients, Repli
                 replication.observerSyncNs));
         metrics.add(new Summary("dbinittime", "Time to load the tree at start-up, in milliseconds.",
                 replication.loadNs));
+        metrics.add(new Summary("startup_snap_load_time", "Time to load the snapshot at start-up, in milliseconds.",
+                replication.snapshotLoadNs));
+        metrics.add(new Summary("startup_txns_load_time", "Time to replay the log at start-up, in milliseconds.",
+                replication.replayNs));
+        metrics.add(new Counts("startup_txns_loaded", "Number of transactions replayed at start-up.",
+                replication.replayedTransactions.values()));
         metrics.add(new Counter("diff_count", "Number of times that this member sent a learner its log.",
                 replication.diffsSent.sum()));
         metrics.add(new Counter("snap_count", "Number of times that this member sent a learner a snapshot.",

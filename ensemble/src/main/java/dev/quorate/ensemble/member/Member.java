@@ -128,13 +128,14 @@ public final class Member implements Loop.Handler {
         catchUp = new CatchUpSender(storage, transport, driver::step, snapshots::request);
         var catchUpLog = new CatchUpLog(clock, log);
         var repairSource = new LogRepairSource(storage, transport);
-        loader = new TreeLoader(storage, replica, snapshots, clients, driver, clock, log, this::startProtocol);
+        meter = new ReplicationMeter(clock);
+        loader = new TreeLoader(storage, replica, snapshots, clients, driver, meter.metrics(), clock, log,
+                this::startProtocol);
 
         // Roles.
         addressBook = new PeerAddressBook(settings.id(), transport, settings.seeds());
         handOver = new HandOverTrigger(driver, slowDisk, diskPressure, catchUp, clock, log);
         forcedRecovery = new ForcedRecoveryRequests(storage);
-        meter = new ReplicationMeter(clock);
         proposals = new ProposalMetrics(clock, latencies.commit);
         expiryLog = new SessionExpiryLog(log);
         bootstrapLog = new BootstrapLog(settings.id(), initial.voters(), disk.recovered().dataLoss() != null, log);
@@ -242,7 +243,7 @@ public final class Member implements Loop.Handler {
 
     /** Any thread may call this. */
     public MemberInspector inspector() {
-        return new MemberInspector(replica, roles, snapshots, meter.metrics(), clock);
+        return new MemberInspector(replica, roles, snapshots, meter.metrics(), clients.metrics(), clock);
     }
 
     private void onWatchEvent(WatchEvent event) {

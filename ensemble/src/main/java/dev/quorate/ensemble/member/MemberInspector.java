@@ -5,6 +5,7 @@ import dev.quorate.ensemble.member.port.Clock;
 import dev.quorate.ensemble.member.replica.DigestLog;
 import dev.quorate.ensemble.member.replica.Replica;
 import dev.quorate.ensemble.metrics.ReplicationMetrics;
+import dev.quorate.ensemble.metrics.SessionMetrics;
 import dev.quorate.ensemble.tree.TreeListings;
 import java.util.List;
 
@@ -14,17 +15,19 @@ public final class MemberInspector {
     private final RoleManager roles;
     private final SnapshotTaker snapshots;
     private final ReplicationMetrics metrics;
+    private final SessionMetrics sessionMetrics;
     private final Clock clock;
 
     /** @param expiresMs when the leader expires the session unless it is touched, in milliseconds since 1970 */
     public record SessionExpiry(long id, int timeoutMs, long expiresMs) {}
 
     MemberInspector(Replica replica, RoleManager roles, SnapshotTaker snapshots,
-            ReplicationMetrics metrics, Clock clock) {
+            ReplicationMetrics metrics, SessionMetrics sessionMetrics, Clock clock) {
         this.replica = replica;
         this.roles = roles;
         this.snapshots = snapshots;
         this.metrics = metrics;
+        this.sessionMetrics = sessionMetrics;
         this.clock = clock;
     }
 
@@ -54,5 +57,10 @@ public final class MemberInspector {
     /** Any thread may call this. */
     public ReplicationMetrics metrics() {
         return metrics;
+    }
+
+    /** Any thread may call this. */
+    public SessionMetrics sessionMetrics() {
+        return sessionMetrics;
     }
 }

@@ -1,6 +1,7 @@
 package dev.quorate.ensemble.member;
 
 import dev.quorate.ensemble.member.port.Clock;
+import dev.quorate.ensemble.metrics.Histogram;
 import dev.quorate.ensemble.metrics.ReplicationMetrics;
 import dev.quorate.ensemble.zab.Effect;
 import dev.quorate.ensemble.zab.Entry;
@@ -18,6 +19,8 @@ final class ReplicationMeter {
     private RoleName role = RoleName.LOOKING;
     private boolean inSync;
     private long syncStartedNs;
+    private boolean hasLostSync;
+    private long syncLostNs;
 
     ReplicationMeter(Clock clock) {
         this.clock = clock;
@@ -35,7 +38,7 @@ final class ReplicationMeter {
     void observe(Effect effect) {
         switch (effect) {
             case Effect.Append append -> onAppend(append.entries());
-            case Effect.Commit commit when isLearner() -> metrics.commitsReceived.add(commit.entries().size());
+            case Effect.Commit commit -> onCommit(commit.entries());
             case Effect.Send send when send.message() instanceof Message.Diff
                     || send.message() instanceof Message.Trunc -> metrics.diffsSent.increment();
             case Effect.SendSnapshot _ -> metrics.snapshotsSent.increment();
@@ -53,6 +56,7 @@ final class ReplicationMeter {
     private void onAppend(List<Entry> entries) {
         if (isLearner()) {
             metrics.proposalsReceived.add(entries.size());
+            recordAges(entries, metrics.proposalLatencyNs);
             return;
         }
         for (int i = 0; i < entries.size(); i++) {
@@ -60,7 +64,44 @@ final class ReplicationMeter {
         }
     }
 
+    private void onCommit(List<Entry> entries) {
+        if (isLearner()) {
+            metrics.commitsReceived.add(entries.size());
+        }
+        recordAges(entries, metrics.propagationLatencyNs);
+    }
+
+    /** Records once per run of equal timestamps. Catch-up is left out, because its transactions may be days old. */
+    private void recordAges(List<Entry> entries, Histogram agesNs) {
+        if (!inSync) {
+            return;
+        }
+        long nowMs = clock.wallMs();
+        int start = 0;
+        for (int end = 1; end <= entries.size(); end++) {
+            long timeMs = entries.get(start).timeMs();
+            if (end == entries.size() || entries.get(end).timeMs() != timeMs) {
+                agesNs.record(TimeUnit.MILLISECONDS.toNanos(Math.max(0, nowMs - timeMs)), end - start);
+                start = end;
+            }
+        }
+    }
+
+    private void measureUnavailability(PeerView view) {
+        if (inSync && !view.inSync()) {
+            hasLostSync = true;
+            syncLostNs = clock.monotonicNs();
+        } else if (hasLostSync && !inSync && view.inSync()) {
+            long durationNs = clock.monotonicNs() - syncLostNs;
+            metrics.unavailableNs.record(durationNs);
+            if (view.role() == RoleName.LEADING) {
+                metrics.leaderUnavailableNs.record(durationNs);
+            }
+        }
+    }
+
     private void onRoleChanged(PeerView view) {
+        measureUnavailability(view);
         if (view.role() != role || (inSync && !view.inSync())) {
             syncStartedNs = clock.monotonicNs();
         }

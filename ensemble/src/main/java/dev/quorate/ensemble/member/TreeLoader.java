@@ -5,12 +5,14 @@ import dev.quorate.ensemble.member.client.ClientTable;
 import dev.quorate.ensemble.member.port.Clock;
 import dev.quorate.ensemble.member.port.Storage;
 import dev.quorate.ensemble.member.replica.Replica;
+import dev.quorate.ensemble.metrics.ReplicationMetrics;
 import dev.quorate.ensemble.zab.ConfigurationAt;
 import dev.quorate.ensemble.zab.Entry;
 import dev.quorate.ensemble.zab.Event;
 import dev.quorate.ensemble.zab.Payload;
 import dev.quorate.ensemble.zab.Zxid;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -24,6 +26,7 @@ final class TreeLoader {
     private final SnapshotTaker snapshots;
     private final ClientTable clients;
     private final PeerDriver driver;
+    private final ReplicationMetrics metrics;
     private final Clock clock;
     private final Logger log;
     private final Runnable onFirstLoad;
@@ -31,15 +34,17 @@ final class TreeLoader {
     /** Non-null during a reload. */
     private @Nullable ResumeEvent resumeEvent;
     private long startedMs;
+    private long replayStartedMs;
     private long replayedEntries;
 
     TreeLoader(Storage storage, Replica replica, SnapshotTaker snapshots, ClientTable clients, PeerDriver driver,
-            Clock clock, Logger log, Runnable onFirstLoad) {
+            ReplicationMetrics metrics, Clock clock, Logger log, Runnable onFirstLoad) {
         this.storage = storage;
         this.replica = replica;
         this.snapshots = snapshots;
         this.clients = clients;
         this.driver = driver;
+        this.metrics = metrics;
         this.clock = clock;
         this.log = log;
         this.onFirstLoad = onFirstLoad;
@@ -76,12 +81,21 @@ final class TreeLoader {
     }
 
     void onEntries(List<Entry> entries) {
+        endSnapshotUnlessReplaying();
         replica.loadEntries(entries);
         snapshots.onApplied(entries);
         replayedEntries += entries.size();
     }
 
+    private void endSnapshotUnlessReplaying() {
+        if (replayedEntries == 0) {
+            replica.endSnapshot();
+            replayStartedMs = clock.monotonicMs();
+        }
+    }
+
     void onLoaded(long lastZxid) {
+        endSnapshotUnlessReplaying();
         replica.endLoading(lastZxid);
         ResumeEvent event = resumeEvent;
         resumeEvent = null;
@@ -92,6 +106,9 @@ final class TreeLoader {
                 snapshotZxid == Zxid.NONE ? "no snapshot" : "snapshot at zxid " + Zxid.text(snapshotZxid),
                 replayedEntries, Zxid.text(lastZxid), replica.tree().znodeCount(), replica.tree().sessionCount());
         if (event == null) {
+            metrics.snapshotLoadNs.record(TimeUnit.MILLISECONDS.toNanos(replayStartedMs - startedMs));
+            metrics.replayNs.record(TimeUnit.MILLISECONDS.toNanos(clock.monotonicMs() - replayStartedMs));
+            metrics.replayedTransactions.record(replayedEntries);
             onFirstLoad.run();
         } else {
             driver.resume(event.create(replica.loadedConfigurations()));

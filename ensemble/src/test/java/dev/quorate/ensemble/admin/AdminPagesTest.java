@@ -9,6 +9,7 @@ import dev.quorate.ensemble.member.port.QuarantinedData;
 import dev.quorate.ensemble.metrics.ClientMetrics;
 import dev.quorate.ensemble.metrics.Latencies;
 import dev.quorate.ensemble.metrics.ReplicationMetrics;
+import dev.quorate.ensemble.metrics.SessionMetrics;
 import dev.quorate.ensemble.zab.ConfigMember;
 import dev.quorate.ensemble.zab.Configuration;
 import dev.quorate.ensemble.zab.Exclusion;
@@ -172,7 +173,8 @@ class AdminPagesTest {
     }
 
     private String get(Executor loop, Status status, String path) throws Exception {
-        var metrics = new MetricsPage(new ZooKeeperMetrics(latencies, new ClientMetrics(), new ReplicationMetrics()));
+        var metrics = new MetricsPage(new ZooKeeperMetrics(latencies, new ClientMetrics(), new ReplicationMetrics(),
+                new SessionMetrics()));
         metrics.addCounter("peer_messages_unwritable",
                 "Messages to other members that could not be encoded. Each one closed its connection.", () -> 3);
         var response = new CompletableFuture<String>();

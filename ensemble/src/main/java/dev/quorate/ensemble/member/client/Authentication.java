@@ -1,6 +1,7 @@
 package dev.quorate.ensemble.member.client;
 
 import dev.quorate.ensemble.member.port.MemberSettings;
+import dev.quorate.ensemble.metrics.SessionMetrics;
 import dev.quorate.ensemble.settings.Settings;
 import dev.quorate.ensemble.tree.model.AuthIdentity;
 import dev.quorate.ensemble.tree.model.Bytes;
@@ -51,6 +52,20 @@ final class Authentication {
     Caller newCaller(String remoteAddress) {
         AuthIdentity address = new AuthIdentity("ip", remoteAddress);
         return new Caller(0, skipAcl ? List.of(address, AuthIdentity.SUPER) : List.of(address));
+    }
+
+    /** Counts a request of the {@code ensemble} scheme by its result, and ignores other schemes. */
+    void countEnsembleRequest(String scheme, @Nullable Bytes name, SessionMetrics metrics) {
+        if (!scheme.equals(ENSEMBLE)) {
+            return;
+        }
+        if (name == null || name.length() == 0 || ensembleNames.isEmpty()) {
+            metrics.ensembleAuthSkips.increment();
+        } else if (namesAnotherEnsemble(scheme, name)) {
+            metrics.ensembleAuthFailures.increment();
+        } else {
+            metrics.ensembleAuthSuccesses.increment();
+        }
     }
 
     /** Returns true if the request names an ensemble and this member is configured with other names only. */

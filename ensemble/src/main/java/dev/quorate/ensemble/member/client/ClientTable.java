@@ -7,6 +7,7 @@ import dev.quorate.ensemble.member.port.Clock;
 import dev.quorate.ensemble.member.port.MemberSettings;
 import dev.quorate.ensemble.member.replica.Forwarder;
 import dev.quorate.ensemble.member.replica.Replica;
+import dev.quorate.ensemble.metrics.SessionMetrics;
 import dev.quorate.ensemble.tree.model.Caller;
 import dev.quorate.ensemble.tree.model.ErrorCode;
 import dev.quorate.ensemble.tree.model.Request;
@@ -39,6 +40,8 @@ public final class ClientTable implements ClientListener {
     private final Map<Long, Client> bySession = new HashMap<>();
     private final ClientOutput.Batch output = new ClientOutput.Batch();
     private final Authentication authentication;
+    private final SessionMetrics metrics = new SessionMetrics();
+    private final WatchMeter watchMeter = new WatchMeter(metrics);
     private final RefusalLog refusals;
     private final ServingState serving;
     private final ReadOnlyMode readOnly;
@@ -140,6 +143,7 @@ public final class ClientTable implements ClientListener {
 
     /** Sends the event if its session is connected to this member. */
     public void onWatchEvent(WatchEvent event) {
+        watchMeter.onEvent(event);
         Client client = bySession.get(event.sessionId());
         if (client != null) {
             client.output().sendWatchEvent(event);
@@ -296,8 +300,13 @@ public final class ClientTable implements ClientListener {
         return true;
     }
 
+    public SessionMetrics metrics() {
+        return metrics;
+    }
+
     /** Answers ahead of queued requests. The reply echoes the xid: most clients send -4, but the Go client does not. */
     private void authenticate(Client client, int xid, Request.Auth auth) {
+        authentication.countEnsembleRequest(auth.scheme(), auth.credentials(), metrics);
         if (authentication.namesAnotherEnsemble(auth.scheme(), auth.credentials())) {
             // Without an AUTH_FAILED reply, the client tries the other servers of its connect string.
             refusals.onWrongEnsemble(client, auth);

@@ -99,7 +99,8 @@ public final class Replica {
         }
     }
 
-    private void endSnapshot() {
+    /** Builds the tree from the snapshot that is being loaded, if there is one. */
+    public void endSnapshot() {
         if (loading == null) {
             return;
         }

@@ -1,0 +1,40 @@
+package dev.quorate.ensemble.member.client;
+
+import dev.quorate.ensemble.metrics.SessionMetrics;
+import dev.quorate.ensemble.metrics.Tally;
+import dev.quorate.ensemble.tree.model.WatchEvent;
+import org.jspecify.annotations.Nullable;
+
+/** Counts the sessions that each change notifies. The events of one change arrive consecutively. */
+final class WatchMeter {
+    private final SessionMetrics metrics;
+    private @Nullable WatchEvent previous;
+
+    WatchMeter(SessionMetrics metrics) {
+        this.metrics = metrics;
+    }
+
+    void onEvent(WatchEvent event) {
+        // As in ZooKeeper, an event that a session missed while it was disconnected does not count.
+        if (event.zxid() < 0) {
+            return;
+        }
+        Tally tally = switch (event.type()) {
+            case CREATED -> metrics.createdWatches;
+            case DELETED -> metrics.deletedWatches;
+            case DATA_CHANGED -> metrics.changedWatches;
+            case CHILDREN_CHANGED -> metrics.childrenWatches;
+            case DATA_WATCH_REMOVED, CHILD_WATCH_REMOVED, PERSISTENT_WATCH_REMOVED -> null;
+        };
+        if (tally == null) {
+            return;
+        }
+        if (previous != null && previous.zxid() == event.zxid() && previous.type() == event.type()
+                && previous.path().equals(event.path())) {
+            tally.addToLatest(1);
+        } else {
+            tally.record(1);
+        }
+        previous = event;
+    }
+}
