@@ -67,6 +67,7 @@
     <errorprone.version>2.50.0</errorprone.version>
     <nullaway.version>0.14.3</nullaway.version>
     <spotless.version>3.11.0</spotless.version>
+    <palantir.version>2.103.0</palantir.version>
     <spotless.check.phase>process-sources</spotless.check.phase>
     <errorprone.options>-XepDisableWarningsInGeneratedCode -Xep:MissingBraces:ERROR -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:HandleTestAssertionLibraries=true -Xep:MissingSummary:OFF -Xep:InvalidBlockTag:OFF -Xep:StringSplitter:OFF -Xep:ArrayRecordComponent:OFF -Xep:DoNotCallSuggester:OFF -Xep:UnnamedVariable:OFF</errorprone.options>
     <!-- Error Prone warnings slow down the compilation of tests, so only -Pci and -Pfull enable them there. -->
@@ -386,13 +387,10 @@
         <configuration>
           <java>
             <toggleOffOn/>
-            <eclipse>
-              <file>${maven.multiModuleProjectDirectory}/.style/java.xml</file>
-            </eclipse>
-            <importOrder>
-              <order>\#,</order>
-            </importOrder>
-            <removeUnusedImports/>
+            <!-- Also orders and prunes imports. It runs on Maven's JDK, so the sources must parse as Java 17 with previews. -->
+            <palantirJavaFormat>
+              <version>${palantir.version}</version>
+            </palantirJavaFormat>
             <trimTrailingWhitespace/>
             <endWithNewline/>
           </java>

@@ -33,7 +33,10 @@ public final class AdminClient implements AutoCloseable {
     public AdminClient(Duration statusTimeout, Duration commandTimeout) {
         this.statusTimeout = statusTimeout;
         this.commandTimeout = commandTimeout;
-        this.http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).connectTimeout(statusTimeout).build();
+        this.http = HttpClient.newBuilder()
+                .version(HttpClient.Version.HTTP_1_1)
+                .connectTimeout(statusTimeout)
+                .build();
     }
 
     /** Returns the base URI of an admin port. The host is a name, an IPv4 address or an IPv6 address. */
@@ -43,7 +46,9 @@ public final class AdminClient implements AutoCloseable {
 
     /** Fetches the status of a member. */
     public CompletableFuture<MemberStatus> status(URI member) {
-        return send(HttpRequest.newBuilder(member.resolve(Routes.STATUS)).timeout(statusTimeout).build())
+        return send(HttpRequest.newBuilder(member.resolve(Routes.STATUS))
+                        .timeout(statusTimeout)
+                        .build())
                 .thenApply(response -> AdminJson.readResponse(response.body(), MemberStatus.class));
     }
 
@@ -75,15 +80,18 @@ public final class AdminClient implements AutoCloseable {
         return post(member, Routes.SETTINGS, token, AdminJson.write(settings), RuntimeSettings.class);
     }
 
-    private <T extends Record> CompletableFuture<T> post(URI member, String route, String token, String body,
-            Class<T> responseType) {
+    private <T extends Record> CompletableFuture<T> post(
+            URI member, String route, String token, String body, Class<T> responseType) {
         return post(member, route, token, body)
                 .thenApply(response -> AdminJson.readResponse(response.body(), responseType));
     }
 
     private CompletableFuture<HttpResponse<String>> post(URI member, String route, String token, String body) {
-        return send(HttpRequest.newBuilder(member.resolve(route)).timeout(commandTimeout)
-                .header("Authorization", "Bearer " + token).POST(BodyPublishers.ofString(body)).build());
+        return send(HttpRequest.newBuilder(member.resolve(route))
+                .timeout(commandTimeout)
+                .header("Authorization", "Bearer " + token)
+                .POST(BodyPublishers.ofString(body))
+                .build());
     }
 
     private CompletableFuture<HttpResponse<String>> send(HttpRequest request) {

@@ -66,7 +66,12 @@ public final class AdminJson {
      * @throws MalformedBodyException with a message for the sender
      */
     public static <T extends Record> T readRequest(String json, Class<T> type) {
-        return readRequest(json, type, Arrays.stream(type.getRecordComponents()).map(RecordComponent::getName).toList());
+        return readRequest(
+                json,
+                type,
+                Arrays.stream(type.getRecordComponents())
+                        .map(RecordComponent::getName)
+                        .toList());
     }
 
     /** Reads a request whose allowed fields are not the components of its record, such as {@link RuntimeSettings}. */

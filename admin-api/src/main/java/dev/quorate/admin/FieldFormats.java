@@ -95,8 +95,8 @@ final class FieldFormats {
                     ? Long.parseUnsignedLong(text.substring(HEX_PREFIX.length()), 16)
                     : Long.parseLong(text);
         } catch (NumberFormatException e) {
-            throw new InvalidValueException(parser,
-                    "is \"" + text + "\": expected a number, or a string of 0x and hexadecimal digits");
+            throw new InvalidValueException(
+                    parser, "is \"" + text + "\": expected a number, or a string of 0x and hexadecimal digits");
         }
     }
 

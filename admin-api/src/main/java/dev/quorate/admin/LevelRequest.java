@@ -7,4 +7,6 @@ import com.fasterxml.jackson.databind.annotation.JsonDeserialize;
  *
  * @param level the new feature level, which must be one above the current one
  */
-public record LevelRequest(@JsonDeserialize(using = FieldFormats.NumberReader.class) long level) {}
+public record LevelRequest(
+        @JsonDeserialize(using = FieldFormats.NumberReader.class)
+        long level) {}

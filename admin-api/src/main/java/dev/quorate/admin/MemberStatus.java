@@ -128,7 +128,11 @@ public record MemberStatus(
      *
      * @param damage why the data cannot be used for a recovery, or null if it is intact
      */
-    public record Quarantine(String reason, long epoch, @HexNumber long lastZxid, @MayBeNull @Nullable String damage) {}
+    public record Quarantine(
+            String reason,
+            long epoch,
+            @HexNumber long lastZxid,
+            @MayBeNull @Nullable String damage) {}
 
     /**
      * The size of the tree. From feature level 2, writes that would grow it beyond the limit are refused.

@@ -16,12 +16,15 @@ import org.jspecify.annotations.Nullable;
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record ReconfigRequest(
-        @MayBeAbsent @JsonDeserialize(using = FieldFormats.StringsReader.class)
-        @Nullable List<String> add,
-        @MayBeAbsent @JsonDeserialize(using = FieldFormats.MemberIdsReader.class)
-        @Nullable List<Integer> remove,
-        @MayBeAbsent @JsonDeserialize(using = FieldFormats.StringsReader.class)
-        @Nullable List<String> members,
+        @MayBeAbsent @JsonDeserialize(using = FieldFormats.StringsReader.class) @Nullable
+        List<String> add,
+
+        @MayBeAbsent @JsonDeserialize(using = FieldFormats.MemberIdsReader.class) @Nullable
+        List<Integer> remove,
+
+        @MayBeAbsent @JsonDeserialize(using = FieldFormats.StringsReader.class) @Nullable
+        List<String> members,
+
         @MayBeAbsent @HexNumber @Nullable Long fromVersion) {
 
     /** Returns a request that adds and removes members in one step. */

@@ -6,4 +6,7 @@ package dev.quorate.admin;
  * @param config the new configuration, as in {@code /zookeeper/config}
  * @param zxid the transaction that completed the change
  */
-public record ReconfigResponse(String config, @HexNumber long configVersion, @HexNumber long zxid) {}
+public record ReconfigResponse(
+        String config,
+        @HexNumber long configVersion,
+        @HexNumber long zxid) {}

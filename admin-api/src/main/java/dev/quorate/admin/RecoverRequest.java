@@ -8,7 +8,9 @@ import java.util.List;
  *
  * @param lost the ids of the members whose data the sender gives up
  */
-public record RecoverRequest(@JsonDeserialize(using = FieldFormats.NumbersReader.class) List<Long> lost) {
+public record RecoverRequest(
+        @JsonDeserialize(using = FieldFormats.NumbersReader.class)
+        List<Long> lost) {
     /** Returns a request that gives up the data of these members. */
     public static RecoverRequest of(List<Integer> lost) {
         return new RecoverRequest(lost.stream().map(Integer::longValue).toList());

@@ -37,7 +37,9 @@ class AdminClientTest {
             }
         });
         server.start();
-        member = AdminClient.address(server.getAddress().getAddress().getHostAddress(), server.getAddress().getPort());
+        member = AdminClient.address(
+                server.getAddress().getAddress().getHostAddress(),
+                server.getAddress().getPort());
     }
 
     @AfterEach
@@ -56,18 +58,22 @@ class AdminClientTest {
     @Test
     void commandsAreSentInTheReleasedFormat() {
         respond(200, "{\"config\":\"c\",\"configVersion\":\"0x2\",\"zxid\":\"0x3\"}");
-        var request = ReconfigRequest.incremental(List.of("server.4=d"), List.of(2)).onlyFrom(0x100000001L);
+        var request =
+                ReconfigRequest.incremental(List.of("server.4=d"), List.of(2)).onlyFrom(0x100000001L);
         assertThat(client.reconfig(member, "t", request).join()).isEqualTo(new ReconfigResponse("c", 2, 3));
-        assertThat(client.raiseLevel(member, "t", new LevelRequest(2)).join().zxid()).isEqualTo(3);
+        assertThat(client.raiseLevel(member, "t", new LevelRequest(2)).join().zxid())
+                .isEqualTo(3);
         respond(202, "{\"result\":\"handing over\"}");
         assertThat(client.handOver(member, "t").join().result()).isEqualTo("handing over");
         respond(200, "{\"snapCount\":\"5\"}");
         var settings = new RuntimeSettings(Map.of("snapCount", "5"));
         assertThat(client.setSettings(member, "t", settings).join()).isEqualTo(settings);
-        assertThat(requests).containsExactly(
-                "POST /v1/reconfig Bearer t {\"add\":[\"server.4=d\"],\"remove\":[2],\"fromVersion\":\"0x100000001\"}",
-                "POST /v1/level Bearer t {\"level\":2}", "POST /v1/handover Bearer t ",
-                "POST /v1/settings Bearer t {\"snapCount\":\"5\"}");
+        assertThat(requests)
+                .containsExactly(
+                        "POST /v1/reconfig Bearer t {\"add\":[\"server.4=d\"],\"remove\":[2],\"fromVersion\":\"0x100000001\"}",
+                        "POST /v1/level Bearer t {\"level\":2}",
+                        "POST /v1/handover Bearer t ",
+                        "POST /v1/settings Bearer t {\"snapCount\":\"5\"}");
     }
 
     @Test
@@ -83,7 +89,8 @@ class AdminClientTest {
     @Test
     void refusalCarriesStatusCodeAndMessage() {
         respond(409, "{\"code\":\"BadVersion\",\"error\":\"Stale\"}");
-        assertThatThrownBy(client.handOver(member, "t")::join).cause()
+        assertThatThrownBy(client.handOver(member, "t")::join)
+                .cause()
                 .isInstanceOfSatisfying(RequestRefusedException.class, refused -> {
                     assertThat(refused.status()).isEqualTo(409);
                     assertThat(refused.response()).isEqualTo(new ErrorResponse("BadVersion", "Stale"));

@@ -32,8 +32,9 @@ class AdminJsonTest {
         var status = readStatus(RELEASED_STATUS);
         assertThat(status.role()).isEqualTo(MemberStatus.Role.BOOTSTRAPPING);
         assertThat(status.lastLoggedZxid()).isEqualTo(0x8000000200000009L);
-        assertThat(AdminJson.write(status)).isEqualTo(
-                RELEASED_STATUS.replace("\"stayOutReason\":null,", "\"stayOutReason\":null,\"stayOutCode\":null,")
+        assertThat(AdminJson.write(status))
+                .isEqualTo(RELEASED_STATUS
+                        .replace("\"stayOutReason\":null,", "\"stayOutReason\":null,\"stayOutCode\":null,")
                         .replace("\"settings\":", "\"treeSize\":null,\"settings\":"));
     }
 
@@ -49,10 +50,13 @@ class AdminJsonTest {
         for (var field : status.properties()) {
             var name = field.getKey();
             assertThatThrownBy(() -> readStatus(status.deepCopy().without(name).toString()))
-                    .isInstanceOf(MalformedBodyException.class).hasMessageContaining(name);
+                    .isInstanceOf(MalformedBodyException.class)
+                    .hasMessageContaining(name);
             if (!Set.of("change", "stayOutReason", "setAside").contains(name)) {
-                assertThatThrownBy(() -> readStatus(status.deepCopy().putNull(name).toString()))
-                        .isInstanceOf(MalformedBodyException.class).hasMessageContaining(name);
+                assertThatThrownBy(
+                                () -> readStatus(status.deepCopy().putNull(name).toString()))
+                        .isInstanceOf(MalformedBodyException.class)
+                        .hasMessageContaining(name);
             }
         }
     }
@@ -67,17 +71,22 @@ class AdminJsonTest {
     void requestFieldsAcceptStringsIntegersAndLists() {
         assertThat(AdminJson.readRequest("""
                 {"add":"a","remove":[2,"3, 4",""],"fromVersion":["0x10"]}""", ReconfigRequest.class))
-                .isEqualTo(ReconfigRequest.incremental(List.of("a"), List.of(2, 3, 4)).onlyFrom(16));
+                .isEqualTo(ReconfigRequest.incremental(List.of("a"), List.of(2, 3, 4))
+                        .onlyFrom(16));
         assertThat(AdminJson.readRequest("{\"members\":[],\"fromVersion\":-1}", ReconfigRequest.class))
                 .isEqualTo(ReconfigRequest.replacing(List.of()).onlyFrom(-1));
-        assertThat(AdminJson.readRequest("{\"lost\":\"0x2\"}", RecoverRequest.class).lost()).containsExactly(2L);
+        assertThat(AdminJson.readRequest("{\"lost\":\"0x2\"}", RecoverRequest.class)
+                        .lost())
+                .containsExactly(2L);
         assertThat(AdminJson.readRequest("{\"a\":5,\"b\":[\"x\",1]}", RuntimeSettings.class, List.of("a", "b", "c")))
                 .isEqualTo(new RuntimeSettings(Map.of("a", "5", "b", "x,1")));
     }
 
     @Test
     void lastDuplicateCountsAndTextAfterTheObjectIsIgnored() {
-        assertThat(AdminJson.readRequest("{\"level\":1,\"level\":\"2\"} x", LevelRequest.class).level()).isEqualTo(2);
+        assertThat(AdminJson.readRequest("{\"level\":1,\"level\":\"2\"} x", LevelRequest.class)
+                        .level())
+                .isEqualTo(2);
     }
 
     @ParameterizedTest
@@ -95,7 +104,8 @@ class AdminJsonTest {
             {"level":99999999999999999999} => Field level is "99999999999999999999": expected a number""")
     void malformedRequestIsExplained(String body, String message) {
         assertThatThrownBy(() -> AdminJson.readRequest(body, LevelRequest.class))
-                .isInstanceOf(MalformedBodyException.class).hasMessageStartingWith(message);
+                .isInstanceOf(MalformedBodyException.class)
+                .hasMessageStartingWith(message);
     }
 
     @Test

@@ -1,7 +1,7 @@
 package dev.quorate.bench;
 
-import dev.quorate.bench.server.Product;
 import dev.quorate.bench.server.ProcessSettings;
+import dev.quorate.bench.server.Product;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,7 +16,8 @@ import picocli.CommandLine.Option;
 /** The command line of {@code bin/benchmark}. */
 @Command(name = "benchmark", mixinStandardHelpOptions = true, sortOptions = false, description = Benchmark.DESCRIPTION)
 public final class Benchmark implements Callable<Integer> {
-    static final String DESCRIPTION = "Runs the same workloads against Quorate and Apache ZooKeeper and prints a table.";
+    static final String DESCRIPTION =
+            "Runs the same workloads against Quorate and Apache ZooKeeper and prints a table.";
 
     private static final String TABLE_BEGIN = "<!-- results -->";
     private static final String TABLE_END = "<!-- end of results -->";
@@ -76,7 +77,8 @@ public final class Benchmark implements Callable<Integer> {
         List<Side> sides = sides();
         var results = new Results(sides);
         BenchmarkSession.Plan plan = plan();
-        var session = new BenchmarkSession(rows, sides, plan, new ProcessSettings(data, heap, jvmFlags, recordings), results);
+        var session =
+                new BenchmarkSession(rows, sides, plan, new ProcessSettings(data, heap, jvmFlags, recordings), results);
         boolean complete = session.run();
         String table = results.table(rows) + "\n" + Machine.describe(plan, heap, jvmFlags, data);
         System.out.println("\n" + table);
@@ -87,7 +89,10 @@ public final class Benchmark implements Callable<Integer> {
     }
 
     private BenchmarkSession.Plan plan() {
-        return new BenchmarkSession.Plan(valueOrDefault(runs, 5, 1), valueOrDefault(warmUpSeconds, 2, 1), valueOrDefault(seconds, 5, 2),
+        return new BenchmarkSession.Plan(
+                valueOrDefault(runs, 5, 1),
+                valueOrDefault(warmUpSeconds, 2, 1),
+                valueOrDefault(seconds, 5, 2),
                 valueOrDefault(znodes, 1_000_000, 100_000));
     }
 
@@ -138,7 +143,7 @@ public final class Benchmark implements Callable<Integer> {
         if (begin < 0 || end < begin) {
             throw new IOException(file + " has no lines '" + TABLE_BEGIN + "' and '" + TABLE_END + "'.");
         }
-        Files.writeString(file,
-                text.substring(0, begin + TABLE_BEGIN.length()) + "\n" + table + "\n" + text.substring(end));
+        Files.writeString(
+                file, text.substring(0, begin + TABLE_BEGIN.length()) + "\n" + table + "\n" + text.substring(end));
     }
 }

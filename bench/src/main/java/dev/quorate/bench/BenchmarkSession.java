@@ -1,7 +1,7 @@
 package dev.quorate.bench;
 
-import dev.quorate.bench.server.Product;
 import dev.quorate.bench.server.ProcessSettings;
+import dev.quorate.bench.server.Product;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,6 +14,7 @@ final class BenchmarkSession {
 
     /** The generator's share of the CPU time above which a warning is printed. */
     private static final double GENERATOR_SHARE_LIMIT = 0.25;
+
     private static final double PERCENT = 100;
     /**
      * Without this flag, the first row to fill the heap pays for page faults that a long-running server does not have.
@@ -110,8 +111,7 @@ final class BenchmarkSession {
         }
     }
 
-    private void measureAlone(List<? extends Row.OfOneMember> measured, List<Side> order)
-            throws InterruptedException {
+    private void measureAlone(List<? extends Row.OfOneMember> measured, List<Side> order) throws InterruptedException {
         for (Row.OfOneMember row : measured) {
             for (Side side : order) {
                 take(row, side, () -> Sample.of(alone(row, side.product())));
@@ -133,8 +133,13 @@ final class BenchmarkSession {
             String cpu = Double.isNaN(sample.memberCpuMicros())
                     ? ""
                     : ", CPU " + Results.number(sample.memberCpuMicros()) + " µs each";
-            System.err.printf("  %-14s %-14s %10s %s%s%n", row.name(), side.title(), Results.number(sample.value()),
-                    row.unit().symbol(), cpu);
+            System.err.printf(
+                    "  %-14s %-14s %10s %s%s%n",
+                    row.name(),
+                    side.title(),
+                    Results.number(sample.value()),
+                    row.unit().symbol(),
+                    cpu);
             warnIfGeneratorIsExpensive(row, sample);
             return true;
         } catch (IOException e) {
@@ -147,9 +152,9 @@ final class BenchmarkSession {
     private static void warnIfGeneratorIsExpensive(Row row, Sample sample) {
         boolean own = row instanceof Row.Throughput throughput && !throughput.library();
         if (own && sample.generatorShare() > GENERATOR_SHARE_LIMIT) {
-            System.err.printf("  %s: the generator took %.0f %% of the CPU time, so members could do more.%n",
-                    row.name(),
-                    PERCENT * sample.generatorShare());
+            System.err.printf(
+                    "  %s: the generator took %.0f %% of the CPU time, so members could do more.%n",
+                    row.name(), PERCENT * sample.generatorShare());
         }
     }
 

@@ -8,9 +8,9 @@ import dev.quorate.bench.client.Target;
 import dev.quorate.bench.client.Znodes;
 import dev.quorate.bench.server.MemberProcess;
 import dev.quorate.bench.server.Members;
+import dev.quorate.bench.server.ProcessSettings;
 import dev.quorate.bench.server.Product;
 import dev.quorate.bench.server.Profile;
-import dev.quorate.bench.server.ProcessSettings;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -35,11 +35,15 @@ final class Contender implements AutoCloseable {
         this.side = side;
         this.settings = settings;
         this.members = members;
-        this.target = new Target(members.clients(), members::cpuNanos, Duration.ofSeconds(plan.warmUpSeconds()),
+        this.target = new Target(
+                members.clients(),
+                members::cpuNanos,
+                Duration.ofSeconds(plan.warmUpSeconds()),
                 Duration.ofSeconds(plan.seconds()));
     }
 
-    static Contender start(Side side, ProcessSettings settings, BenchmarkSession.Plan plan) throws IOException, InterruptedException {
+    static Contender start(Side side, ProcessSettings settings, BenchmarkSession.Plan plan)
+            throws IOException, InterruptedException {
         Members members = Members.start(side.product(), MEMBERS, settings);
         try {
             var contender = new Contender(side, settings, members, plan);
@@ -53,7 +57,8 @@ final class Contender implements AutoCloseable {
 
     private void prepare() throws IOException {
         Znodes.prepare(members.clients(), Row.SMALL, Row.LARGE);
-        Generator.run(Load.pipelined(Mix.MIXED, Row.SMALL),
+        Generator.run(
+                Load.pipelined(Mix.MIXED, Row.SMALL),
                 target.lasting(target.warmUp().multipliedBy(FIRST_WARM_UPS), Duration.ZERO));
         for (MemberProcess member : members.processes()) {
             roles.put(member.id(), member.mode().orElse("not serving"));
@@ -67,12 +72,15 @@ final class Contender implements AutoCloseable {
     /** Measures one row. On return, all requests are answered and all members are serving. */
     Sample measure(Row.OfEnsemble row) throws IOException, InterruptedException {
         return switch (row) {
-            case Row.Throughput throughput -> Sample.of(throughput.library()
-                    ? LibraryLoad.run(throughput.load(), target)
-                    : Generator.run(throughput.load(), warmedFor(throughput.load())));
-            case Row.LeaderGap gap -> gap.removal() == Row.Removal.COMMAND && side.product() == Product.ZOOKEEPER
-                    ? Sample.of(Double.NaN)
-                    : LeaderGaps.measure(members, gap.removal());
+            case Row.Throughput throughput ->
+                Sample.of(
+                        throughput.library()
+                                ? LibraryLoad.run(throughput.load(), target)
+                                : Generator.run(throughput.load(), warmedFor(throughput.load())));
+            case Row.LeaderGap gap ->
+                gap.removal() == Row.Removal.COMMAND && side.product() == Product.ZOOKEEPER
+                        ? Sample.of(Double.NaN)
+                        : LeaderGaps.measure(members, gap.removal());
         };
     }
 
@@ -100,8 +108,10 @@ final class Contender implements AutoCloseable {
                 member.dumpRecording(recordings);
             }
             for (Map.Entry<Integer, String> role : roles.entrySet()) {
-                Profile.print(side.title() + " member " + role.getKey() + ", " + role.getValue(),
-                        Profile.file(recordings, side.product(), role.getKey()), System.out);
+                Profile.print(
+                        side.title() + " member " + role.getKey() + ", " + role.getValue(),
+                        Profile.file(recordings, side.product(), role.getKey()),
+                        System.out);
             }
         }
     }

@@ -24,9 +24,11 @@ final class LeaderGaps {
     private static final int UNCOUNTED_ROUNDS = 3;
     /** Hand-overs restart no process, so a longer warm-up lets JIT compilation finish. */
     private static final int UNCOUNTED_HAND_OVERS = 12;
+
     private static final int WRITERS_PER_MEMBER = 2;
     /** The number of acknowledged writes of each client before and after the leader change. */
     private static final int WRITES_EACH_SIDE = 200;
+
     private static final long LIMIT_NANOS = TimeUnit.SECONDS.toNanos(60);
     private static final int REDIAL_MS = 2;
     private static final double NANOS_PER_MS = 1e6;
@@ -45,7 +47,11 @@ final class LeaderGaps {
             MemberProcess leader = members.leader();
             List<Writer> writers = changeLeader(members, leader, removal);
             if (round >= 0) {
-                gapsMs[round] = writers.stream().mapToLong(Writer::longestGapNanos).max().orElseThrow() / NANOS_PER_MS;
+                gapsMs[round] = writers.stream()
+                                .mapToLong(Writer::longestGapNanos)
+                                .max()
+                                .orElseThrow()
+                        / NANOS_PER_MS;
                 disconnects += writers.stream().mapToInt(Writer::disconnects).sum();
             }
             if (removal != Row.Removal.COMMAND) {
@@ -60,7 +66,8 @@ final class LeaderGaps {
     private static List<Writer> changeLeader(Members members, MemberProcess leader, Row.Removal removal)
             throws IOException, InterruptedException {
         List<InetSocketAddress> others = members.clients().stream()
-                .filter(client -> !client.equals(leader.client())).toList();
+                .filter(client -> !client.equals(leader.client()))
+                .toList();
         var writers = new ArrayList<Writer>();
         try {
             for (int i = 0; i < WRITERS_PER_MEMBER * others.size(); i++) {
@@ -87,7 +94,9 @@ final class LeaderGaps {
 
     private static void awaitWrites(List<Writer> writers) throws IOException, InterruptedException {
         long deadline = System.nanoTime() + LIMIT_NANOS;
-        int[] goals = writers.stream().mapToInt(writer -> writer.writes() + WRITES_EACH_SIDE).toArray();
+        int[] goals = writers.stream()
+                .mapToInt(writer -> writer.writes() + WRITES_EACH_SIDE)
+                .toArray();
         while (IntStream.range(0, goals.length).anyMatch(i -> writers.get(i).writes() < goals[i])) {
             if (System.nanoTime() > deadline) {
                 throw new IOException("Writes did not resume within 60 s.");

@@ -17,29 +17,44 @@ final class Machine {
 
     private Machine() {}
 
-    static String describe(BenchmarkSession.Plan plan, String heap, List<String> jvmFlags, Path data) throws IOException {
+    static String describe(BenchmarkSession.Plan plan, String heap, List<String> jvmFlags, Path data)
+            throws IOException {
         var system = ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class);
         return """
                 Measured on %s: %d × %s, %d GiB memory, %s %s, data on %s, TCP with %s, Java %s.
                 %d interleaved run(s), windows of %d s after %d s of warm-up, heap %s for every member%s.
-                """.formatted(LocalDate.now(ZoneOffset.UTC), system.getAvailableProcessors(), cpuModel(),
-                Math.round(system.getTotalMemorySize() / (double) (1 << 30)), system.getName(), system.getVersion(),
-                Files.getFileStore(data).type().toUpperCase(Locale.ROOT), congestionControl(), Runtime.version(),
-                plan.runs(), plan.seconds(), plan.warmUpSeconds(), heap,
-                jvmFlags.isEmpty() ? "" : ", " + String.join(" ", jvmFlags));
+                """.formatted(
+                        LocalDate.now(ZoneOffset.UTC),
+                        system.getAvailableProcessors(),
+                        cpuModel(),
+                        Math.round(system.getTotalMemorySize() / (double) (1 << 30)),
+                        system.getName(),
+                        system.getVersion(),
+                        Files.getFileStore(data).type().toUpperCase(Locale.ROOT),
+                        congestionControl(),
+                        Runtime.version(),
+                        plan.runs(),
+                        plan.seconds(),
+                        plan.warmUpSeconds(),
+                        heap,
+                        jvmFlags.isEmpty() ? "" : ", " + String.join(" ", jvmFlags));
     }
 
     /** Some algorithms pace packets with timers, which costs CPU time even on loopback. */
     private static String congestionControl() throws IOException {
-        return Files.isReadable(CONGESTION_CONTROL) ? Files.readString(CONGESTION_CONTROL).strip() : "its defaults";
+        return Files.isReadable(CONGESTION_CONTROL)
+                ? Files.readString(CONGESTION_CONTROL).strip()
+                : "its defaults";
     }
 
     private static String cpuModel() throws IOException {
         if (!Files.isReadable(CPU_INFO)) {
             return System.getProperty("os.arch");
         }
-        return Files.readAllLines(CPU_INFO).stream().filter(line -> line.startsWith("model name"))
-                .map(line -> line.substring(line.indexOf(':') + 1).strip()).findFirst()
+        return Files.readAllLines(CPU_INFO).stream()
+                .filter(line -> line.startsWith("model name"))
+                .map(line -> line.substring(line.indexOf(':') + 1).strip())
+                .findFirst()
                 .orElse(System.getProperty("os.arch"));
     }
 }

@@ -21,7 +21,8 @@ final class Results {
     }
 
     void add(Row row, Side side, Sample sample) {
-        samples.computeIfAbsent(row, key -> new LinkedHashMap<>()).computeIfAbsent(side, key -> new ArrayList<>())
+        samples.computeIfAbsent(row, key -> new LinkedHashMap<>())
+                .computeIfAbsent(side, key -> new ArrayList<>())
                 .add(sample);
     }
 
@@ -38,33 +39,48 @@ final class Results {
 
     private String line(Row row) {
         var out = new StringBuilder("| ").append(row.title()).append(" |");
-        sides.forEach(side -> out.append(" ").append(number(median(row, side, Sample::value))).append(" ")
-                .append(row.unit().symbol()).append(disconnects(row, side)).append(" |"));
+        sides.forEach(side -> out.append(" ")
+                .append(number(median(row, side, Sample::value)))
+                .append(" ")
+                .append(row.unit().symbol())
+                .append(disconnects(row, side))
+                .append(" |"));
         if (sides.size() > 1) {
-            double ratio = row.unit().ratio(median(row, sides.get(0), Sample::value),
-                    median(row, sides.get(1), Sample::value));
+            double ratio = row.unit()
+                    .ratio(median(row, sides.get(0), Sample::value), median(row, sides.get(1), Sample::value));
             out.append(" **").append(number(ratio)).append("** |");
         }
-        out.append(pair(row, Sample::p50Ms, "")).append(pair(row, Sample::p99Ms, ""))
+        out.append(pair(row, Sample::p50Ms, ""))
+                .append(pair(row, Sample::p99Ms, ""))
                 .append(pair(row, Sample::memberCpuMicros, ""));
-        return out.append(pair(row, sample -> PERCENT * sample.generatorShare(), " %")).append("\n").toString();
+        return out.append(pair(row, sample -> PERCENT * sample.generatorShare(), " %"))
+                .append("\n")
+                .toString();
     }
 
     /** Formats the total number of disconnects over all runs, for rows that count them. */
     private String disconnects(Row row, Side side) {
         double[] counts = samples.getOrDefault(row, Map.of()).getOrDefault(side, List.of()).stream()
-                .mapToDouble(Sample::disconnects).filter(Double::isFinite).toArray();
-        return counts.length == 0 ? "" : ", %.0f disconnects".formatted(Arrays.stream(counts).sum());
+                .mapToDouble(Sample::disconnects)
+                .filter(Double::isFinite)
+                .toArray();
+        return counts.length == 0
+                ? ""
+                : ", %.0f disconnects".formatted(Arrays.stream(counts).sum());
     }
 
     private String pair(Row row, ToDoubleFunction<Sample> field, String suffix) {
-        List<String> numbers = sides.stream().map(side -> median(row, side, field)).filter(Double::isFinite)
-                .map(value -> number(value) + suffix).toList();
+        List<String> numbers = sides.stream()
+                .map(side -> median(row, side, field))
+                .filter(Double::isFinite)
+                .map(value -> number(value) + suffix)
+                .toList();
         return " " + String.join(" / ", numbers) + " |";
     }
 
     private double median(Row row, Side side, ToDoubleFunction<Sample> field) {
-        return median(samples.getOrDefault(row, Map.of()).getOrDefault(side, List.of()).stream().mapToDouble(field)
+        return median(samples.getOrDefault(row, Map.of()).getOrDefault(side, List.of()).stream()
+                .mapToDouble(field)
                 .toArray());
     }
 

@@ -96,7 +96,8 @@ sealed interface Row {
 
     /** Returns all rows in the order of the table. */
     static List<Row> all() {
-        return List.of(throughput("creates", "creates, 100 B", Load.pipelined(Mix.CREATES, SMALL)),
+        return List.of(
+                throughput("creates", "creates, 100 B", Load.pipelined(Mix.CREATES, SMALL)),
                 throughput("writes", "writes, 100 B", Load.pipelined(Mix.WRITES, SMALL)),
                 throughput("writes-1k", "writes, 1 KiB", Load.pipelined(Mix.WRITES, LARGE)),
                 throughput("reads", "reads, 100 B", Load.pipelined(Mix.READS, SMALL)),

@@ -10,8 +10,8 @@ import dev.quorate.bench.client.Measurement;
  * @param generatorShare the generator's share, from 0 to 1, of the CPU time that it and the members used
  * @param disconnects the number of established connections to followers that broke during leader changes
  */
-record Sample(double value, double p50Ms, double p99Ms, double memberCpuMicros, double generatorShare,
-        double disconnects) {
+record Sample(
+        double value, double p50Ms, double p99Ms, double memberCpuMicros, double generatorShare, double disconnects) {
     static Sample of(double value) {
         return ofGap(value, Double.NaN);
     }
@@ -21,7 +21,12 @@ record Sample(double value, double p50Ms, double p99Ms, double memberCpuMicros, 
     }
 
     static Sample of(Measurement measurement) {
-        return new Sample(measurement.operationsPerSecond(), measurement.latencyMs(50), measurement.latencyMs(99),
-                measurement.memberCpuMicros(), measurement.generatorShare(), Double.NaN);
+        return new Sample(
+                measurement.operationsPerSecond(),
+                measurement.latencyMs(50),
+                measurement.latencyMs(99),
+                measurement.memberCpuMicros(),
+                measurement.generatorShare(),
+                Double.NaN);
     }
 }

@@ -5,8 +5,8 @@ import dev.quorate.bench.client.Znodes;
 import dev.quorate.bench.server.LiveHeap;
 import dev.quorate.bench.server.MemberProcess;
 import dev.quorate.bench.server.Members;
-import dev.quorate.bench.server.Product;
 import dev.quorate.bench.server.ProcessSettings;
+import dev.quorate.bench.server.Product;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.EnumMap;
@@ -19,6 +19,7 @@ final class SingleMember {
     private static final int POLL_MS = 1;
     /** Several times the size of the znodes. */
     private static final String HEAP_OF_FILLED_MEMBER = "3g";
+
     private static final double NANOS_PER_MS = 1e6;
 
     private final ProcessSettings settings;
@@ -61,7 +62,8 @@ final class SingleMember {
         Path archive = classArchives.get(product);
         if (archive == null) {
             archive = settings.dataRoot().resolve(product.title() + ".jsa");
-            try (Members members = Members.start(product, 1, settings.withFlag("-XX:ArchiveClassesAtExit=" + archive))) {
+            try (Members members =
+                    Members.start(product, 1, settings.withFlag("-XX:ArchiveClassesAtExit=" + archive))) {
                 isServing(members.processes().getFirst());
             }
             archive.toFile().deleteOnExit();

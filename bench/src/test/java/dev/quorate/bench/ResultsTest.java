@@ -12,7 +12,10 @@ class ResultsTest {
     private static final Side THEIRS = Side.of(Product.ZOOKEEPER);
 
     private static Row row(String name) {
-        return Row.all().stream().filter(row -> row.name().equals(name)).findFirst().orElseThrow();
+        return Row.all().stream()
+                .filter(row -> row.name().equals(name))
+                .findFirst()
+                .orElseThrow();
     }
 
     @Test
@@ -24,22 +27,25 @@ class ResultsTest {
 
     @Test
     void numbersKeepThreeDigits() {
-        assertThat(List.of(Results.number(12_345.6), Results.number(12.345), Results.number(1.2345),
-                Results.number(0.12345), Results.number(Double.NaN)))
+        assertThat(List.of(
+                        Results.number(12_345.6),
+                        Results.number(12.345),
+                        Results.number(1.2345),
+                        Results.number(0.12345),
+                        Results.number(Double.NaN)))
                 .containsExactly("12,346", "12.3", "1.23", "0.123", "–");
     }
 
     @Test
     void ratioAboveOneIsBetterForRatesAndTimes() {
         var results = new Results(List.of(OURS, THEIRS));
-        for (double noise : new double[]{-1, 0, 1}) {
+        for (double noise : new double[] {-1, 0, 1}) {
             results.add(row("reads"), OURS, new Sample(3_000 + noise, 1, 2, 10, 0.125, Double.NaN));
             results.add(row("reads"), THEIRS, new Sample(1_000 + noise, 3, 4, 20, 0.0625, Double.NaN));
             results.add(row("leader-kill"), OURS, Sample.ofGap(50 + noise, 0));
             results.add(row("leader-kill"), THEIRS, Sample.ofGap(400 + noise, 4));
         }
-        assertThat(results.table(Row.all())).isEqualTo(
-                """
+        assertThat(results.table(Row.all())).isEqualTo("""
                         | row | Quorate | ZooKeeper | ratio | p50 ms | p99 ms | CPU µs | generator's CPU |
                         |---|---:|---:|---:|---:|---:|---:|---:|
                         | reads, 100 B | 3,000 ops/s | 1,000 ops/s | **3.00** | 1.00 / 3.00 | 2.00 / 4.00 | 10.0 / 20.0 \

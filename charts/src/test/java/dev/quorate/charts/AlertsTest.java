@@ -40,8 +40,10 @@ class AlertsTest {
         }
         Files.copy(Chart.FOLDER.resolve("files").resolve("alerts.yaml"), folder.resolve("alerts.yaml"));
         Files.copy(TESTS, folder.resolve("alerts_test.yaml"));
-        var promtool = new ProcessBuilder("promtool", "test", "rules", "alerts_test.yaml").directory(folder.toFile())
-                .redirectErrorStream(true).start();
+        var promtool = new ProcessBuilder("promtool", "test", "rules", "alerts_test.yaml")
+                .directory(folder.toFile())
+                .redirectErrorStream(true)
+                .start();
         var output = new String(promtool.getInputStream().readAllBytes(), UTF_8);
         assertThat(promtool.waitFor(1, TimeUnit.MINUTES)).isTrue();
         assertThat(promtool.exitValue()).as(output).isZero();
@@ -57,22 +59,29 @@ class AlertsTest {
                 assertThat(alert.get("annotations").path("runbook_url").asText())
                         .isEqualTo("https://example.com/manual/operate/runbooks.md#" + anchor);
             });
-            assertThat(runbooks).filteredOn(line -> line.startsWith("## ")).containsExactlyInAnyOrderElementsOf(
-                    alerts.stream().map(alert -> "## " + alert.get("alert").asText()).toList());
+            assertThat(runbooks)
+                    .filteredOn(line -> line.startsWith("## "))
+                    .containsExactlyInAnyOrderElementsOf(alerts.stream()
+                            .map(alert -> "## " + alert.get("alert").asText())
+                            .toList());
         }
     }
 
     @Test
     void alertsHaveNoRunbookUrlByDefault() {
-        assertThat(Chart.render("metrics.prometheusRule.enabled=true")).contains("alert: QuorateNoQuorum")
+        assertThat(Chart.render("metrics.prometheusRule.enabled=true"))
+                .contains("alert: QuorateNoQuorum")
                 .doesNotContain("runbook_url");
     }
 
     private static List<JsonNode> renderedAlerts(String docsUrl) {
         var rendered = Chart.render("metrics.prometheusRule.enabled=true", "metrics.prometheusRule.docsUrl=" + docsUrl);
-        var rule = Chart.objects(rendered).stream().filter(object -> object.getKind().equals("PrometheusRule"))
-                .findFirst().orElseThrow();
-        JsonNode spec = new ObjectMapper().valueToTree(rule.getAdditionalProperties().get("spec"));
+        var rule = Chart.objects(rendered).stream()
+                .filter(object -> object.getKind().equals("PrometheusRule"))
+                .findFirst()
+                .orElseThrow();
+        JsonNode spec =
+                new ObjectMapper().valueToTree(rule.getAdditionalProperties().get("spec"));
         return spec.findParents("alert");
     }
 
@@ -80,21 +89,27 @@ class AlertsTest {
     @Test
     void alertsAndDashboardUseOnlyExistingMetrics() throws IOException {
         var known = new TreeSet<String>();
-        Pattern.compile("(?m)^\\| `([a-z_]+)` \\| ([a-z]+)").matcher(Files.readString(PAGE)).results().forEach(row -> {
-            known.add(row.group(1));
-            if (row.group(2).equals("summary") || row.group(2).equals("histogram")) {
-                List.of("_count", "_sum", "_bucket").forEach(part -> known.add(row.group(1) + part));
-            }
-        });
+        Pattern.compile("(?m)^\\| `([a-z_]+)` \\| ([a-z]+)")
+                .matcher(Files.readString(PAGE))
+                .results()
+                .forEach(row -> {
+                    known.add(row.group(1));
+                    if (row.group(2).equals("summary") || row.group(2).equals("histogram")) {
+                        List.of("_count", "_sum", "_bucket").forEach(part -> known.add(row.group(1) + part));
+                    }
+                });
         var asked = new TreeSet<String>();
-        for (var rule : new ObjectMapper(new YAMLFactory()).readTree(Chart.file("files/alerts.yaml"))
+        for (var rule : new ObjectMapper(new YAMLFactory())
+                .readTree(Chart.file("files/alerts.yaml"))
                 .findValuesAsText("expr")) {
             asked.addAll(metrics(rule));
         }
         var dashboard = new ObjectMapper().readTree(Chart.file("files/dashboard.json"));
         dashboard.findValuesAsText("expr").forEach(expression -> asked.addAll(metrics(expression)));
-        dashboard.findValuesAsText("query").stream().filter(query -> query.startsWith("label_values("))
-                .forEach(query -> asked.add(query.substring("label_values(".length()).split("[{,]")[0]));
+        dashboard.findValuesAsText("query").stream()
+                .filter(query -> query.startsWith("label_values("))
+                .forEach(query ->
+                        asked.add(query.substring("label_values(".length()).split("[{,]")[0]));
         assertThat(asked).contains("quorate_ensemble_condition", "fsynctime_sum", "quorum_size", "elections");
         asked.removeIf(metric -> metric.matches("(jvm|process)_.*"));
         assertThat(known).containsAll(asked);
@@ -102,10 +117,16 @@ class AlertsTest {
 
     /** Returns the names in a PromQL expression that are not functions, keywords or labels. */
     private static Set<String> metrics(String expression) {
-        var bare = expression.replaceAll("\\{[^}]*\\}", " ").replaceAll("(by|on) *\\([^)]*\\)", " ")
+        var bare = expression
+                .replaceAll("\\{[^}]*\\}", " ")
+                .replaceAll("(by|on) *\\([^)]*\\)", " ")
                 .replaceAll("\\[[^]]*\\]", " ");
-        return Pattern.compile("[a-z_]{3,}(?![a-z_(]| *\\()").matcher(bare).results().map(MatchResult::group)
-                .filter(name -> !KEYWORDS.contains(name)).collect(Collectors.toSet());
+        return Pattern.compile("[a-z_]{3,}(?![a-z_(]| *\\()")
+                .matcher(bare)
+                .results()
+                .map(MatchResult::group)
+                .filter(name -> !KEYWORDS.contains(name))
+                .collect(Collectors.toSet());
     }
 
     private static boolean onPath(String program) {

@@ -42,10 +42,12 @@ final class Chart {
 
     /** Parses rendered YAML into objects, sorted by kind, namespace and name. */
     static List<GenericKubernetesResource> objects(String rendered) {
-        return Stream.of(rendered.split("(?m)^---$")).filter(text -> text.contains("kind:"))
+        return Stream.of(rendered.split("(?m)^---$"))
+                .filter(text -> text.contains("kind:"))
                 .map(text -> Serialization.unmarshal(text, GenericKubernetesResource.class))
                 .sorted(Comparator.comparing(GenericKubernetesResource::getKind)
-                        .thenComparing(object -> String.valueOf(object.getMetadata().getNamespace()))
+                        .thenComparing(
+                                object -> String.valueOf(object.getMetadata().getNamespace()))
                         .thenComparing(object -> object.getMetadata().getName()))
                 .toList();
     }

@@ -24,6 +24,7 @@ class DocLinksTest {
     private static final Pattern INLINE_CODE = Pattern.compile("`[^`]*`");
     /** The target of an inline link, an image or a link definition. */
     private static final Pattern LINK = Pattern.compile("(?m)(?:\\]\\(|^\\[[^]\\n]+\\]: +)([^)\\s]+)");
+
     private static final Pattern ABSOLUTE_URL = Pattern.compile("[a-z]+:.*");
     private static final Pattern HEADING = Pattern.compile("(?m)^#{1,6} +(.+)$");
     /** A path from the repository's root to a page. The lookbehind excludes URLs of other projects' pages. */
@@ -31,7 +32,9 @@ class DocLinksTest {
 
     @Test
     void relativeLinksAndAnchorsResolve() throws IOException {
-        var pages = files(ROOT).stream().filter(file -> file.toString().endsWith(".md")).toList();
+        var pages = files(ROOT).stream()
+                .filter(file -> file.toString().endsWith(".md"))
+                .toList();
         assertThat(pages).contains(ROOT.resolve("README.md"));
         var broken = new ArrayList<String>();
         for (var page : pages) {
@@ -99,7 +102,10 @@ class DocLinksTest {
         var anchors = new HashSet<String>();
         var headings = HEADING.matcher(prose(page));
         while (headings.find()) {
-            var slug = headings.group(1).strip().toLowerCase(Locale.ROOT).replaceAll("[^\\p{L}\\p{N}_ -]", "")
+            var slug = headings.group(1)
+                    .strip()
+                    .toLowerCase(Locale.ROOT)
+                    .replaceAll("[^\\p{L}\\p{N}_ -]", "")
                     .replace(' ', '-');
             var anchor = slug;
             for (int repeat = 1; !anchors.add(anchor); repeat++) {
@@ -119,7 +125,8 @@ class DocLinksTest {
             for (var child : children) {
                 if (Files.isRegularFile(child)) {
                     files.add(child);
-                } else if (Files.isDirectory(child) && !SKIPPED_DIRECTORIES.contains(child.getFileName().toString())) {
+                } else if (Files.isDirectory(child)
+                        && !SKIPPED_DIRECTORIES.contains(child.getFileName().toString())) {
                     files.addAll(files(child));
                 }
             }

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.crds.EnsembleSpec;
 import dev.quorate.crds.StorageSpec;
-import dev.quorate.operator.desired.DesiredState;
 import dev.quorate.operator.desired.ClusterIdentity;
-import dev.quorate.operator.desired.ResourceNames;
+import dev.quorate.operator.desired.DesiredState;
 import dev.quorate.operator.desired.Owner;
+import dev.quorate.operator.desired.ResourceNames;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Service;
@@ -20,15 +20,20 @@ import org.junit.jupiter.api.Test;
 /** Checks that the chart's PodMonitor and ServiceMonitor match the objects that the operator creates. */
 class MonitorsTest {
     private static final ClusterIdentity IDENTITY = ClusterIdentity.ofNew("cluster", 3, Set.of());
-    private static final DesiredState DESIRED = new DesiredState(new ResourceNames("ns", "zk"), new Owner("zk", "uid"),
-            EnsembleSpec.of(3, "i", StorageSpec.defaults()), IDENTITY, IDENTITY.initialMembers());
+    private static final DesiredState DESIRED = new DesiredState(
+            new ResourceNames("ns", "zk"),
+            new Owner("zk", "uid"),
+            EnsembleSpec.of(3, "i", StorageSpec.defaults()),
+            IDENTITY,
+            IDENTITY.initialMembers());
 
     @Test
     void podMonitorSelectsMembersByAnExistingPort() {
         var monitor = members("PodMonitor");
         var pod = DESIRED.pod(1, "claim", true, List.of());
         assertThat(pod.getMetadata().getLabels()).containsAllEntriesOf(selector(monitor));
-        assertThat(pod.getSpec().getContainers().getFirst().getPorts()).extracting(port -> port.getName())
+        assertThat(pod.getSpec().getContainers().getFirst().getPorts())
+                .extracting(port -> port.getName())
                 .contains(port(monitor, "podMetricsEndpoints"));
     }
 
@@ -37,17 +42,25 @@ class MonitorsTest {
         var monitor = members("ServiceMonitor");
         List<HasMetadata> made = Stream.concat(DESIRED.prerequisites().stream(), DESIRED.supportingObjects(3).stream())
                 .toList();
-        assertThat(made).filteredOn(object -> object instanceof Service service
-                && service.getMetadata().getLabels().entrySet().containsAll(selector(monitor).entrySet())
-                && service.getSpec().getPorts().stream()
-                        .anyMatch(port -> port.getName().equals(port(monitor, "endpoints"))))
-                .extracting(object -> object.getMetadata().getName()).containsExactly("zk-metrics");
+        assertThat(made)
+                .filteredOn(object -> object instanceof Service service
+                        && service.getMetadata()
+                                .getLabels()
+                                .entrySet()
+                                .containsAll(selector(monitor).entrySet())
+                        && service.getSpec().getPorts().stream()
+                                .anyMatch(port -> port.getName().equals(port(monitor, "endpoints"))))
+                .extracting(object -> object.getMetadata().getName())
+                .containsExactly("zk-metrics");
     }
 
     private static GenericKubernetesResource members(String kind) {
-        return Chart.objects(Chart.render("metrics.memberPodMonitor.enabled=true",
-                "metrics.memberServiceMonitor.enabled=true")).stream()
-                .filter(object -> object.getKind().equals(kind)).findFirst().orElseThrow();
+        return Chart.objects(Chart.render(
+                        "metrics.memberPodMonitor.enabled=true", "metrics.memberServiceMonitor.enabled=true"))
+                .stream()
+                .filter(object -> object.getKind().equals(kind))
+                .findFirst()
+                .orElseThrow();
     }
 
     private static Map<String, String> selector(GenericKubernetesResource monitor) {

@@ -20,14 +20,25 @@ import org.junit.jupiter.api.Test;
 /** Tests the rendered chart. {@code -Dtest.jvm.args=-Dquorate.update=true} regenerates the golden files. */
 class RenderingTest {
     private static final Path GOLDEN = Path.of("src/test/resources/golden");
-    private static final String[] EVERYTHING = {"networkPolicy.enabled=true", "metrics.podMonitor.enabled=true",
-            "metrics.serviceMonitor.enabled=true", "metrics.memberPodMonitor.enabled=true",
-            "metrics.memberServiceMonitor.enabled=true",
-            "metrics.prometheusRule.enabled=true", "metrics.dashboard.enabled=true",
-            "metrics.podMonitor.labels.release=prometheus", "commonLabels.team=a", "podAnnotations.note=b",
-            "priorityClassName=high", "watch.namespaces[0]=one", "watch.namespaces[1]=two",
-            "image.digest=sha256:" + "0".repeat(64),
-            "extraEnv[0].name=JAVA_TOOL_OPTIONS", "extraEnv[0].value=-Xlog:gc", "imagePullSecrets[0].name=pull"};
+    private static final String[] EVERYTHING = {
+        "networkPolicy.enabled=true",
+        "metrics.podMonitor.enabled=true",
+        "metrics.serviceMonitor.enabled=true",
+        "metrics.memberPodMonitor.enabled=true",
+        "metrics.memberServiceMonitor.enabled=true",
+        "metrics.prometheusRule.enabled=true",
+        "metrics.dashboard.enabled=true",
+        "metrics.podMonitor.labels.release=prometheus",
+        "commonLabels.team=a",
+        "podAnnotations.note=b",
+        "priorityClassName=high",
+        "watch.namespaces[0]=one",
+        "watch.namespaces[1]=two",
+        "image.digest=sha256:" + "0".repeat(64),
+        "extraEnv[0].name=JAVA_TOOL_OPTIONS",
+        "extraEnv[0].value=-Xlog:gc",
+        "imagePullSecrets[0].name=pull"
+    };
 
     @Test
     void defaultsMatchGoldenFile() throws IOException {
@@ -41,22 +52,29 @@ class RenderingTest {
 
     @Test
     void allNamespacesMatchGoldenFile() throws IOException {
-        golden("all-namespaces", Chart.render("watch.allNamespaces=true", "replicaCount=1", "rbac.readNodes=false",
-                "metrics.memberPodMonitor.enabled=true"));
+        golden(
+                "all-namespaces",
+                Chart.render(
+                        "watch.allNamespaces=true",
+                        "replicaCount=1",
+                        "rbac.readNodes=false",
+                        "metrics.memberPodMonitor.enabled=true"));
     }
 
     @Test
     void lintFindsNothing() {
         var result = new Helm(Chart.FOLDER).lint().strict().call();
-        assertThat(result.isFailed()).as(String.join("\n", result.getMessages())).isFalse();
+        assertThat(result.isFailed())
+                .as(String.join("\n", result.getMessages()))
+                .isFalse();
     }
 
     @Test
     void invalidValueIsRejected() {
         assertThatThrownBy(() -> Chart.render("replicaCount=many")).hasMessageContaining("replicaCount");
         assertThatThrownBy(() -> Chart.render("replicas=3")).hasMessageContaining("replicas");
-        assertThatThrownBy(() -> Chart.render("serviceAccount.create=false")).hasMessageContaining(
-                "serviceAccount.name is required");
+        assertThatThrownBy(() -> Chart.render("serviceAccount.create=false"))
+                .hasMessageContaining("serviceAccount.name is required");
     }
 
     @Test
@@ -76,10 +94,12 @@ class RenderingTest {
 
     @Test
     void labelsAreUniqueAndSelectorLabelsCannotBeOverridden() throws IOException {
-        var strict = new ObjectMapper(
-                YAMLFactory.builder().enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION).build());
-        for (String text : Chart.render("commonLabels.team=a", "podLabels.team=b",
-                "commonLabels.app\\.kubernetes\\.io/name=mine").split("(?m)^---$")) {
+        var strict = new ObjectMapper(YAMLFactory.builder()
+                .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
+                .build());
+        for (String text : Chart.render(
+                        "commonLabels.team=a", "podLabels.team=b", "commonLabels.app\\.kubernetes\\.io/name=mine")
+                .split("(?m)^---$")) {
             JsonNode object = strict.readTree(text);
             if (object.path("kind").asText().equals("Deployment")) {
                 JsonNode labels = object.at("/spec/template/metadata/labels");
@@ -93,9 +113,12 @@ class RenderingTest {
     @Test
     void crdIsKeptOnUninstall() {
         var definition = Chart.objects(Chart.render()).stream()
-                .filter(object -> object.getKind().equals("CustomResourceDefinition")).toList();
-        assertThat(definition).singleElement().satisfies(
-                crd -> assertThat(crd.getMetadata().getAnnotations()).containsEntry("helm.sh/resource-policy", "keep"));
+                .filter(object -> object.getKind().equals("CustomResourceDefinition"))
+                .toList();
+        assertThat(definition)
+                .singleElement()
+                .satisfies(crd -> assertThat(crd.getMetadata().getAnnotations())
+                        .containsEntry("helm.sh/resource-policy", "keep"));
         assertThat(Chart.render("crds.install=false")).doesNotContain("CustomResourceDefinition");
     }
 
@@ -108,25 +131,30 @@ class RenderingTest {
             }
             if (role.getKind().equals("ClusterRole")) {
                 assertThat(role.getMetadata().getName()).endsWith("-nodes");
-                assertThat(Serialization.asYaml(role.get("rules"))).doesNotContain("create", "patch", "update",
-                        "delete", "secrets");
+                assertThat(Serialization.asYaml(role.get("rules")))
+                        .doesNotContain("create", "patch", "update", "delete", "secrets");
             }
         }
     }
 
     @Test
     void namesFitWithLongestReleaseName() {
-        var longest = Chart.template().withName("r".repeat(53)).withNamespace("n".repeat(63)).call();
-        assertThat(Chart.objects(longest)).filteredOn(object -> !object.getKind().startsWith("ClusterRole"))
-                .extracting(object -> object.getMetadata().getName()).allMatch(name -> name.length() <= 63);
+        var longest = Chart.template()
+                .withName("r".repeat(53))
+                .withNamespace("n".repeat(63))
+                .call();
+        assertThat(Chart.objects(longest))
+                .filteredOn(object -> !object.getKind().startsWith("ClusterRole"))
+                .extracting(object -> object.getMetadata().getName())
+                .allMatch(name -> name.length() <= 63);
     }
 
     @Test
     void chartAndApplicationHaveTheVersionOfTheBuild() throws IOException {
         var pom = Files.readString(Path.of("pom.xml"));
         var version = pom.substring(pom.indexOf("<version>") + 9, pom.indexOf("</version>"));
-        assertThat(Chart.file("Chart.yaml")).contains("\nversion: " + version + "\n",
-                "\nappVersion: " + version + "\n");
+        assertThat(Chart.file("Chart.yaml"))
+                .contains("\nversion: " + version + "\n", "\nappVersion: " + version + "\n");
         assertThat(Path.of("..", "docs", "examples", "ensemble.yaml")).content().contains(":" + version + "\n");
         assertThat(Path.of("..", "docs", "get-started", "install.md")).content().contains(":" + version + "\n");
     }
@@ -134,14 +162,18 @@ class RenderingTest {
     /** Omits the CRD, which {@link CopiesTest} checks and which would dominate the golden file. */
     private static void golden(String name, String rendered) throws IOException {
         List<GenericKubernetesResource> objects = Chart.objects(rendered);
-        var text = objects.stream().filter(object -> !object.getKind().equals("CustomResourceDefinition"))
-                .map(Serialization::asYaml).collect(Collectors.joining());
+        var text = objects.stream()
+                .filter(object -> !object.getKind().equals("CustomResourceDefinition"))
+                .map(Serialization::asYaml)
+                .collect(Collectors.joining());
         var file = GOLDEN.resolve(name + ".yaml");
         if (Boolean.getBoolean("quorate.update")) {
             Files.createDirectories(GOLDEN);
             Files.writeString(file, text);
         }
-        assertThat(file).as("differs: review the difference, then run with -Dtest.jvm.args=-Dquorate.update=true").content()
+        assertThat(file)
+                .as("differs: review the difference, then run with -Dtest.jvm.args=-Dquorate.update=true")
+                .content()
                 .isEqualTo(text);
     }
 }

@@ -25,11 +25,14 @@ class ValuesTest {
 
     private static JsonNode defaults(JsonNode schema) {
         if (!schema.has("properties")) {
-            assertThat(schema.path("description").asText()).as(schema.toString()).endsWith(".");
+            assertThat(schema.path("description").asText())
+                    .as(schema.toString())
+                    .endsWith(".");
             return schema.required("default");
         }
         ObjectNode values = com.fasterxml.jackson.databind.node.JsonNodeFactory.instance.objectNode();
-        schema.get("properties").properties()
+        schema.get("properties")
+                .properties()
                 .forEach(property -> values.set(property.getKey(), defaults(property.getValue())));
         return values;
     }
@@ -56,9 +59,15 @@ class ValuesTest {
             if (value.has("properties")) {
                 rows(name + ".", value, table);
             } else {
-                table.append("| `").append(name).append("` | ").append(value.get("type").asText()).append(" | ")
+                table.append("| `")
+                        .append(name)
+                        .append("` | ")
+                        .append(value.get("type").asText())
+                        .append(" | ")
                         .append(value.get("default").toString().equals("\"\"") ? "" : "`" + value.get("default") + "`")
-                        .append(" | ").append(meaning).append(" |\n");
+                        .append(" | ")
+                        .append(meaning)
+                        .append(" |\n");
             }
         });
     }

@@ -7,4 +7,5 @@ import com.fasterxml.jackson.annotation.JsonPropertyDescription;
 @JsonIgnoreProperties(ignoreUnknown = true)
 public record BindingStatus(
         @JsonPropertyDescription("The name of the Secret in the Ensemble's namespace. It has the keys type, provider, "
-                + "host, port, uri and connection-string.") String name) {}
+                + "host, port, uri and connection-string.")
+        String name) {}

@@ -25,15 +25,19 @@ import org.jspecify.annotations.Nullable;
 @AdditionalPrinterColumn(name = "Replicas", jsonPath = ".spec.replicas", type = AdditionalPrinterColumn.Type.INTEGER)
 @AdditionalPrinterColumn(name = "Leader", jsonPath = ".status.leader")
 @AdditionalPrinterColumn(name = "Version", jsonPath = ".status.version")
-@AdditionalPrinterColumn(name = "Age", jsonPath = ".metadata.creationTimestamp",
+@AdditionalPrinterColumn(
+        name = "Age",
+        jsonPath = ".metadata.creationTimestamp",
         type = AdditionalPrinterColumn.Type.DATE)
-@ValidationRule(value = "self.metadata.name.size() <= 40",
+@ValidationRule(
+        value = "self.metadata.name.size() <= 40",
         message = "metadata.name must have at most 40 characters, because Pods and Services are "
-                                + "named after it: choose a shorter name")
-@ValidationRule(value = "self.metadata.name.matches('^[a-z]([-a-z0-9]*[a-z0-9])?$')",
+                + "named after it: choose a shorter name")
+@ValidationRule(
+        value = "self.metadata.name.matches('^[a-z]([-a-z0-9]*[a-z0-9])?$')",
         message = "metadata.name must start with a letter and contain only lowercase letters, "
-                                + "digits and '-', because Services are named after it: choose a name without '.' "
-                                + "and without a leading digit")
+                + "digits and '-', because Services are named after it: choose a name without '.' "
+                + "and without a leading digit")
 @SuppressWarnings("serial") // CustomResource is Serializable, but Java serialization is never used
 public final class Ensemble extends CustomResource<EnsembleSpec, EnsembleStatus> implements Namespaced {
     /** The API group. */

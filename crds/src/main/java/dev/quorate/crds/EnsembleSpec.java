@@ -20,29 +20,41 @@ public record EnsembleSpec(
         @JsonPropertyDescription("The number of members. The largest odd number of them, up to maxVoters, are voters. "
                 + "The rest are observers, which serve clients but do not vote. The ensemble is available while a "
                 + "majority of the voters is up, so 3 tolerate the loss of one and 5 the loss of two. It can be "
-                + "changed at any time, also with kubectl scale. Default: 3.") @Default("3") @ValidationRule(
-                        value = "self >= 1 && self <= 99",
-                        message = "replicas must be from 1 to 99: choose 3 to tolerate the loss of one member, "
-                                + "or 5 to tolerate the loss of two") Integer replicas,
+                + "changed at any time, also with kubectl scale. Default: 3.")
+        @Default("3")
+        @ValidationRule(
+                value = "self >= 1 && self <= 99",
+                message = "replicas must be from 1 to 99: choose 3 to tolerate the loss of one member, "
+                        + "or 5 to tolerate the loss of two")
+        Integer replicas,
 
         @JsonPropertyDescription("The maximum number of voters. Additional members are observers. The limit is 7, "
                 + "because each write waits for a majority of the voters. An even number is rounded down to an odd "
-                + "one. Default: 7.") @Default("7") @ValidationRule(
-                        value = "self >= 1 && self <= 7",
-                        message = "maxVoters must be from 1 to 7, because each write waits for a majority of the "
-                                + "voters") Integer maxVoters,
+                + "one. Default: 7.")
+        @Default("7")
+        @ValidationRule(
+                value = "self >= 1 && self <= 7",
+                message = "maxVoters must be from 1 to 7, because each write waits for a majority of the " + "voters")
+        Integer maxVoters,
 
-        @JsonPropertyDescription("The members' container image, for example quorate/ensemble:0.1.0.") @Required @ValidationRule(
-                        value = "self.size() > 0 && self.size() <= 1024",
-                        message = "image must name a container image of at most 1024 characters, for example "
-                                + "quorate/ensemble:0.1.0") String image,
+        @JsonPropertyDescription("The members' container image, for example quorate/ensemble:0.1.0.")
+        @Required
+        @ValidationRule(
+                value = "self.size() > 0 && self.size() <= 1024",
+                message = "image must name a container image of at most 1024 characters, for example "
+                        + "quorate/ensemble:0.1.0")
+        String image,
 
-        @JsonPropertyDescription("The persistent volume of each member. It holds all of the member's durable state.") @Default("{}") StorageSpec storage,
+        @JsonPropertyDescription("The persistent volume of each member. It holds all of the member's durable state.")
+        @Default("{}")
+        StorageSpec storage,
 
         @JsonPropertyDescription("The CPU and memory of each member, as in a container. A resource with neither a "
                 + "request nor a limit gets a request of 100m CPU or 256Mi memory, because a busy node can otherwise "
                 + "stall a member for seconds. The default memory limit is 1Gi, or the request if that is higher. "
-                + "The heap is 45% of the limit.") @Nullable ResourceSpec resources,
+                + "The heap is 45% of the limit.")
+        @Nullable
+        ResourceSpec resources,
 
         @JsonPropertyDescription("Server settings by their names in zoo.cfg. The supported settings, with unit and "
                 + "default, are: tickTime (ms, 3000), maxClientCnxns (connections per address, 60), "
@@ -51,41 +63,58 @@ public record EnsembleSpec(
                 + "4lw.commands.whitelist (four-letter words, \"srvr, stat, mntr, conf, isro, ruok\"), "
                 + "jute.maxbuffer (bytes, 1048575) and quorate.peerTimeoutMs (ms, 1000). Values are strings, so "
                 + "quote numbers. Running members apply maxClientCnxns, snapCount and 4lw.commands.whitelist "
-                + "immediately. Changing any other setting causes a rolling restart.") @Nullable @ValidationRule(
-                        value = SettingsRules.KNOWN,
-                        message = "config must contain only supported settings: "
-                                + SettingsRules.NAMES) @ValidationRule(
-                                        value = SettingsRules.NUMBERS,
-                                        message = "config values must be quoted numbers of up to 10 digits, except for "
-                                + "4lw.commands.whitelist") @ValidationRule(
-                                                        value = SettingsRules.TIMEOUTS,
-                                                        message = "config.minSessionTimeout must not be greater than config.maxSessionTimeout") Map<String, String> config,
+                + "immediately. Changing any other setting causes a rolling restart.")
+        @Nullable
+        @ValidationRule(
+                value = SettingsRules.KNOWN,
+                message = "config must contain only supported settings: " + SettingsRules.NAMES)
+        @ValidationRule(
+                value = SettingsRules.NUMBERS,
+                message = "config values must be quoted numbers of up to 10 digits, except for "
+                        + "4lw.commands.whitelist")
+        @ValidationRule(
+                value = SettingsRules.TIMEOUTS,
+                message = "config.minSessionTimeout must not be greater than config.maxSessionTimeout")
+        Map<String, String> config,
 
-        @JsonPropertyDescription("Additional metadata, scheduling and security settings for the member Pods.") @Nullable PodTemplate podTemplate,
+        @JsonPropertyDescription("Additional metadata, scheduling and security settings for the member Pods.") @Nullable
+        PodTemplate podTemplate,
 
         @JsonPropertyDescription("Stops the operator from adding, removing or restarting members to apply a spec "
-                + "change. A change in progress stays where it is. Lost members are still restarted. Default: false.") @Default("false") Boolean paused,
+                + "change. A change in progress stays where it is. Lost members are still restarted. Default: false.")
+        @Default("false")
+        Boolean paused,
 
         @JsonPropertyDescription("How long a member may take to become Ready after a restart for a spec change. After "
                 + "this many seconds the rolling update is reported as halted. No other member is restarted until "
-                + "the member is Ready or the spec changes. Default: 600.") @Default("600") @ValidationRule(
-                        value = "self >= 10 && self <= 86400",
-                        message = "readyTimeoutSeconds must be from 10 to 86400: allow enough time for a member "
-                                + "to replay its log and catch up") Integer readyTimeoutSeconds,
+                + "the member is Ready or the spec changes. Default: 600.")
+        @Default("600")
+        @ValidationRule(
+                value = "self >= 10 && self <= 86400",
+                message = "readyTimeoutSeconds must be from 10 to 86400: allow enough time for a member "
+                        + "to replay its log and catch up")
+        Integer readyTimeoutSeconds,
 
         @JsonPropertyDescription("How long all members must serve on a new release before its feature level is "
                 + "activated. Until then you can roll back to the previous image. Activation cannot be undone. "
-                + "Default: 3600.") @Default("3600") @ValidationRule(
-                        value = "self >= 0 && self <= 31536000",
-                        message = "levelSettleSeconds must be from 0 to 31536000 (one year)") Integer levelSettleSeconds,
+                + "Default: 3600.")
+        @Default("3600")
+        @ValidationRule(
+                value = "self >= 0 && self <= 31536000",
+                message = "levelSettleSeconds must be from 0 to 31536000 (one year)")
+        Integer levelSettleSeconds,
 
-        @JsonPropertyDescription("Automatic replacement of lost members.") @Default("{}") HealSpec heal,
+        @JsonPropertyDescription("Automatic replacement of lost members.") @Default("{}")
+        HealSpec heal,
 
         @JsonPropertyDescription("When the operator may restart or replace serving members and expand volumes. If "
                 + "omitted, it may do so at any time. Scaling and the recovery of lost members never wait for a "
-                + "window.") @Nullable MaintenanceSpec maintenance,
+                + "window.")
+        @Nullable
+        MaintenanceSpec maintenance,
 
-        @JsonPropertyDescription("Authorizes recovery after a majority of the voters is permanently lost.") @Nullable RecoverySpec recovery) {
+        @JsonPropertyDescription("Authorizes recovery after a majority of the voters is permanently lost.") @Nullable
+        RecoverySpec recovery) {
 
     /** The default of {@code replicas}. */
     public static final int DEFAULT_REPLICAS = 3;

@@ -10,32 +10,46 @@ import org.jspecify.annotations.Nullable;
 @JsonIgnoreProperties(ignoreUnknown = true)
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record EnsembleStatus(
-        @JsonPropertyDescription("The metadata.generation on which this status is based.") long observedGeneration,
+        @JsonPropertyDescription("The metadata.generation on which this status is based.")
+        long observedGeneration,
 
-        @JsonPropertyDescription("The id of the cluster and its data. It is the uid of the Ensemble that bootstrapped "
-                + "the cluster.") @Nullable String clusterId,
+        @JsonPropertyDescription(
+                "The id of the cluster and its data. It is the uid of the Ensemble that bootstrapped " + "the cluster.")
+        @Nullable
+        String clusterId,
 
-        @JsonPropertyDescription("The leader's Pod. Absent while there is no leader.") @Nullable String leader,
+        @JsonPropertyDescription("The leader's Pod. Absent while there is no leader.") @Nullable
+        String leader,
 
-        @JsonPropertyDescription("The number of members that are ready.") int readyMembers,
+        @JsonPropertyDescription("The number of members that are ready.")
+        int readyMembers,
 
-        @JsonPropertyDescription("The number of members, including those that are being added.") int replicas,
+        @JsonPropertyDescription("The number of members, including those that are being added.")
+        int replicas,
 
-        @JsonPropertyDescription("The label selector of the member Pods, for autoscalers.") @Nullable String selector,
+        @JsonPropertyDescription("The label selector of the member Pods, for autoscalers.") @Nullable
+        String selector,
 
         @JsonPropertyDescription("The release that the members run. Absent if it is unknown. It lists several "
-                + "releases while the members differ.") @Nullable String version,
+                + "releases while the members differ.")
+        @Nullable
+        String version,
 
-        @JsonPropertyDescription("The client address of each member. Join them with commas to get a connect string.") List<String> clientEndpoints,
+        @JsonPropertyDescription("The client address of each member. Join them with commas to get a connect string.")
+        List<String> clientEndpoints,
 
         @JsonPropertyDescription("The Secret that tells applications how to connect, for the Service Binding "
-                + "Specification. Absent until the Secret exists.") @Nullable BindingStatus binding,
+                + "Specification. Absent until the Secret exists.")
+        @Nullable
+        BindingStatus binding,
 
-        @JsonPropertyDescription("The members, ordered by id.") List<MemberStatus> members,
+        @JsonPropertyDescription("The members, ordered by id.")
+        List<MemberStatus> members,
 
         @JsonPropertyDescription("The ensemble's conditions. Available: a quorum is serving clients. Ready: all "
                 + "members are serving and match the spec. Progressing: the operator is applying a change. Degraded: "
-                + "something is broken or a member is missing. Initialized: the ensemble has bootstrapped.") List<Condition> conditions) {
+                + "something is broken or a member is missing. Initialized: the ensemble has bootstrapped.")
+        List<Condition> conditions) {
 
     @SuppressWarnings("NullAway") // the decoder passes null for omitted fields
     public EnsembleStatus {

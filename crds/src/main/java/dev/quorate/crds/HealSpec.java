@@ -14,10 +14,13 @@ public record HealSpec(
                 + "lost if it is not serving and cannot come back by itself: its node or volume is gone, its data is "
                 + "damaged, or it cannot reach the other members. The replacement gets a new id and an empty volume, "
                 + "and synchronizes from the ensemble. If omitted, members are replaced only on request, with the "
-                + "annotation quorate.dev/replace.") @Nullable @ValidationRule(
-                        value = "self >= 60 && self <= 31536000",
-                        message = "heal.replaceAfterSeconds must be from 60 to 31536000, because most lost "
-                                + "members come back within minutes") Integer replaceAfterSeconds) {
+                + "annotation quorate.dev/replace.")
+        @Nullable
+        @ValidationRule(
+                value = "self >= 60 && self <= 31536000",
+                message = "heal.replaceAfterSeconds must be from 60 to 31536000, because most lost "
+                        + "members come back within minutes")
+        Integer replaceAfterSeconds) {
 
     /** Returns the default, which replaces members only on request. */
     public static HealSpec defaults() {

@@ -12,10 +12,14 @@ import org.jspecify.annotations.Nullable;
 @JsonIgnoreProperties(ignoreUnknown = true)
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record MaintenanceSpec(
-        @JsonPropertyDescription("The time zone of the windows, for example Europe/Berlin. Default: UTC.") @Default("UTC") String timeZone,
+        @JsonPropertyDescription("The time zone of the windows, for example Europe/Berlin. Default: UTC.")
+        @Default("UTC")
+        String timeZone,
 
         @JsonPropertyDescription("The maintenance windows. A step that starts in a window may finish after it. The "
-                + "remaining steps wait for the next window.") @Required List<MaintenanceWindow> windows) {
+                + "remaining steps wait for the next window.")
+        @Required
+        List<MaintenanceWindow> windows) {
 
     @SuppressWarnings("NullAway") // the decoder passes null for omitted fields
     public MaintenanceSpec(@Nullable String timeZone, @Nullable List<MaintenanceWindow> windows) {

@@ -9,11 +9,16 @@ import io.fabric8.generator.annotation.Required;
 @JsonIgnoreProperties(ignoreUnknown = true)
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record MemberStatus(
-        @JsonPropertyDescription("The member's id, which is never reused.") @Required int id,
+        @JsonPropertyDescription("The member's id, which is never reused.") @Required
+        int id,
 
-        @JsonPropertyDescription("The name of the member's Pod.") @Required String pod,
+        @JsonPropertyDescription("The name of the member's Pod.") @Required
+        String pod,
 
         @JsonPropertyDescription("The role that the member reports. One of leader, follower, observer, looking, "
-                + "founding (bootstrapping) or stopped, or unknown if the member does not respond.") @Required String role,
+                + "founding (bootstrapping) or stopped, or unknown if the member does not respond.")
+        @Required
+        String role,
 
-        @JsonPropertyDescription("Whether the member is in sync with a quorum and its Pod is Ready.") @Required boolean ready) {}
+        @JsonPropertyDescription("Whether the member is in sync with a quorum and its Pod is Ready.") @Required
+        boolean ready) {}

@@ -17,10 +17,13 @@ public record RecoverySpec(
                 + "quorum, the surviving member with the newest data becomes the only voter, and new members replace "
                 + "the listed ones. Writes that only the listed members hold are lost. Ids are never reused, so the "
                 + "list can stay in the spec. Remove the id of any member that came back, or a later recovery may "
-                + "remove that member without confirmation.") @Required @ValidationRule(
-                        value = "self.all(id, id >= 1)",
-                        message = "recovery.lostMembers must contain member ids, which are the numbers at the "
-                                + "end of the Pod names") List<Integer> lostMembers) {
+                + "remove that member without confirmation.")
+        @Required
+        @ValidationRule(
+                value = "self.all(id, id >= 1)",
+                message = "recovery.lostMembers must contain member ids, which are the numbers at the "
+                        + "end of the Pod names")
+        List<Integer> lostMembers) {
 
     @SuppressWarnings("NullAway") // the decoder passes null for omitted fields
     public RecoverySpec(@Nullable List<Integer> lostMembers) {

@@ -13,6 +13,9 @@ import org.jspecify.annotations.Nullable;
 @JsonIgnoreProperties(ignoreUnknown = true)
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record ResourceSpec(
-        @JsonPropertyDescription("The resource requests of each member, for example cpu: 500m and memory: 1Gi.") @Nullable Map<String, String> requests,
+        @JsonPropertyDescription("The resource requests of each member, for example cpu: 500m and memory: 1Gi.")
+        @Nullable
+        Map<String, String> requests,
 
-        @JsonPropertyDescription("The resource limits of each member, for example memory: 1Gi.") @Nullable Map<String, String> limits) {}
+        @JsonPropertyDescription("The resource limits of each member, for example memory: 1Gi.") @Nullable
+        Map<String, String> limits) {}

@@ -11,8 +11,8 @@ final class SettingsRules {
             + "'maxSessionTimeout', 'snapCount', 'autopurge.snapRetainCount', 'autopurge.purgeInterval', "
             + "'4lw.commands.whitelist', 'jute.maxbuffer', 'quorate.peerTimeoutMs'])";
 
-    static final String NUMBERS = "self.all(key, key == '4lw.commands.whitelist' || "
-            + "self[key].matches('^(-1|[0-9]{1,10})$'))";
+    static final String NUMBERS =
+            "self.all(key, key == '4lw.commands.whitelist' || " + "self[key].matches('^(-1|[0-9]{1,10})$'))";
 
     /**
      * Compares the two timeouts only if both are set and positive, since others are derived from the tick time. The

@@ -11,19 +11,28 @@ import org.jspecify.annotations.Nullable;
 @JsonIgnoreProperties(ignoreUnknown = true)
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record StorageSpec(
-        @JsonPropertyDescription("The size of each member's volume, for example 500Mi. Default: 10Gi.") @Default("10Gi") @ValidationRule(
-                        value = "self.matches('^[1-9][0-9]*([.][0-9]+)?(k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$')",
-                        message = "storage.size must be a quantity of bytes such as 500Mi or 10Gi") String size,
+        @JsonPropertyDescription("The size of each member's volume, for example 500Mi. Default: 10Gi.")
+        @Default("10Gi")
+        @ValidationRule(
+                value = "self.matches('^[1-9][0-9]*([.][0-9]+)?(k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$')",
+                message = "storage.size must be a quantity of bytes such as 500Mi or 10Gi")
+        String size,
 
-        @JsonPropertyDescription("The StorageClass of the PVCs. If omitted, the cluster's default class is used.") @Nullable String className,
+        @JsonPropertyDescription("The StorageClass of the PVCs. If omitted, the cluster's default class is used.")
+        @Nullable
+        String className,
 
         @JsonPropertyDescription("What happens to the PVCs when the Ensemble is deleted or a member is removed. "
                 + "Retain keeps them, so an Ensemble recreated with the same name gets its data back. Delete deletes "
-                + "them and their data. The policy can be changed at any time. Default: Retain.") @Default("Retain") ClaimPolicy claimPolicy,
+                + "them and their data. The policy can be changed at any time. Default: Retain.")
+        @Default("Retain")
+        ClaimPolicy claimPolicy,
 
         @JsonPropertyDescription("The access mode of PVCs created from now on. With ReadWriteOncePod, which most CSI "
                 + "drivers support, Kubernetes itself prevents a second Pod from using the volume. If omitted, it is "
-                + "ReadWriteOnce, which every driver supports.") @Nullable AccessMode accessMode) {
+                + "ReadWriteOnce, which every driver supports.")
+        @Nullable
+        AccessMode accessMode) {
 
     /** The default of {@code size}. */
     public static final String DEFAULT_SIZE = "10Gi";
@@ -52,7 +61,10 @@ public record StorageSpec(
 
     /** Creates a spec. Null selects the default. */
     @SuppressWarnings("NullAway") // the parameters of a canonical constructor carry the types of the components
-    public StorageSpec(@Nullable String size, @Nullable String className, @Nullable ClaimPolicy claimPolicy,
+    public StorageSpec(
+            @Nullable String size,
+            @Nullable String className,
+            @Nullable ClaimPolicy claimPolicy,
             @Nullable AccessMode accessMode) {
         this.size = size == null ? DEFAULT_SIZE : size;
         this.className = className;

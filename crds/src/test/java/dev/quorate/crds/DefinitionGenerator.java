@@ -28,27 +28,34 @@ final class DefinitionGenerator {
 
     static CustomResourceDefinition generate() {
         var out = new ByteArrayOutputStream();
-        new CRDGenerator().customResourceClasses(Ensemble.class).forCRDVersions("v1").withOutput(
-                new CRDGenerator.AbstractCRDOutput<ByteArrayOutputStream>() {
+        new CRDGenerator()
+                .customResourceClasses(Ensemble.class)
+                .forCRDVersions("v1")
+                .withOutput(new CRDGenerator.AbstractCRDOutput<ByteArrayOutputStream>() {
                     @Override
                     protected ByteArrayOutputStream createStreamFor(String crdName) throws IOException {
                         return out;
                     }
-                }).generate();
-        CustomResourceDefinition crd = Serialization.unmarshal(out.toString(StandardCharsets.UTF_8),
-                CustomResourceDefinition.class);
+                })
+                .generate();
+        CustomResourceDefinition crd =
+                Serialization.unmarshal(out.toString(StandardCharsets.UTF_8), CustomResourceDefinition.class);
         CustomResourceDefinitionVersion version = crd.getSpec().getVersions().getFirst();
         // Tells service binding operators, and their aggregated roles, that the status names a binding Secret.
         crd.getMetadata().setLabels(new TreeMap<>(Map.of("servicebinding.io/provisioned-service", "true")));
         JSONSchemaProps schema = version.getSchema().getOpenAPIV3Schema();
         complete(schema);
-        version.getSubresources().setScale(new CustomResourceSubresourceScaleBuilder()
-                .withSpecReplicasPath(".spec.replicas").withStatusReplicasPath(".status.replicas")
-                .withLabelSelectorPath(".status.selector").build());
+        version.getSubresources()
+                .setScale(new CustomResourceSubresourceScaleBuilder()
+                        .withSpecReplicasPath(".spec.replicas")
+                        .withStatusReplicasPath(".status.replicas")
+                        .withLabelSelectorPath(".status.selector")
+                        .build());
         eachRuleOnce(schema);
         // The generator sorts the columns by path. Restore the order of the annotations.
         List<String> columns = Arrays.stream(Ensemble.class.getAnnotationsByType(AdditionalPrinterColumn.class))
-                .map(AdditionalPrinterColumn::name).toList();
+                .map(AdditionalPrinterColumn::name)
+                .toList();
         version.getAdditionalPrinterColumns()
                 .sort(Comparator.comparingInt(column -> columns.indexOf(column.getName())));
         return crd;
@@ -59,7 +66,8 @@ final class DefinitionGenerator {
      */
     private static void eachRuleOnce(JSONSchemaProps schema) {
         if (schema.getXKubernetesValidations() != null) {
-            schema.setXKubernetesValidations(schema.getXKubernetesValidations().stream().distinct().toList());
+            schema.setXKubernetesValidations(
+                    schema.getXKubernetesValidations().stream().distinct().toList());
         }
         if (schema.getProperties() != null) {
             schema.getProperties().values().forEach(DefinitionGenerator::eachRuleOnce);
@@ -89,7 +97,9 @@ final class DefinitionGenerator {
 
         for (String kind : new TreeSet<>(List.of("requests", "limits"))) {
             // As in the Pod API, both 2 and "2" are valid quantities.
-            JSONSchemaProps quantity = property(root, "spec", "resources", kind).getAdditionalProperties().getSchema();
+            JSONSchemaProps quantity = property(root, "spec", "resources", kind)
+                    .getAdditionalProperties()
+                    .getSchema();
             quantity.setType(null);
             quantity.setXKubernetesIntOrString(true);
         }
@@ -122,8 +132,8 @@ final class DefinitionGenerator {
     }
 
     private static Properties podApi() {
-        try (InputStream in = Objects.requireNonNull(
-                DefinitionGenerator.class.getResourceAsStream("pod-api.properties"))) {
+        try (InputStream in =
+                Objects.requireNonNull(DefinitionGenerator.class.getResourceAsStream("pod-api.properties"))) {
             var texts = new Properties();
             texts.load(in);
             return texts;

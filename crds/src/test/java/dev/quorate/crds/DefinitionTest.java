@@ -32,7 +32,9 @@ class DefinitionTest {
 
     @Test
     void committedCrdMatchesTheClasses() {
-        assertThat(FILE).as("stale: run the tests of crds with -Dtest.jvm.args=-Dquorate.rewrite=true").content()
+        assertThat(FILE)
+                .as("stale: run the tests of crds with -Dtest.jvm.args=-Dquorate.rewrite=true")
+                .content()
                 .isEqualTo(YAML);
     }
 
@@ -61,7 +63,9 @@ class DefinitionTest {
     private static void rules(String path, JSONSchemaProps schema) {
         var rules = schema.getXKubernetesValidations();
         if (rules != null) {
-            assertThat(rules).as(path).allSatisfy(rule -> assertThat(rule.getMessage()).contains("must"));
+            assertThat(rules)
+                    .as(path)
+                    .allSatisfy(rule -> assertThat(rule.getMessage()).contains("must"));
             // A transition rule could reject a rollback to the previous spec.
             assertThat(rules).as(path).noneMatch(rule -> rule.getRule().contains("oldSelf"));
         }
@@ -80,8 +84,14 @@ class DefinitionTest {
         assertThat(CRD.getMetadata().getName()).isEqualTo("ensembles.quorate.dev");
         assertThat(CRD.getSpec().getNames().getShortNames()).containsExactly("ens");
         assertThat(CRD.getSpec().getNames().getCategories()).containsExactly("all");
-        assertThat(CRD.getSpec().getVersions().getFirst().getSubresources().getStatus()).isNotNull();
-        assertThat(CRD.getSpec().getVersions().getFirst().getSubresources().getScale().getSpecReplicasPath())
+        assertThat(CRD.getSpec().getVersions().getFirst().getSubresources().getStatus())
+                .isNotNull();
+        assertThat(CRD.getSpec()
+                        .getVersions()
+                        .getFirst()
+                        .getSubresources()
+                        .getScale()
+                        .getSpecReplicasPath())
                 .isEqualTo(".spec.replicas");
         assertThat(CRD.getSpec().getVersions().getFirst().getAdditionalPrinterColumns())
                 .extracting(column -> column.getName())
@@ -101,20 +111,34 @@ class DefinitionTest {
         assertThat(read.getSpec().paused()).isFalse();
         assertThat(read.getSpec().storage().size()).isEqualTo("10Gi");
         assertThat(read.getSpec().resources()).isEqualTo(new ResourceSpec(Map.of("cpu", "2"), null));
-        assertThat(Serialization.unmarshal(Serialization.asYaml(read), Ensemble.class).getSpec())
+        assertThat(Serialization.unmarshal(Serialization.asYaml(read), Ensemble.class)
+                        .getSpec())
                 .isEqualTo(read.getSpec());
     }
 
     @Test
     void voterCountIsTheLargestAllowedOddNumber() {
-        assertThat(List.of(1, 2, 3, 4, 5, 6, 7, 8, 20)).extracting(replicas -> voters(replicas, 7))
+        assertThat(List.of(1, 2, 3, 4, 5, 6, 7, 8, 20))
+                .extracting(replicas -> voters(replicas, 7))
                 .containsExactly(1, 1, 3, 3, 5, 5, 7, 7, 7);
         assertThat(voters(5, 4)).isEqualTo(3);
     }
 
     private static int voters(int replicas, int maxVoters) {
-        return new EnsembleSpec(replicas, maxVoters, "i", StorageSpec.defaults(), null, null, null, false, 600, 0,
-                HealSpec.defaults(), null, null)
+        return new EnsembleSpec(
+                        replicas,
+                        maxVoters,
+                        "i",
+                        StorageSpec.defaults(),
+                        null,
+                        null,
+                        null,
+                        false,
+                        600,
+                        0,
+                        HealSpec.defaults(),
+                        null,
+                        null)
                 .voters();
     }
 

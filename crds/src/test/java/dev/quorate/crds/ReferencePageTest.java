@@ -26,8 +26,8 @@ class ReferencePageTest {
     private static final Path PAGE = Path.of("..", "docs", "reference", "custom-resources.md");
 
     /** Fields from the Pod API. The page leaves their subfields to the Kubernetes documentation. */
-    private static final Set<String> POD_API_FIELDS = Set.of("affinity", "tolerations", "topologySpreadConstraints",
-            "imagePullSecrets", "securityContext");
+    private static final Set<String> POD_API_FIELDS =
+            Set.of("affinity", "tolerations", "topologySpreadConstraints", "imagePullSecrets", "securityContext");
 
     @Test
     void pageMatchesTheCrd() throws IOException {
@@ -35,24 +35,36 @@ class ReferencePageTest {
         if (Boolean.getBoolean("quorate.rewrite")) {
             Files.writeString(PAGE, page, StandardCharsets.UTF_8);
         }
-        assertThat(PAGE).as("stale: run the tests of crds with -Dtest.jvm.args=-Dquorate.rewrite=true").content()
+        assertThat(PAGE)
+                .as("stale: run the tests of crds with -Dtest.jvm.args=-Dquorate.rewrite=true")
+                .content()
                 .isEqualTo(page);
     }
 
     private static String page() {
-        CustomResourceDefinitionVersion version = DefinitionGenerator.generate().getSpec().getVersions().getFirst();
+        CustomResourceDefinitionVersion version =
+                DefinitionGenerator.generate().getSpec().getVersions().getFirst();
         JSONSchemaProps root = version.getSchema().getOpenAPIV3Schema();
-        var text = new StringBuilder("# Ensemble, `").append(Ensemble.GROUP).append('/').append(version.getName())
+        var text = new StringBuilder("# Ensemble, `")
+                .append(Ensemble.GROUP)
+                .append('/')
+                .append(version.getName())
                 .append("`\n\nThis page is generated from the CRD. `kubectl explain ens.spec` shows the same text.\n\n")
-                .append("    kubectl get ens").append(" ".repeat(10)).append("# ")
-                .append(String.join(", ", version.getAdditionalPrinterColumns().stream()
-                        .map(column -> column.getName().toUpperCase(Locale.ROOT)).toList()))
+                .append("    kubectl get ens")
+                .append(" ".repeat(10))
+                .append("# ")
+                .append(String.join(
+                        ", ",
+                        version.getAdditionalPrinterColumns().stream()
+                                .map(column -> column.getName().toUpperCase(Locale.ROOT))
+                                .toList()))
                 .append("\n    kubectl scale ens/zk --replicas=5\n");
         section("spec", root, text);
         section("status", root, text);
         text.append("\n## Validation\n\nThe API server rejects an Ensemble with these messages:\n\n");
         Stream.concat(Stream.of(root), fields("", root).stream().map(Field::schema))
-                .flatMap(schema -> Stream.ofNullable(schema.getXKubernetesValidations())).flatMap(List::stream)
+                .flatMap(schema -> Stream.ofNullable(schema.getXKubernetesValidations()))
+                .flatMap(List::stream)
                 .forEach(rule -> text.append("- ").append(rule.getMessage()).append('\n'));
         return text.toString();
     }
@@ -61,7 +73,8 @@ class ReferencePageTest {
     private record Field(String path, String name, JSONSchemaProps schema, boolean required) {
         /** Drops the sentence with the default, which has its own column. */
         List<String> summaryAndDetails() {
-            return List.of(schema.getDescription().replaceFirst(" Default: \\S+$", "").split("(?<=\\.) (?=[A-Z])", 2));
+            return List.of(
+                    schema.getDescription().replaceFirst(" Default: \\S+$", "").split("(?<=\\.) (?=[A-Z])", 2));
         }
 
         String defaultValue() {
@@ -74,16 +87,29 @@ class ReferencePageTest {
 
     private static void section(String name, JSONSchemaProps root, StringBuilder text) {
         JSONSchemaProps schema = Objects.requireNonNull(root.getProperties().get(name));
-        text.append("\n## `").append(name).append("`\n\n").append(schema.getDescription())
+        text.append("\n## `")
+                .append(name)
+                .append("`\n\n")
+                .append(schema.getDescription())
                 .append("\n\n| field | type | default | meaning |\n|---|---|---|---|\n");
         var details = new StringBuilder();
         for (Field field : fields("", schema)) {
             List<String> description = field.summaryAndDetails();
-            text.append("| `").append(field.path()).append("` | ").append(type(field.name(), field.schema()))
-                    .append(" | ").append(field.defaultValue()).append(" | ").append(description.getFirst())
+            text.append("| `")
+                    .append(field.path())
+                    .append("` | ")
+                    .append(type(field.name(), field.schema()))
+                    .append(" | ")
+                    .append(field.defaultValue())
+                    .append(" | ")
+                    .append(description.getFirst())
                     .append(" |\n");
             if (description.size() > 1) {
-                details.append("- **`").append(field.path()).append("`**: ").append(description.getLast()).append('\n');
+                details.append("- **`")
+                        .append(field.path())
+                        .append("`**: ")
+                        .append(description.getLast())
+                        .append('\n');
             }
         }
         text.append("\n### Notes on `").append(name).append("`\n\n").append(details);
@@ -106,7 +132,8 @@ class ReferencePageTest {
         if (hasProperties(property)) {
             return fields(path + ".", property);
         }
-        JSONSchemaProps items = property.getItems() == null ? null : property.getItems().getSchema();
+        JSONSchemaProps items =
+                property.getItems() == null ? null : property.getItems().getSchema();
         return items != null && hasProperties(items) ? fields(path + "[].", items) : List.of();
     }
 
@@ -123,10 +150,15 @@ class ReferencePageTest {
             return "list of " + typeName(schema.getItems().getSchema().getType());
         }
         return schema.getAdditionalProperties() != null && !hasProperties(schema)
-                ? "map of " + typeName(schema.getAdditionalProperties().getSchema().getType())
+                ? "map of "
+                        + typeName(schema.getAdditionalProperties().getSchema().getType())
                 : schema.getEnum() == null || schema.getEnum().isEmpty()
                         ? typeName(schema.getType())
-                        : String.join(" or ", schema.getEnum().stream().map(one -> "`" + one.asText() + "`").toList());
+                        : String.join(
+                                " or ",
+                                schema.getEnum().stream()
+                                        .map(one -> "`" + one.asText() + "`")
+                                        .toList());
     }
 
     /** A quantity is a number or a string, so its schema has no type. */

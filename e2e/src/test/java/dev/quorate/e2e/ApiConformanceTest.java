@@ -79,7 +79,8 @@ class ApiConformanceTest {
     void applyThatChangesNothingKeepsTheResourceVersion() {
         var first = apply("operator", configMap("a", Map.of("key", "1")));
         var second = apply("operator", configMap("a", Map.of("key", "1")));
-        assertThat(second.getMetadata().getResourceVersion()).isEqualTo(first.getMetadata().getResourceVersion());
+        assertThat(second.getMetadata().getResourceVersion())
+                .isEqualTo(first.getMetadata().getResourceVersion());
     }
 
     @Test
@@ -88,46 +89,69 @@ class ApiConformanceTest {
         var other = configMap("a", Map.of("key", "2"));
         assertThatThrownBy(() -> client.resource(other).patch(context("person", false)))
                 .isInstanceOf(KubernetesClientException.class)
-                .extracting(failed -> ((KubernetesClientException) failed).getCode()).isEqualTo(409);
+                .extracting(failed -> ((KubernetesClientException) failed).getCode())
+                .isEqualTo(409);
         assertThat(apply("person", other).getData()).containsEntry("key", "2");
     }
 
     @Test
     void updateTakesFieldOwnershipAndApplyTakesItBack() {
         apply("operator", configMap("a", Map.of("key", "1")));
-        client.configMaps().inNamespace(namespace).withName("a")
+        client.configMaps()
+                .inNamespace(namespace)
+                .withName("a")
                 .edit(map -> new ConfigMapBuilder(map).addToData("key", "drift").build());
-        assertThat(apply("operator", configMap("a", Map.of("key", "1"))).getData()).containsEntry("key", "1");
+        assertThat(apply("operator", configMap("a", Map.of("key", "1"))).getData())
+                .containsEntry("key", "1");
     }
 
     @Test
     void keyedListsMergeByItem() {
         apply("operator", service(List.of(80)));
         var merged = client.resource(service(List.of(81))).patch(context("person", true));
-        assertThat(merged.getSpec().getPorts()).extracting(port -> port.getPort()).containsExactlyInAnyOrder(80, 81);
+        assertThat(merged.getSpec().getPorts())
+                .extracting(port -> port.getPort())
+                .containsExactlyInAnyOrder(80, 81);
     }
 
     @Test
     void listItemThatItsManagerOmitsIsRemoved() {
         apply("operator", service(List.of(80, 81)));
         assertThat(apply("operator", service(List.of(80))).getSpec().getPorts())
-                .extracting(port -> port.getPort()).containsExactly(80);
+                .extracting(port -> port.getPort())
+                .containsExactly(80);
     }
 
     @Test
     void pvcGetsTheDefaultClassAndCannotBeResizedWhileUnbound() {
-        var pvc = client.resource(new PersistentVolumeClaimBuilder().withNewMetadata().withName("unbound")
-                .withNamespace(namespace).endMetadata().withNewSpec().withAccessModes("ReadWriteOnce")
-                .withNewResources()
-                .addToRequests("storage", new Quantity("2Gi")).endResources().endSpec().build()).create();
+        var pvc = client.resource(new PersistentVolumeClaimBuilder()
+                        .withNewMetadata()
+                        .withName("unbound")
+                        .withNamespace(namespace)
+                        .endMetadata()
+                        .withNewSpec()
+                        .withAccessModes("ReadWriteOnce")
+                        .withNewResources()
+                        .addToRequests("storage", new Quantity("2Gi"))
+                        .endResources()
+                        .endSpec()
+                        .build())
+                .create();
         try {
             assertThat(pvc.getSpec().getStorageClassName())
                     .isEqualTo(StorageClasses.defaultOne(client).getMetadata().getName());
             for (var size : List.of("1Gi", "3Gi")) {
-                assertThatThrownBy(() -> client.resource(pvc).edit(now -> new PersistentVolumeClaimBuilder(now)
-                        .editSpec().editResources().addToRequests("storage", new Quantity(size)).endResources()
-                        .endSpec().build())).isInstanceOf(KubernetesClientException.class)
-                        .extracting(failed -> ((KubernetesClientException) failed).getCode()).isEqualTo(422);
+                assertThatThrownBy(() -> client.resource(pvc)
+                                .edit(now -> new PersistentVolumeClaimBuilder(now)
+                                        .editSpec()
+                                        .editResources()
+                                        .addToRequests("storage", new Quantity(size))
+                                        .endResources()
+                                        .endSpec()
+                                        .build()))
+                        .isInstanceOf(KubernetesClientException.class)
+                        .extracting(failed -> ((KubernetesClientException) failed).getCode())
+                        .isEqualTo(422);
             }
         } finally {
             client.resource(pvc).delete();
@@ -165,29 +189,47 @@ class ApiConformanceTest {
             return new ConfigMapBuilder(map).addToData("own", "2").build();
         });
         assertThat(edits).hasValue(2);
-        assertThat(client.configMaps().inNamespace(namespace).withName("a").get().getData())
+        assertThat(client.configMaps()
+                        .inNamespace(namespace)
+                        .withName("a")
+                        .get()
+                        .getData())
                 .isEqualTo(Map.of("other", "1", "own", "2"));
     }
 
     @Test
     void deleteChecksItsPreconditions() {
         var created = client.resource(configMap("a", Map.of())).create();
-        var other = new ConfigMapBuilder(created).editMetadata().withResourceVersion("1").endMetadata().build();
+        var other = new ConfigMapBuilder(created)
+                .editMetadata()
+                .withResourceVersion("1")
+                .endMetadata()
+                .build();
         assertThatThrownBy(() -> client.resource(other).lockResourceVersion("1").delete())
                 .hasMessageContaining("in the precondition (1) does not match");
-        assertThat(client.configMaps().inNamespace(namespace).withName("a").get()).isNotNull();
+        assertThat(client.configMaps().inNamespace(namespace).withName("a").get())
+                .isNotNull();
     }
 
     @Test
     void immutableConfigMapRejectsChanges() {
-        client.resource(new ConfigMapBuilder(configMap("a", Map.of("key", "1"))).withImmutable(true).build()).create();
-        assertThatThrownBy(() -> apply("person", configMap("a", Map.of("key", "2")))).hasMessageContaining("immutable");
+        client.resource(new ConfigMapBuilder(configMap("a", Map.of("key", "1")))
+                        .withImmutable(true)
+                        .build())
+                .create();
+        assertThatThrownBy(() -> apply("person", configMap("a", Map.of("key", "2"))))
+                .hasMessageContaining("immutable");
     }
 
     @Test
     void secretStringDataBecomesData() {
-        var secret = new SecretBuilder().withNewMetadata().withName("plain").withNamespace(namespace).endMetadata()
-                .addToStringData("key", "text").build();
+        var secret = new SecretBuilder()
+                .withNewMetadata()
+                .withName("plain")
+                .withNamespace(namespace)
+                .endMetadata()
+                .addToStringData("key", "text")
+                .build();
         var created = client.resource(secret).create();
         client.resource(created).delete();
         assertThat(created.getData()).isEqualTo(Map.of("key", "dGV4dA=="));
@@ -196,24 +238,40 @@ class ApiConformanceTest {
     @Test
     void dependentIsDeletedWithItsLastOwner() {
         var owner = client.resource(configMap("owner", Map.of())).create();
-        var reference = new OwnerReferenceBuilder().withApiVersion("v1").withKind("ConfigMap").withName("owner")
-                .withUid(owner.getMetadata().getUid()).build();
-        client.resource(new ConfigMapBuilder(configMap("owned", Map.of())).editMetadata().withOwnerReferences(reference)
-                .endMetadata().build())
+        var reference = new OwnerReferenceBuilder()
+                .withApiVersion("v1")
+                .withKind("ConfigMap")
+                .withName("owner")
+                .withUid(owner.getMetadata().getUid())
+                .build();
+        client.resource(new ConfigMapBuilder(configMap("owned", Map.of()))
+                        .editMetadata()
+                        .withOwnerReferences(reference)
+                        .endMetadata()
+                        .build())
                 .create();
         client.resource(owner).delete();
         await().atMost(Duration.ofSeconds(30))
-                .until(() -> client.configMaps().inNamespace(namespace).withName("owned").get() == null);
+                .until(() -> client.configMaps()
+                                .inNamespace(namespace)
+                                .withName("owned")
+                                .get()
+                        == null);
     }
 
     @Test
     void watchDeliversMatchingChangesInOrder() {
         var seen = new CopyOnWriteArrayList<String>();
-        try (var watch = client.configMaps().inNamespace(namespace).withLabel("conformance", "yes")
+        try (var watch = client.configMaps()
+                .inNamespace(namespace)
+                .withLabel("conformance", "yes")
                 .watch(recorder(seen))) {
             client.resource(configMap("a", Map.of("key", "1"))).create();
-            client.resource(new ConfigMapBuilder(configMap("b", Map.of())).editMetadata()
-                    .addToLabels("conformance", "no").endMetadata().build())
+            client.resource(new ConfigMapBuilder(configMap("b", Map.of()))
+                            .editMetadata()
+                            .addToLabels("conformance", "no")
+                            .endMetadata()
+                            .build())
                     .create();
             client.resource(configMap("a", Map.of("key", "2"))).update();
             client.configMaps().inNamespace(namespace).withName("a").delete();
@@ -225,21 +283,29 @@ class ApiConformanceTest {
 
     @Test
     void informerFollowsChanges() {
-        try (var informer = client.configMaps().inNamespace(namespace).withLabel("conformance").inform()) {
+        try (var informer = client.configMaps()
+                .inNamespace(namespace)
+                .withLabel("conformance")
+                .inform()) {
             client.resource(configMap("a", Map.of("key", "1"))).create();
-            await().atMost(Duration.ofSeconds(30)).until(() -> !informer.getStore().list().isEmpty());
+            await().atMost(Duration.ofSeconds(30))
+                    .until(() -> !informer.getStore().list().isEmpty());
             client.configMaps().inNamespace(namespace).withName("a").delete();
-            await().atMost(Duration.ofSeconds(30)).until(() -> informer.getStore().list().isEmpty());
+            await().atMost(Duration.ofSeconds(30))
+                    .until(() -> informer.getStore().list().isEmpty());
         }
     }
 
     @Test
     void invalidEnsembleIsRejectedAndValidOneGetsDefaults() {
-        assertThatThrownBy(() -> client.resource(Clusters.ensemble(cluster, "none", 0)).create())
+        assertThatThrownBy(() ->
+                        client.resource(Clusters.ensemble(cluster, "none", 0)).create())
                 .hasMessageContaining("replicas must be from 1 to 99");
-        assertThatThrownBy(() -> client.resource(Clusters.ensemble(cluster, "1st", 3)).create())
+        assertThatThrownBy(() ->
+                        client.resource(Clusters.ensemble(cluster, "1st", 3)).create())
                 .hasMessageContaining("choose a name without '.' and without a leading digit");
-        var created = client.resource(generic("good", Map.of("image", cluster.image(), "unknown", "field"))).create();
+        var created = client.resource(generic("good", Map.of("image", cluster.image(), "unknown", "field")))
+                .create();
         assertThat(created.<Object>get("spec", "replicas")).isEqualTo(3);
         assertThat(created.<Object>get("spec", "unknown")).isNull();
         assertThat(created.getMetadata().getGeneration()).isEqualTo(1);
@@ -273,28 +339,51 @@ class ApiConformanceTest {
 
     @Test
     void podIsEvictedByItsUid() {
-        client.resource(IdlePod.of(namespace, "evicted", Map.of("conformance", "evicted"))).create();
+        client.resource(IdlePod.of(namespace, "evicted", Map.of("conformance", "evicted")))
+                .create();
         var pods = client.pods().inNamespace(namespace).withName("evicted");
         // A wrong UID is not tested: a real API server takes 90 s to reject it.
         assertThat(pods.evict(eviction(pods.get().getMetadata().getUid()))).isTrue();
     }
 
     private Eviction eviction(String uid) {
-        return new EvictionBuilder().withNewMetadata().withName("evicted").withNamespace(namespace).endMetadata()
-                .withDeleteOptions(
-                        new DeleteOptionsBuilder().withNewPreconditions().withUid(uid).endPreconditions().build())
+        return new EvictionBuilder()
+                .withNewMetadata()
+                .withName("evicted")
+                .withNamespace(namespace)
+                .endMetadata()
+                .withDeleteOptions(new DeleteOptionsBuilder()
+                        .withNewPreconditions()
+                        .withUid(uid)
+                        .endPreconditions()
+                        .build())
                 .build();
     }
 
     @Test
     void leaseHasOneHolder() {
-        var lease = new LeaseBuilder().withNewMetadata().withName("operator").withNamespace(namespace).endMetadata()
+        var lease = new LeaseBuilder()
+                .withNewMetadata()
+                .withName("operator")
+                .withNamespace(namespace)
+                .endMetadata()
                 .withNewSpec()
-                .withHolderIdentity("one").endSpec().build();
+                .withHolderIdentity("one")
+                .endSpec()
+                .build();
         var held = client.resource(lease).create();
-        client.resource(new LeaseBuilder(held).editSpec().withHolderIdentity("two").endSpec().build()).update();
-        assertThatThrownBy(() -> client
-                .resource(new LeaseBuilder(held).editSpec().withHolderIdentity("three").endSpec().build()).update())
+        client.resource(new LeaseBuilder(held)
+                        .editSpec()
+                        .withHolderIdentity("two")
+                        .endSpec()
+                        .build())
+                .update();
+        assertThatThrownBy(() -> client.resource(new LeaseBuilder(held)
+                                .editSpec()
+                                .withHolderIdentity("three")
+                                .endSpec()
+                                .build())
+                        .update())
                 .hasMessageContaining("the object has been modified");
         client.resource(lease).delete();
     }
@@ -308,21 +397,38 @@ class ApiConformanceTest {
     }
 
     private static PatchContext context(String manager, boolean force) {
-        return new PatchContext.Builder().withPatchType(PatchType.SERVER_SIDE_APPLY).withFieldManager(manager)
-                .withForce(force).build();
+        return new PatchContext.Builder()
+                .withPatchType(PatchType.SERVER_SIDE_APPLY)
+                .withFieldManager(manager)
+                .withForce(force)
+                .build();
     }
 
     private ConfigMap configMap(String name, Map<String, String> data) {
-        return new ConfigMapBuilder().withNewMetadata().withName(name).withNamespace(namespace)
-                .addToLabels("conformance", "yes").endMetadata()
-                .withData(data).build();
+        return new ConfigMapBuilder()
+                .withNewMetadata()
+                .withName(name)
+                .withNamespace(namespace)
+                .addToLabels("conformance", "yes")
+                .endMetadata()
+                .withData(data)
+                .build();
     }
 
     private Service service(List<Integer> ports) {
-        var builder = new ServiceBuilder().withNewMetadata().withName("ports").withNamespace(namespace)
+        var builder = new ServiceBuilder()
+                .withNewMetadata()
+                .withName("ports")
+                .withNamespace(namespace)
                 .addToLabels("conformance", "yes")
-                .endMetadata().withNewSpec().withClusterIP("None");
-        ports.forEach(port -> builder.addNewPort().withName("p" + port).withPort(port).withProtocol("TCP").endPort());
+                .endMetadata()
+                .withNewSpec()
+                .withClusterIP("None");
+        ports.forEach(port -> builder.addNewPort()
+                .withName("p" + port)
+                .withPort(port)
+                .withProtocol("TCP")
+                .endPort());
         return builder.endSpec().build();
     }
 
@@ -330,8 +436,10 @@ class ApiConformanceTest {
         var resource = new GenericKubernetesResource();
         resource.setApiVersion("quorate.dev/v1alpha1");
         resource.setKind("Ensemble");
-        resource.setMetadata(new io.fabric8.kubernetes.api.model.ObjectMetaBuilder().withName(name)
-                .withNamespace(namespace).build());
+        resource.setMetadata(new io.fabric8.kubernetes.api.model.ObjectMetaBuilder()
+                .withName(name)
+                .withNamespace(namespace)
+                .build());
         resource.setAdditionalProperty("spec", spec);
         return resource;
     }

@@ -32,11 +32,19 @@ class BackupTest {
     void commandInTheConditionMessageRecoversTheRestoredData(@TempDir Path folder) throws Exception {
         try (var cluster = LocalCluster.start(folder.resolve("cluster"))) {
             restore(cluster, folder, 3, pvc -> true);
-            assertThat(authorizeRecovery(cluster, QuorumLossTest.awaitStatus(cluster,
-                    status -> message(status).contains("restored volume does not vote until you authorize it")))).isTrue();
-            await("all members vote").atMost(QuorumLossTest.LIMIT).ignoreExceptions()
+            assertThat(authorizeRecovery(
+                            cluster,
+                            QuorumLossTest.awaitStatus(
+                                    cluster,
+                                    status -> message(status)
+                                            .contains("restored volume does not vote until you authorize it"))))
+                    .isTrue();
+            await("all members vote")
+                    .atMost(QuorumLossTest.LIMIT)
+                    .ignoreExceptions()
                     .until(() -> QuorumLossTest.voters(cluster), List.of(1, 2, 3)::equals);
-            for (var member : QuorumLossTest.awaitStatus(cluster, QuorumLossTest::isReady).members()) {
+            for (var member :
+                    QuorumLossTest.awaitStatus(cluster, QuorumLossTest::isReady).members()) {
                 QuorumLossTest.assertKept(cluster, member.pod());
             }
         }
@@ -49,8 +57,8 @@ class BackupTest {
         try (var cluster = LocalCluster.start(folder.resolve("cluster"))) {
             restore(cluster, folder, replicas, pvc::equals);
             QuorumLossTest.awaitStatus(cluster, status -> authorizeRecovery(cluster, status));
-            EnsembleStatus recovered = QuorumLossTest.awaitStatus(cluster,
-                    status -> !authorizeRecovery(cluster, status) && isSettled(status, replicas));
+            EnsembleStatus recovered = QuorumLossTest.awaitStatus(
+                    cluster, status -> !authorizeRecovery(cluster, status) && isSettled(status, replicas));
             for (var member : recovered.members()) {
                 QuorumLossTest.assertKept(cluster, member.pod());
             }
@@ -72,9 +80,12 @@ class BackupTest {
                 DataFolders.copy(folder.resolve("snapshot-" + id), volume(cluster, folder, id));
             }
             cluster.startOperator();
-            QuorumLossTest.awaitStatus(cluster,
-                    status -> message(status).contains("was restored from a backup") && authorizeRecovery(cluster, status));
-            for (var member : QuorumLossTest.awaitStatus(cluster, status -> isSettled(status, 3)).members()) {
+            QuorumLossTest.awaitStatus(
+                    cluster,
+                    status -> message(status).contains("was restored from a backup")
+                            && authorizeRecovery(cluster, status));
+            for (var member : QuorumLossTest.awaitStatus(cluster, status -> isSettled(status, 3))
+                    .members()) {
                 QuorumLossTest.assertKept(cluster, member.pod());
             }
         }
@@ -82,7 +93,10 @@ class BackupTest {
 
     private static void bootstrap(LocalCluster cluster) throws Exception {
         cluster.startOperator();
-        cluster.client().resource(Clusters.ensemble(cluster, "zk", 3)).fieldManager("scenario").serverSideApply();
+        cluster.client()
+                .resource(Clusters.ensemble(cluster, "zk", 3))
+                .fieldManager("scenario")
+                .serverSideApply();
         QuorumLossTest.awaitStatus(cluster, QuorumLossTest::isReady);
     }
 
@@ -109,7 +123,11 @@ class BackupTest {
         ensemble(cluster).scale(replicas);
         QuorumLossTest.awaitStatus(cluster, status -> isSettled(status, replicas));
         stopAll(cluster);
-        for (var pvc : cluster.client().persistentVolumeClaims().inNamespace(cluster.namespace()).list().getItems()) {
+        for (var pvc : cluster.client()
+                .persistentVolumeClaims()
+                .inNamespace(cluster.namespace())
+                .list()
+                .getItems()) {
             if (isInBackup.test(pvc.getMetadata().getName())) {
                 replace(cluster, pvc, folder);
             } else {
@@ -136,7 +154,10 @@ class BackupTest {
     }
 
     private static Resource<Ensemble> ensemble(LocalCluster cluster) {
-        return cluster.client().resources(Ensemble.class).inNamespace(cluster.namespace()).withName("zk");
+        return cluster.client()
+                .resources(Ensemble.class)
+                .inNamespace(cluster.namespace())
+                .withName("zk");
     }
 
     private static String message(EnsembleStatus status) {
@@ -149,19 +170,36 @@ class BackupTest {
         DataFolders.copy(volume(folder, old), backup);
         cluster.client().resource(old).delete();
         await().atMost(QuorumLossTest.LIMIT).until(() -> !Files.exists(volume(folder, old)));
-        var restored = new PersistentVolumeClaimBuilder().withNewMetadata().withName(old.getMetadata().getName())
-                .withNamespace(cluster.namespace()).withLabels(old.getMetadata().getLabels())
-                .withAnnotations(old.getMetadata().getAnnotations()).addToAnnotations(Labels.NODE, "gone").endMetadata()
-                .withSpec(old.getSpec()).editSpec().withVolumeName(null).endSpec().build();
-        DataFolders.copy(backup, volume(folder, cluster.client().resource(restored).create()));
+        var restored = new PersistentVolumeClaimBuilder()
+                .withNewMetadata()
+                .withName(old.getMetadata().getName())
+                .withNamespace(cluster.namespace())
+                .withLabels(old.getMetadata().getLabels())
+                .withAnnotations(old.getMetadata().getAnnotations())
+                .addToAnnotations(Labels.NODE, "gone")
+                .endMetadata()
+                .withSpec(old.getSpec())
+                .editSpec()
+                .withVolumeName(null)
+                .endSpec()
+                .build();
+        DataFolders.copy(
+                backup, volume(folder, cluster.client().resource(restored).create()));
     }
 
     private static Path volume(LocalCluster cluster, Path folder, int id) {
-        return volume(folder, cluster.client().persistentVolumeClaims().inNamespace(cluster.namespace())
-                .withName("data-zk-" + id).get());
+        return volume(
+                folder,
+                cluster.client()
+                        .persistentVolumeClaims()
+                        .inNamespace(cluster.namespace())
+                        .withName("data-zk-" + id)
+                        .get());
     }
 
     private static Path volume(Path folder, PersistentVolumeClaim pvc) {
-        return folder.resolve("cluster").resolve("claims").resolve("pvc-" + pvc.getMetadata().getUid());
+        return folder.resolve("cluster")
+                .resolve("claims")
+                .resolve("pvc-" + pvc.getMetadata().getUid());
     }
 }

@@ -39,7 +39,10 @@ public final class Clusters {
     /** An Ensemble resource that runs this build's server. The caller creates it. */
     public static Ensemble ensemble(Cluster cluster, String name, int replicas) {
         var ensemble = new Ensemble();
-        ensemble.setMetadata(new ObjectMetaBuilder().withName(name).withNamespace(cluster.namespace()).build());
+        ensemble.setMetadata(new ObjectMetaBuilder()
+                .withName(name)
+                .withNamespace(cluster.namespace())
+                .build());
         ensemble.setSpec(spec(cluster, replicas, "1Gi"));
         return ensemble;
     }

@@ -74,19 +74,26 @@ class EnsembleScenarioTest {
     @Test
     @Order(1)
     void invalidEnsembleIsRejectedWithAnExplanation() {
-        assertThatThrownBy(() -> client.resource(Clusters.ensemble(cluster, NAME, 0)).create())
+        assertThatThrownBy(() ->
+                        client.resource(Clusters.ensemble(cluster, NAME, 0)).create())
                 .hasMessageContaining("replicas must be from 1 to 99");
         assertRefused(Map.of("ticktime", "2000"), "config must contain only supported settings");
         assertRefused(Map.of("tickTime", "2s"), "config values must be quoted numbers");
-        assertRefused(Map.of("minSessionTimeout", "9000", "maxSessionTimeout", "8000"),
+        assertRefused(
+                Map.of("minSessionTimeout", "9000", "maxSessionTimeout", "8000"),
                 "config.minSessionTimeout must not be greater than");
     }
 
     private void assertRefused(Map<String, String> config, String why) {
-        var ensemble = new GenericKubernetesResourceBuilder().withApiVersion("quorate.dev/v1alpha1")
+        var ensemble = new GenericKubernetesResourceBuilder()
+                .withApiVersion("quorate.dev/v1alpha1")
                 .withKind("Ensemble")
-                .withNewMetadata().withName(NAME).withNamespace(cluster.namespace()).endMetadata()
-                .addToAdditionalProperties("spec", Map.of("image", cluster.image(), "config", config)).build();
+                .withNewMetadata()
+                .withName(NAME)
+                .withNamespace(cluster.namespace())
+                .endMetadata()
+                .addToAdditionalProperties("spec", Map.of("image", cluster.image(), "config", config))
+                .build();
         assertThatThrownBy(() -> client.resource(ensemble).create()).hasMessageContaining(why);
     }
 
@@ -94,7 +101,8 @@ class EnsembleScenarioTest {
     @Order(2)
     void ensembleBecomesReadyAndServesClientsBehindANetworkPolicy() throws Exception {
         var policy = Files.readString(Path.of("../docs/examples/network-policy.yaml"));
-        client.resource(policy.replace("quorate-system", cluster.namespace())).inNamespace(cluster.namespace())
+        client.resource(policy.replace("quorate-system", cluster.namespace()))
+                .inNamespace(cluster.namespace())
                 .create();
         client.resource(Clusters.ensemble(cluster, NAME, 3)).create();
         awaitReady();
@@ -107,13 +115,23 @@ class EnsembleScenarioTest {
     @Test
     @Order(3)
     void membersRunOnDifferentNodesAndMatchTheScaleSelector() {
-        var selector = client.resources(Ensemble.class).inNamespace(cluster.namespace()).withName(NAME).scale()
-                .getStatus().getSelector();
-        var pods = client.pods().inNamespace(cluster.namespace()).withLabelSelector(selector).list().getItems();
+        var selector = client.resources(Ensemble.class)
+                .inNamespace(cluster.namespace())
+                .withName(NAME)
+                .scale()
+                .getStatus()
+                .getSelector();
+        var pods = client.pods()
+                .inNamespace(cluster.namespace())
+                .withLabelSelector(selector)
+                .list()
+                .getItems();
         assertThat(pods).extracting(pod -> pod.getMetadata().getName()).containsExactlyInAnyOrderElementsOf(PODS);
-        long nodes = pods.stream().map(pod -> pod.getSpec().getNodeName()).distinct().count();
+        long nodes =
+                pods.stream().map(pod -> pod.getSpec().getNodeName()).distinct().count();
         long all = client.nodes().list().getItems().stream()
-                .filter(node -> node.getSpec() == null || node.getSpec().getTaints().isEmpty())
+                .filter(node ->
+                        node.getSpec() == null || node.getSpec().getTaints().isEmpty())
                 .count();
         assertThat(nodes).isEqualTo(Math.min(PODS.size(), all));
     }
@@ -122,9 +140,15 @@ class EnsembleScenarioTest {
     @Order(4)
     void killedProcessRestartsWithItsData() throws Exception {
         cluster.killProcess("zk-2");
-        awaitChange(() -> client.pods().inNamespace(cluster.namespace()).withName("zk-2").get().getStatus()
-                .getContainerStatuses().getFirst()
-                .getRestartCount() > 0);
+        awaitChange(() -> client.pods()
+                        .inNamespace(cluster.namespace())
+                        .withName("zk-2")
+                        .get()
+                        .getStatus()
+                        .getContainerStatuses()
+                        .getFirst()
+                        .getRestartCount()
+                > 0);
         awaitReady();
         assertKept();
     }
@@ -132,9 +156,11 @@ class EnsembleScenarioTest {
     @Test
     @Order(5)
     void deletedPodIsRecreatedOnItsPvc() throws Exception {
-        var pod = client.pods().inNamespace(cluster.namespace()).withName("zk-1").get();
+        var pod =
+                client.pods().inNamespace(cluster.namespace()).withName("zk-1").get();
         client.resource(pod).delete();
-        awaitChange(() -> isReplacement(client.pods().inNamespace(cluster.namespace()).withName("zk-1").get(), pod));
+        awaitChange(() -> isReplacement(
+                client.pods().inNamespace(cluster.namespace()).withName("zk-1").get(), pod));
         awaitReady();
         assertKept();
     }
@@ -143,10 +169,17 @@ class EnsembleScenarioTest {
     @Order(6)
     void deletedServicesAreRecreated() throws Exception {
         for (var name : List.of("zk-members", "zk-client")) {
-            var service = client.services().inNamespace(cluster.namespace()).withName(name).get();
+            var service = client.services()
+                    .inNamespace(cluster.namespace())
+                    .withName(name)
+                    .get();
             client.resource(service).delete();
-            awaitChange(
-                    () -> isReplacement(client.services().inNamespace(cluster.namespace()).withName(name).get(), service));
+            awaitChange(() -> isReplacement(
+                    client.services()
+                            .inNamespace(cluster.namespace())
+                            .withName(name)
+                            .get(),
+                    service));
         }
         awaitReady();
         assertKept();
@@ -156,11 +189,14 @@ class EnsembleScenarioTest {
     @Order(7)
     void restartedOperatorRecreatesAPodDeletedWhileItWasDown() throws Exception {
         cluster.stopOperator();
-        var pod = client.pods().inNamespace(cluster.namespace()).withName("zk-3").get();
+        var pod =
+                client.pods().inNamespace(cluster.namespace()).withName("zk-3").get();
         client.resource(pod).delete();
-        awaitChange(() -> client.pods().inNamespace(cluster.namespace()).withName("zk-3").get() == null);
+        awaitChange(() ->
+                client.pods().inNamespace(cluster.namespace()).withName("zk-3").get() == null);
         cluster.startOperator();
-        awaitChange(() -> isReplacement(client.pods().inNamespace(cluster.namespace()).withName("zk-3").get(), pod));
+        awaitChange(() -> isReplacement(
+                client.pods().inNamespace(cluster.namespace()).withName("zk-3").get(), pod));
         awaitReady();
         assertKept();
     }
@@ -172,15 +208,28 @@ class EnsembleScenarioTest {
         cluster.stopOperator();
         var pods = client.pods().inNamespace(cluster.namespace());
         var waiting = recreatePending(pods.withName("zk-3").get());
-        restorePvc(client.persistentVolumeClaims().inNamespace(cluster.namespace()).withName("data-zk-3").get());
-        pods.withName("zk-3").edit(pod -> new PodBuilder(pod).editSpec().withSchedulingGates().endSpec().build());
-        awaitChange(() -> pods.withName("zk-3").get().getStatus().getContainerStatuses().stream().anyMatch(
-                member -> "CreateContainerConfigError".equals(member.getState().getWaiting().getReason())));
+        restorePvc(client.persistentVolumeClaims()
+                .inNamespace(cluster.namespace())
+                .withName("data-zk-3")
+                .get());
+        pods.withName("zk-3")
+                .edit(pod -> new PodBuilder(pod)
+                        .editSpec()
+                        .withSchedulingGates()
+                        .endSpec()
+                        .build());
+        awaitChange(() -> pods.withName("zk-3").get().getStatus().getContainerStatuses().stream()
+                .anyMatch(member -> "CreateContainerConfigError"
+                        .equals(member.getState().getWaiting().getReason())));
         cluster.startOperator();
         awaitChange(() -> {
             var pod = pods.withName("zk-3").get();
-            assertThat(pod == null || isReplacement(pod, waiting) || pod.getStatus().getContainerStatuses().stream()
-                    .allMatch(member -> member.getState().getWaiting() != null)).as("the Pod is not running").isTrue();
+            assertThat(pod == null
+                            || isReplacement(pod, waiting)
+                            || pod.getStatus().getContainerStatuses().stream()
+                                    .allMatch(member -> member.getState().getWaiting() != null))
+                    .as("the Pod is not running")
+                    .isTrue();
             return isReplacement(pod, waiting);
         });
         awaitReady();
@@ -191,25 +240,42 @@ class EnsembleScenarioTest {
     private Pod recreatePending(Pod old) {
         client.resource(old).delete();
         awaitChange(() -> client.resource(old).get() == null);
-        var next = new PodBuilder(old).withMetadata(copyMetadata(old)).editSpec().withNodeName(null)
-                .addNewSchedulingGate("scenario.quorate.dev/pending").endSpec().withStatus(null).build();
-        return client.resource(DesiredState.withStartGate(next, "zk-admission-" + UUID.randomUUID())).create();
+        var next = new PodBuilder(old)
+                .withMetadata(copyMetadata(old))
+                .editSpec()
+                .withNodeName(null)
+                .addNewSchedulingGate("scenario.quorate.dev/pending")
+                .endSpec()
+                .withStatus(null)
+                .build();
+        return client.resource(DesiredState.withStartGate(next, "zk-admission-" + UUID.randomUUID()))
+                .create();
     }
 
     /** Recreates a PVC as a backup tool does. */
     private void restorePvc(PersistentVolumeClaim old) {
         client.resource(old).delete();
         awaitChange(() -> client.resource(old).get() == null);
-        client.resource(new PersistentVolumeClaimBuilder(old).withMetadata(copyMetadata(old)).editSpec()
-                .withVolumeName(null).endSpec().withStatus(null).build()).create();
+        client.resource(new PersistentVolumeClaimBuilder(old)
+                        .withMetadata(copyMetadata(old))
+                        .editSpec()
+                        .withVolumeName(null)
+                        .endSpec()
+                        .withStatus(null)
+                        .build())
+                .create();
     }
 
     private static ObjectMeta copyMetadata(HasMetadata old) {
         var annotations = new TreeMap<>(old.getMetadata().getAnnotations());
         annotations.keySet().removeIf(key -> !key.startsWith("quorate.dev/"));
-        return new ObjectMetaBuilder().withName(old.getMetadata().getName())
-                .withNamespace(old.getMetadata().getNamespace()).withLabels(old.getMetadata().getLabels())
-                .withAnnotations(annotations).withOwnerReferences(old.getMetadata().getOwnerReferences()).build();
+        return new ObjectMetaBuilder()
+                .withName(old.getMetadata().getName())
+                .withNamespace(old.getMetadata().getNamespace())
+                .withLabels(old.getMetadata().getLabels())
+                .withAnnotations(annotations)
+                .withOwnerReferences(old.getMetadata().getOwnerReferences())
+                .build();
     }
 
     @Test
@@ -219,7 +285,11 @@ class EnsembleScenarioTest {
         client.resource(ensemble()).delete();
         awaitChange(() -> client.pods().inNamespace(cluster.namespace()).list().getItems().stream()
                 .noneMatch(pod -> PODS.contains(pod.getMetadata().getName())));
-        assertThat(client.persistentVolumeClaims().inNamespace(cluster.namespace()).list().getItems()).hasSize(3);
+        assertThat(client.persistentVolumeClaims()
+                        .inNamespace(cluster.namespace())
+                        .list()
+                        .getItems())
+                .hasSize(3);
 
         client.resource(Clusters.ensemble(cluster, NAME, 3)).create();
         awaitReady();
@@ -228,15 +298,20 @@ class EnsembleScenarioTest {
     }
 
     private Ensemble ensemble() {
-        return client.resources(Ensemble.class).inNamespace(cluster.namespace()).withName(NAME).get();
+        return client.resources(Ensemble.class)
+                .inNamespace(cluster.namespace())
+                .withName(NAME)
+                .get();
     }
 
     private void awaitReady() {
         awaitChange(() -> {
             var status = ensemble().getStatus();
-            return status != null && status.readyMembers() == 3 && status.conditions().stream()
-                    .anyMatch(condition -> condition.type().equals("Ready")
-                            && condition.status() == Condition.Status.True);
+            return status != null
+                    && status.readyMembers() == 3
+                    && status.conditions().stream()
+                            .anyMatch(condition ->
+                                    condition.type().equals("Ready") && condition.status() == Condition.Status.True);
         });
     }
 
@@ -245,7 +320,8 @@ class EnsembleScenarioTest {
     }
 
     private static boolean isReplacement(@org.jspecify.annotations.Nullable HasMetadata now, HasMetadata before) {
-        return now != null && !now.getMetadata().getUid().equals(before.getMetadata().getUid());
+        return now != null
+                && !now.getMetadata().getUid().equals(before.getMetadata().getUid());
     }
 
     /** Reads from each member separately, so that the others cannot hide one that lost the data. */
@@ -253,7 +329,9 @@ class EnsembleScenarioTest {
         for (var pod : PODS) {
             try (var zookeeper = connect(List.of(pod))) {
                 zookeeper.sync().forPath(KEPT);
-                assertThat(new String(zookeeper.getData().forPath(KEPT), UTF_8)).as(pod).isEqualTo("data");
+                assertThat(new String(zookeeper.getData().forPath(KEPT), UTF_8))
+                        .as(pod)
+                        .isEqualTo("data");
             }
         }
     }
@@ -263,8 +341,8 @@ class EnsembleScenarioTest {
     }
 
     private CuratorFramework connect(List<String> pods) {
-        var zookeeper = CuratorFrameworkFactory.newClient(cluster.connectString(pods), 10_000, 15_000,
-                new ExponentialBackoffRetry(200, 8));
+        var zookeeper = CuratorFrameworkFactory.newClient(
+                cluster.connectString(pods), 10_000, 15_000, new ExponentialBackoffRetry(200, 8));
         zookeeper.start();
         return zookeeper;
     }

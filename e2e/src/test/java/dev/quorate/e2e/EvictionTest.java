@@ -36,8 +36,17 @@ class EvictionTest {
 
     @AfterEach
     void cleanUp() {
-        client.policy().v1().podDisruptionBudget().inNamespace(namespace).withLabels(LABELS).delete();
-        client.pods().inNamespace(namespace).withLabels(LABELS).withGracePeriod(0).delete();
+        client.policy()
+                .v1()
+                .podDisruptionBudget()
+                .inNamespace(namespace)
+                .withLabels(LABELS)
+                .delete();
+        client.pods()
+                .inNamespace(namespace)
+                .withLabels(LABELS)
+                .withGracePeriod(0)
+                .delete();
     }
 
     @AfterAll
@@ -50,7 +59,12 @@ class EvictionTest {
         pod("a", "Running", false);
         budget(0, "IfHealthyBudget");
         assertThat(evict("a")).isFalse();
-        client.policy().v1().podDisruptionBudget().inNamespace(namespace).withName("b").delete();
+        client.policy()
+                .v1()
+                .podDisruptionBudget()
+                .inNamespace(namespace)
+                .withName("b")
+                .delete();
         budget(0, "AlwaysAllow");
         assertThat(evict("a")).isTrue();
     }
@@ -79,18 +93,42 @@ class EvictionTest {
 
     private void pod(String name, String phase, boolean ready) {
         var pod = client.resource(IdlePod.of(namespace, name, LABELS)).create();
-        client.resource(new PodBuilder(pod).withNewStatus().withPhase(phase).addNewCondition().withType("Ready")
-                .withStatus(ready ? "True" : "False").endCondition().endStatus().build()).updateStatus();
+        client.resource(new PodBuilder(pod)
+                        .withNewStatus()
+                        .withPhase(phase)
+                        .addNewCondition()
+                        .withType("Ready")
+                        .withStatus(ready ? "True" : "False")
+                        .endCondition()
+                        .endStatus()
+                        .build())
+                .updateStatus();
     }
 
     private void budget(int minAvailable, String unhealthy) {
-        client.resource(new PodDisruptionBudgetBuilder().withNewMetadata().withName("b").withNamespace(namespace)
-                .withLabels(LABELS).endMetadata().withNewSpec().withMinAvailable(new IntOrString(minAvailable))
-                .withUnhealthyPodEvictionPolicy(unhealthy).withNewSelector().withMatchLabels(LABELS).endSelector()
-                .endSpec().build()).create();
+        client.resource(new PodDisruptionBudgetBuilder()
+                        .withNewMetadata()
+                        .withName("b")
+                        .withNamespace(namespace)
+                        .withLabels(LABELS)
+                        .endMetadata()
+                        .withNewSpec()
+                        .withMinAvailable(new IntOrString(minAvailable))
+                        .withUnhealthyPodEvictionPolicy(unhealthy)
+                        .withNewSelector()
+                        .withMatchLabels(LABELS)
+                        .endSelector()
+                        .endSpec()
+                        .build())
+                .create();
         // A real cluster refuses every eviction until it has counted the Pods. The local one counts on demand.
         await().atMost(Duration.ofMinutes(1)).until(() -> {
-            var status = client.policy().v1().podDisruptionBudget().inNamespace(namespace).withName("b").require()
+            var status = client.policy()
+                    .v1()
+                    .podDisruptionBudget()
+                    .inNamespace(namespace)
+                    .withName("b")
+                    .require()
                     .getStatus();
             return status == null || status.getObservedGeneration() != null;
         });

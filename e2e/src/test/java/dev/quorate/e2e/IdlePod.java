@@ -9,11 +9,31 @@ final class IdlePod {
     private IdlePod() {}
 
     static Pod of(String namespace, String name, Map<String, String> labels) {
-        return new PodBuilder().withNewMetadata().withName(name).withNamespace(namespace).withLabels(labels)
-                .endMetadata().withNewSpec().withSchedulerName("none").withNewSecurityContext().withRunAsNonRoot(true)
-                .withNewSeccompProfile().withType("RuntimeDefault").endSeccompProfile().endSecurityContext()
-                .addNewContainer().withName("c").withImage("none.invalid/none").withNewSecurityContext()
-                .withAllowPrivilegeEscalation(false).withNewCapabilities().withDrop("ALL").endCapabilities()
-                .endSecurityContext().endContainer().endSpec().build();
+        return new PodBuilder()
+                .withNewMetadata()
+                .withName(name)
+                .withNamespace(namespace)
+                .withLabels(labels)
+                .endMetadata()
+                .withNewSpec()
+                .withSchedulerName("none")
+                .withNewSecurityContext()
+                .withRunAsNonRoot(true)
+                .withNewSeccompProfile()
+                .withType("RuntimeDefault")
+                .endSeccompProfile()
+                .endSecurityContext()
+                .addNewContainer()
+                .withName("c")
+                .withImage("none.invalid/none")
+                .withNewSecurityContext()
+                .withAllowPrivilegeEscalation(false)
+                .withNewCapabilities()
+                .withDrop("ALL")
+                .endCapabilities()
+                .endSecurityContext()
+                .endContainer()
+                .endSpec()
+                .build();
     }
 }

@@ -40,6 +40,7 @@ final class KubernetesCluster implements Cluster {
     private static final int REPLICAS = 2;
     /** Volumes for each node: one for each member, wherever it is scheduled. */
     private static final int VOLUMES = 3;
+
     private static final Path CHART = Path.of("..", "charts", "quorate-operator");
 
     private final KubernetesNodes nodes;
@@ -63,35 +64,52 @@ final class KubernetesCluster implements Cluster {
     }
 
     private void prepare() {
-        client.resource(new NamespaceBuilder().withNewMetadata().withName(namespace)
-                .addToLabels("pod-security.kubernetes.io/enforce", "restricted").endMetadata().build()).create();
+        client.resource(new NamespaceBuilder()
+                        .withNewMetadata()
+                        .withName(namespace)
+                        .addToLabels("pod-security.kubernetes.io/enforce", "restricted")
+                        .endMetadata()
+                        .build())
+                .create();
         // The first Helm release owns the CRD. Later tests reset it to this build's version.
-        var definition = client
-                .resource(Serialization.unmarshal(Ensemble.definitionYaml(), CustomResourceDefinition.class));
+        var definition =
+                client.resource(Serialization.unmarshal(Ensemble.definitionYaml(), CustomResourceDefinition.class));
         ownsCrd = definition.get() == null;
         if (!ownsCrd) {
             definition.forceConflicts().serverSideApply();
         }
         install(RELEASE, 0, ownsCrd);
         definition.waitUntilCondition(
-                seen -> seen != null && seen.getStatus() != null && seen.getStatus().getConditions().stream()
-                        .anyMatch(condition -> condition.getType().equals("Established")
-                                && condition.getStatus().equals("True")),
-                LIMIT.toSeconds(), TimeUnit.SECONDS);
+                seen -> seen != null
+                        && seen.getStatus() != null
+                        && seen.getStatus().getConditions().stream()
+                                .anyMatch(condition -> condition.getType().equals("Established")
+                                        && condition.getStatus().equals("True")),
+                LIMIT.toSeconds(),
+                TimeUnit.SECONDS);
     }
 
     private void install(String release, int replicas, boolean definition) {
         var image = property("quorate.test.operatorImage");
         int colon = image.lastIndexOf(':');
-        new Helm(CHART).install().withName(release).withNamespace(namespace).withKubeConfig(nodes.kubeconfig())
-                .set("replicaCount", replicas).set("crds.install", definition).set("networkPolicy.enabled", true)
-                .set("image.repository", image.substring(0, colon)).set("image.tag", image.substring(colon + 1))
-                .waitReady().withTimeout((int) LIMIT.toSeconds()).call();
+        new Helm(CHART)
+                .install()
+                .withName(release)
+                .withNamespace(namespace)
+                .withKubeConfig(nodes.kubeconfig())
+                .set("replicaCount", replicas)
+                .set("crds.install", definition)
+                .set("networkPolicy.enabled", true)
+                .set("image.repository", image.substring(0, colon))
+                .set("image.tag", image.substring(colon + 1))
+                .waitReady()
+                .withTimeout((int) LIMIT.toSeconds())
+                .call();
     }
 
     private static String property(String name) {
-        return Objects.requireNonNull(System.getProperty(name),
-                () -> "-D" + name + " is missing: run mvn -Pkubernetes");
+        return Objects.requireNonNull(
+                System.getProperty(name), () -> "-D" + name + " is missing: run mvn -Pkubernetes");
     }
 
     @Override
@@ -147,18 +165,31 @@ final class KubernetesCluster implements Cluster {
         if (!nodes.spare().isEmpty()) {
             killProcess(pod); // Without access to the nodes the Pod is only deleted, and releases its Lease.
         }
-        assertThat(client.pods().inNamespace(namespace).withName(pod).withGracePeriod(0).delete()).isNotEmpty();
+        assertThat(client.pods()
+                        .inNamespace(namespace)
+                        .withName(pod)
+                        .withGracePeriod(0)
+                        .delete())
+                .isNotEmpty();
         await().atMost(LIMIT).until(() -> !active.equals(holder()));
     }
 
     /** The operator that holds the Lease. */
     private String holder() {
-        return client.leases().inNamespace(namespace).withName(RELEASE).require().getSpec().getHolderIdentity();
+        return client.leases()
+                .inNamespace(namespace)
+                .withName(RELEASE)
+                .require()
+                .getSpec()
+                .getHolderIdentity();
     }
 
     @Override
     public void reinstallOperator() {
-        Helm.uninstall(RELEASE).withNamespace(namespace).withKubeConfig(nodes.kubeconfig()).call();
+        Helm.uninstall(RELEASE)
+                .withNamespace(namespace)
+                .withKubeConfig(nodes.kubeconfig())
+                .call();
         install(RELEASE, REPLICAS, ownsCrd);
     }
 
@@ -169,10 +200,19 @@ final class KubernetesCluster implements Cluster {
         if (!ownsCrd) {
             applyCrd(Ensemble.definitionYaml());
         }
-        new Helm(CHART).upgrade().withName(RELEASE).withNamespace(namespace).withKubeConfig(nodes.kubeconfig())
-                .resetThenReuseValues().set("replicaCount", REPLICAS).set("poll.busyMs", 201)
-                .set("image.repository", image.substring(0, colon)).set("image.tag", image.substring(colon + 1))
-                .waitReady().withTimeout((int) LIMIT.toSeconds()).call();
+        new Helm(CHART)
+                .upgrade()
+                .withName(RELEASE)
+                .withNamespace(namespace)
+                .withKubeConfig(nodes.kubeconfig())
+                .resetThenReuseValues()
+                .set("replicaCount", REPLICAS)
+                .set("poll.busyMs", 201)
+                .set("image.repository", image.substring(0, colon))
+                .set("image.tag", image.substring(colon + 1))
+                .waitReady()
+                .withTimeout((int) LIMIT.toSeconds())
+                .call();
     }
 
     /**
@@ -196,15 +236,24 @@ final class KubernetesCluster implements Cluster {
         } catch (IOException unreadable) {
             throw new UncheckedIOException(unreadable);
         }
-        new Helm(chart).upgrade().withName(RELEASE).withNamespace(namespace).withKubeConfig(nodes.kubeconfig())
-                .resetThenReuseValues().set("replicaCount", REPLICAS).set("image.tag", "").waitReady()
-                .withTimeout((int) LIMIT.toSeconds()).call();
+        new Helm(chart)
+                .upgrade()
+                .withName(RELEASE)
+                .withNamespace(namespace)
+                .withKubeConfig(nodes.kubeconfig())
+                .resetThenReuseValues()
+                .set("replicaCount", REPLICAS)
+                .set("image.tag", "")
+                .waitReady()
+                .withTimeout((int) LIMIT.toSeconds())
+                .call();
         nodes.loadBuilt("operator.tar");
         return true;
     }
 
     private void applyCrd(String definition) {
-        client.resource(Serialization.unmarshal(definition, CustomResourceDefinition.class)).forceConflicts()
+        client.resource(Serialization.unmarshal(definition, CustomResourceDefinition.class))
+                .forceConflicts()
                 .serverSideApply();
     }
 
@@ -215,7 +264,10 @@ final class KubernetesCluster implements Cluster {
 
     @Override
     public void stopSecondOperator() {
-        Helm.uninstall(SECOND_RELEASE).withNamespace(namespace).withKubeConfig(nodes.kubeconfig()).call();
+        Helm.uninstall(SECOND_RELEASE)
+                .withNamespace(namespace)
+                .withKubeConfig(nodes.kubeconfig())
+                .call();
     }
 
     @Override
@@ -231,8 +283,9 @@ final class KubernetesCluster implements Cluster {
         }
         var system = client.configMaps().inNamespace("kube-system").withName("coredns");
         system.edit(current -> new ConfigMapBuilder(current)
-                .addToData("Corefile", withCacheTtl(
-                        Objects.requireNonNull(current.getData().get("Corefile")), remembered.toSeconds()))
+                .addToData(
+                        "Corefile",
+                        withCacheTtl(Objects.requireNonNull(current.getData().get("Corefile")), remembered.toSeconds()))
                 .build());
         var dns = client.apps().deployments().inNamespace("kube-system").withName("coredns");
         dns.rolling().restart();
@@ -250,12 +303,31 @@ final class KubernetesCluster implements Cluster {
                 var name = storageClass + "-" + node + "-" + i;
                 var folder = "/var/lib/" + name;
                 nodes.makeFolder(node, folder);
-                client.resource(new PersistentVolumeBuilder().withNewMetadata().withName(name).endMetadata()
-                        .withNewSpec().withStorageClassName(storageClass).withAccessModes("ReadWriteOnce")
-                        .addToCapacity("storage", new Quantity("2Gi")).withNewHostPath().withPath(folder).endHostPath()
-                        .withNewNodeAffinity().withNewRequired().addNewNodeSelectorTerm().addNewMatchExpression()
-                        .withKey("kubernetes.io/hostname").withOperator("In").withValues(node).endMatchExpression()
-                        .endNodeSelectorTerm().endRequired().endNodeAffinity().endSpec().build()).create();
+                client.resource(new PersistentVolumeBuilder()
+                                .withNewMetadata()
+                                .withName(name)
+                                .endMetadata()
+                                .withNewSpec()
+                                .withStorageClassName(storageClass)
+                                .withAccessModes("ReadWriteOnce")
+                                .addToCapacity("storage", new Quantity("2Gi"))
+                                .withNewHostPath()
+                                .withPath(folder)
+                                .endHostPath()
+                                .withNewNodeAffinity()
+                                .withNewRequired()
+                                .addNewNodeSelectorTerm()
+                                .addNewMatchExpression()
+                                .withKey("kubernetes.io/hostname")
+                                .withOperator("In")
+                                .withValues(node)
+                                .endMatchExpression()
+                                .endNodeSelectorTerm()
+                                .endRequired()
+                                .endNodeAffinity()
+                                .endSpec()
+                                .build())
+                        .create();
             }
         }
     }
@@ -315,8 +387,14 @@ final class KubernetesCluster implements Cluster {
             deleteClusterRoles();
         } else {
             client.resources(Ensemble.class).inNamespace(namespace).delete();
-            for (var release : Helm.list().withNamespace(namespace).withKubeConfig(nodes.kubeconfig()).call()) {
-                Helm.uninstall(release.getName()).withNamespace(namespace).withKubeConfig(nodes.kubeconfig()).call();
+            for (var release : Helm.list()
+                    .withNamespace(namespace)
+                    .withKubeConfig(nodes.kubeconfig())
+                    .call()) {
+                Helm.uninstall(release.getName())
+                        .withNamespace(namespace)
+                        .withKubeConfig(nodes.kubeconfig())
+                        .call();
             }
             own.delete();
             own.waitUntilCondition(Objects::isNull, LIMIT.toSeconds(), TimeUnit.SECONDS);

@@ -97,32 +97,43 @@ final class KubernetesNodes {
      * An agent node, privileged like K3sContainer. It has its own cgroup namespace, because kubelets that share one
      * give Pods the wrong CPU shares.
      */
-    private static GenericContainer<?> agent(DockerImageName image, Network network, String token, String name,
-            String serverAddress) {
-        return new GenericContainer<>(image).withPrivilegedMode(true).withNetwork(network)
-                .withEnv("K3S_TOKEN", token).withTmpFs(Map.of("/run", "", "/var/run", ""))
-                .withCreateContainerCmdModifier(
-                        command -> Objects.requireNonNull(command.getHostConfig()).withCgroupnsMode("private"))
+    private static GenericContainer<?> agent(
+            DockerImageName image, Network network, String token, String name, String serverAddress) {
+        return new GenericContainer<>(image)
+                .withPrivilegedMode(true)
+                .withNetwork(network)
+                .withEnv("K3S_TOKEN", token)
+                .withTmpFs(Map.of("/run", "", "/var/run", ""))
+                .withCreateContainerCmdModifier(command ->
+                        Objects.requireNonNull(command.getHostConfig()).withCgroupnsMode("private"))
                 .withCommand("agent", "--server", "https://" + serverAddress + ":" + API_PORT, "--node-name", name);
     }
 
     private static String address(GenericContainer<?> node) {
-        return Objects.requireNonNull(
-                node.getContainerInfo().getNetworkSettings().getNetworks().values().iterator().next().getIpAddress());
+        return Objects.requireNonNull(node.getContainerInfo()
+                .getNetworkSettings()
+                .getNetworks()
+                .values()
+                .iterator()
+                .next()
+                .getIpAddress());
     }
 
     private void awaitReady() {
         try (var client = newClient()) {
             for (var name : AGENTS) {
-                client.nodes().withName(name).waitUntilCondition(KubernetesNodes::isReady, LIMIT_SECONDS,
-                        TimeUnit.SECONDS);
+                client.nodes()
+                        .withName(name)
+                        .waitUntilCondition(KubernetesNodes::isReady, LIMIT_SECONDS, TimeUnit.SECONDS);
             }
         }
     }
 
     private static boolean isReady(@Nullable Node node) {
-        return node != null && node.getStatus().getConditions().stream().anyMatch(
-                condition -> condition.getType().equals("Ready") && condition.getStatus().equals("True"));
+        return node != null
+                && node.getStatus().getConditions().stream()
+                        .anyMatch(condition -> condition.getType().equals("Ready")
+                                && condition.getStatus().equals("True"));
     }
 
     /** Loads an image of this build into every node. */
@@ -147,8 +158,9 @@ final class KubernetesNodes {
     /** Adds a tag to a loaded image. */
     void tag(String image, String other) {
         if (server != null) {
-            Stream.concat(Stream.of(server), agents.values().stream()).forEach(node -> run(node, "ctr", "-n", "k8s.io",
-                    "images", "tag", "docker.io/" + image, "docker.io/" + other));
+            Stream.concat(Stream.of(server), agents.values().stream())
+                    .forEach(node -> run(
+                            node, "ctr", "-n", "k8s.io", "images", "tag", "docker.io/" + image, "docker.io/" + other));
         }
     }
 
@@ -226,14 +238,34 @@ final class KubernetesNodes {
 
     /** Sends SIGKILL to a container's process. Skips the test on an existing cluster. */
     void kill(String node, String containerId) {
-        run(agents.containsKey(node) ? agent(node) : server(), "ctr", "-n", "k8s.io", "tasks", "kill", "-s", "SIGKILL",
+        run(
+                agents.containsKey(node) ? agent(node) : server(),
+                "ctr",
+                "-n",
+                "k8s.io",
+                "tasks",
+                "kill",
+                "-s",
+                "SIGKILL",
                 containerId);
     }
 
     /** Blocks the API server for all but the server node's own components. Skips the test on an existing cluster. */
     void cutOffApi(Duration away) throws InterruptedException {
-        var rule = new String[]{"INPUT", "!", "-i", "lo", "-p", "tcp", "--dport", Integer.toString(API_PORT), "-j",
-                "REJECT", "--reject-with", "tcp-reset"};
+        var rule = new String[] {
+            "INPUT",
+            "!",
+            "-i",
+            "lo",
+            "-p",
+            "tcp",
+            "--dport",
+            Integer.toString(API_PORT),
+            "-j",
+            "REJECT",
+            "--reject-with",
+            "tcp-reset"
+        };
         iptables("-I", rule);
         try {
             Thread.sleep(away);

@@ -30,7 +30,11 @@ class NamespacesTest {
         try (var cluster = LocalCluster.start(folder)) {
             var client = cluster.client();
             for (var namespace : List.of("red", "blue", "unwatched")) {
-                client.resource(new NamespaceBuilder().withNewMetadata().withName(namespace).endMetadata().build())
+                client.resource(new NamespaceBuilder()
+                                .withNewMetadata()
+                                .withName(namespace)
+                                .endMetadata()
+                                .build())
                         .create();
             }
             cluster.startOperator("red", "blue");
@@ -41,13 +45,25 @@ class NamespacesTest {
             awaitReady(client, "red", "zk");
             awaitReady(client, "blue", "zk");
             awaitReady(client, "blue", "zk2");
-            assertThat(List.of(clusterId(client, "red", "zk"), clusterId(client, "blue", "zk"),
-                    clusterId(client, "blue", "zk2"))).doesNotHaveDuplicates();
-            try (var red = connect(client, "red"); var blue = connect(client, "blue")) {
+            assertThat(List.of(
+                            clusterId(client, "red", "zk"),
+                            clusterId(client, "blue", "zk"),
+                            clusterId(client, "blue", "zk2")))
+                    .doesNotHaveDuplicates();
+            try (var red = connect(client, "red");
+                    var blue = connect(client, "blue")) {
                 red.create().forPath("/color", "red".getBytes(UTF_8));
                 assertThat(blue.checkExists().forPath("/color")).isNull();
-                client.resources(Ensemble.class).inNamespace("blue").withName("zk").delete();
-                await().atMost(LIMIT).until(() -> client.pods().inNamespace("blue").withName("zk-1").get() == null);
+                client.resources(Ensemble.class)
+                        .inNamespace("blue")
+                        .withName("zk")
+                        .delete();
+                await().atMost(LIMIT)
+                        .until(() -> client.pods()
+                                        .inNamespace("blue")
+                                        .withName("zk-1")
+                                        .get()
+                                == null);
                 assertThat(red.getData().forPath("/color")).isEqualTo("red".getBytes(UTF_8));
             }
             awaitReady(client, "blue", "zk2");
@@ -62,22 +78,40 @@ class NamespacesTest {
     }
 
     private static String clusterId(KubernetesClient client, String namespace, String name) {
-        return Objects.requireNonNull(client.resources(Ensemble.class).inNamespace(namespace).withName(name).get()
-                .getStatus().clusterId());
+        return Objects.requireNonNull(client.resources(Ensemble.class)
+                .inNamespace(namespace)
+                .withName(name)
+                .get()
+                .getStatus()
+                .clusterId());
     }
 
     private static void awaitReady(KubernetesClient client, String namespace, String name) {
-        await(namespace + "/" + name).atMost(LIMIT).pollInterval(Duration.ofMillis(100)).until(() -> {
-            var status = client.resources(Ensemble.class).inNamespace(namespace).withName(name).get().getStatus();
-            return status != null && status.conditions().stream().anyMatch(condition -> condition.type().equals("Ready")
-                    && condition.status() == Condition.Status.True);
-        });
+        await(namespace + "/" + name)
+                .atMost(LIMIT)
+                .pollInterval(Duration.ofMillis(100))
+                .until(() -> {
+                    var status = client.resources(Ensemble.class)
+                            .inNamespace(namespace)
+                            .withName(name)
+                            .get()
+                            .getStatus();
+                    return status != null
+                            && status.conditions().stream()
+                                    .anyMatch(condition -> condition.type().equals("Ready")
+                                            && condition.status() == Condition.Status.True);
+                });
     }
 
     private static CuratorFramework connect(KubernetesClient client, String namespace) {
-        var address = client.pods().inNamespace(namespace).withName("zk-1").get().getStatus().getPodIP();
-        var zookeeper = CuratorFrameworkFactory.newClient(address + ":2181", 10_000, 15_000,
-                new ExponentialBackoffRetry(200, 8));
+        var address = client.pods()
+                .inNamespace(namespace)
+                .withName("zk-1")
+                .get()
+                .getStatus()
+                .getPodIP();
+        var zookeeper = CuratorFrameworkFactory.newClient(
+                address + ":2181", 10_000, 15_000, new ExponentialBackoffRetry(200, 8));
         zookeeper.start();
         return zookeeper;
     }

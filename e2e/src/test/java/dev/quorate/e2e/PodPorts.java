@@ -35,15 +35,32 @@ final class PodPorts implements AutoCloseable {
     /** The address stays valid when the Pod is recreated. */
     synchronized String address(String pod) {
         return node.map(host -> addresses.computeIfAbsent(pod, name -> host + ":" + nodePort(name)))
-                .orElseGet(() -> "127.0.0.1:" + forwards.compute(pod, this::forward).getLocalPort());
+                .orElseGet(() ->
+                        "127.0.0.1:" + forwards.compute(pod, this::forward).getLocalPort());
     }
 
     private int nodePort(String pod) {
-        var labels = client.pods().inNamespace(namespace).withName(pod).require().getMetadata().getLabels();
-        var service = new ServiceBuilder().withNewMetadata().withName("e2e-" + pod).withNamespace(namespace)
-                .endMetadata().withNewSpec().withType("NodePort").withPublishNotReadyAddresses(true)
-                .withSelector(LABELS.stream().collect(Collectors.toMap(label -> label, labels::get))).addNewPort()
-                .withPort(CLIENT_PORT).withTargetPort(new IntOrString(CLIENT_PORT)).endPort().endSpec().build();
+        var labels = client.pods()
+                .inNamespace(namespace)
+                .withName(pod)
+                .require()
+                .getMetadata()
+                .getLabels();
+        var service = new ServiceBuilder()
+                .withNewMetadata()
+                .withName("e2e-" + pod)
+                .withNamespace(namespace)
+                .endMetadata()
+                .withNewSpec()
+                .withType("NodePort")
+                .withPublishNotReadyAddresses(true)
+                .withSelector(LABELS.stream().collect(Collectors.toMap(label -> label, labels::get)))
+                .addNewPort()
+                .withPort(CLIENT_PORT)
+                .withTargetPort(new IntOrString(CLIENT_PORT))
+                .endPort()
+                .endSpec()
+                .build();
         return client.resource(service).create().getSpec().getPorts().getFirst().getNodePort();
     }
 

@@ -1,12 +1,10 @@
 package dev.quorate.e2e;
 
-import dev.quorate.admin.MemberStatus;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.quorate.admin.MemberStatus;
 import dev.quorate.crds.Condition;
 import dev.quorate.crds.Ensemble;
 import dev.quorate.crds.EnsembleSpec;
@@ -15,7 +13,6 @@ import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.Watcher;
 import io.fabric8.kubernetes.client.WatcherException;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -46,6 +43,7 @@ class RolesAndSettingsTest {
 
     /** Kept small, because the kubelet backs off longer after each container exit. */
     private static final int KILLS = Boolean.getBoolean("quorate.full") ? 4 : 1;
+
     private static final String NAME = "zk";
     private static final String ROLE = "quorate.dev/role";
     private static final String WORDS = "4lw.commands.whitelist";
@@ -73,12 +71,16 @@ class RolesAndSettingsTest {
     @Test
     void leaderLabelFollowsTheLeaderAndIsNeverOnTwoPods() {
         var labels = new Labels();
-        try (var unused = client.pods().inNamespace(cluster.namespace()).withLabel("quorate.dev/ensemble", NAME)
+        try (var unused = client.pods()
+                .inNamespace(cluster.namespace())
+                .withLabel("quorate.dev/ensemble", NAME)
                 .watch(labels)) {
             var delays = new ArrayList<Duration>();
             for (int kill = 0; kill < KILLS; kill++) {
                 awaitSettled();
-                await().atMost(LIMIT).until(() -> labeled("leader").size() == 1 && labeled("follower").size() == 2);
+                await().atMost(LIMIT)
+                        .until(() -> labeled("leader").size() == 1
+                                && labeled("follower").size() == 2);
                 String old = labeled("leader").getFirst();
                 cluster.killProcess(old);
                 var delay = labelDelay(old);
@@ -97,33 +99,59 @@ class RolesAndSettingsTest {
     private Duration labelDelay(String old) {
         var others = names().stream().filter(pod -> !pod.equals(old)).toList();
         var reportedNs = new long[1];
-        await().atMost(LIMIT).pollDelay(Duration.ZERO).pollInterval(Duration.ofMillis(10)).until(() -> {
-            if (reportedNs[0] == 0 && others.stream().anyMatch(this::leads)) {
-                reportedNs[0] = System.nanoTime();
-            }
-            return labeled("leader").stream().anyMatch(others::contains);
-        });
+        await().atMost(LIMIT)
+                .pollDelay(Duration.ZERO)
+                .pollInterval(Duration.ofMillis(10))
+                .until(() -> {
+                    if (reportedNs[0] == 0 && others.stream().anyMatch(this::leads)) {
+                        reportedNs[0] = System.nanoTime();
+                    }
+                    return labeled("leader").stream().anyMatch(others::contains);
+                });
         return Duration.ofNanos(reportedNs[0] == 0 ? 0 : System.nanoTime() - reportedNs[0]);
     }
 
     private boolean leads(String pod) {
-        return status(pod).filter(status -> status.role() == MemberStatus.Role.LEADER && status.inSync()).isPresent();
+        return status(pod)
+                .filter(status -> status.role() == MemberStatus.Role.LEADER && status.inSync())
+                .isPresent();
     }
 
     @Test
     void bindingSecretHoldsTheConnectionDetailsAndIsRecreated() {
         var binding = Objects.requireNonNull(ensemble().getStatus().binding()).name();
-        var secret = client.secrets().inNamespace(cluster.namespace()).withName(binding).get();
+        var secret = client.secrets()
+                .inNamespace(cluster.namespace())
+                .withName(binding)
+                .get();
         assertThat(secret.getType()).isEqualTo("servicebinding.io/zookeeper");
         var host = "zk-client." + cluster.namespace() + ".svc";
         var data = new TreeMap<String, String>();
-        secret.getData().forEach((key, value) -> data.put(key, new String(Base64.getDecoder().decode(value), UTF_8)));
-        assertThat(data).isEqualTo(Map.of("type", "zookeeper", "provider", "quorate", "host", host, "port", "2181",
-                "uri", "zookeeper://" + host + ":2181", "connection-string", host + ":2181"));
+        secret.getData()
+                .forEach((key, value) ->
+                        data.put(key, new String(Base64.getDecoder().decode(value), UTF_8)));
+        assertThat(data)
+                .isEqualTo(Map.of(
+                        "type",
+                        "zookeeper",
+                        "provider",
+                        "quorate",
+                        "host",
+                        host,
+                        "port",
+                        "2181",
+                        "uri",
+                        "zookeeper://" + host + ":2181",
+                        "connection-string",
+                        host + ":2181"));
         client.resource(secret).delete();
         change(Map.of("snapCount", "7000")); // The operator notices the deletion at the next change or resync.
         await().atMost(LIMIT)
-                .until(() -> client.secrets().inNamespace(cluster.namespace()).withName(binding).get() != null);
+                .until(() -> client.secrets()
+                                .inNamespace(cluster.namespace())
+                                .withName(binding)
+                                .get()
+                        != null);
         change(Map.of());
     }
 
@@ -135,8 +163,16 @@ class RolesAndSettingsTest {
         awaitSettings(Map.of(WORDS, "ruok", "snapCount", "5000"));
         assertThat(uids()).as("no member was restarted").isEqualTo(uids);
         cluster.killProcess("zk-1"); // Its Pod still mounts the old zoo.cfg.
-        await().atMost(LIMIT).until(() -> client.pods().inNamespace(cluster.namespace()).withName("zk-1").get()
-                .getStatus().getContainerStatuses().getFirst().getRestartCount() > 0);
+        await().atMost(LIMIT)
+                .until(() -> client.pods()
+                                .inNamespace(cluster.namespace())
+                                .withName("zk-1")
+                                .get()
+                                .getStatus()
+                                .getContainerStatuses()
+                                .getFirst()
+                                .getRestartCount()
+                        > 0);
         awaitSettings(Map.of(WORDS, "ruok", "snapCount", "5000"));
         change(Map.of());
         awaitSettings(Map.of());
@@ -144,18 +180,37 @@ class RolesAndSettingsTest {
     }
 
     private void change(Map<String, String> config) {
-        Clusters.edit(client.resources(Ensemble.class).inNamespace(cluster.namespace()).withName(NAME), ensemble -> {
-            var spec = ensemble.getSpec();
-            ensemble.setSpec(new EnsembleSpec(spec.replicas(), spec.maxVoters(), spec.image(), spec.storage(),
-                    spec.resources(), config, spec.podTemplate(), spec.paused(), spec.readyTimeoutSeconds(),
-                    spec.levelSettleSeconds(), spec.heal(), spec.maintenance(), spec.recovery()));
-            return ensemble;
-        });
+        Clusters.edit(
+                client.resources(Ensemble.class)
+                        .inNamespace(cluster.namespace())
+                        .withName(NAME),
+                ensemble -> {
+                    var spec = ensemble.getSpec();
+                    ensemble.setSpec(new EnsembleSpec(
+                            spec.replicas(),
+                            spec.maxVoters(),
+                            spec.image(),
+                            spec.storage(),
+                            spec.resources(),
+                            config,
+                            spec.podTemplate(),
+                            spec.paused(),
+                            spec.readyTimeoutSeconds(),
+                            spec.levelSettleSeconds(),
+                            spec.heal(),
+                            spec.maintenance(),
+                            spec.recovery()));
+                    return ensemble;
+                });
     }
 
     private void awaitSettings(Map<String, String> settings) {
-        await().atMost(LIMIT).pollInterval(Duration.ofMillis(100))
-                .until(() -> names().stream().allMatch(pod -> status(pod).filter(status -> status.settings().equals(settings)).isPresent()));
+        await().atMost(LIMIT)
+                .pollInterval(Duration.ofMillis(100))
+                .until(() -> names().stream()
+                        .allMatch(pod -> status(pod)
+                                .filter(status -> status.settings().equals(settings))
+                                .isPresent()));
         awaitSettled();
     }
 
@@ -169,7 +224,8 @@ class RolesAndSettingsTest {
             if (action == Action.BOOKMARK) {
                 return; // A bookmark is about no Pod.
             }
-            var role = Optional.ofNullable(pod.getMetadata().getLabels().get(ROLE)).orElse("");
+            var role =
+                    Optional.ofNullable(pod.getMetadata().getLabels().get(ROLE)).orElse("");
             roles.put(pod.getMetadata().getName(), action == Action.DELETED ? "" : role);
             if (roles.values().stream().filter("leader"::equals).count() > 1) {
                 violations.add(roles.toString());
@@ -188,12 +244,24 @@ class RolesAndSettingsTest {
     }
 
     private List<String> labeled(String role) {
-        return client.pods().inNamespace(cluster.namespace()).withLabel("quorate.dev/ensemble", NAME)
-                .withLabel(ROLE, role).list().getItems().stream().map(pod -> pod.getMetadata().getName()).toList();
+        return client
+                .pods()
+                .inNamespace(cluster.namespace())
+                .withLabel("quorate.dev/ensemble", NAME)
+                .withLabel(ROLE, role)
+                .list()
+                .getItems()
+                .stream()
+                .map(pod -> pod.getMetadata().getName())
+                .toList();
     }
 
     private List<Pod> pods() {
-        return client.pods().inNamespace(cluster.namespace()).withLabel("quorate.dev/ensemble", NAME).list().getItems();
+        return client.pods()
+                .inNamespace(cluster.namespace())
+                .withLabel("quorate.dev/ensemble", NAME)
+                .list()
+                .getItems();
     }
 
     private List<String> names() {
@@ -214,16 +282,21 @@ class RolesAndSettingsTest {
     }
 
     private Ensemble ensemble() {
-        return client.resources(Ensemble.class).inNamespace(cluster.namespace()).withName(NAME).get();
+        return client.resources(Ensemble.class)
+                .inNamespace(cluster.namespace())
+                .withName(NAME)
+                .get();
     }
 
     private void awaitSettled() {
         await().atMost(LIMIT).pollInterval(Duration.ofMillis(100)).until(() -> {
             var ensemble = ensemble();
             var status = ensemble.getStatus();
-            return status != null && status.observedGeneration() == ensemble.getMetadata().getGeneration()
-                    && status.readyMembers() == 3 && status.conditions().stream().anyMatch(
-                            condition -> condition.type().equals("Progressing")
+            return status != null
+                    && status.observedGeneration() == ensemble.getMetadata().getGeneration()
+                    && status.readyMembers() == 3
+                    && status.conditions().stream()
+                            .anyMatch(condition -> condition.type().equals("Progressing")
                                     && condition.status() == Condition.Status.False
                                     && condition.reason().equals("Settled"));
         });

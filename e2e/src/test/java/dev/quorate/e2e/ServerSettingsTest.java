@@ -43,8 +43,12 @@ class ServerSettingsTest {
             // The highest maxSessionTimeout lets minSessionTimeout reach its own limit.
             var settings = new HashMap<>(Map.of("maxSessionTimeout", Integer.toString(Integer.MAX_VALUE)));
             settings.put(key, Long.toString(number));
-            assertThat(problemsOfTheOperator(settings).isEmpty()).as("operator: " + settings).isEqualTo(inRange);
-            assertThat(problemsOfTheServer(settings).isEmpty()).as("server: " + settings).isEqualTo(inRange);
+            assertThat(problemsOfTheOperator(settings).isEmpty())
+                    .as("operator: " + settings)
+                    .isEqualTo(inRange);
+            assertThat(problemsOfTheServer(settings).isEmpty())
+                    .as("server: " + settings)
+                    .isEqualTo(inRange);
         }
     }
 
@@ -70,24 +74,42 @@ class ServerSettingsTest {
     @Test
     void bothAgreeOnLiveSettings() throws Exception {
         var text = new StringBuilder("dataDir=" + folder + "\nclientPort=2181\n4lw.commands.whitelist=ruok\n");
-        ServerSettings.RANGES.forEach((key, range) -> text.append(key).append('=').append(range.max()).append('\n'));
+        ServerSettings.RANGES.forEach(
+                (key, range) -> text.append(key).append('=').append(range.max()).append('\n'));
         var config = Config.load(Files.writeString(folder.resolve("zoo.cfg"), text), Map.of(), null);
         assertThat(config.live().given().keySet()).isEqualTo(ServerSettings.LIVE);
     }
 
     private void assertAgreement(Map<String, String> settings, boolean valid) throws IOException {
-        assertThat(problemsOfTheOperator(settings).isEmpty()).as("operator: " + settings).isEqualTo(valid);
-        assertThat(problemsOfTheServer(settings).isEmpty()).as("server: " + settings).isEqualTo(valid);
+        assertThat(problemsOfTheOperator(settings).isEmpty())
+                .as("operator: " + settings)
+                .isEqualTo(valid);
+        assertThat(problemsOfTheServer(settings).isEmpty())
+                .as("server: " + settings)
+                .isEqualTo(valid);
     }
 
     private static List<String> problemsOfTheOperator(Map<String, String> settings) {
-        return SpecCheck.problems(new EnsembleSpec(1, 7, "i", StorageSpec.defaults(), null, settings, null,
-                false, 600, 0, HealSpec.defaults(), null, null));
+        return SpecCheck.problems(new EnsembleSpec(
+                1,
+                7,
+                "i",
+                StorageSpec.defaults(),
+                null,
+                settings,
+                null,
+                false,
+                600,
+                0,
+                HealSpec.defaults(),
+                null,
+                null));
     }
 
     private List<String> problemsOfTheServer(Map<String, String> settings) throws IOException {
         var text = new StringBuilder("dataDir=" + folder + "\nclientPort=2181\n");
-        settings.forEach((key, value) -> text.append(key).append('=').append(value).append('\n'));
+        settings.forEach(
+                (key, value) -> text.append(key).append('=').append(value).append('\n'));
         try {
             return Config.load(Files.writeString(folder.resolve("zoo.cfg"), text), Map.of(), null).warnings().stream()
                     .filter(warning -> warning.contains("not known") || warning.contains("outside the range"))

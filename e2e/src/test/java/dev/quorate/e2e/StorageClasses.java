@@ -16,26 +16,41 @@ public final class StorageClasses {
 
     /** Returns the default StorageClass, or skips the test if there is none. */
     public static StorageClass defaultOne(KubernetesClient client) {
-        return client.storage().v1().storageClasses().list().getItems().stream().filter(StorageClasses::isDefault)
-                .findFirst().orElseThrow(() -> new TestAbortedException("skipped: no StorageClass is the default"));
+        return client.storage().v1().storageClasses().list().getItems().stream()
+                .filter(StorageClasses::isDefault)
+                .findFirst()
+                .orElseThrow(() -> new TestAbortedException("skipped: no StorageClass is the default"));
     }
 
     /** Creates a StorageClass without volume expansion. {@link Cluster#offerVolumes} provides its volumes. */
     public static StorageClass makeFixed(KubernetesClient client, String name) {
-        return client.resource(new StorageClassBuilder().withNewMetadata().withName(name).endMetadata()
-                .withProvisioner("kubernetes.io/no-provisioner").withVolumeBindingMode("WaitForFirstConsumer")
-                .withAllowVolumeExpansion(false).build()).create();
+        return client.resource(new StorageClassBuilder()
+                        .withNewMetadata()
+                        .withName(name)
+                        .endMetadata()
+                        .withProvisioner("kubernetes.io/no-provisioner")
+                        .withVolumeBindingMode("WaitForFirstConsumer")
+                        .withAllowVolumeExpansion(false)
+                        .build())
+                .create();
     }
 
     /** Creates a default StorageClass that allows volume expansion. */
     public static void makeDefault(KubernetesClient client, String name) {
-        client.resource(new StorageClassBuilder().withNewMetadata().withName(name).addToAnnotations(DEFAULT, "true")
-                .endMetadata().withProvisioner("kubernetes.io/no-provisioner").withAllowVolumeExpansion(true).build())
+        client.resource(new StorageClassBuilder()
+                        .withNewMetadata()
+                        .withName(name)
+                        .addToAnnotations(DEFAULT, "true")
+                        .endMetadata()
+                        .withProvisioner("kubernetes.io/no-provisioner")
+                        .withAllowVolumeExpansion(true)
+                        .build())
                 .create();
     }
 
     private static boolean isDefault(StorageClass each) {
-        return "true".equals(Objects
-                .requireNonNullElse(each.getMetadata().getAnnotations(), Map.<String, String>of()).get(DEFAULT));
+        return "true"
+                .equals(Objects.requireNonNullElse(each.getMetadata().getAnnotations(), Map.<String, String>of())
+                        .get(DEFAULT));
     }
 }

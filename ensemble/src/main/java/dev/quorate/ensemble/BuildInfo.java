@@ -14,6 +14,7 @@ import java.util.Properties;
 record BuildInfo(String version, String time) {
     /** The ZooKeeper release whose client protocol the server implements. */
     private static final String ZOOKEEPER_VERSION = "3.9.5";
+
     private static final DateTimeFormatter ZOOKEEPER_TIME = DateTimeFormatter.ofPattern("MM/dd/yyyy HH:mm 'UTC'");
 
     static BuildInfo load() {
@@ -23,8 +24,7 @@ record BuildInfo(String version, String time) {
             }
             var properties = new Properties();
             properties.load(resource);
-            return new BuildInfo(properties.getProperty("version", ""),
-                    properties.getProperty("time", ""));
+            return new BuildInfo(properties.getProperty("version", ""), properties.getProperty("time", ""));
         } catch (IOException unreadable) {
             throw new IllegalStateException("The resource build.properties cannot be read", unreadable);
         }

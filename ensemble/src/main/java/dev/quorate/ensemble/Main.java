@@ -32,8 +32,8 @@ public final class Main {
             return;
         }
         runOrExit(() -> {
-            var config = Config.load(Path.of(args[0]), System.getenv(), System.getProperty("quorate.bind"),
-                    System.getProperties());
+            var config = Config.load(
+                    Path.of(args[0]), System.getenv(), System.getProperty("quorate.bind"), System.getProperties());
             Logging.configure(config.get(Settings.LOG_LEVEL), config.get(Settings.LOG_FORMAT));
             // Recovery can take long, so handle SIGTERM before it begins. The data on disk is always crash-safe.
             var running = new AtomicReference<@Nullable Server>();
@@ -76,8 +76,8 @@ public final class Main {
      * Returns false if SIGTERM arrived first. A SIGTERM that arrives during this call waits for it, because the next
      * process could otherwise vote with the old data.
      */
-    private static synchronized boolean prepare(Server.Restart restart, Config config,
-            AtomicReference<@Nullable Server> running) throws IOException {
+    private static synchronized boolean prepare(
+            Server.Restart restart, Config config, AtomicReference<@Nullable Server> running) throws IOException {
         if (running.getAndSet(null) == null) {
             return false;
         }
@@ -97,8 +97,8 @@ public final class Main {
         // Members change their IP addresses, so DNS results must not be cached.
         Security.setProperty("networkaddress.cache.ttl", "0");
         Security.setProperty("networkaddress.cache.negative.ttl", "0");
-        Thread.setDefaultUncaughtExceptionHandler((thread, failure) -> fatal(ExitCode.forUncaught(failure),
-                "Uncaught exception in thread " + thread.getName(), failure));
+        Thread.setDefaultUncaughtExceptionHandler((thread, failure) ->
+                fatal(ExitCode.forUncaught(failure), "Uncaught exception in thread " + thread.getName(), failure));
     }
 
     /** @param running holds null while the data is being opened */
@@ -106,8 +106,9 @@ public final class Main {
         try {
             var closing = Thread.ofPlatform().name("closing").daemon().start(() -> close(running));
             if (!closing.join(CLOSE_LIMIT)) {
-                log().warn("Shutdown did not finish within {} s, probably because the disk is stalled; exiting",
-                        CLOSE_LIMIT.toSeconds());
+                log().warn(
+                                "Shutdown did not finish within {} s, probably because the disk is stalled; exiting",
+                                CLOSE_LIMIT.toSeconds());
             }
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();

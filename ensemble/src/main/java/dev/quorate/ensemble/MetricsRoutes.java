@@ -7,7 +7,8 @@ import java.util.function.Consumer;
 
 /** The routes of {@code metricsProvider.httpPort}. That port serves the metrics and nothing else of the admin API. */
 record MetricsRoutes(AdminPages pages) implements HttpServer.Handler {
-    private static final HttpServer.Answer NOT_FOUND = HttpServer.Answer.line(404, "This port serves only GET /metrics");
+    private static final HttpServer.Answer NOT_FOUND =
+            HttpServer.Answer.line(404, "This port serves only GET /metrics");
 
     @Override
     public void get(String path, Consumer<HttpServer.Answer> answer) {

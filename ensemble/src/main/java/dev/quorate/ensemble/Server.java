@@ -104,35 +104,58 @@ public final class Server implements AutoCloseable {
         // The loop and the member depend on each other. No component posts before the loop exists.
         var loopExecutor = new DeferredExecutor();
         var files = disk.apply(latencies.fsync::record);
-        storage = FileStorage.open(files, new LogThread("log"), loopExecutor::execute, ComponentSettings.storage(config, random));
+        storage = FileStorage.open(
+                files, new LogThread("log"), loopExecutor::execute, ComponentSettings.storage(config, random));
         var rollbackDetector = new DiskRollbackDetector(
                 DiskWatermark.atStart(config.identity().id(), storage.identity(), random.nextLong()),
-                new PeerWatermarkFile(files, config.get(Settings.DATA_DIR).toString()), ReplicationState.of(this::peerView),
+                new PeerWatermarkFile(files, config.get(Settings.DATA_DIR).toString()),
+                ReplicationState.of(this::peerView),
                 reason -> restart.complete(current -> quarantine(current, reason)));
         network = new Network(config.get(Settings.NETWORK_THREADS));
         long maxQueuedBytes = HeapBudget.queueBytes(Storage.MAX_QUEUED_BYTES);
-        transport = new PeerTransport(network, config.peers(), rollbackDetector, loopExecutor,
-                () -> storage.queuedBytes() > maxQueuedBytes);
+        transport = new PeerTransport(
+                network, config.peers(), rollbackDetector, loopExecutor, () -> storage.queuedBytes() > maxQueuedBytes);
         watermarkThread = new WatermarkThread(rollbackDetector, transport, loopExecutor);
         live = new LiveSettings(config.live(), this::onSettingsChanged);
-        member = new Member(ComponentSettings.member(config, live, this::clientPort),
-                ComponentSettings.protocol(config, storage.identity().incarnation()), storage, transport,
-                new SystemClock(), random,
+        member = new Member(
+                ComponentSettings.member(config, live, this::clientPort),
+                ComponentSettings.protocol(config, storage.identity().incarnation()),
+                storage,
+                transport,
+                new SystemClock(),
+                random,
                 // Queue the exit behind the member's last messages to its peers.
                 (what, cause) -> network.loop()
                         .execute(() -> fatal.exit(ExitCode.STORAGE_FAULT, "Disk failure: " + what, cause)),
                 latencies);
-        loop = new Loop(member, network.loop(), failure -> fatal.exit(ExitCode.forUncaught(failure), "The loop failed", failure));
+        loop = new Loop(
+                member,
+                network.loop(),
+                failure -> fatal.exit(ExitCode.forUncaught(failure), "The loop failed", failure));
         loopExecutor.bind(loop::post);
         storage.setListener(member.disk());
         var ask = new LoopGateway(loopExecutor, this::observe, ANSWER_TIMEOUT_MS);
-        var metrics = new ZooKeeperMetrics(latencies, new ClientMetrics(), member.inspector().metrics(),
+        var metrics = new ZooKeeperMetrics(
+                latencies,
+                new ClientMetrics(),
+                member.inspector().metrics(),
                 member.inspector().sessionMetrics());
-        var diagnostics = new Diagnostics(ask, member.inspector(), metrics, live::values,
-                () -> config.conf(live.values(), clientPort()), build.zooKeeperText());
+        var diagnostics = new Diagnostics(
+                ask,
+                member.inspector(),
+                metrics,
+                live::values,
+                () -> config.conf(live.values(), clientPort()),
+                build.zooKeeperText());
         var words = new FourLetterWords(diagnostics);
-        clients = new ClientServer(network, config.clients(), loopExecutor, member.clients(), words::answer,
-                latencies.request, metrics.clients());
+        clients = new ClientServer(
+                network,
+                config.clients(),
+                loopExecutor,
+                member.clients(),
+                words::answer,
+                latencies.request,
+                metrics.clients());
         var pages = pages(ask, metrics);
         http = new HttpServer(network, adminRoutes(ask, pages, new CommandPages(diagnostics), config.adminToken()));
         metricsHttp = new HttpServer(network, new MetricsRoutes(pages));
@@ -160,8 +183,11 @@ public final class Server implements AutoCloseable {
         server.loop.start();
         server.loop.post(server.member::start);
         server.watermarkThread.start();
-        LOG.info("Started member {}: version={}, {}", MemberIds.number(config.identity().id()),
-                server.build.version(), config.summary());
+        LOG.info(
+                "Started member {}: version={}, {}",
+                MemberIds.number(config.identity().id()),
+                server.build.version(),
+                config.summary());
         return server;
     }
 
@@ -237,23 +263,36 @@ public final class Server implements AutoCloseable {
 
     private AdminPages pages(LoopGateway ask, ZooKeeperMetrics zooKeeperMetrics) {
         var metrics = new MetricsPage(zooKeeperMetrics);
-        metrics.addCounter("peer_messages_unwritable",
+        metrics.addCounter(
+                "peer_messages_unwritable",
                 "Messages to other members that could not be encoded. Each one closed its connection.",
                 transport.counters()::unwritable);
         return new AdminPages(ask, metrics, live::overrides, build.version(), FeatureLevels.SUPPORTED.highest());
     }
 
-    private HttpServer.Handler adminRoutes(LoopGateway ask, AdminPages pages, CommandPages commandPages,
-            String adminToken) {
+    private HttpServer.Handler adminRoutes(
+            LoopGateway ask, AdminPages pages, CommandPages commandPages, String adminToken) {
         var membership = new MembershipCommands(member::submit);
-        var commands = new AdminCommands(ask, adminToken, COMMAND_LIMIT_MS,
-                Map.of(Routes.HAND_OVER, AdminCommands.handOver(member::handOver), Routes.RECONFIG, membership::reconfig,
-                        Routes.LEVEL, membership::raiseLevel, Routes.RECOVER,
-                        new RecoverCommand(this::recover)::recover, Routes.SETTINGS, new SettingsCommand(live)::set));
+        var commands = new AdminCommands(
+                ask,
+                adminToken,
+                COMMAND_LIMIT_MS,
+                Map.of(
+                        Routes.HAND_OVER,
+                        AdminCommands.handOver(member::handOver),
+                        Routes.RECONFIG,
+                        membership::reconfig,
+                        Routes.LEVEL,
+                        membership::raiseLevel,
+                        Routes.RECOVER,
+                        new RecoverCommand(this::recover)::recover,
+                        Routes.SETTINGS,
+                        new SettingsCommand(live)::set));
         return new HttpServer.Handler() {
             @Override
             public void get(String path, Consumer<HttpServer.Answer> answer) {
-                AdminPages.Reply reply = (status, type, text) -> answer.accept(new HttpServer.Answer(status, type, text));
+                AdminPages.Reply reply =
+                        (status, type, text) -> answer.accept(new HttpServer.Answer(status, type, text));
                 if (CommandPages.serves(path)) {
                     commandPages.get(path, reply);
                 } else {
@@ -263,7 +302,10 @@ public final class Server implements AutoCloseable {
 
             @Override
             public void post(String path, String bearer, String body, Consumer<HttpServer.Answer> answer) {
-                commands.post(path, bearer, body,
+                commands.post(
+                        path,
+                        bearer,
+                        body,
                         (status, type, text) -> answer.accept(new HttpServer.Answer(status, type, text)));
             }
         };
@@ -282,7 +324,8 @@ public final class Server implements AutoCloseable {
     private void restore(Config config) throws IOException {
         LOG.warn("Restarting with the quarantined data restored");
         close();
-        FileStorage.restoreQuarantined(new NioDisk(unusedNs -> {}), ComponentSettings.storage(config, new SystemRandom()));
+        FileStorage.restoreQuarantined(
+                new NioDisk(unusedNs -> {}), ComponentSettings.storage(config, new SystemRandom()));
     }
 
     private PeerView peerView() {
@@ -292,22 +335,31 @@ public final class Server implements AutoCloseable {
     private void quarantine(Config config, String why) throws IOException {
         LOG.warn("{}. Quarantining the data and restarting without a vote", DataLoss.describe(why));
         stop(); // rolled-back data must not be used for a hand-over or to drain clients
-        FileStorage.quarantineOutdated(new NioDisk(unusedNs -> {}), ComponentSettings.storage(config, new SystemRandom()), why);
+        FileStorage.quarantineOutdated(
+                new NioDisk(unusedNs -> {}), ComponentSettings.storage(config, new SystemRandom()), why);
     }
 
     /** Calls {@code run} on a non-daemon thread when the member must restart with different data. */
     void onRestartRequired(Consumer<Restart> run) {
-        var unused = restart
-                .thenAccept(how -> Thread.ofPlatform().name("restart").daemon(false).start(() -> run.accept(how)));
+        var unused = restart.thenAccept(
+                how -> Thread.ofPlatform().name("restart").daemon(false).start(() -> run.accept(how)));
     }
 
     /** Must be called on the loop. */
     MemberView observe() {
         var traffic = clients.traffic();
-        return new MemberView(member.status(),
-                new MemberView.Traffic(traffic.connections(), clients.outstanding(), traffic.packetsReceived(),
-                        traffic.packetsSent(), traffic.rejected(), traffic.malformed(), traffic.tooLarge(),
-                        traffic.slowClosed(), traffic.latencyNs()),
+        return new MemberView(
+                member.status(),
+                new MemberView.Traffic(
+                        traffic.connections(),
+                        clients.outstanding(),
+                        traffic.packetsReceived(),
+                        traffic.packetsSent(),
+                        traffic.rejected(),
+                        traffic.malformed(),
+                        traffic.tooLarge(),
+                        traffic.slowClosed(),
+                        traffic.latencyNs()),
                 shuttingDown);
     }
 }

@@ -44,7 +44,8 @@ class AccessSettingsTest {
     @Test
     void whoAmIListsTheSuperIdentityOfASuperuser() throws Exception {
         var setting = "DigestAuthenticationProvider.superDigest=super:D/InIHSb7yEEbrWz8b9l71RjZJU=";
-        try (var ensemble = new TestEnsemble(folder, 1, setting); var client = connect(ensemble)) {
+        try (var ensemble = new TestEnsemble(folder, 1, setting);
+                var client = connect(ensemble)) {
             client.addAuthInfo("digest", "super:test".getBytes(StandardCharsets.UTF_8));
             assertThat(client.whoAmI()).extracting(ClientInfo::getAuthScheme).containsExactly("ip", "digest", "super");
         }
@@ -52,10 +53,12 @@ class AccessSettingsTest {
 
     @Test
     void skipAclAllowsEverythingButStillRejectsInvalidAcls() throws Exception {
-        try (var ensemble = new TestEnsemble(folder, 1, "skipACL=yes"); var client = connect(ensemble)) {
+        try (var ensemble = new TestEnsemble(folder, 1, "skipACL=yes");
+                var client = connect(ensemble)) {
             client.create("/a", DATA, acl("digest", "other:hash"), PERSISTENT);
             var event = new CompletableFuture<EventType>();
-            assertThat(client.getData("/a", fired -> event.complete(fired.getType()), null)).isEqualTo(DATA);
+            assertThat(client.getData("/a", fired -> event.complete(fired.getType()), null))
+                    .isEqualTo(DATA);
             client.setData("/a", DATA, 0);
             assertThat(event.get(20, TimeUnit.SECONDS)).isEqualTo(EventType.NodeDataChanged);
             assertThat(client.getACL("/a", null)).isEqualTo(acl("digest", "other:hash"));
@@ -66,7 +69,8 @@ class AccessSettingsTest {
 
     @Test
     void aclWithANullSchemeOrIdIsInvalid() throws Exception {
-        try (var ensemble = new TestEnsemble(folder, 1); var client = connect(ensemble)) {
+        try (var ensemble = new TestEnsemble(folder, 1);
+                var client = connect(ensemble)) {
             for (var acl : List.of(acl(null, null), acl("world", null), acl("digest", null), acl("ip", null))) {
                 assertThatThrownBy(() -> client.create("/a", DATA, acl, PERSISTENT))
                         .isInstanceOf(InvalidACLException.class);
@@ -77,7 +81,8 @@ class AccessSettingsTest {
     @Test
     void digestIdentitiesUseTheConfiguredAlgorithm() throws Exception {
         byte[] credentials = "user:secret".getBytes(UTF_8);
-        String hash = Base64.getEncoder().encodeToString(MessageDigest.getInstance("SHA3-256").digest(credentials));
+        String hash = Base64.getEncoder()
+                .encodeToString(MessageDigest.getInstance("SHA3-256").digest(credentials));
         try (var ensemble = new TestEnsemble(folder, 1, "DigestAuthenticationProvider.digestAlg=SHA3-256");
                 var client = connect(ensemble)) {
             client.addAuthInfo("digest", credentials);

@@ -35,7 +35,8 @@ class AdminToolsTest {
 
     @Test
     void wordsHaveZooKeepersFormats() throws Exception {
-        try (var ensemble = new TestEnsemble(folder, 1, ALL_WORDS); var clients = new TestClients()) {
+        try (var ensemble = new TestEnsemble(folder, 1, ALL_WORDS);
+                var clients = new TestClients()) {
             var port = ensemble.socketAddress(1);
             var client = clients.connect(ensemble.address(1));
             String session = "0x" + Long.toHexString(client.getSessionId());
@@ -56,25 +57,43 @@ class AdminToolsTest {
             String version = "Zookeeper version: 3\\.9\\.5-.*, built on \\d\\d/\\d\\d/\\d{4} \\d\\d:\\d\\d UTC\n";
             assertThat(word(port, "srvr")).matches(version + counters);
             assertThat(word(port, "stat")).matches(version + "Clients:\n(" + CLIENT + "\\)\n){2,}\n" + counters);
-            assertThat(word(port, "cons")).containsPattern(CLIENT + ",sid=" + session + ",lop=(GETD|PING),est=\\d+,"
-                    + "to=\\d+,lcxid=0x2,lzxid=0x\\w+,lresp=\\d+,llat=\\d+,minlat=\\d+,avglat=\\d+,maxlat=\\d+\\)\n");
-            assertThat(word(port, "dump")).startsWith("SessionTracker dump:\nSession Sets (1)/(1):\n1 expire at ")
+            assertThat(word(port, "cons"))
+                    .containsPattern(
+                            CLIENT + ",sid=" + session + ",lop=(GETD|PING),est=\\d+,"
+                                    + "to=\\d+,lcxid=0x2,lzxid=0x\\w+,lresp=\\d+,llat=\\d+,minlat=\\d+,avglat=\\d+,maxlat=\\d+\\)\n");
+            assertThat(word(port, "dump"))
+                    .startsWith("SessionTracker dump:\nSession Sets (1)/(1):\n1 expire at ")
                     .contains("Sessions with Ephemerals (1):\n" + session + ":\n\t/lock\nConnections dump:\n")
                     .containsPattern("\tip: /127\\.0\\.0\\.1:\\d+ sessionId: " + session + "\n");
             assertThat(word(port, "wchs")).isEqualTo("1 connections watching 1 paths\nTotal watches:1\n");
             assertThat(word(port, "wchc")).isEqualTo(session + "\n\t/lock\n\n");
             assertThat(word(port, "wchp")).isEqualTo("/lock\n\t" + session + "\n\n");
-            assertThat(word(port, "envi")).startsWith("Environment:\nzookeeper.version=3.9.5-").hasLineCount(19);
+            assertThat(word(port, "envi"))
+                    .startsWith("Environment:\nzookeeper.version=3.9.5-")
+                    .hasLineCount(19);
             assertThat(word(port, "dirs")).matches("datadir_size: [1-9]\\d*\nlogdir_size: [1-9]\\d*\n");
-            assertThat(word(port, "conf")).startsWith("clientPort=" + port.getPort() + "\n")
+            assertThat(word(port, "conf"))
+                    .startsWith("clientPort=" + port.getPort() + "\n")
                     .contains("\ndataDirSize=", "\ndataLogSize=", "\nserverId=1\n", "\nmembership: \n");
-            assertThat(word(port, "mntr")).startsWith("zk_version\t").contains("zk_server_state\tstandalone\n",
-                    "zk_cnt_updatelatency\t1\n", "zk_connection_request_count\t1\n", "zk_ephemerals_count\t1\n",
-                    "zk_cnt_dbinittime\t1\n", "zk_pending_syncs\t0\n")
-                    .containsPattern("zk_open_file_descriptor_count\t[1-9]").containsPattern("zk_response_bytes\t[1-9]");
+            assertThat(word(port, "mntr"))
+                    .startsWith("zk_version\t")
+                    .contains(
+                            "zk_server_state\tstandalone\n",
+                            "zk_cnt_updatelatency\t1\n",
+                            "zk_connection_request_count\t1\n",
+                            "zk_ephemerals_count\t1\n",
+                            "zk_cnt_dbinittime\t1\n",
+                            "zk_pending_syncs\t0\n")
+                    .containsPattern("zk_open_file_descriptor_count\t[1-9]")
+                    .containsPattern("zk_response_bytes\t[1-9]");
             assertThat(word(port, "gtmk")).isEqualTo("306");
             assertThat(word(port, "stmk")).contains("8 bytes");
-            assertThat(ask(port, ByteBuffer.allocate(12).put("stmk".getBytes(UTF_8)).putLong(18).array()))
+            assertThat(ask(
+                            port,
+                            ByteBuffer.allocate(12)
+                                    .put("stmk".getBytes(UTF_8))
+                                    .putLong(18)
+                                    .array()))
                     .isEqualTo("18");
             assertThat(word(port, "gtmk")).isEqualTo("18");
             assertThat(word(port, "crst")).isEqualTo("Connection stats reset.\n");
@@ -88,7 +107,8 @@ class AdminToolsTest {
 
     @Test
     void mntrCountsFiredWatchesAndEnsembleAuthentications() throws Exception {
-        try (var ensemble = new TestEnsemble(folder, 1, "ensembleAuthName=blue"); var clients = new TestClients()) {
+        try (var ensemble = new TestEnsemble(folder, 1, "ensembleAuthName=blue");
+                var clients = new TestClients()) {
             var port = ensemble.socketAddress(1);
             var first = clients.connect(ensemble.address(1));
             var second = clients.connect(ensemble.address(1));
@@ -103,11 +123,18 @@ class AdminToolsTest {
             first.exists("/a", true);
             first.delete("/a", -1);
 
-            assertThat(word(port, "mntr")).contains("zk_cnt_node_created_watch_count\t1\n",
-                    "zk_sum_node_created_watch_count\t2\n", "zk_min_node_created_watch_count\t2\n",
-                    "zk_sum_node_children_watch_count\t1\n", "zk_sum_node_changed_watch_count\t1\n",
-                    "zk_sum_node_deleted_watch_count\t1\n", "zk_ensemble_auth_success\t1\n",
-                    "zk_ensemble_auth_skip\t1\n", "zk_ensemble_auth_fail\t0\n", "zk_cnt_unavailable_time\t0\n");
+            assertThat(word(port, "mntr"))
+                    .contains(
+                            "zk_cnt_node_created_watch_count\t1\n",
+                            "zk_sum_node_created_watch_count\t2\n",
+                            "zk_min_node_created_watch_count\t2\n",
+                            "zk_sum_node_children_watch_count\t1\n",
+                            "zk_sum_node_changed_watch_count\t1\n",
+                            "zk_sum_node_deleted_watch_count\t1\n",
+                            "zk_ensemble_auth_success\t1\n",
+                            "zk_ensemble_auth_skip\t1\n",
+                            "zk_ensemble_auth_fail\t0\n",
+                            "zk_cnt_unavailable_time\t0\n");
             second.addAuthInfo("ensemble", "green".getBytes(UTF_8));
             await().untilAsserted(() -> assertThat(word(port, "mntr")).containsPattern("zk_ensemble_auth_fail\t[1-9]"));
         }
@@ -115,19 +142,26 @@ class AdminToolsTest {
 
     @Test
     void listingsOfSeveralSlicesAreComplete() throws Exception {
-        try (var ensemble = new TestEnsemble(folder, 1, ALL_WORDS); var clients = new TestClients()) {
+        try (var ensemble = new TestEnsemble(folder, 1, ALL_WORDS);
+                var clients = new TestClients()) {
             var expected = new ArrayList<String>();
             for (String prefix : List.of("/a", "/b")) {
                 var client = clients.connect(ensemble.address(1));
-                var paths = IntStream.range(1000, 2500).mapToObj(number -> prefix + number).toList();
+                var paths = IntStream.range(1000, 2500)
+                        .mapToObj(number -> prefix + number)
+                        .toList();
                 client.multi(paths.stream()
-                        .map(path -> Op.create(path, new byte[0], Ids.OPEN_ACL_UNSAFE, CreateMode.EPHEMERAL)).toList());
-                paths.forEach(path -> client.exists(path, true, (_, _, _, _) -> {}, null));
+                        .map(path -> Op.create(path, new byte[0], Ids.OPEN_ACL_UNSAFE, CreateMode.EPHEMERAL))
+                        .toList());
+                paths.forEach(path -> client.exists(path, true, (code, replyPath, context, stat) -> {}, null));
                 client.exists("/", false);
                 paths.forEach(path -> expected.add("\t" + path));
             }
             for (String word : List.of("dump", "wchc")) {
-                assertThat(word(ensemble.socketAddress(1), word).lines().filter(line -> line.startsWith("\t/")).toList())
+                assertThat(word(ensemble.socketAddress(1), word)
+                                .lines()
+                                .filter(line -> line.startsWith("\t/"))
+                                .toList())
                         .isEqualTo(expected);
             }
         }
@@ -135,21 +169,24 @@ class AdminToolsTest {
 
     @Test
     void wordsReportTheRoleAndTheLossOfTheQuorum() throws Exception {
-        try (var ensemble = new TestEnsemble(folder, 2, ALL_WORDS); var clients = new TestClients()) {
+        try (var ensemble = new TestEnsemble(folder, 2, ALL_WORDS);
+                var clients = new TestClients()) {
             int followerId = ensemble.follower(0);
             var leader = ensemble.socketAddress(ensemble.leader());
             var follower = ensemble.socketAddress(followerId);
             var client = clients.connect(ensemble.address(followerId));
             for (int i = 0; i < 128; i++) {
-                client.setData("/", new byte[0], -1, (_, _, _, _) -> {}, null);
+                client.setData("/", new byte[0], -1, (code, replyPath, context, stat) -> {}, null);
             }
             client.exists("/", false);
 
             assertThat(word(leader, "hash")).matches("\\w+80: -?\\d+\n").isEqualTo(word(follower, "hash"));
             assertThat(word(leader, "srvr")).containsPattern("Proposal sizes last/min/max: \\d+/\\d+/\\d+\n");
-            assertThat(word(leader, "mntr")).contains("zk_synced_followers\t1\n", "zk_leader_uptime\t")
+            assertThat(word(leader, "mntr"))
+                    .contains("zk_synced_followers\t1\n", "zk_leader_uptime\t")
                     .containsPattern("zk_(diff|snap)_count\t[1-9]");
-            assertThat(word(follower, "mntr")).containsPattern("zk_cnt_follower_sync_time\t[1-9]")
+            assertThat(word(follower, "mntr"))
+                    .containsPattern("zk_cnt_follower_sync_time\t[1-9]")
                     .containsPattern("zk_learner_commit_received_count\t1\\d\\d")
                     .containsPattern("zk_cnt_proposal_latency\t1\\d\\d")
                     .containsPattern("zk_cnt_propagation_latency\t1\\d\\d");
@@ -165,7 +202,7 @@ class AdminToolsTest {
             }
             ensemble.start(followerId);
             await().untilAsserted(
-                    () -> assertThat(word(leader, "mntr")).containsPattern("zk_cnt_unavailable_time\t[1-9]"));
+                            () -> assertThat(word(leader, "mntr")).containsPattern("zk_cnt_unavailable_time\t[1-9]"));
             await().untilAsserted(() -> assertThat(word(ensemble.socketAddress(followerId), "mntr"))
                     .containsPattern("zk_sum_startup_txns_loaded\t1\\d\\d")
                     .contains("zk_cnt_startup_snap_load_time\t1\n", "zk_cnt_startup_txns_load_time\t1\n"));
@@ -174,7 +211,11 @@ class AdminToolsTest {
 
     @Test
     void wordsReportReadOnlyMode() throws Exception {
-        try (var ensemble = new TestEnsemble(folder, 2, "4lw.commands.whitelist=ruok", "readonlymode.enabled=true",
+        try (var ensemble = new TestEnsemble(
+                folder,
+                2,
+                "4lw.commands.whitelist=ruok",
+                "readonlymode.enabled=true",
                 "quorate.noQuorumLimitMs=1000")) {
             var port = ensemble.socketAddress(ensemble.leader());
             ensemble.stop(ensemble.follower(0));
@@ -186,30 +227,42 @@ class AdminToolsTest {
     @Test
     void commandPagesHaveZooKeepersFields() throws Exception {
         var admin = freeAddress();
-        try (var ensemble = withAdminPort(admin, "quorate.adminDetails=true"); var clients = new TestClients()) {
+        try (var ensemble = withAdminPort(admin, "quorate.adminDetails=true");
+                var clients = new TestClients()) {
             var client = clients.connect(ensemble.address(1));
             lockAndWatch(client);
             long session = client.getSessionId();
-            var fields = Map.ofEntries(Map.entry("configuration", "/tick_time"),
-                    Map.entry("connections", "/connections/0/last_operation"), Map.entry("dirs", "/logdir_size"),
+            var fields = Map.ofEntries(
+                    Map.entry("configuration", "/tick_time"),
+                    Map.entry("connections", "/connections/0/last_operation"),
+                    Map.entry("dirs", "/logdir_size"),
                     Map.entry("dump", "/session_id_to_ephemeral_paths/" + session + "/0"),
-                    Map.entry("environment", "/zookeeper.version"), Map.entry("get_trace_mask", "/tracemask"),
-                    Map.entry("hash", "/digests"), Map.entry("initial_configuration", "/initial_configuration"),
-                    Map.entry("is_read_only", "/read_only"), Map.entry("last_snapshot", "/timestamp"),
-                    Map.entry("leader", "/is_leader"), Map.entry("monitor", "/znode_count"),
-                    Map.entry("observers", "/synced_observers"), Map.entry("ruok", "/command"),
+                    Map.entry("environment", "/zookeeper.version"),
+                    Map.entry("get_trace_mask", "/tracemask"),
+                    Map.entry("hash", "/digests"),
+                    Map.entry("initial_configuration", "/initial_configuration"),
+                    Map.entry("is_read_only", "/read_only"),
+                    Map.entry("last_snapshot", "/timestamp"),
+                    Map.entry("leader", "/is_leader"),
+                    Map.entry("monitor", "/znode_count"),
+                    Map.entry("observers", "/synced_observers"),
+                    Map.entry("ruok", "/command"),
                     Map.entry("server_stats", "/server_stats/last_processed_zxid"),
                     Map.entry("stats", "/connections/0/remote_socket_address"),
-                    Map.entry("system_properties", "/java.version"), Map.entry("voting_view", "/current_config"),
+                    Map.entry("system_properties", "/java.version"),
+                    Map.entry("voting_view", "/current_config"),
                     Map.entry("watch_summary", "/num_total_watches"),
                     Map.entry("watches", "/session_id_to_watched_paths/" + session + "/0"),
-                    Map.entry("watches_by_path", "/path_to_session_ids/~1lock/0"), Map.entry("zabstate", "/zab_epoch"));
+                    Map.entry("watches_by_path", "/path_to_session_ids/~1lock/0"),
+                    Map.entry("zabstate", "/zab_epoch"));
             assertThat(get(admin, "/commands").split("<a href")).hasSize(fields.size() + 1);
             for (var field : fields.entrySet()) {
                 var page = command(admin, field.getKey());
                 assertThat(page.path("command").asText()).isEqualTo(field.getKey());
                 assertThat(page.path("error").isNull()).as("%s", page).isTrue();
-                assertThat(page.at(field.getValue()).isMissingNode()).as("%s", page).isFalse();
+                assertThat(page.at(field.getValue()).isMissingNode())
+                        .as("%s", page)
+                        .isFalse();
             }
             assertThat(command(admin, "mntr").path("command").asText()).isEqualTo("monitor");
             assertThat(command(admin, "nope").path("error").asText()).isEqualTo("Unknown command: nope");
@@ -222,12 +275,18 @@ class AdminToolsTest {
     void defaultsRevealNoPathsOrSessions() throws Exception {
         var admin = freeAddress();
         var metrics = freeAddress();
-        try (var ensemble = withAdminPort(admin, "metricsProvider.httpHost=127.0.0.1\nmetricsProvider.httpPort="
-                + metrics.getPort() + "\nmetricsProvider.className=org.apache.zookeeper.metrics.prometheus."
-                + "PrometheusMetricsProvider"); var clients = new TestClients()) {
+        try (var ensemble = withAdminPort(
+                        admin,
+                        "metricsProvider.httpHost=127.0.0.1\nmetricsProvider.httpPort="
+                                + metrics.getPort()
+                                + "\nmetricsProvider.className=org.apache.zookeeper.metrics.prometheus."
+                                + "PrometheusMetricsProvider");
+                var clients = new TestClients()) {
             lockAndWatch(clients.connect(ensemble.address(1)));
             for (String name : List.of("cons", "dump", "wchc", "wchp", "envi", "sysp", "conf", "icfg")) {
-                assertThat(get(admin, "/commands/" + name)).startsWith("HTTP/1.1 403").contains("quorate.adminDetails");
+                assertThat(get(admin, "/commands/" + name))
+                        .startsWith("HTTP/1.1 403")
+                        .contains("quorate.adminDetails");
             }
             assertThat(command(admin, "stat").path("connections").size()).isZero();
             assertThat(command(admin, "ruok").path("error").isNull()).isTrue();
@@ -249,8 +308,13 @@ class AdminToolsTest {
     }
 
     private TestEnsemble withAdminPort(InetSocketAddress admin, String settings) throws Exception {
-        return new TestEnsemble(folder, 1, "admin.enableServer=true", "admin.serverAddress=127.0.0.1",
-                "admin.serverPort=" + admin.getPort(), settings);
+        return new TestEnsemble(
+                folder,
+                1,
+                "admin.enableServer=true",
+                "admin.serverAddress=127.0.0.1",
+                "admin.serverPort=" + admin.getPort(),
+                settings);
     }
 
     private static void lockAndWatch(ZooKeeper client) throws Exception {

@@ -23,24 +23,43 @@ class BoundariesTest {
 
     @Test
     void dependenciesPointInward() {
-        layeredArchitecture().consideringOnlyDependenciesInLayers().withOptionalLayers(true)
-                .layer("main").definedBy(ROOT, ROOT + ".lifecycle..", ROOT + ".system..", ROOT + ".config..")
-                .layer("net").definedBy(ROOT + ".net..")
-                .layer("storage").definedBy(ROOT + ".storage..")
-                .layer("admin").definedBy(ROOT + ".admin..")
-                .layer("member").definedBy(ROOT + ".member..")
-                .layer("wire").definedBy(ROOT + ".wire..")
-                .layer("tree").definedBy(ROOT + ".tree..")
-                .layer("zab").definedBy(ROOT + ".zab..")
-                .layer("settings").definedBy(ROOT + ".settings..", ROOT + ".logging..")
-                .whereLayer("settings").mayNotAccessAnyLayer()
-                .whereLayer("main").mayNotBeAccessedByAnyLayer()
-                .whereLayer("net").mayOnlyBeAccessedByLayers("main")
-                .whereLayer("storage").mayOnlyBeAccessedByLayers("main")
-                .whereLayer("admin").mayOnlyBeAccessedByLayers("main")
-                .whereLayer("member").mayOnlyBeAccessedByLayers("main", "net", "storage", "admin")
-                .whereLayer("wire").mayOnlyBeAccessedByLayers("main", "net", "storage", "admin", "member")
-                .whereLayer("tree").mayOnlyBeAccessedByLayers("main", "net", "storage", "admin", "member", "wire")
+        layeredArchitecture()
+                .consideringOnlyDependenciesInLayers()
+                .withOptionalLayers(true)
+                .layer("main")
+                .definedBy(ROOT, ROOT + ".lifecycle..", ROOT + ".system..", ROOT + ".config..")
+                .layer("net")
+                .definedBy(ROOT + ".net..")
+                .layer("storage")
+                .definedBy(ROOT + ".storage..")
+                .layer("admin")
+                .definedBy(ROOT + ".admin..")
+                .layer("member")
+                .definedBy(ROOT + ".member..")
+                .layer("wire")
+                .definedBy(ROOT + ".wire..")
+                .layer("tree")
+                .definedBy(ROOT + ".tree..")
+                .layer("zab")
+                .definedBy(ROOT + ".zab..")
+                .layer("settings")
+                .definedBy(ROOT + ".settings..", ROOT + ".logging..")
+                .whereLayer("settings")
+                .mayNotAccessAnyLayer()
+                .whereLayer("main")
+                .mayNotBeAccessedByAnyLayer()
+                .whereLayer("net")
+                .mayOnlyBeAccessedByLayers("main")
+                .whereLayer("storage")
+                .mayOnlyBeAccessedByLayers("main")
+                .whereLayer("admin")
+                .mayOnlyBeAccessedByLayers("main")
+                .whereLayer("member")
+                .mayOnlyBeAccessedByLayers("main", "net", "storage", "admin")
+                .whereLayer("wire")
+                .mayOnlyBeAccessedByLayers("main", "net", "storage", "admin", "member")
+                .whereLayer("tree")
+                .mayOnlyBeAccessedByLayers("main", "net", "storage", "admin", "member", "wire")
                 .whereLayer("zab")
                 .mayOnlyBeAccessedByLayers("main", "net", "storage", "admin", "member", "wire", "tree")
                 .check(CLASSES);
@@ -54,11 +73,24 @@ class BoundariesTest {
 
     @Test
     void coreDependsOnlyOnBasicJdkPackages() {
-        noClasses().that().resideInAnyPackage(ROOT + ".zab..",
-                ROOT + ".tree..").should().dependOnClassesThat()
-                .resideOutsideOfPackages(ROOT + ".zab..", ROOT + ".tree..",
-                        "java.lang", "java.lang.invoke", "java.lang.runtime", "java.lang.annotation", "java.util",
-                        "java.util.function", "java.util.stream", "java.nio", "java.nio.charset", "java.security",
+        noClasses()
+                .that()
+                .resideInAnyPackage(ROOT + ".zab..", ROOT + ".tree..")
+                .should()
+                .dependOnClassesThat()
+                .resideOutsideOfPackages(
+                        ROOT + ".zab..",
+                        ROOT + ".tree..",
+                        "java.lang",
+                        "java.lang.invoke",
+                        "java.lang.runtime",
+                        "java.lang.annotation",
+                        "java.util",
+                        "java.util.function",
+                        "java.util.stream",
+                        "java.nio",
+                        "java.nio.charset",
+                        "java.security",
                         "javax.crypto..",
                         "org.jspecify.annotations")
                 .check(CLASSES);
@@ -66,21 +98,41 @@ class BoundariesTest {
 
     @Test
     void coreHasNoClockThreadOrRandomness() {
-        noClasses().that()
-                .resideInAnyPackage(ROOT + ".zab..", ROOT + ".tree..").should().dependOnClassesThat()
-                .haveFullyQualifiedName("java.lang.Thread").orShould().dependOnClassesThat()
-                .haveFullyQualifiedName("java.util.Random").orShould().dependOnClassesThat()
-                .haveFullyQualifiedName("java.security.SecureRandom").orShould().dependOnClassesThat()
-                .haveFullyQualifiedName("java.util.UUID").orShould().dependOnClassesThat()
-                .haveFullyQualifiedName("java.util.Timer").orShould().callMethod(System.class, "currentTimeMillis")
+        noClasses()
+                .that()
+                .resideInAnyPackage(ROOT + ".zab..", ROOT + ".tree..")
+                .should()
+                .dependOnClassesThat()
+                .haveFullyQualifiedName("java.lang.Thread")
                 .orShould()
-                .callMethod(System.class, "nanoTime").orShould().callMethod(Math.class, "random").check(CLASSES);
+                .dependOnClassesThat()
+                .haveFullyQualifiedName("java.util.Random")
+                .orShould()
+                .dependOnClassesThat()
+                .haveFullyQualifiedName("java.security.SecureRandom")
+                .orShould()
+                .dependOnClassesThat()
+                .haveFullyQualifiedName("java.util.UUID")
+                .orShould()
+                .dependOnClassesThat()
+                .haveFullyQualifiedName("java.util.Timer")
+                .orShould()
+                .callMethod(System.class, "currentTimeMillis")
+                .orShould()
+                .callMethod(System.class, "nanoTime")
+                .orShould()
+                .callMethod(Math.class, "random")
+                .check(CLASSES);
     }
 
     @Test
     void onlyNetworkCodeUsesNettyChannels() {
-        noClasses().that().resideOutsideOfPackages(ROOT + ".net..",
-                ROOT + ".admin..", ROOT).should().dependOnClassesThat()
-                .resideInAnyPackage("io.netty.channel..", "io.netty.handler..", "io.netty.bootstrap..").check(CLASSES);
+        noClasses()
+                .that()
+                .resideOutsideOfPackages(ROOT + ".net..", ROOT + ".admin..", ROOT)
+                .should()
+                .dependOnClassesThat()
+                .resideInAnyPackage("io.netty.channel..", "io.netty.handler..", "io.netty.bootstrap..")
+                .check(CLASSES);
     }
 }

@@ -50,7 +50,8 @@ final class ConfiguredServers implements AutoCloseable {
         /** Returns the content of {@code /zookeeper/config}. */
         String publishedConfig() throws Exception {
             try (var clients = new TestClients()) {
-                var client = clients.connect("127.0.0.1:" + config.ports().client().getPort());
+                var client =
+                        clients.connect("127.0.0.1:" + config.ports().client().getPort());
                 return new String(client.getConfig(false, null), StandardCharsets.UTF_8);
             }
         }
@@ -60,7 +61,8 @@ final class ConfiguredServers implements AutoCloseable {
         }
 
         HttpResponse<String> post(String path, String body) throws Exception {
-            return send(request(path).header("Authorization", "Bearer " + TOKEN)
+            return send(request(path)
+                    .header("Authorization", "Bearer " + TOKEN)
                     .POST(HttpRequest.BodyPublishers.ofString(body)));
         }
 
@@ -74,11 +76,13 @@ final class ConfiguredServers implements AutoCloseable {
 
         private HttpRequest.Builder request(String path) {
             int adminPort = Objects.requireNonNull(config.ports().admin()).getPort();
-            return HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + adminPort + path)).timeout(LIMIT);
+            return HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + adminPort + path))
+                    .timeout(LIMIT);
         }
 
         private static HttpResponse<String> send(HttpRequest.Builder request) throws Exception {
-            try (var http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build()) {
+            try (var http =
+                    HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build()) {
                 return http.send(request.build(), HttpResponse.BodyHandlers.ofString());
             }
         }
@@ -110,9 +114,12 @@ final class ConfiguredServers implements AutoCloseable {
 
     /** @param name the name of the data directory, unless the lines set {@code dataDir} */
     Config load(String name, String... lines) throws Exception {
-        var text = "dataDir=%s\nadmin.serverPort=%d\nquorate.adminTokenFile=%s\nquorate.drainMs=0\n%s\n".formatted(
-                folder.resolve(name), freePort(), Files.writeString(folder.resolve("token"), TOKEN),
-                String.join("\n", lines));
+        var text = "dataDir=%s\nadmin.serverPort=%d\nquorate.adminTokenFile=%s\nquorate.drainMs=0\n%s\n"
+                .formatted(
+                        folder.resolve(name),
+                        freePort(),
+                        Files.writeString(folder.resolve("token"), TOKEN),
+                        String.join("\n", lines));
         return Config.load(Files.writeString(folder.resolve(name + ".cfg"), text), Map.of(), "127.0.0.1");
     }
 

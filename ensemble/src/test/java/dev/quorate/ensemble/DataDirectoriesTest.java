@@ -26,6 +26,7 @@ class DataDirectoriesTest {
 
     @TempDir
     private Path folder;
+
     private ConfiguredServers servers;
 
     @BeforeEach
@@ -42,7 +43,8 @@ class DataDirectoriesTest {
     void preparedDirectoriesWithoutDataAreUsed() throws Exception {
         Files.createDirectories(folder.resolve("data/lost+found"));
         Files.createDirectories(folder.resolve("log/version-2"));
-        Files.writeString(Files.createDirectories(folder.resolve("data/version-2")).resolve("currentEpoch"), "0");
+        Files.writeString(
+                Files.createDirectories(folder.resolve("data/version-2")).resolve("currentEpoch"), "0");
         Files.createFile(folder.resolve("data/initialize"));
         servers.start("data", ANY_PORT, "dataLogDir=" + folder.resolve("log")).awaitServing();
     }
@@ -50,9 +52,11 @@ class DataDirectoriesTest {
     @ParameterizedTest
     @CsvSource({"data, snapshot.0, dataDir", "data, log.1, dataDir", "log, log.100000001, dataLogDir"})
     void dataOfZooKeeperIsRefused(String directory, String file, String key) throws Exception {
-        Files.createFile(Files.createDirectories(folder.resolve(directory + "/version-2")).resolve(file));
+        Files.createFile(Files.createDirectories(folder.resolve(directory + "/version-2"))
+                .resolve(file));
         assertThatThrownBy(() -> servers.start("data", ANY_PORT, "dataLogDir=" + folder.resolve("log")))
-                .isInstanceOf(UnusableDataDirException.class).hasMessageContainingAll("ZooKeeper", "Set " + key);
+                .isInstanceOf(UnusableDataDirException.class)
+                .hasMessageContainingAll("ZooKeeper", "Set " + key);
     }
 
     @ParameterizedTest
@@ -80,25 +84,29 @@ class DataDirectoriesTest {
     void brokenLinkIsNamed() throws Exception {
         var link = Files.createSymbolicLink(folder.resolve("log"), folder.resolve("unmounted"));
         assertThatThrownBy(() -> servers.start("data", ANY_PORT, "dataLogDir=" + link))
-                .isInstanceOf(UnusableDataDirException.class).hasMessageContaining(link + " is not a directory");
+                .isInstanceOf(UnusableDataDirException.class)
+                .hasMessageContaining(link + " is not a directory");
     }
 
     @Test
     void directoryThatIsNotWritableIsNoDiskFailure() {
         assertThatThrownBy(() -> startOnFailingDisk(new AccessDeniedException("/data/lock")))
-                .isInstanceOf(UnusableDataDirException.class).hasMessageContaining("Permission denied: /data/lock");
+                .isInstanceOf(UnusableDataDirException.class)
+                .hasMessageContaining("Permission denied: /data/lock");
         assertThatThrownBy(() -> startOnFailingDisk(new FileSystemException("/data", null, "Read-only file system")))
-                .isInstanceOf(UnusableDataDirException.class).hasMessageContaining("read-only");
+                .isInstanceOf(UnusableDataDirException.class)
+                .hasMessageContaining("read-only");
         var fault = new FileSystemException("/data", null, "Input/output error");
         assertThatThrownBy(() -> startOnFailingDisk(fault)).isSameAs(fault);
     }
 
     /** File permissions would have no effect on a test that runs as root. */
     private void startOnFailingDisk(IOException failure) throws Exception {
-        var disk = (Disk) Proxy.newProxyInstance(Disk.class.getClassLoader(), new Class<?>[] {Disk.class},
-                (proxy, method, arguments) -> {
+        var disk = (Disk) Proxy.newProxyInstance(
+                Disk.class.getClassLoader(), new Class<?>[] {Disk.class}, (proxy, method, arguments) -> {
                     throw failure;
                 });
-        Server.start(servers.load("data", ANY_PORT), fsyncNs -> disk, ConfiguredServers::fail).close();
+        Server.start(servers.load("data", ANY_PORT), fsyncNs -> disk, ConfiguredServers::fail)
+                .close();
     }
 }

@@ -13,8 +13,15 @@ class ExtremeSettingsTest {
     /** The session lasts 6 days. From about 6.2 days, the Java client overflows an int and expires it at once. */
     @Test
     void memberServesAndRestarts(@TempDir Path folder) throws Exception {
-        try (var ensemble = new TestEnsemble(folder, 1, "snapCount=1", "jute.maxbuffer=100", "globalOutstandingLimit=0",
-                "autopurge.snapRetainCount=0", "minSessionTimeout=518400000", "maxSessionTimeout=2147483647")) {
+        try (var ensemble = new TestEnsemble(
+                folder,
+                1,
+                "snapCount=1",
+                "jute.maxbuffer=100",
+                "globalOutstandingLimit=0",
+                "autopurge.snapRetainCount=0",
+                "minSessionTimeout=518400000",
+                "maxSessionTimeout=2147483647")) {
             try (var clients = new TestClients()) {
                 var client = clients.connect(ensemble.address(1));
                 assertThat(client.getSessionTimeout()).isEqualTo(518_400_000);
@@ -25,7 +32,8 @@ class ExtremeSettingsTest {
             ensemble.stop(1);
             ensemble.start(1);
             try (var clients = new TestClients()) {
-                assertThat(clients.connect(ensemble.address(1)).getChildren("/", false)).hasSize(21);
+                assertThat(clients.connect(ensemble.address(1)).getChildren("/", false))
+                        .hasSize(21);
             }
         }
     }

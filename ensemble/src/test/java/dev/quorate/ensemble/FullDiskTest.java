@@ -26,7 +26,8 @@ class FullDiskTest {
 
     @Test
     void writesThatAddDataFailUntilQuorumHasFreeSpace() throws Exception {
-        try (var ensemble = new TestEnsemble(folder, 3); var clients = new TestClients()) {
+        try (var ensemble = new TestEnsemble(folder, 3);
+                var clients = new TestClients()) {
             int leader = ensemble.leader();
             int first = ensemble.follower(0);
             int second = ensemble.follower(first);
@@ -34,23 +35,28 @@ class FullDiskTest {
             create(client, "/a");
             create(client, "/b");
             ensemble.disk(first).setUsableBytes(1000);
-            await().atMost(LIMIT).until(() -> ensemble.observe(first).status().disk().isLow());
+            await().atMost(LIMIT)
+                    .until(() -> ensemble.observe(first).status().disk().isLow());
             create(client, "/quorum-has-space");
             ensemble.disk(second).setUsableBytes(1000);
-            await().atMost(LIMIT).until(() -> ensemble.observe(second).status().disk().rejectingWrites());
+            await().atMost(LIMIT)
+                    .until(() -> ensemble.observe(second).status().disk().rejectingWrites());
             assertThatThrownBy(() -> create(client, "/c")).isInstanceOf(KeeperException.SystemErrorException.class);
             assertThatThrownBy(() -> client.setData("/a", new byte[9], -1))
                     .isInstanceOf(KeeperException.SystemErrorException.class);
             assertThatThrownBy(() -> client.multi(List.of(Op.delete("/a", -1), Op.setData("/b", null, -1))))
                     .isInstanceOf(KeeperException.SystemErrorException.class);
             client.delete("/a", -1);
-            assertThat(client.getChildren("/", false)).contains("b", "quorum-has-space").doesNotContain("a");
+            assertThat(client.getChildren("/", false))
+                    .contains("b", "quorum-has-space")
+                    .doesNotContain("a");
             try (var newcomer = new ZooKeeper(ensemble.address(first), TestClients.SESSION_TIMEOUT_MS, event -> {})) {
                 await().atMost(LIMIT).until(() -> newcomer.exists("/b", false) != null);
             }
             assertThat(ensemble.leader()).isEqualTo(leader);
             ensemble.disk(first).setUsableBytes(AMPLE_BYTES);
-            await().atMost(LIMIT).until(() -> !ensemble.observe(second).status().disk().rejectingWrites());
+            await().atMost(LIMIT)
+                    .until(() -> !ensemble.observe(second).status().disk().rejectingWrites());
             create(client, "/c");
             assertThat(clients.losses()).isZero();
             assertThat(ensemble.fatalFailures).isEmpty();
@@ -59,7 +65,8 @@ class FullDiskTest {
 
     @Test
     void leaderLowOnDiskSpaceHandsOver() throws Exception {
-        try (var ensemble = new TestEnsemble(folder, 3); var clients = new TestClients()) {
+        try (var ensemble = new TestEnsemble(folder, 3);
+                var clients = new TestClients()) {
             int leader = ensemble.leader();
             var client = clients.connect(ensemble.address(ensemble.follower(0)));
             ensemble.disk(leader).setUsableBytes(1000);
@@ -80,8 +87,9 @@ class FullDiskTest {
             var client = clients.connect(ensemble.address(first));
             ensemble.disk(leader).failFsyncs();
             client.setData("/", new byte[8], -1, (code, path, context, stat) -> {}, null);
-            await().atMost(Duration.ofSeconds(5)).until(() -> ensemble.peer(first).role() == RoleName.LEADING
-                    || ensemble.peer(second).role() == RoleName.LEADING);
+            await().atMost(Duration.ofSeconds(5))
+                    .until(() -> ensemble.peer(first).role() == RoleName.LEADING
+                            || ensemble.peer(second).role() == RoleName.LEADING);
             create(client, "/after-hand-over");
             assertThat(ensemble.fatalFailures).singleElement().asString().contains("member " + leader, "Disk failure");
             assertThat(clients.losses()).isZero();

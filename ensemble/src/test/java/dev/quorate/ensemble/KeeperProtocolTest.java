@@ -102,7 +102,9 @@ class KeeperProtocolTest {
 
     @Test
     void featureFlagsAreReadableButNotInTheTree() throws IOException {
-        assertThat(call(4, FLAGS, false).bytes()).startsWith(jute(1, (byte) 0xfc)).hasSize(5 + STAT_BYTES);
+        assertThat(call(4, FLAGS, false).bytes())
+                .startsWith(jute(1, (byte) 0xfc))
+                .hasSize(5 + STAT_BYTES);
         assertThat(call(8, "/", false).bytes()).isEqualTo(jute(1, "zookeeper"));
         assertThat(call(3, FLAGS, false).error()).isEqualTo(NO_NODE);
     }
@@ -147,7 +149,8 @@ class KeeperProtocolTest {
     @Test
     void multiReadHasExistsAndFilteredList() throws IOException {
         create("/a", 0);
-        assertThat(call(22, part(3, "/a", false), part(3, "/a/b", true), part(500, "/a", true, (byte) 0), END).bytes())
+        assertThat(call(22, part(3, "/a", false), part(3, "/a/b", true), part(500, "/a", true, (byte) 0), END)
+                        .bytes())
                 .isEqualTo(jute(3, false, 0, stat("/a"), 3, false, NO_NODE, 500, false, 0, 0, stat("/a"), END));
         create("/a/b", 0);
         assertThat(eventPaths).containsExactly("/a/b", "/a");
@@ -168,7 +171,8 @@ class KeeperProtocolTest {
     @Test
     void writesWorkInAMulti() throws IOException {
         byte[] create = part(502, "/a", "", OPEN_ACL, 0);
-        assertThat(call(14, part(501, "/a", -1), create, part(503, "/a", 1), END).bytes())
+        assertThat(call(14, part(501, "/a", -1), create, part(503, "/a", 1), END)
+                        .bytes())
                 .isEqualTo(jute(501, false, 0, 502, false, 0, "/a", 503, false, 0, END));
         assertThat(call(14, create, part(501, "/a", -1), END).bytes())
                 .isEqualTo(jute(-1, false, 0, 0, -1, false, NODE_EXISTS, NODE_EXISTS, END));

@@ -34,6 +34,7 @@ class LoopNeverBlocksTest {
     private static final Duration LIMIT = Duration.ofSeconds(60);
     /** The duration of a stall, which exceeds the peer timeout. */
     private static final int STALL_MS = FULL ? 8_000 : 4_000;
+
     private static final String PEER_TIMEOUT = "quorate.peerTimeoutMs=" + (FULL ? 4_000 : 3_000);
     private static final int VALUE_BYTES = 200_000;
     private static final long CATCH_UP_BYTES = (FULL ? 200L : 50L) << 20;
@@ -137,8 +138,8 @@ class LoopNeverBlocksTest {
         try (var ensemble = new TestEnsemble(folder, 3, PEER_TIMEOUT, "quorate.unreadBytesLimit=" + 8 * MEGABYTE)) {
             int leader = ensemble.leader();
             var before = ensemble.peer(leader);
-            clients.connect(ensemble.address(leader)).create("/large", new byte[900_000], ZooDefs.Ids.OPEN_ACL_UNSAFE,
-                    CreateMode.PERSISTENT);
+            clients.connect(ensemble.address(leader))
+                    .create("/large", new byte[900_000], ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
             clients.probe(ensemble.address(leader), "/leader", true);
             clients.load(ensemble.address(leader), "/load", VALUE_BYTES);
             long usedBytes = usedBytes();
@@ -151,7 +152,8 @@ class LoopNeverBlocksTest {
             }
             TimeUnit.MILLISECONDS.sleep(STALL_MS);
             // Each of the three members keeps up to 32 MiB for learners, and those buffers may be full by now.
-            assertThat(usedBytes() - usedBytes).as("heap growth after clients requested 11 GB")
+            assertThat(usedBytes() - usedBytes)
+                    .as("heap growth after clients requested 11 GB")
                     .isLessThan(250 * MEGABYTE);
             assertUndisturbed(ensemble, before);
         }
@@ -201,9 +203,8 @@ class LoopNeverBlocksTest {
 
     private void assertUndisturbed(TestEnsemble ensemble, PeerView before) {
         var now = ensemble.peer(before.leader());
-        System.out.println(
-                clients.probes() + " probes, p99.9 " + clients.slowestMs(1) + " ms, p99 "
-                        + clients.slowestMs(10) + " ms, " + clients.loadedBytes() / MEGABYTE + " MiB written");
+        System.out.println(clients.probes() + " probes, p99.9 " + clients.slowestMs(1) + " ms, p99 "
+                + clients.slowestMs(10) + " ms, " + clients.loadedBytes() / MEGABYTE + " MiB written");
         assertThat(now.epoch()).as("the leader's epoch").isEqualTo(before.epoch());
         assertThat(now.inSync()).isTrue();
         assertThat(now.elections()).isEqualTo(before.elections());
@@ -228,8 +229,14 @@ class LoopNeverBlocksTest {
         byte[] name = path.getBytes(StandardCharsets.UTF_8);
         for (int xid = 1; xid <= count; xid++) {
             int length = 8 + 4 + name.length + 1;
-            bytes.write(ByteBuffer.allocate(4 + length).putInt(length).putInt(xid).putInt(GET_DATA).putInt(name.length)
-                    .put(name).put((byte) 1).array());
+            bytes.write(ByteBuffer.allocate(4 + length)
+                    .putInt(length)
+                    .putInt(xid)
+                    .putInt(GET_DATA)
+                    .putInt(name.length)
+                    .put(name)
+                    .put((byte) 1)
+                    .array());
         }
         return bytes.toByteArray();
     }

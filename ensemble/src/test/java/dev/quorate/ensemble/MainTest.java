@@ -22,17 +22,38 @@ class MainTest {
         try (var socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             port = socket.getLocalPort();
         }
-        var config = Files.write(folder.resolve("zoo.cfg"), List.of("dataDir=" + folder.resolve("data"),
-                "clientPort=" + port, "clientPortAddress=127.0.0.1", "admin.enableServer=false",
-                "quorate.logFormat=json"));
-        var member = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:TieredStopAtLevel=1", "-cp", System.getProperty("java.class.path"), Main.class.getName(),
-                config.toString()).redirectErrorStream(true).start();
+        var config = Files.write(
+                folder.resolve("zoo.cfg"),
+                List.of(
+                        "dataDir=" + folder.resolve("data"),
+                        "clientPort=" + port,
+                        "clientPortAddress=127.0.0.1",
+                        "admin.enableServer=false",
+                        "quorate.logFormat=json"));
+        var member = new ProcessBuilder(
+                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        "-XX:TieredStopAtLevel=1",
+                        "-cp",
+                        System.getProperty("java.class.path"),
+                        Main.class.getName(),
+                        config.toString())
+                .redirectErrorStream(true)
+                .start();
         CompletableFuture.delayedExecutor(1, TimeUnit.MINUTES).execute(member::destroyForcibly);
         try (var log = member.inputReader(UTF_8)) {
-            assertThat(log.lines().filter(line -> line.contains("Started member 1")).findFirst()).get().asString()
-                    .startsWith("{").contains("\"level\":\"INFO\"", "members=[1]", "clientAddress=127.0.0.1:" + port,
-                            "maxHeapMiB=", "sessionTimeoutMs=6000..60000", "peerTimeoutMs=1000");
+            assertThat(log.lines()
+                            .filter(line -> line.contains("Started member 1"))
+                            .findFirst())
+                    .get()
+                    .asString()
+                    .startsWith("{")
+                    .contains(
+                            "\"level\":\"INFO\"",
+                            "members=[1]",
+                            "clientAddress=127.0.0.1:" + port,
+                            "maxHeapMiB=",
+                            "sessionTimeoutMs=6000..60000",
+                            "peerTimeoutMs=1000");
         } finally {
             member.destroyForcibly().waitFor();
         }

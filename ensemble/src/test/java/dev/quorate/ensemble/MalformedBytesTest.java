@@ -39,16 +39,54 @@ class MalformedBytesTest {
     private static final int AUTH = 100;
     private static final int AUTH_XID = -4;
     private static final int AUTH_FAILED = -115;
-    private static final int[] OPCODES = {-11, -10, -1, 0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 11, 12, 13, 14, 15, 16, 17, 18,
-            19,
-            20, 21, 22, 100, 101, 102, 103, 104, 105, 106, 107, 108, 500, Integer.MAX_VALUE, Integer.MIN_VALUE};
+    private static final int[] OPCODES = {
+        -11,
+        -10,
+        -1,
+        0,
+        1,
+        2,
+        3,
+        4,
+        5,
+        6,
+        7,
+        8,
+        9,
+        11,
+        12,
+        13,
+        14,
+        15,
+        16,
+        17,
+        18,
+        19,
+        20,
+        21,
+        22,
+        100,
+        101,
+        102,
+        103,
+        104,
+        105,
+        106,
+        107,
+        108,
+        500,
+        Integer.MAX_VALUE,
+        Integer.MIN_VALUE
+    };
     private static final int[] LENGTHS = {-1, -2, 0, 1, 1 << 20, 1 << 28, Integer.MAX_VALUE, Integer.MIN_VALUE};
 
     private final long seed = Long.getLong("quorate.seed", 20_261_121);
     private final Random random = new Random(seed);
     private final AtomicReference<@Nullable Throwable> fatalFailure = new AtomicReference<>();
+
     @TempDir
     private Path folder;
+
     private @Nullable Server server;
     private InetSocketAddress address = new InetSocketAddress(0);
 
@@ -56,8 +94,10 @@ class MalformedBytesTest {
     void start() throws Exception {
         address = new InetSocketAddress(InetAddress.getLoopbackAddress(), freePort());
         var file = folder.resolve("zoo.cfg");
-        Files.writeString(file, "dataDir=" + folder + "\nclientPort=" + address.getPort()
-                + "\nadmin.enableServer=false\njute.maxbuffer=100000\nmaxClientCnxns=0\n");
+        Files.writeString(
+                file,
+                "dataDir=" + folder + "\nclientPort=" + address.getPort()
+                        + "\nadmin.enableServer=false\njute.maxbuffer=100000\nmaxClientCnxns=0\n");
         server = Server.start(Config.load(file, Map.of(), "127.0.0.1"), (code, what, cause) -> fatalFailure.set(cause));
         awaitServing();
     }
@@ -73,7 +113,7 @@ class MalformedBytesTest {
     void malformedPacketsAreAnsweredOrClosedWithoutAffectingOthers() throws IOException {
         try (var bystander = new RawClient(address)) {
             assertThat(bystander.handshake()).isPositive();
-            for (int done = 0; done < CASES;) {
+            for (int done = 0; done < CASES; ) {
                 done += runCases(done);
                 if (done % CASES_BETWEEN_CHECKS == 0) {
                     assertServed(bystander, "after case " + done + " of seed " + seed);
@@ -91,10 +131,13 @@ class MalformedBytesTest {
             assertThat(bystander.handshake()).isPositive();
             assertThat(errors(List.of(auth("u".repeat(90_000))), 5000)).isEqualTo(List.of(AUTH_FAILED));
             assertServed(bystander, "after a long name");
-            var many = IntStream.range(0, 50_000).mapToObj(i -> auth("user" + i)).toList();
+            var many =
+                    IntStream.range(0, 50_000).mapToObj(i -> auth("user" + i)).toList();
             assertThat(errors(many, 0)).hasSizeLessThan(200).endsWith(AUTH_FAILED);
             assertServed(bystander, "after many names");
-            assertThat(errors(List.of(auth("u".repeat(7000))), 5000)).hasSize(5001).containsOnly(0);
+            assertThat(errors(List.of(auth("u".repeat(7000))), 5000))
+                    .hasSize(5001)
+                    .containsOnly(0);
             assertServed(bystander, "after many writes with a long but accepted name");
         }
         assertThat(fatalFailure.get()).isNull();
@@ -104,8 +147,15 @@ class MalformedBytesTest {
     private List<Integer> errors(List<byte[]> auths, int writes) throws IOException {
         var packets = new ByteArrayOutputStream();
         auths.forEach(packets::writeBytes);
-        byte[] setRoot = ByteBuffer.allocate(25).putInt(21).putInt(XID).putInt(SET_DATA).putInt(1).put((byte) '/')
-                .putInt(0).putInt(-1).array();
+        byte[] setRoot = ByteBuffer.allocate(25)
+                .putInt(21)
+                .putInt(XID)
+                .putInt(SET_DATA)
+                .putInt(1)
+                .put((byte) '/')
+                .putInt(0)
+                .putInt(-1)
+                .array();
         for (int i = 0; i < writes; i++) {
             packets.writeBytes(setRoot);
         }
@@ -133,8 +183,15 @@ class MalformedBytesTest {
 
     private static byte[] auth(String user) {
         byte[] credentials = (user + ":p").getBytes(StandardCharsets.UTF_8);
-        return framed(ByteBuffer.allocate(26 + credentials.length).putInt(AUTH_XID).putInt(AUTH).putInt(0).putInt(6)
-                .put("digest".getBytes(StandardCharsets.UTF_8)).putInt(credentials.length).put(credentials).array());
+        return framed(ByteBuffer.allocate(26 + credentials.length)
+                .putInt(AUTH_XID)
+                .putInt(AUTH)
+                .putInt(0)
+                .putInt(6)
+                .put("digest".getBytes(StandardCharsets.UTF_8))
+                .putInt(credentials.length)
+                .put(credentials)
+                .array());
     }
 
     /** Runs cases on one connection until it closes, and returns how many ran. */
@@ -145,7 +202,9 @@ class MalformedBytesTest {
                 client.awaitClose();
                 return 1;
             }
-            assertThat(client.handshake()).as("handshake of case %d of seed %d", done, seed).isPositive();
+            assertThat(client.handshake())
+                    .as("handshake of case %d of seed %d", done, seed)
+                    .isPositive();
             int count = 0;
             boolean open = true;
             while (open && done + count < CASES && (done + ++count) % CASES_BETWEEN_CHECKS != 0) {
@@ -175,7 +234,11 @@ class MalformedBytesTest {
         return switch (random.nextInt(4)) {
             case 0 -> noise(random.nextInt(200));
             case 1 -> framed(noise(random.nextInt(60)));
-            case 2 -> ByteBuffer.allocate(8).putInt(LENGTHS[random.nextInt(LENGTHS.length)]).putInt(0).array();
+            case 2 ->
+                ByteBuffer.allocate(8)
+                        .putInt(LENGTHS[random.nextInt(LENGTHS.length)])
+                        .putInt(0)
+                        .array();
             default -> truncated(framed(RawClient.connectRequest()));
         };
     }
@@ -190,14 +253,19 @@ class MalformedBytesTest {
             case 6 -> framed(request(path(deepPath())));
             case 7, 8 -> framed(request(path(oddPath())));
             case 9, 10 -> framed(truncated(request(path("/a/b" + random.nextInt(9)))));
-            default -> ByteBuffer.allocate(4).putInt(random.nextBoolean() ? 100_001 : LENGTHS[random.nextInt(2)])
-                    .array();
+            default ->
+                ByteBuffer.allocate(4)
+                        .putInt(random.nextBoolean() ? 100_001 : LENGTHS[random.nextInt(2)])
+                        .array();
         };
     }
 
     private byte[] request(byte[] body) {
-        return ByteBuffer.allocate(8 + body.length).putInt(XID).putInt(OPCODES[random.nextInt(OPCODES.length)])
-                .put(body).array();
+        return ByteBuffer.allocate(8 + body.length)
+                .putInt(XID)
+                .putInt(OPCODES[random.nextInt(OPCODES.length)])
+                .put(body)
+                .array();
     }
 
     private byte[] hugeLengths() {
@@ -212,7 +280,11 @@ class MalformedBytesTest {
     private byte[] path(String path) {
         byte[] bytes = path.getBytes(StandardCharsets.UTF_8);
         byte[] rest = noise(random.nextInt(40));
-        return ByteBuffer.allocate(4 + bytes.length + rest.length).putInt(bytes.length).put(bytes).put(rest).array();
+        return ByteBuffer.allocate(4 + bytes.length + rest.length)
+                .putInt(bytes.length)
+                .put(bytes)
+                .put(rest)
+                .array();
     }
 
     private String deepPath() {
@@ -243,12 +315,17 @@ class MalformedBytesTest {
     }
 
     private static byte[] framed(byte[] packet) {
-        return ByteBuffer.allocate(4 + packet.length).putInt(packet.length).put(packet).array();
+        return ByteBuffer.allocate(4 + packet.length)
+                .putInt(packet.length)
+                .put(packet)
+                .array();
     }
 
     /** Asserts that the bystander's session still works and that a new session can be created. */
     private void assertServed(RawClient bystander, String when) throws IOException {
-        assertThat(isStillOpenAfter(bystander, new byte[0])).as("bystander %s", when).isTrue();
+        assertThat(isStillOpenAfter(bystander, new byte[0]))
+                .as("bystander %s", when)
+                .isTrue();
         try (var newcomer = new RawClient(address)) {
             assertThat(newcomer.handshake()).as("a new session %s", when).isPositive();
         }

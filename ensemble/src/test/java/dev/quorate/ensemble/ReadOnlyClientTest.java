@@ -39,8 +39,8 @@ class ReadOnlyClientTest {
     void clientReadsWithoutAQuorumAndWritesOnceItIsBack() throws Exception {
         try (var ensemble = startPair()) {
             try (var clients = new TestClients()) {
-                clients.connect(ensemble.address(1)).create("/a", DATA, ZooDefs.Ids.OPEN_ACL_UNSAFE,
-                        CreateMode.PERSISTENT);
+                clients.connect(ensemble.address(1))
+                        .create("/a", DATA, ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
             }
             ensemble.stop(2);
             await().atMost(LIMIT).until(() -> ensemble.observe(1).isReadOnly());
@@ -73,12 +73,20 @@ class ReadOnlyClientTest {
             ensemble.stop(2);
             ensemble.stop(1);
             ensemble.start(1);
-            await().atMost(LIMIT).until(() -> ensemble.observe(1).status().identity().uptimeMs() > 1_000);
+            await().atMost(LIMIT)
+                    .until(() -> ensemble.observe(1).status().identity().uptimeMs() > 1_000);
 
             assertThat(ensemble.observe(1).isReadOnly()).isFalse();
             try (var client = new RawClient(ensemble.socketAddress(1))) {
-                client.send(ByteBuffer.allocate(45).putInt(0).putLong(0).putInt(10_000).putLong(0).putInt(16)
-                        .put(new byte[16]).put((byte) 1).array());
+                client.send(ByteBuffer.allocate(45)
+                        .putInt(0)
+                        .putLong(0)
+                        .putInt(10_000)
+                        .putLong(0)
+                        .putInt(16)
+                        .put(new byte[16])
+                        .put((byte) 1)
+                        .array());
                 assertThat(client.receive()).isNull();
             }
         }

@@ -27,7 +27,8 @@ class ServerLinesInFileTest {
 
     @Test
     void singleLinePublishesNoAddressThatWouldRedirectClients() throws Exception {
-        var member = servers.start("one", "server.1=localhost:2888:3888;" + servers.freePort()).awaitServing();
+        var member = servers.start("one", "server.1=localhost:2888:3888;" + servers.freePort())
+                .awaitServing();
         assertThat(member.publishedConfig()).doesNotContain("server.");
     }
 
@@ -61,9 +62,11 @@ class ServerLinesInFileTest {
         var restarted = servers.start("zero", lines);
         await().atMost(Duration.ofSeconds(60)).until(() -> {
             one.post("/v1/handover", "");
-            return restarted.get("/v1/status").contains("\"role\":\"leader\"") && one.observe().isServing();
+            return restarted.get("/v1/status").contains("\"role\":\"leader\"")
+                    && one.observe().isServing();
         });
-        assertThat(one.get("/v1/status")).contains("\"leader\":0,", "\"voters\":[0,1]", "\"highestId\":1,")
+        assertThat(one.get("/v1/status"))
+                .contains("\"leader\":0,", "\"voters\":[0,1]", "\"highestId\":1,")
                 .doesNotContain("2147483648");
         assertThat(one.get("/metrics")).containsPattern("leader_id 0");
 

@@ -75,10 +75,15 @@ public final class TestClients implements AutoCloseable {
         var inFlight = new Semaphore(IN_FLIGHT);
         start("load " + path, () -> {
             if (inFlight.tryAcquire(100, TimeUnit.MILLISECONDS)) {
-                handle.setData(path, value, -1, (code, of, context, stat) -> {
-                    loadedBytes.addAndGet(code == KeeperException.Code.OK.intValue() ? valueBytes : 0);
-                    inFlight.release();
-                }, null);
+                handle.setData(
+                        path,
+                        value,
+                        -1,
+                        (code, of, context, stat) -> {
+                            loadedBytes.addAndGet(code == KeeperException.Code.OK.intValue() ? valueBytes : 0);
+                            inFlight.release();
+                        },
+                        null);
             }
         });
     }

@@ -28,6 +28,7 @@ public final class TestEnsemble implements AutoCloseable {
     private static final Duration LIMIT = Duration.ofSeconds(60);
     /** Below the kernel's range of ephemeral ports. */
     private static final int FIRST_PORT = 12_000;
+
     private static final int LAST_PORT = 31_000;
 
     final CopyOnWriteArrayList<String> fatalFailures = new CopyOnWriteArrayList<>();
@@ -44,14 +45,15 @@ public final class TestEnsemble implements AutoCloseable {
         for (int id = 1; id <= size; id++) {
             clientPorts.put(id, nextPort());
             if (size > 1) {
-                lines.append("server.%d=127.0.0.1:%d:%d;127.0.0.1:%d\n".formatted(id, nextPort(), nextPort(),
-                        clientPorts.get(id)));
+                lines.append("server.%d=127.0.0.1:%d:%d;127.0.0.1:%d\n"
+                        .formatted(id, nextPort(), nextPort(), clientPorts.get(id)));
             }
         }
         for (int id = 1; id <= size; id++) {
             var home = Files.createDirectories(folder.resolve(Integer.toString(id)));
-            var file = Files.writeString(home.resolve("zoo.cfg"), lines + "dataDir=" + home.resolve("data")
-                    + "\nclientPort=" + clientPorts.get(id) + "\n");
+            var file = Files.writeString(
+                    home.resolve("zoo.cfg"),
+                    lines + "dataDir=" + home.resolve("data") + "\nclientPort=" + clientPorts.get(id) + "\n");
             configs.put(id, Config.load(file, Map.of("QUORATE_ID", Integer.toString(id)), null));
             disks.put(id, new GatedDisk(new NioDisk()));
         }
@@ -149,7 +151,10 @@ public final class TestEnsemble implements AutoCloseable {
     /** Returns a member that is neither the leader nor {@code except}. */
     int follower(int except) {
         int leader = leader();
-        return servers.keySet().stream().filter(id -> id != leader && id != except).findFirst().orElseThrow();
+        return servers.keySet().stream()
+                .filter(id -> id != leader && id != except)
+                .findFirst()
+                .orElseThrow();
     }
 
     @Override

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests members whose own server line has a wildcard address, as is common in containers. */
 class WildcardHostTest {
     private final List<Server> servers = new ArrayList<>();
+
     @TempDir
     private Path folder;
 
@@ -43,17 +44,28 @@ class WildcardHostTest {
                     quorate.peerAuth=none
                     server.1=%s:%d:1
                     server.2=%s:%d:1
-                    """.formatted(folder.resolve("data" + id), ports[id], id == 1 ? "0.0.0.0" : "localhost", ports[3],
-                    id == 2 ? "0.0.0.0" : "localhost", ports[4]));
-            servers.add(Server.start(Config.load(file, Map.of("QUORATE_ID", Integer.toString(id)), "127.0.0.1"),
-                    (code, what, cause) -> {
+                    """.formatted(
+                            folder.resolve("data" + id),
+                            ports[id],
+                            id == 1 ? "0.0.0.0" : "localhost",
+                            ports[3],
+                            id == 2 ? "0.0.0.0" : "localhost",
+                            ports[4]));
+            servers.add(Server.start(
+                    Config.load(file, Map.of("QUORATE_ID", Integer.toString(id)), "127.0.0.1"), (code, what, cause) -> {
                         throw new AssertionError(what, cause);
                     }));
         }
-        await().atMost(60, TimeUnit.SECONDS).until(() -> servers.stream().allMatch(server -> observe(server).isServing()));
-        assertThat(observe(servers.getFirst()).status().membership().configuration().members())
+        await().atMost(60, TimeUnit.SECONDS)
+                .until(() -> servers.stream().allMatch(server -> observe(server).isServing()));
+        assertThat(observe(servers.getFirst())
+                        .status()
+                        .membership()
+                        .configuration()
+                        .members())
                 .extracting(ConfigMember::address)
-                .containsExactly("localhost:%d:1:participant".formatted(ports[3]),
+                .containsExactly(
+                        "localhost:%d:1:participant".formatted(ports[3]),
                         "localhost:%d:1:participant".formatted(ports[4]));
     }
 
@@ -66,20 +78,23 @@ class WildcardHostTest {
         }
         start(1, lines);
         start(2, lines);
-        await().atMost(60, TimeUnit.SECONDS).until(() -> observe(servers.getFirst()).isServing());
+        await().atMost(60, TimeUnit.SECONDS)
+                .until(() -> observe(servers.getFirst()).isServing());
         start(3, lines.append("server.3=127.0.0.1:%d:1;127.0.0.1:%d\n".formatted(ports[5], ports[2])));
-        await().atMost(60, TimeUnit.SECONDS).until(() -> observe(servers.getLast()).status().peer().inSync());
+        await().atMost(60, TimeUnit.SECONDS)
+                .until(() -> observe(servers.getLast()).status().peer().inSync());
         try (var client = new ZooKeeperAdmin("127.0.0.1:" + ports[0], 30_000, event -> {})) {
             String joining = "server.3=0.0.0.0:%d:1;%d".formatted(ports[5], ports[2]);
-            assertThat(client.reconfigure(joining, null, null, -1, null)).asString(StandardCharsets.UTF_8)
+            assertThat(client.reconfigure(joining, null, null, -1, null))
+                    .asString(StandardCharsets.UTF_8)
                     .contains("server.3=127.0.0.1:%d:1:participant".formatted(ports[5]));
         }
     }
 
     private void start(int id, CharSequence settings) throws Exception {
         var file = Files.writeString(folder.resolve(id + ".cfg"), settings + "dataDir=" + folder.resolve("data" + id));
-        servers.add(Server.start(Config.load(file, Map.of("QUORATE_ID", Integer.toString(id)), "127.0.0.1"),
-                (code, what, cause) -> {
+        servers.add(Server.start(
+                Config.load(file, Map.of("QUORATE_ID", Integer.toString(id)), "127.0.0.1"), (code, what, cause) -> {
                     throw new AssertionError(what, cause);
                 }));
     }

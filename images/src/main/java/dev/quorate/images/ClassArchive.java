@@ -14,8 +14,8 @@ import java.util.jar.JarFile;
  */
 final class ClassArchive {
     /** Large libraries that a member does not use to start. Archiving them would only cost memory. */
-    private static final List<String> SKIPPED_JARS = List.of("jackson-databind", "netty-handler",
-            "netty-codec-compression");
+    private static final List<String> SKIPPED_JARS =
+            List.of("jackson-databind", "netty-handler", "netty-codec-compression");
 
     private ClassArchive() {}
 
@@ -28,9 +28,12 @@ final class ClassArchive {
                     continue;
                 }
                 try (var contents = new JarFile(jar.toFile())) {
-                    contents.stream().map(JarEntry::getName)
+                    contents.stream()
+                            .map(JarEntry::getName)
                             .filter(name -> name.endsWith(".class") && !name.contains("-")) // no META-INF, no *-info
-                            .map(name -> name.substring(0, name.lastIndexOf('.'))).sorted().forEach(classes::add);
+                            .map(name -> name.substring(0, name.lastIndexOf('.')))
+                            .sorted()
+                            .forEach(classes::add);
                 }
             }
         }
@@ -41,11 +44,19 @@ final class ClassArchive {
     static void write(Staged staged, Product product, Path work) throws IOException, InterruptedException {
         var list = Files.write(work.resolve("classes"), classList(staged, product));
         var log = work.resolve("dump.log");
-        var command = new ArrayList<>(List.of(java(staged), "-Xshare:dump", "-XX:SharedClassListFile=" + list,
-                "-XX:SharedArchiveFile=" + staged.archive(), "-Xmx256m", "-Xms256m"));
+        var command = new ArrayList<>(List.of(
+                java(staged),
+                "-Xshare:dump",
+                "-XX:SharedClassListFile=" + list,
+                "-XX:SharedArchiveFile=" + staged.archive(),
+                "-Xmx256m",
+                "-Xms256m"));
         command.addAll(List.of("-Xlog:cds*=off", "-Xlog:aot*=off", "-cp", staged.classPathHere()));
-        var dump = new ProcessBuilder(command).directory(staged.root().toFile()).redirectErrorStream(true)
-                .redirectOutput(log.toFile()).start();
+        var dump = new ProcessBuilder(command)
+                .directory(staged.root().toFile())
+                .redirectErrorStream(true)
+                .redirectOutput(log.toFile())
+                .start();
         if (dump.waitFor() != 0 || !Files.exists(staged.archive())) {
             throw new IllegalStateException("The JVM did not create the class archive:\n" + Files.readString(log));
         }

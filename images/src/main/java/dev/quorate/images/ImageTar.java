@@ -37,23 +37,31 @@ record ImageTar(String base, String name, Instant time, Map<String, String> labe
     /** @return the digest of the image */
     String write(Staged staged, Product product, Path tar, Path cache) throws Exception {
         var entryPoint = List.of("/" + Staged.JAVA + "/bin/java", "-cp", staged.classPathThere(), product.mainClass());
-        var image = Jib.from(base).addFileEntriesLayer(layer("java", staged, Staged.JAVA, ROOT))
+        var image = Jib.from(base)
+                .addFileEntriesLayer(layer("java", staged, Staged.JAVA, ROOT))
                 .addFileEntriesLayer(layer("quorate", staged, Staged.QUORATE, ROOT))
-                .addFileEntriesLayer(layer("data", staged, "data", USER)).setEntrypoint(entryPoint)
-                .setProgramArguments(product.arguments()).setEnvironment(Map.of("LANG", "C.UTF-8")).setUser(USER)
-                .setCreationTime(time).setLabels(labels)
+                .addFileEntriesLayer(layer("data", staged, "data", USER))
+                .setEntrypoint(entryPoint)
+                .setProgramArguments(product.arguments())
+                .setEnvironment(Map.of("LANG", "C.UTF-8"))
+                .setUser(USER)
+                .setCreationTime(time)
+                .setLabels(labels)
                 .setExposedPorts(product.ports().stream().map(Port::tcp).collect(Collectors.toSet()))
                 .setPlatforms(Set.of(new Platform(Machine.architecture(), "linux")));
-        JibContainer built = image.containerize(Containerizer.to(TarImage.at(tar).named(name)).setToolName("quorate")
-                .setApplicationLayersCache(cache).setBaseImageLayersCache(cache));
+        JibContainer built =
+                image.containerize(Containerizer.to(TarImage.at(tar).named(name))
+                        .setToolName("quorate")
+                        .setApplicationLayersCache(cache)
+                        .setBaseImageLayersCache(cache));
         return built.getDigest().toString();
     }
 
     private FileEntriesLayer layer(String layerName, Staged staged, String folder, String owner) throws IOException {
         var layer = FileEntriesLayer.builder().setName(layerName);
         for (var file : walkSorted(staged.root().resolve(folder))) {
-            layer.addEntry(file, AbsoluteUnixPath.get("/" + staged.root().relativize(file)), permissions(file), time,
-                    owner);
+            layer.addEntry(
+                    file, AbsoluteUnixPath.get("/" + staged.root().relativize(file)), permissions(file), time, owner);
         }
         return layer.build();
     }

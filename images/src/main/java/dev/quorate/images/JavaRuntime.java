@@ -19,11 +19,21 @@ final class JavaRuntime {
         var jlink = ToolProvider.findFirst("jlink")
                 .orElseThrow(() -> new IllegalStateException("jlink is missing: build with a JDK, not with a JRE"));
         warnIfNotTemurin();
-        var arguments = new ArrayList<>(List.of("--add-modules", String.join(",", modules), "--strip-debug",
-                "--no-header-files", "--no-man-pages",
+        var arguments = new ArrayList<>(List.of(
+                "--add-modules",
+                String.join(",", modules),
+                "--strip-debug",
+                "--no-header-files",
+                "--no-man-pages",
                 // This plugin's output is not reproducible. The class archive holds equivalent classes.
-                "--disable-plugin", "generate-jli-classes", "--compress", "zip-6", "--add-options",
-                String.join(" ", options), "--output", folder.toString()));
+                "--disable-plugin",
+                "generate-jli-classes",
+                "--compress",
+                "zip-6",
+                "--add-options",
+                String.join(" ", options),
+                "--output",
+                folder.toString()));
         int code = jlink.run(System.out, System.err, arguments.toArray(String[]::new));
         if (code != 0) {
             throw new IllegalStateException("jlink exited with code " + code + "; see its output above");

@@ -48,8 +48,8 @@ public final class Main {
         ClassArchive.write(staged, product, work);
         var name = "quorate/" + product.id() + ":" + get("version");
         var tar = path("output").resolve(product.id() + ".tar");
-        var digest = new ImageTar(get("base"), name, time, labels(product)).write(staged, product, tar,
-                path("output").resolve("cache"));
+        var digest = new ImageTar(get("base"), name, time, labels(product))
+                .write(staged, product, tar, path("output").resolve("cache"));
         Files.writeString(path("output").resolve(product.id() + ".digest"), digest + "\n", StandardCharsets.UTF_8);
         System.out.println(name + " " + digest + " in " + tar);
     }
@@ -73,8 +73,10 @@ public final class Main {
     /** Returns the current Git commit, or an empty string outside a Git checkout. */
     private String revision() throws IOException, InterruptedException {
         try {
-            var git = new ProcessBuilder("git", "rev-parse", "HEAD").directory(path("root").toFile())
-                    .redirectError(ProcessBuilder.Redirect.DISCARD).start();
+            var git = new ProcessBuilder("git", "rev-parse", "HEAD")
+                    .directory(path("root").toFile())
+                    .redirectError(ProcessBuilder.Redirect.DISCARD)
+                    .start();
             try (var answer = git.inputReader(StandardCharsets.UTF_8)) {
                 var line = answer.readLine();
                 return git.waitFor(10, TimeUnit.SECONDS) && git.exitValue() == 0 && line != null ? line : "";

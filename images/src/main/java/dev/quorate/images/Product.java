@@ -15,31 +15,64 @@ import java.util.stream.Stream;
  * @param options JVM flags; {@code JAVA_TOOL_OPTIONS} in the container overrides them
  * @param archiveJars whether the class archive holds the classes of the jars, in addition to those of the JDK
  */
-record Product(String id, String title, String mainClass, List<String> arguments, List<Integer> ports,
-        List<String> modules, List<String> options, boolean archiveJars) {
+record Product(
+        String id,
+        String title,
+        String mainClass,
+        List<String> arguments,
+        List<Integer> ports,
+        List<String> modules,
+        List<String> options,
+        boolean archiveJars) {
     /** Required by logback, the JVM metrics and Netty. */
-    private static final List<String> COMMON_MODULES = List.of("java.base", "java.logging", "java.management",
-            "java.naming", "java.xml", "jdk.management", "jdk.unsupported");
+    private static final List<String> COMMON_MODULES = List.of(
+            "java.base",
+            "java.logging",
+            "java.management",
+            "java.naming",
+            "java.xml",
+            "jdk.management",
+            "jdk.unsupported");
 
-    private static final List<String> COMMON_OPTIONS = List.of("-XX:+UseCompactObjectHeaders",
-            "-XX:+ExitOnOutOfMemoryError", "-XX:-UsePerfData", "-XX:ErrorFile=/tmp/hs_err_pid%p.log",
-            "--enable-native-access=ALL-UNNAMED", "--sun-misc-unsafe-memory-access=allow",
-            "-XX:SharedArchiveFile=/opt/quorate/classes.jsa", "-Xlog:disable",
-            "-Xlog:all=error,cds=off,aot=off:stderr", "-Djava.library.path=/opt/quorate/native");
+    private static final List<String> COMMON_OPTIONS = List.of(
+            "-XX:+UseCompactObjectHeaders",
+            "-XX:+ExitOnOutOfMemoryError",
+            "-XX:-UsePerfData",
+            "-XX:ErrorFile=/tmp/hs_err_pid%p.log",
+            "--enable-native-access=ALL-UNNAMED",
+            "--sun-misc-unsafe-memory-access=allow",
+            "-XX:SharedArchiveFile=/opt/quorate/classes.jsa",
+            "-Xlog:disable",
+            "-Xlog:all=error,cds=off,aot=off:stderr",
+            "-Djava.library.path=/opt/quorate/native");
 
     static final List<Product> ALL = List.of(
-            new Product("ensemble", "The server of Quorate, a ZooKeeper-compatible coordination service",
-                    "dev.quorate.ensemble.Main", List.of("/etc/quorate/zoo.cfg"), List.of(2181, 2888, 8080), List.of(),
+            new Product(
+                    "ensemble",
+                    "The server of Quorate, a ZooKeeper-compatible coordination service",
+                    "dev.quorate.ensemble.Main",
+                    List.of("/etc/quorate/zoo.cfg"),
+                    List.of(2181, 2888, 8080),
+                    List.of(),
                     // The heap holds the data. Direct buffers for network and disk may use the same amount again.
-                    List.of("-XX:MaxRAMPercentage=45", "-XX:+UseG1GC", "-XX:MaxGCPauseMillis=20",
+                    List.of(
+                            "-XX:MaxRAMPercentage=45",
+                            "-XX:+UseG1GC",
+                            "-XX:MaxGCPauseMillis=20",
                             // Raises the initial heap, which is 8 MB in a small container. Unlike -Xms, this cannot
                             // conflict with a -Xmx from the user.
                             "-XX:NewSize=16m"),
                     true),
-            new Product("operator", "The Kubernetes operator of Quorate", "dev.quorate.operator.Main", List.of(),
-                    List.of(8081), List.of("java.net.http", "jdk.httpserver"),
+            new Product(
+                    "operator",
+                    "The Kubernetes operator of Quorate",
+                    "dev.quorate.operator.Main",
+                    List.of(),
+                    List.of(8081),
+                    List.of("java.net.http", "jdk.httpserver"),
                     // The operator is mostly idle, and the C2 compiler would use more memory than its work does.
-                    List.of("-XX:MaxRAMPercentage=40", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"), false));
+                    List.of("-XX:MaxRAMPercentage=40", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"),
+                    false));
 
     Product {
         modules = Stream.concat(COMMON_MODULES.stream(), modules.stream()).toList();

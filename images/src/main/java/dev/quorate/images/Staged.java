@@ -36,8 +36,8 @@ record Staged(Path root, List<Path> jars) {
         var own = target.resolve(product.id() + "-" + version + ".jar");
         for (var needed : List.of(own, target.resolve("lib"), target.resolve("bom.json"))) {
             if (!Files.exists(needed)) {
-                throw new IllegalStateException("Missing " + needed
-                        + ": run mvn -Pimages package, without --offline, which skips bom.json");
+                throw new IllegalStateException(
+                        "Missing " + needed + ": run mvn -Pimages package, without --offline, which skips bom.json");
             }
         }
         var lib = Files.createDirectories(root.resolve(QUORATE).resolve("lib"));
@@ -64,9 +64,14 @@ record Staged(Path root, List<Path> jars) {
 
     private static void unpackNatives(Path jar, Path folder) throws IOException {
         try (var contents = new JarFile(jar.toFile())) {
-            for (var entry : contents.stream().filter(candidate -> candidate.getName().endsWith(machine() + ".so")).toList()) {
+            for (var entry : contents.stream()
+                    .filter(candidate -> candidate.getName().endsWith(machine() + ".so"))
+                    .toList()) {
                 try (var bytes = contents.getInputStream(entry)) {
-                    Files.copy(bytes, folder.resolve(entry.getName().substring(entry.getName().lastIndexOf('/') + 1)));
+                    Files.copy(
+                            bytes,
+                            folder.resolve(
+                                    entry.getName().substring(entry.getName().lastIndexOf('/') + 1)));
                 }
             }
         }

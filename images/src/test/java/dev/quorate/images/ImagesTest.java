@@ -19,21 +19,29 @@ class ImagesTest {
     @Test
     void serverImageIsSmallerThan150Mb() throws IOException {
         try (var files = Files.walk(BUILT.resolve("ensemble").resolve("root"))) {
-            long bytes = files.map(Path::toFile).filter(File::isFile).mapToLong(File::length).sum();
+            long bytes = files.map(Path::toFile)
+                    .filter(File::isFile)
+                    .mapToLong(File::length)
+                    .sum();
             assertThat(bytes).isBetween(20_000_000L, 127_000_000L);
         }
     }
 
     @Test
     void secondBuildProducesIdenticalImages(@TempDir Path elsewhere) throws Exception {
-        Main.main(new String[]{"--root=..", "--output=" + elsewhere, "--base=" + System.getProperty("quorate.base"),
-                "--version=" + System.getProperty("quorate.version"),
-                "--timestamp=" + System.getProperty("quorate.timestamp")});
+        Main.main(new String[] {
+            "--root=..",
+            "--output=" + elsewhere,
+            "--base=" + System.getProperty("quorate.base"),
+            "--version=" + System.getProperty("quorate.version"),
+            "--timestamp=" + System.getProperty("quorate.timestamp")
+        });
         for (var product : Product.ALL) {
-            assertThat(elsewhere.resolve(product.id() + ".digest")).hasSameTextualContentAs(
-                    BUILT.resolve(product.id() + ".digest"));
+            assertThat(elsewhere.resolve(product.id() + ".digest"))
+                    .hasSameTextualContentAs(BUILT.resolve(product.id() + ".digest"));
             assertThat(Files.mismatch(elsewhere.resolve(product.id() + ".tar"), BUILT.resolve(product.id() + ".tar")))
-                    .as("first byte that differs").isEqualTo(-1);
+                    .as("first byte that differs")
+                    .isEqualTo(-1);
         }
     }
 }

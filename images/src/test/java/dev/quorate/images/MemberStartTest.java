@@ -41,18 +41,25 @@ class MemberStartTest {
     @Test
     void classesAreLoadedFromTheArchive() throws Exception {
         timeUntilServing(folder, "-Xlog:class+load");
-        assertThat(Files.readAllLines(folder.resolve("log"))).anyMatch(line -> line.contains("ensemble.Server source"))
-                .filteredOn(line -> line.contains("source: file:")).as("classes loaded from jars").hasSizeLessThan(25);
+        assertThat(Files.readAllLines(folder.resolve("log")))
+                .anyMatch(line -> line.contains("ensemble.Server source"))
+                .filteredOn(line -> line.contains("source: file:"))
+                .as("classes loaded from jars")
+                .hasSizeLessThan(25);
     }
 
     private static Duration timeUntilServing(Path folder, String logFlag) throws Exception {
         int port = freePort();
-        var command = command(Files.createDirectories(folder), port, logFlag).directory(ROOT.toFile())
-                .redirectErrorStream(true).redirectOutput(folder.resolve("log").toFile());
+        var command = command(Files.createDirectories(folder), port, logFlag)
+                .directory(ROOT.toFile())
+                .redirectErrorStream(true)
+                .redirectOutput(folder.resolve("log").toFile());
         long startNs = System.nanoTime();
         Process member = command.start();
         try {
-            await().atMost(Duration.ofMinutes(1)).pollInterval(Duration.ofMillis(10)).until(() -> isServing(port));
+            await().atMost(Duration.ofMinutes(1))
+                    .pollInterval(Duration.ofMillis(10))
+                    .until(() -> isServing(port));
             return Duration.ofNanos(System.nanoTime() - startNs);
         } finally {
             member.destroyForcibly().waitFor();
@@ -69,15 +76,31 @@ class MemberStartTest {
     }
 
     private static ProcessBuilder command(Path folder, int port, String logFlag) throws IOException {
-        var config = Files.write(folder.resolve("zoo.cfg"), List.of("dataDir=" + folder.resolve("data"),
-                "clientPort=" + port, "clientPortAddress=127.0.0.1", "admin.enableServer=false"));
+        var config = Files.write(
+                folder.resolve("zoo.cfg"),
+                List.of(
+                        "dataDir=" + folder.resolve("data"),
+                        "clientPort=" + port,
+                        "clientPortAddress=127.0.0.1",
+                        "admin.enableServer=false"));
         // The archive requires the class path of the image: the product's own jar, then the others by name.
         var jars = Staged.sorted(ROOT.resolve(Staged.QUORATE).resolve("lib")).stream()
-                .sorted(Comparator.comparing(jar -> !jar.getFileName().toString().startsWith("ensemble-"))).toList();
+                .sorted(Comparator.comparing(
+                        jar -> !jar.getFileName().toString().startsWith("ensemble-")))
+                .toList();
         var staged = new Staged(ROOT, jars);
-        return new ProcessBuilder(ClassArchive.java(staged), "-Xshare:on", "-XX:SharedArchiveFile=" + staged.archive(),
-                "-Djava.library.path=" + Staged.QUORATE + "/native", "-XX:MaxRAM=512m", "-XX:ActiveProcessorCount=2",
-                logFlag, "-cp", staged.classPathHere(), "dev.quorate.ensemble.Main", config.toString());
+        return new ProcessBuilder(
+                ClassArchive.java(staged),
+                "-Xshare:on",
+                "-XX:SharedArchiveFile=" + staged.archive(),
+                "-Djava.library.path=" + Staged.QUORATE + "/native",
+                "-XX:MaxRAM=512m",
+                "-XX:ActiveProcessorCount=2",
+                logFlag,
+                "-cp",
+                staged.classPathHere(),
+                "dev.quorate.ensemble.Main",
+                config.toString());
     }
 
     private static int freePort() throws IOException {

@@ -30,9 +30,11 @@ public final class LocalCluster implements Cluster {
     private static final int ADMIN_PORT = 8080;
     /** The kubelet and the scenarios handle failed calls themselves. */
     private static final int OWN_RETRIES = 3;
+
     private static final int OPERATORS_RETRIES = Config.DEFAULT_REQUEST_RETRY_BACKOFFLIMIT;
 
-    private final HttpClient http = HttpClient.newBuilder().connectTimeout(Duration.ofSeconds(1)).build();
+    private final HttpClient http =
+            HttpClient.newBuilder().connectTimeout(Duration.ofSeconds(1)).build();
     private final ApiServer api;
     private final KubernetesClient client;
     private final Kubelet kubelet;
@@ -60,8 +62,12 @@ public final class LocalCluster implements Cluster {
 
     private static KubernetesClient newClient(ApiServer api, int retries) {
         return new KubernetesClientBuilder()
-                .withConfig(new ConfigBuilder().withAutoConfigure(false).withMasterUrl(api.url())
-                        .withNamespace(NAMESPACE).withRequestRetryBackoffLimit(retries).build())
+                .withConfig(new ConfigBuilder()
+                        .withAutoConfigure(false)
+                        .withMasterUrl(api.url())
+                        .withNamespace(NAMESPACE)
+                        .withRequestRetryBackoffLimit(retries)
+                        .build())
                 .build();
     }
 
@@ -94,8 +100,11 @@ public final class LocalCluster implements Cluster {
     public String adminGet(String pod, String path) {
         var uri = URI.create("http://" + address(pod) + ":" + ADMIN_PORT + path);
         try {
-            return http
-                    .send(HttpRequest.newBuilder(uri).timeout(Duration.ofSeconds(1)).build(), BodyHandlers.ofString())
+            return http.send(
+                            HttpRequest.newBuilder(uri)
+                                    .timeout(Duration.ofSeconds(1))
+                                    .build(),
+                            BodyHandlers.ofString())
                     .body();
         } catch (IOException unanswered) {
             throw new UncheckedIOException(unanswered);
@@ -138,9 +147,14 @@ public final class LocalCluster implements Cluster {
     public void upgradeOperator() {
         stopOperator();
         var before = Settings.forNamespaces(NAMESPACE);
-        operator = RunningOperator.start(newClient(api, OPERATORS_RETRIES),
-                new Settings(before.namespaces(), before.lease(),
-                        before.http(), before.busyPoll().plusMillis(1), before.settledPoll()));
+        operator = RunningOperator.start(
+                newClient(api, OPERATORS_RETRIES),
+                new Settings(
+                        before.namespaces(),
+                        before.lease(),
+                        before.http(),
+                        before.busyPoll().plusMillis(1),
+                        before.settledPoll()));
     }
 
     /** Only this build is on the class path. */

@@ -40,16 +40,21 @@ final class LeaderElection {
 
     LeaderElectionConfiguration configuration() {
         return LeaderElectionConfigurationBuilder.aLeaderElectionConfiguration(lease.name())
-                .withLeaseNamespace(lease.namespace()).withIdentity(lease.identity())
-                .withLeaderCallbacks(new LeaderCallbacks(() -> {}, this::onStoppedLeading, leader -> {})).build();
+                .withLeaseNamespace(lease.namespace())
+                .withIdentity(lease.identity())
+                .withLeaderCallbacks(new LeaderCallbacks(() -> {}, this::onStoppedLeading, leader -> {}))
+                .build();
     }
 
     private void onStoppedLeading() {
         if (!shuttingDown) {
             lost = true;
             // Use another thread: the election waits for this callback, and the shutdown waits for the election.
-            Thread.ofPlatform().daemon().name("lease-lost").start(() -> onLoss.accept(
-                    new IllegalStateException("Lost Lease " + lease.name() + ", so another operator may be active")));
+            Thread.ofPlatform()
+                    .daemon()
+                    .name("lease-lost")
+                    .start(() -> onLoss.accept(new IllegalStateException(
+                            "Lost Lease " + lease.name() + ", so another operator may be active")));
         }
     }
 
@@ -64,9 +69,13 @@ final class LeaderElection {
             return;
         }
         var noRetries = new RequestConfigBuilder(client.getConfiguration().getRequestConfig())
-                .withRequestRetryBackoffLimit(0).withRequestTimeout(TIMEOUT_MS).build();
+                .withRequestRetryBackoffLimit(0)
+                .withRequestTimeout(TIMEOUT_MS)
+                .build();
         try {
-            client.adapt(NamespacedKubernetesClient.class).withRequestConfig(noRetries).call(this::shorten);
+            client.adapt(NamespacedKubernetesClient.class)
+                    .withRequestConfig(noRetries)
+                    .call(this::shorten);
         } catch (KubernetesClientException e) {
             LOG.debug("Failed to release the Lease: another operator holds it, or it will expire", e);
         }
@@ -74,10 +83,11 @@ final class LeaderElection {
 
     /** Patches without reading first, because a last renewal may still be in flight. */
     private Lease shorten(KubernetesClient api) {
-        return api.leases().inNamespace(lease.namespace()).withName(lease.name()).patch(
-                PatchContext.of(PatchType.JSON), """
+        return api.leases()
+                .inNamespace(lease.namespace())
+                .withName(lease.name())
+                .patch(PatchContext.of(PatchType.JSON), """
                         [{"op": "test", "path": "/spec/holderIdentity", "value": "%s"},
-                         {"op": "replace", "path": "/spec/leaseDurationSeconds", "value": 1}]"""
-                        .formatted(lease.identity()));
+                         {"op": "replace", "path": "/spec/leaseDurationSeconds", "value": 1}]""".formatted(lease.identity()));
     }
 }

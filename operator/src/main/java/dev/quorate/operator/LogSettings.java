@@ -24,8 +24,8 @@ record LogSettings(String level, boolean json) {
      * @throws IllegalArgumentException if a value is invalid; the message lists the valid ones
      */
     static LogSettings fromEnvironment(Map<String, String> environment) {
-        String level = choose(environment, "QUORATE_LOG_LEVEL", List.of("ERROR", "WARN", "INFO", "DEBUG", "TRACE"),
-                DEFAULT.level());
+        String level = choose(
+                environment, "QUORATE_LOG_LEVEL", List.of("ERROR", "WARN", "INFO", "DEBUG", "TRACE"), DEFAULT.level());
         String format = choose(environment, "QUORATE_LOG_FORMAT", List.of("text", "json"), "text");
         return new LogSettings(level, format.equals("json"));
     }
@@ -35,8 +35,10 @@ record LogSettings(String level, boolean json) {
         if (value.isEmpty()) {
             return fallback;
         }
-        return choices.stream().filter(value::equalsIgnoreCase).findFirst().orElseThrow(
-                () -> new IllegalArgumentException(key + " is '" + value + "': write one of " + choices));
+        return choices.stream()
+                .filter(value::equalsIgnoreCase)
+                .findFirst()
+                .orElseThrow(() -> new IllegalArgumentException(key + " is '" + value + "': write one of " + choices));
     }
 
     /** Returns the class path resource that configures logback for this format. */

@@ -20,11 +20,14 @@ public final class Main {
         KubernetesClient client = new KubernetesClientBuilder().build();
         Operator operator = start(client);
         var stopped = new CountDownLatch(1);
-        Runtime.getRuntime().addShutdownHook(new Thread(() -> {
-            operator.close();
-            client.close();
-            stopped.countDown();
-        }, "shutdown"));
+        Runtime.getRuntime()
+                .addShutdownHook(new Thread(
+                        () -> {
+                            operator.close();
+                            client.close();
+                            stopped.countDown();
+                        },
+                        "shutdown"));
         stopped.await();
     }
 
@@ -40,11 +43,12 @@ public final class Main {
 
     private static Operator start(KubernetesClient client) {
         try {
-            Settings settings = Settings.fromEnvironment(System.getenv(),
-                    Objects.requireNonNullElse(client.getNamespace(), "default"));
+            Settings settings = Settings.fromEnvironment(
+                    System.getenv(), Objects.requireNonNullElse(client.getNamespace(), "default"));
             Operator operator = Operator.start(client, settings, Main::exitForRestart);
-            log().info("Watching Ensembles in {}",
-                    settings.namespaces().isEmpty() ? "all namespaces" : settings.namespaces());
+            log().info(
+                            "Watching Ensembles in {}",
+                            settings.namespaces().isEmpty() ? "all namespaces" : settings.namespaces());
             return operator;
         } catch (IllegalArgumentException e) {
             log().error("{}", e.getMessage());

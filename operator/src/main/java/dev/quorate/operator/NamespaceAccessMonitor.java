@@ -37,14 +37,17 @@ final class NamespaceAccessMonitor implements AutoCloseable {
         if (readable.isEmpty()) {
             return configured;
         }
-        configured.stream().filter(namespace -> !readable.contains(namespace)).forEach(namespace -> LOG
-                .warn("Skipping namespace {}: the operator is not allowed to list Ensembles there", namespace));
+        configured.stream()
+                .filter(namespace -> !readable.contains(namespace))
+                .forEach(namespace -> LOG.warn(
+                        "Skipping namespace {}: the operator is not allowed to list Ensembles there", namespace));
         return readable;
     }
 
     private static boolean isReadable(KubernetesClient client, String namespace) {
         try {
-            client.resources(Ensemble.class).inNamespace(namespace)
+            client.resources(Ensemble.class)
+                    .inNamespace(namespace)
                     .list(new ListOptionsBuilder().withLimit(1L).build());
             return true;
         } catch (KubernetesClientException e) {
@@ -56,22 +59,28 @@ final class NamespaceAccessMonitor implements AutoCloseable {
     }
 
     /** @param onReadable called once, when one of the namespaces becomes readable */
-    static NamespaceAccessMonitor watch(KubernetesClient client, Set<String> unreadable, Consumer<Throwable> onReadable) {
+    static NamespaceAccessMonitor watch(
+            KubernetesClient client, Set<String> unreadable, Consumer<Throwable> onReadable) {
         var namespaces = new NamespaceAccessMonitor();
         if (!unreadable.isEmpty()) {
-            var unused = namespaces.timer.scheduleWithFixedDelay(() -> namespaces.check(client, unreadable, onReadable),
+            var unused = namespaces.timer.scheduleWithFixedDelay(
+                    () -> namespaces.check(client, unreadable, onReadable),
                     CHECK_PERIOD_SECONDS,
-                    CHECK_PERIOD_SECONDS, TimeUnit.SECONDS);
+                    CHECK_PERIOD_SECONDS,
+                    TimeUnit.SECONDS);
         }
         return namespaces;
     }
 
     private void check(KubernetesClient client, Set<String> unreadable, Consumer<Throwable> onReadable) {
         try {
-            unreadable.stream().filter(namespace -> isReadable(client, namespace)).findFirst().ifPresent(namespace -> {
-                timer.shutdown();
-                onReadable.accept(new IllegalStateException("Namespace " + namespace + " has become readable"));
-            });
+            unreadable.stream()
+                    .filter(namespace -> isReadable(client, namespace))
+                    .findFirst()
+                    .ifPresent(namespace -> {
+                        timer.shutdown();
+                        onReadable.accept(new IllegalStateException("Namespace " + namespace + " has become readable"));
+                    });
         } catch (KubernetesClientException e) {
             LOG.debug("Failed to check access to the skipped namespaces", e);
         }

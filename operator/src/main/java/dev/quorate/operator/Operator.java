@@ -28,6 +28,7 @@ public final class Operator implements AutoCloseable {
      * The longest retry delay. It is short, because consecutive reconciliations may each make progress and still fail.
      */
     private static final long MAX_RETRY_MS = 10_000;
+
     private static final Duration SYNC_TIMEOUT = Duration.ofMinutes(2);
     /** The limit on concurrent reconciliations. Each needs a thread and its memory. */
     private static final int MAX_CONCURRENT_RECONCILIATIONS = 16;
@@ -37,8 +38,11 @@ public final class Operator implements AutoCloseable {
     private final NamespaceAccessMonitor unreadable;
     private final Optional<LeaderElection> election;
 
-    private Operator(io.javaoperatorsdk.operator.Operator framework, Optional<OperatorHttp> http,
-            NamespaceAccessMonitor unreadable, Optional<LeaderElection> election) {
+    private Operator(
+            io.javaoperatorsdk.operator.Operator framework,
+            Optional<OperatorHttp> http,
+            NamespaceAccessMonitor unreadable,
+            Optional<LeaderElection> election) {
         this.framework = framework;
         this.election = election;
         this.http = http;
@@ -59,15 +63,16 @@ public final class Operator implements AutoCloseable {
         var framework = new io.javaoperatorsdk.operator.Operator(
                 overrider -> configure(overrider, client, election, onRestartNeeded));
         var reconciler = new EnsembleReconciler(client, registry, settings.busyPoll(), settings.settledPoll());
-        RegisteredController<Ensemble> controller = framework.register(reconciler,
-                overrider -> configure(overrider, readable));
+        RegisteredController<Ensemble> controller =
+                framework.register(reconciler, overrider -> configure(overrider, readable));
         Optional<OperatorHttp> http = Optional.empty();
         try {
             http = settings.http().map(address -> serve(address, registry, framework));
             framework.start();
             var unreadable = new TreeSet<>(settings.namespaces());
             unreadable.removeAll(readable);
-            return new Operator(framework, http, NamespaceAccessMonitor.watch(client, unreadable, onRestartNeeded), election);
+            return new Operator(
+                    framework, http, NamespaceAccessMonitor.watch(client, unreadable, onRestartNeeded), election);
         } catch (RuntimeException e) {
             http.ifPresent(OperatorHttp::close);
             cleanUpFailedStart(framework, controller);
@@ -76,8 +81,8 @@ public final class Operator implements AutoCloseable {
         }
     }
 
-    private static OperatorHttp serve(InetSocketAddress address, CollectorRegistry registry,
-            io.javaoperatorsdk.operator.Operator framework) {
+    private static OperatorHttp serve(
+            InetSocketAddress address, CollectorRegistry registry, io.javaoperatorsdk.operator.Operator framework) {
         try {
             return OperatorHttp.start(address, registry, framework.getRuntimeInfo());
         } catch (IOException e) {
@@ -88,8 +93,8 @@ public final class Operator implements AutoCloseable {
     /**
      * Cleans up after a failed start. The framework does not stop the event sources that started before the failure.
      */
-    private static void cleanUpFailedStart(io.javaoperatorsdk.operator.Operator framework,
-            RegisteredController<Ensemble> controller) {
+    private static void cleanUpFailedStart(
+            io.javaoperatorsdk.operator.Operator framework, RegisteredController<Ensemble> controller) {
         if (controller instanceof Controller<Ensemble> started) {
             started.getEventSourceManager().allEventSources().forEach(source -> source.stop());
         }
@@ -99,17 +104,27 @@ public final class Operator implements AutoCloseable {
     /** The framework does not shut down its scheduled executor itself. */
     private static void stop(io.javaoperatorsdk.operator.Operator framework) {
         framework.stop();
-        framework.getConfigurationService().getExecutorServiceManager().scheduledExecutorService().shutdownNow();
+        framework
+                .getConfigurationService()
+                .getExecutorServiceManager()
+                .scheduledExecutorService()
+                .shutdownNow();
     }
 
-    private static void configure(ConfigurationServiceOverrider overrider, KubernetesClient client,
-            Optional<LeaderElection> election, Consumer<Throwable> onRestartNeeded) {
+    private static void configure(
+            ConfigurationServiceOverrider overrider,
+            KubernetesClient client,
+            Optional<LeaderElection> election,
+            Consumer<Throwable> onRestartNeeded) {
         overrider.withInformerStoppedHandler((informer, cause) -> {
             if (cause != null) {
                 onRestartNeeded.accept(cause);
             }
         });
-        overrider.withKubernetesClient(client).withCloseClientOnStop(false).withCacheSyncTimeout(SYNC_TIMEOUT)
+        overrider
+                .withKubernetesClient(client)
+                .withCloseClientOnStop(false)
+                .withCacheSyncTimeout(SYNC_TIMEOUT)
                 .withConcurrentReconciliationThreads(MAX_CONCURRENT_RECONCILIATIONS)
                 .withReconciliationTerminationTimeout(Duration.ZERO);
         election.ifPresent(each -> overrider.withLeaderElectionConfiguration(each.configuration()));
@@ -122,17 +137,24 @@ public final class Operator implements AutoCloseable {
             overrider.settingNamespaces(namespaces);
         }
         overrider
-                .withRetry(new GenericRetry().withoutMaxAttempts().setInitialInterval(FIRST_RETRY_MS)
-                        .setIntervalMultiplier(RETRY_FACTOR).setMaxInterval(MAX_RETRY_MS))
+                .withRetry(new GenericRetry()
+                        .withoutMaxAttempts()
+                        .setInitialInterval(FIRST_RETRY_MS)
+                        .setIntervalMultiplier(RETRY_FACTOR)
+                        .setMaxInterval(MAX_RETRY_MS))
                 .withOnUpdateFilter(Operator::isRelevantUpdate);
     }
 
     /** Filters out updates of the status, which the operator itself writes. */
     private static boolean isRelevantUpdate(Ensemble before, Ensemble after) {
-        return !Objects.equals(before.getMetadata().getGeneration(), after.getMetadata().getGeneration())
+        return !Objects.equals(
+                        before.getMetadata().getGeneration(),
+                        after.getMetadata().getGeneration())
                 || !Objects.equals(annotations(before), annotations(after))
-                || !Objects.equals(before.getMetadata().getUid(), after.getMetadata().getUid())
-                || !Objects.equals(before.getMetadata().getDeletionTimestamp(),
+                || !Objects.equals(
+                        before.getMetadata().getUid(), after.getMetadata().getUid())
+                || !Objects.equals(
+                        before.getMetadata().getDeletionTimestamp(),
                         after.getMetadata().getDeletionTimestamp());
     }
 

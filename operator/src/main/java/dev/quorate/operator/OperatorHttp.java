@@ -27,7 +27,9 @@ final class OperatorHttp implements AutoCloseable {
         server.createContext("/livez", exchange -> respond(exchange, HttpURLConnection.HTTP_OK, "ok\n"));
         server.createContext("/readyz", exchange -> {
             boolean ready = runtime.isStarted() && runtime.allEventSourcesAreHealthy();
-            respond(exchange, ready ? HttpURLConnection.HTTP_OK : HttpURLConnection.HTTP_UNAVAILABLE,
+            respond(
+                    exchange,
+                    ready ? HttpURLConnection.HTTP_OK : HttpURLConnection.HTTP_UNAVAILABLE,
                     ready ? "ok\n" : "not watching yet\n");
         });
         server.createContext("/metrics", exchange -> {

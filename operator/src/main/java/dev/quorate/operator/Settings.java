@@ -20,8 +20,12 @@ import java.util.stream.Stream;
  * @param busyPoll how often members are polled while an ensemble is changing
  * @param settledPoll how often members are polled while an ensemble is settled
  */
-public record Settings(Set<String> namespaces, Optional<Lease> lease, Optional<InetSocketAddress> http,
-        Duration busyPoll, Duration settledPoll) {
+public record Settings(
+        Set<String> namespaces,
+        Optional<Lease> lease,
+        Optional<InetSocketAddress> http,
+        Duration busyPoll,
+        Duration settledPoll) {
     private static final int HTTP_PORT = 8081;
 
     /**
@@ -37,8 +41,8 @@ public record Settings(Set<String> namespaces, Optional<Lease> lease, Optional<I
 
     /** Returns the settings of a single operator for these namespaces, without an HTTP port. */
     public static Settings forNamespaces(String... namespaces) {
-        return new Settings(Set.of(namespaces), Optional.empty(), Optional.empty(), Duration.ofMillis(200),
-                Duration.ofSeconds(5));
+        return new Settings(
+                Set.of(namespaces), Optional.empty(), Optional.empty(), Duration.ofMillis(200), Duration.ofSeconds(5));
     }
 
     /**
@@ -55,21 +59,31 @@ public record Settings(Set<String> namespaces, Optional<Lease> lease, Optional<I
      * @throws IllegalArgumentException if a value is invalid; the message gives the expected format
      */
     public static Settings fromEnvironment(Map<String, String> environment, String ownNamespace) {
-        String namespaces = environment.getOrDefault("QUORATE_NAMESPACES", ownNamespace).strip();
+        String namespaces =
+                environment.getOrDefault("QUORATE_NAMESPACES", ownNamespace).strip();
         Set<String> names = namespaces.equals("*")
                 ? Set.of()
-                : Stream.of(namespaces.split(",")).map(String::strip).filter(name -> !name.isEmpty())
+                : Stream.of(namespaces.split(","))
+                        .map(String::strip)
+                        .filter(name -> !name.isEmpty())
                         .collect(Collectors.toCollection(TreeSet::new));
         if (!namespaces.equals("*") && names.isEmpty()) {
             throw new IllegalArgumentException(
                     "QUORATE_NAMESPACES is empty: write comma-separated namespaces, or * for all");
         }
-        Optional<Lease> lease = Optional.ofNullable(environment.get("QUORATE_LEASE")).filter(name -> !name.isBlank())
-                .map(name -> new Lease(ownNamespace, name,
-                        environment.getOrDefault("HOSTNAME", "operator") + "-" + ProcessHandle.current().pid()));
-        return new Settings(names, lease,
+        Optional<Lease> lease = Optional.ofNullable(environment.get("QUORATE_LEASE"))
+                .filter(name -> !name.isBlank())
+                .map(name -> new Lease(
+                        ownNamespace,
+                        name,
+                        environment.getOrDefault("HOSTNAME", "operator") + "-"
+                                + ProcessHandle.current().pid()));
+        return new Settings(
+                names,
+                lease,
                 Optional.of(address(environment.getOrDefault("QUORATE_HTTP", ":" + HTTP_PORT))),
-                millis(environment, "QUORATE_BUSY_POLL_MS", 200), millis(environment, "QUORATE_SETTLED_POLL_MS", 5000));
+                millis(environment, "QUORATE_BUSY_POLL_MS", 200),
+                millis(environment, "QUORATE_SETTLED_POLL_MS", 5000));
     }
 
     private static InetSocketAddress address(String text) {

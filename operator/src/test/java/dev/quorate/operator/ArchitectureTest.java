@@ -14,28 +14,59 @@ import org.junit.jupiter.api.Test;
 /** Checks the dependencies between the operator's packages. */
 class ArchitectureTest {
     private static final JavaClasses CLASSES = new ClassFileImporter()
-            .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS).importPackages("dev.quorate.operator");
+            .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
+            .importPackages("dev.quorate.operator");
 
     @Test
     void planAndDesiredUseNoClientClockThreadOrRandomness() {
-        noClasses().that().resideInAnyPackage("..operator.plan..", "..operator.desired..").should()
+        noClasses()
+                .that()
+                .resideInAnyPackage("..operator.plan..", "..operator.desired..")
+                .should()
                 .dependOnClassesThat()
-                .resideInAnyPackage("io.fabric8.kubernetes.client..", "io.javaoperatorsdk..", "java.net..", "java.io..",
-                        "java.nio.file..", "java.util.concurrent..", "java.security.SecureRandom",
+                .resideInAnyPackage(
+                        "io.fabric8.kubernetes.client..",
+                        "io.javaoperatorsdk..",
+                        "java.net..",
+                        "java.io..",
+                        "java.nio.file..",
+                        "java.util.concurrent..",
+                        "java.security.SecureRandom",
                         "org.slf4j..")
-                .orShould().dependOnClassesThat().haveFullyQualifiedName("java.util.Random")
-                .orShould().dependOnClassesThat().haveFullyQualifiedName("java.time.Clock")
-                .orShould().callMethodWhere(target(name("now"))).check(CLASSES);
+                .orShould()
+                .dependOnClassesThat()
+                .haveFullyQualifiedName("java.util.Random")
+                .orShould()
+                .dependOnClassesThat()
+                .haveFullyQualifiedName("java.time.Clock")
+                .orShould()
+                .callMethodWhere(target(name("now")))
+                .check(CLASSES);
     }
 
     @Test
     void layersDependOnlyOnInnerLayers() {
-        layeredArchitecture().consideringOnlyDependenciesInLayers().layer("main").definedBy("dev.quorate.operator")
-                .layer("reconcile").definedBy("..reconcile..").layer("act").definedBy("..act..").layer("plan")
-                .definedBy("..plan..").layer("desired").definedBy("..desired..").whereLayer("main")
-                .mayNotBeAccessedByAnyLayer().whereLayer("reconcile").mayOnlyBeAccessedByLayers("main")
-                .whereLayer("act").mayOnlyBeAccessedByLayers("reconcile").whereLayer("plan")
-                .mayOnlyBeAccessedByLayers("act", "reconcile").check(CLASSES);
+        layeredArchitecture()
+                .consideringOnlyDependenciesInLayers()
+                .layer("main")
+                .definedBy("dev.quorate.operator")
+                .layer("reconcile")
+                .definedBy("..reconcile..")
+                .layer("act")
+                .definedBy("..act..")
+                .layer("plan")
+                .definedBy("..plan..")
+                .layer("desired")
+                .definedBy("..desired..")
+                .whereLayer("main")
+                .mayNotBeAccessedByAnyLayer()
+                .whereLayer("reconcile")
+                .mayOnlyBeAccessedByLayers("main")
+                .whereLayer("act")
+                .mayOnlyBeAccessedByLayers("reconcile")
+                .whereLayer("plan")
+                .mayOnlyBeAccessedByLayers("act", "reconcile")
+                .check(CLASSES);
     }
 
     @Test

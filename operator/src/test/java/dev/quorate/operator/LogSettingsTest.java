@@ -18,19 +18,26 @@ import org.junit.jupiter.api.Test;
 class LogSettingsTest {
     @Test
     void defaultIsTextAtInfo() throws Exception {
-        assertThat(log(Map.of())).satisfiesExactly(line -> assertThat(line).endsWith(" INFO  Test - Info 1"),
-                line -> assertThat(line).endsWith("Library warning"));
+        assertThat(log(Map.of()))
+                .satisfiesExactly(
+                        line -> assertThat(line).endsWith(" INFO  Test - Info 1"),
+                        line -> assertThat(line).endsWith("Library warning"));
     }
 
     @Test
     void debugLevelAppliesOnlyToTheOperator() throws Exception {
-        assertThat(log(Map.of("QUORATE_LOG_LEVEL", "debug"))).hasSize(3).first().asString().endsWith("Debug");
+        assertThat(log(Map.of("QUORATE_LOG_LEVEL", "debug")))
+                .hasSize(3)
+                .first()
+                .asString()
+                .endsWith("Debug");
     }
 
     @Test
     void errorLevelSilencesLibraryWarningsToo() throws Exception {
         assertThat(log(Map.of("QUORATE_LOG_LEVEL", "ERROR"))).isEmpty();
-        assertThat(log(Map.of("QUORATE_LOG_LEVEL", "ERROR", "QUORATE_LOG_FORMAT", "json"))).isEmpty();
+        assertThat(log(Map.of("QUORATE_LOG_LEVEL", "ERROR", "QUORATE_LOG_FORMAT", "json")))
+                .isEmpty();
     }
 
     @Test

@@ -37,8 +37,11 @@ import org.junit.jupiter.api.Test;
 class OperatorStartTest {
     private static final Duration LIMIT = Duration.ofSeconds(30);
     private static final Settings SETTINGS = Settings.forNamespaces("default");
-    private static final Settings WITH_LEASE = new Settings(SETTINGS.namespaces(),
-            Optional.of(new Settings.Lease("default", "one-at-work", "me")), SETTINGS.http(), SETTINGS.busyPoll(),
+    private static final Settings WITH_LEASE = new Settings(
+            SETTINGS.namespaces(),
+            Optional.of(new Settings.Lease("default", "one-at-work", "me")),
+            SETTINGS.http(),
+            SETTINGS.busyPoll(),
             SETTINGS.settledPoll());
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final String VERSION = "/metadata/resourceVersion";
@@ -58,10 +61,14 @@ class OperatorStartTest {
         api.createContext("/", this::respond);
         api.start();
         // The client runs on the test's threads, so they do not count as the operator's.
-        client = new KubernetesClientBuilder().withTaskExecutor(threads)
-                .withConfig(new ConfigBuilder().withAutoConfigure(false)
-                        .withMasterUrl("http://127.0.0.1:" + api.getAddress().getPort()).withNamespace("default")
-                        .withRequestRetryBackoffLimit(0).build())
+        client = new KubernetesClientBuilder()
+                .withTaskExecutor(threads)
+                .withConfig(new ConfigBuilder()
+                        .withAutoConfigure(false)
+                        .withMasterUrl("http://127.0.0.1:" + api.getAddress().getPort())
+                        .withNamespace("default")
+                        .withRequestRetryBackoffLimit(0)
+                        .build())
                 .build();
     }
 
@@ -89,9 +96,12 @@ class OperatorStartTest {
             exchange.getResponseBody().flush(); // The watch stays open and sends no event.
             return;
         }
-        send(exchange, mayRead ? 200 : 403, mayRead
-                ? "{\"kind\":\"List\",\"metadata\":{\"resourceVersion\":\"1\"},\"items\":[]}"
-                : "{\"kind\":\"Status\",\"status\":\"Failure\",\"reason\":\"Forbidden\",\"code\":403}");
+        send(
+                exchange,
+                mayRead ? 200 : 403,
+                mayRead
+                        ? "{\"kind\":\"List\",\"metadata\":{\"resourceVersion\":\"1\"},\"items\":[]}"
+                        : "{\"kind\":\"Status\",\"status\":\"Failure\",\"reason\":\"Forbidden\",\"code\":403}");
     }
 
     private static void send(HttpExchange exchange, int code, String json) throws IOException {
@@ -105,8 +115,11 @@ class OperatorStartTest {
 
     private synchronized void respondToLeaseRequest(HttpExchange exchange) throws IOException {
         if (exchange.getRequestURI().getPath().endsWith("/selfsubjectrulesreviews")) {
-            send(exchange, 201, "{\"status\":{\"resourceRules\":[{\"apiGroups\":[\"*\"],\"resources\":[\"*\"],"
-                    + "\"verbs\":[\"*\"]}]}}");
+            send(
+                    exchange,
+                    201,
+                    "{\"status\":{\"resourceRules\":[{\"apiGroups\":[\"*\"],\"resources\":[\"*\"],"
+                            + "\"verbs\":[\"*\"]}]}}");
             return;
         }
         if (!exchange.getRequestMethod().equals("GET")) {
@@ -134,7 +147,8 @@ class OperatorStartTest {
     }
 
     private void incrementLeaseVersion() {
-        lease.withObjectProperty("metadata").put("resourceVersion", Integer.toString(lease.at(VERSION).asInt() + 1));
+        lease.withObjectProperty("metadata")
+                .put("resourceVersion", Integer.toString(lease.at(VERSION).asInt() + 1));
     }
 
     @Test
@@ -152,15 +166,20 @@ class OperatorStartTest {
     @Test
     void forbiddenNamespaceDoesNotBlockTheOthers() {
         forbidden = "/namespaces/gone/";
-        Operator.start(client, Settings.forNamespaces("default", "gone"), lost -> {}).close();
+        Operator.start(client, Settings.forNamespaces("default", "gone"), lost -> {})
+                .close();
         assertThatThrownBy(() -> Operator.start(client, Settings.forNamespaces("gone"), lost -> {}))
                 .isInstanceOf(OperatorException.class);
     }
 
     @Test
     void startOnAPortInUseLeavesNoThread() {
-        var settings = new Settings(SETTINGS.namespaces(), SETTINGS.lease(), Optional.of(api.getAddress()),
-                SETTINGS.busyPoll(), SETTINGS.settledPoll());
+        var settings = new Settings(
+                SETTINGS.namespaces(),
+                SETTINGS.lease(),
+                Optional.of(api.getAddress()),
+                SETTINGS.busyPoll(),
+                SETTINGS.settledPoll());
         assertNoThreadLeaks(() -> assertThatThrownBy(() -> Operator.start(client, settings, lost -> {}))
                 .isInstanceOf(UncheckedIOException.class));
     }
@@ -180,12 +199,18 @@ class OperatorStartTest {
     void operatorThatLosesItsLeaseShutsDown() {
         var running = new CompletableFuture<Operator>();
         var closed = new CompletableFuture<Throwable>();
-        running.complete(Operator.start(client, WITH_LEASE,
-                lost -> running.thenAcceptAsync(Operator::close, threads).thenRun(() -> closed.complete(lost)).join()));
+        running.complete(Operator.start(
+                client,
+                WITH_LEASE,
+                lost -> running.thenAcceptAsync(Operator::close, threads)
+                        .thenRun(() -> closed.complete(lost))
+                        .join()));
         await().atMost(LIMIT).until(() -> lease("holderIdentity").equals("me"));
         giveLeaseToAnotherOperator();
         assertThat(closed).succeedsWithin(LIMIT).asString().contains("one-at-work");
-        assertThat(lease("leaseDurationSeconds")).as("the new holder's Lease is unchanged").isEqualTo("15");
+        assertThat(lease("leaseDurationSeconds"))
+                .as("the new holder's Lease is unchanged")
+                .isEqualTo("15");
     }
 
     /** Ignores threads that a JVM starts only once, such as carriers of virtual threads, and the client's threads. */
@@ -194,9 +219,11 @@ class OperatorStartTest {
         await().until(() -> true);
         Set<Thread> before = new HashSet<>(Thread.getAllStackTraces().keySet());
         attempt.run();
-        await().atMost(LIMIT).untilAsserted(() -> assertThat(Thread.getAllStackTraces().keySet())
-                .filteredOn(thread -> !before.contains(thread)).extracting(Thread::getName)
-                .filteredOn(name -> !name.matches("awaitility-thread|JdkHttpClientFactory.*|ForkJoinPool.*"))
-                .isEmpty());
+        await().atMost(LIMIT)
+                .untilAsserted(() -> assertThat(Thread.getAllStackTraces().keySet())
+                        .filteredOn(thread -> !before.contains(thread))
+                        .extracting(Thread::getName)
+                        .filteredOn(name -> !name.matches("awaitility-thread|JdkHttpClientFactory.*|ForkJoinPool.*"))
+                        .isEmpty());
     }
 }

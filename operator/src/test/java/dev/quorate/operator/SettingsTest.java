@@ -14,20 +14,25 @@ class SettingsTest {
         Settings settings = Settings.fromEnvironment(Map.of(), "own");
         assertThat(settings.namespaces()).containsExactly("own");
         assertThat(settings.lease()).isEmpty();
-        assertThat(settings.http()).hasValueSatisfying(address -> assertThat(address.getPort()).isEqualTo(8081));
+        assertThat(settings.http())
+                .hasValueSatisfying(address -> assertThat(address.getPort()).isEqualTo(8081));
         assertThat(settings.busyPoll()).isEqualTo(Duration.ofMillis(200));
     }
 
     @Test
     void namespacesMayBeListedOrAll() {
-        assertThat(Settings.fromEnvironment(Map.of("QUORATE_NAMESPACES", "a, b"), "own").namespaces())
+        assertThat(Settings.fromEnvironment(Map.of("QUORATE_NAMESPACES", "a, b"), "own")
+                        .namespaces())
                 .containsExactlyInAnyOrder("a", "b");
-        assertThat(Settings.fromEnvironment(Map.of("QUORATE_NAMESPACES", "*"), "own").namespaces()).isEmpty();
+        assertThat(Settings.fromEnvironment(Map.of("QUORATE_NAMESPACES", "*"), "own")
+                        .namespaces())
+                .isEmpty();
     }
 
     @Test
     void leaseIsInTheOperatorsNamespace() {
-        assertThat(Settings.fromEnvironment(Map.of("QUORATE_LEASE", "operator"), "own").lease())
+        assertThat(Settings.fromEnvironment(Map.of("QUORATE_LEASE", "operator"), "own")
+                        .lease())
                 .hasValueSatisfying(lease -> assertThat(lease.namespace()).isEqualTo("own"));
     }
 
@@ -41,6 +46,8 @@ class SettingsTest {
 
     private static void assertRejected(String key, String value) {
         assertThatThrownBy(() -> Settings.fromEnvironment(Map.of(key, value), "own"))
-                .isInstanceOf(IllegalArgumentException.class).hasMessageContaining(key).hasMessageContaining("write");
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContaining(key)
+                .hasMessageContaining("write");
     }
 }

@@ -17,7 +17,8 @@ public record Failure(String what, long atNs, String members, List<String> lastE
 
     /** Classifies the failure by the first words of its summary, without numbers. */
     String kind() {
-        String first = VARIABLE_PARTS.matcher(what.lines().findFirst().orElse("")).replaceAll("#");
+        String first =
+                VARIABLE_PARTS.matcher(what.lines().findFirst().orElse("")).replaceAll("#");
         String[] words = first.split("\\s+", WORDS + 1);
         return String.join(" ", List.of(words).subList(0, Math.min(WORDS, words.length)));
     }
@@ -25,7 +26,8 @@ public record Failure(String what, long atNs, String members, List<String> lastE
     /** Formats the failure with its events, options and replay command. */
     String text(Schedule schedule, SimulationOptions options) {
         return "last events:\n" + String.join("\n", lastEvents) + "\n\nmembers:" + members + "\n\noptions:\n"
-                + options + "\n\nseed %d failed: %s\n  after %.3f virtual seconds\nreplay: %s --trace".formatted(
-                        schedule.seed(), what, atNs / 1e9, schedule.commandLine());
+                + options
+                + "\n\nseed %d failed: %s\n  after %.3f virtual seconds\nreplay: %s --trace"
+                        .formatted(schedule.seed(), what, atNs / 1e9, schedule.commandLine());
     }
 }

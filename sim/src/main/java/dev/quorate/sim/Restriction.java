@@ -36,7 +36,10 @@ public record Restriction(Set<Fault> without, int voters, int observers, int cli
         EnumSet<Fault> both = EnumSet.noneOf(Fault.class);
         both.addAll(without);
         both.addAll(other.without);
-        return new Restriction(both, Math.min(voters, other.voters), Math.min(observers, other.observers),
+        return new Restriction(
+                both,
+                Math.min(voters, other.voters),
+                Math.min(observers, other.observers),
                 Math.min(clients, other.clients));
     }
 
@@ -55,8 +58,10 @@ public record Restriction(Set<Fault> without, int voters, int observers, int cli
     /** Formats the limits as options of {@code bin/simulate}, each with a leading space. */
     String commandLine() {
         String off = without.stream().map(Fault::flag).collect(Collectors.joining(","));
-        return (off.isEmpty() ? "" : " --without " + off) + option(" --voters ", voters)
-                + option(" --observers ", observers) + option(" --clients ", clients);
+        return (off.isEmpty() ? "" : " --without " + off)
+                + option(" --voters ", voters)
+                + option(" --observers ", observers)
+                + option(" --clients ", clients);
     }
 
     private static String option(String name, int value) {

@@ -43,12 +43,12 @@ final class ScheduleShrinker {
         List<Schedule> all = new ArrayList<>();
         Schedule now = smallest.schedule();
         int failedAt = (int) (failedAtNs() / 1_000_000_000L);
-        for (int seconds : new int[]{failedAt / 4, failedAt / 2, failedAt * 3 / 4, failedAt}) {
+        for (int seconds : new int[] {failedAt / 4, failedAt / 2, failedAt * 3 / 4, failedAt}) {
             all.add(now.withSeconds(Math.max(1, seconds)));
         }
         SimulationOptions options = smallest.options();
         Restriction restriction = now.restriction();
-        for (int voters : new int[]{1, 3}) {
+        for (int voters : new int[] {1, 3}) {
             if (voters < options.ensemble().voters()) {
                 all.add(now.with(restriction.withVoters(voters)));
             }
@@ -72,15 +72,16 @@ final class ScheduleShrinker {
 
     private boolean fails(Schedule candidate) {
         Schedule now = smallest.schedule();
-        Schedule merged = new Schedule(now.seed(), Math.min(now.seconds(), candidate.seconds()),
+        Schedule merged = new Schedule(
+                now.seed(),
+                Math.min(now.seconds(), candidate.seconds()),
                 now.restriction().and(candidate.restriction()));
         if (merged.equals(now)) {
             return false;
         }
         runs++;
         Simulation.Result result = Simulation.run(merged, null);
-        @Nullable
-        Failure failure = result.failure();
+        @Nullable Failure failure = result.failure();
         boolean same = failure != null && failure.kind().equals(kind);
         if (same) {
             smallest = result;

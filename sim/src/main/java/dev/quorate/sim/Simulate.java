@@ -17,22 +17,34 @@ import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Option;
 
 /** Entry point of {@code bin/simulate}. Runs seeds until one fails, then shrinks that one. */
-@Command(name = "simulate", mixinStandardHelpOptions = true,
+@Command(
+        name = "simulate",
+        mixinStandardHelpOptions = true,
         description = "Runs complete ensembles in virtual time, injects faults and checks invariants.")
 public final class Simulate implements Callable<Integer> {
     private static final int MAX_SHRINKING_RUNS = 100;
 
     private final PrintStream out;
 
-    @Option(names = "--seeds", paramLabel = "A..B", required = true, converter = Range.Converter.class,
+    @Option(
+            names = "--seeds",
+            paramLabel = "A..B",
+            required = true,
+            converter = Range.Converter.class,
             description = "seeds from A to B, both included; one number for one seed")
     private Range seeds = new Range(0, 0);
 
-    @Option(names = "--seconds", paramLabel = "VIRTUAL", defaultValue = "300",
+    @Option(
+            names = "--seconds",
+            paramLabel = "VIRTUAL",
+            defaultValue = "300",
             description = "virtual seconds of each seed (default: ${DEFAULT-VALUE})")
     private int seconds;
 
-    @Option(names = "--threads", paramLabel = "N", defaultValue = "1",
+    @Option(
+            names = "--threads",
+            paramLabel = "N",
+            defaultValue = "1",
             description = "number of seeds to run in parallel (default: ${DEFAULT-VALUE})")
     private int threads;
 
@@ -99,7 +111,8 @@ public final class Simulate implements Callable<Integer> {
                         return 2;
                     }
                     throw thrown;
-                }).execute(arguments);
+                })
+                .execute(arguments);
     }
 
     @Override

@@ -80,6 +80,7 @@ public final class Simulation {
 
     /** Current, removed and joining members. */
     private final List<SimMember> members = new ArrayList<>();
+
     private final List<SimClient> clients = new ArrayList<>();
     private final SimNetwork network;
     private final FaultInjector faults;
@@ -133,8 +134,8 @@ public final class Simulation {
         int maxMembers = options.faults().changesMembers() ? size + RESERVE : size;
         invariants = new Invariants(maxMembers, this::committed);
         network = new SimNetwork(scheduler, networkRandom, options.network(), maxMembers);
-        SimContext context = new SimContext(scheduler, trace, network, invariants, sessions, options.ensemble(),
-                faultCounts, root.split());
+        SimContext context = new SimContext(
+                scheduler, trace, network, invariants, sessions, options.ensemble(), faultCounts, root.split());
         for (int id = 1; id <= size; id++) {
             members.add(new SimMember(context, id, memberRandom.split(), options.disk()));
         }
@@ -146,7 +147,8 @@ public final class Simulation {
             clients.add(new SimClient(context, members, clientRandom.split(), options.clients(), number, history));
         }
         faults = new FaultInjector(context, members, reserve, clients, options.faults(), faultRandom);
-        varySettings(root.split(), Stream.concat(members.stream(), reserve.stream()).toList());
+        varySettings(
+                root.split(), Stream.concat(members.stream(), reserve.stream()).toList());
     }
 
     /** Gives the members different values of the settings that affect a write's outcome. */
@@ -184,15 +186,27 @@ public final class Simulation {
         try {
             simulation.run();
         } catch (RuntimeException | Error thrown) {
-            failure = new Failure(describe(thrown), simulation.scheduler.nowNs(), simulation.describeMembers(),
+            failure = new Failure(
+                    describe(thrown),
+                    simulation.scheduler.nowNs(),
+                    simulation.describeMembers(),
                     simulation.trace.last());
         }
         return simulation.result(failure);
     }
 
     private Result result(@Nullable Failure failure) {
-        return new Result(schedule, options, scheduler.nowNs(), trace.count(), history.size(),
-                invariants.committed().size(), trace.hash(), faultCounts, invariants.voterCounts(), failure);
+        return new Result(
+                schedule,
+                options,
+                scheduler.nowNs(),
+                trace.count(),
+                history.size(),
+                invariants.committed().size(),
+                trace.hash(),
+                faultCounts,
+                invariants.voterCounts(),
+                failure);
     }
 
     private static String describe(Throwable thrown) {
@@ -251,7 +265,10 @@ public final class Simulation {
         await("an established leader", fromNs + LEADER_LIMIT_NS, this::hasLeader);
         Map<SimProcess, Long> elections = elections();
         clients.forEach(client -> client.paused(true));
-        await("an answer to every client", fromNs + QUIET_LIMIT_NS, () -> clients.stream().allMatch(SimClient::isIdle));
+        await(
+                "an answer to every client",
+                fromNs + QUIET_LIMIT_NS,
+                () -> clients.stream().allMatch(SimClient::isIdle));
         boolean changes = options.faults().changesMembers() || options.faults().has(Fault.UPGRADE);
         do {
             if (changes) {
@@ -259,8 +276,10 @@ public final class Simulation {
             }
             await("members to converge", fromNs + QUIET_LIMIT_NS, this::hasConverged);
         } while (changes && scheduler.nowNs() < faults.reconfigs().lastRequestNs() + CHANGE_LIMIT_NS);
-        elections().forEach((process, now) -> InvariantViolation.unless(now - elections.getOrDefault(process, 0L) <= MAX_ELECTIONS,
-                () -> "Member %d went through %d elections without a fault".formatted(process.id(), now)));
+        elections()
+                .forEach((process, now) -> InvariantViolation.unless(
+                        now - elections.getOrDefault(process, 0L) <= MAX_ELECTIONS,
+                        () -> "Member %d went through %d elections without a fault".formatted(process.id(), now)));
         faults.onConverged();
         if (faults.upgrades().isRaising()) {
             checkFeatureLevelRaise();
@@ -275,8 +294,11 @@ public final class Simulation {
             settle();
             if (faults.disks().scatter()) {
                 do {
-                    await("members to repair each other's logs", scheduler.nowNs() + QUIET_LIMIT_NS + repairNs(),
-                            () -> hasConverged() && members.stream().noneMatch(each -> each.isMember() && each.isExcluded()));
+                    await(
+                            "members to repair each other's logs",
+                            scheduler.nowNs() + QUIET_LIMIT_NS + repairNs(),
+                            () -> hasConverged()
+                                    && members.stream().noneMatch(each -> each.isMember() && each.isExcluded()));
                 } while (faults.disks().restartUnaware());
                 settle();
             }
@@ -323,7 +345,9 @@ public final class Simulation {
     /** Waits until every commit is marked on every disk. Reconnecting clients may still cause commits. */
     private void settle() {
         int committed;
-        await("paused members to resume", scheduler.nowNs() + QUIET_LIMIT_NS,
+        await(
+                "paused members to resume",
+                scheduler.nowNs() + QUIET_LIMIT_NS,
                 () -> members.stream().noneMatch(member -> member.isPaused() || member.isLogStalled()));
         do {
             committed = invariants.committed().size();
@@ -336,7 +360,9 @@ public final class Simulation {
         await("an established leader of a minimal quorum", scheduler.nowNs() + LEADER_LIMIT_NS, this::hasLeader);
         clients.forEach(client -> client.paused(true));
         clients.forEach(client -> client.ask(List.of(new Call.Sync("/"))));
-        await("an answer to every client of a minimal quorum", scheduler.nowNs() + QUIET_LIMIT_NS,
+        await(
+                "an answer to every client of a minimal quorum",
+                scheduler.nowNs() + QUIET_LIMIT_NS,
                 () -> clients.stream().allMatch(SimClient::isIdle));
         clients.forEach(client -> client.paused(false));
         faults.restartAll();
@@ -373,7 +399,9 @@ public final class Simulation {
         // Let earlier faults play out first, so that their disconnects are not blamed on the hand-over: pauses end,
         // delayed messages arrive, a leader with a slow disk may hand over by itself, and members report their
         // sessions.
-        await("pauses and network delays to end", scheduler.nowNs() + QUIET_LIMIT_NS,
+        await(
+                "pauses and network delays to end",
+                scheduler.nowNs() + QUIET_LIMIT_NS,
                 () -> members.stream().noneMatch(SimMember::isPaused) && !network.isClogged());
         awaitASecondInSync();
         SimMember leader = leader();
@@ -398,7 +426,9 @@ public final class Simulation {
             throw new InvariantViolation("A hand-over without faults disconnected %d clients".formatted(droppedSince));
         }
         clients.forEach(client -> client.paused(true));
-        await("an answer to every client", scheduler.nowNs() + QUIET_LIMIT_NS,
+        await(
+                "an answer to every client",
+                scheduler.nowNs() + QUIET_LIMIT_NS,
                 () -> clients.stream().allMatch(SimClient::isIdle));
         await("members to converge", scheduler.nowNs() + QUIET_LIMIT_NS, this::hasConverged);
     }
@@ -425,14 +455,19 @@ public final class Simulation {
         if (!faults.disks().hasSurvivor() || hasLeader()) {
             return false;
         }
-        List<SimMember> lost = members.stream().filter(member -> member.isMember() && !member.disk().isIntact())
+        List<SimMember> lost = members.stream()
+                .filter(member -> member.isMember() && !member.disk().isIntact())
                 .toList();
         lost.forEach(faults::retire);
         scheduler.runUntil(scheduler.nowNs() + 5 * SECOND_NS);
         List<ForcedRecoveryResult> answers = new ArrayList<>();
-        List<SimMember> asked = members.stream().filter(member -> member.isMember() && !lost.contains(member)).toList();
+        List<SimMember> asked = members.stream()
+                .filter(member -> member.isMember() && !lost.contains(member))
+                .toList();
         asked.forEach(member -> member.recover(lost.stream().map(SimMember::id).toList(), answers::add));
-        await("the answer to a forced recovery", scheduler.nowNs() + QUIET_LIMIT_NS,
+        await(
+                "the answer to a forced recovery",
+                scheduler.nowNs() + QUIET_LIMIT_NS,
                 () -> answers.stream().anyMatch(Simulation::isDecided));
         if (answers.stream().noneMatch(ForcedRecoveryResult.Done.class::isInstance)) {
             // Some damaged members were repaired earlier, so a quorum exists and only needs to elect a leader.
@@ -473,16 +508,21 @@ public final class Simulation {
         }
         clients.forEach(client -> client.paused(true));
         clients.forEach(client -> client.ask(reads));
-        await("the answers to the final reads", scheduler.nowNs() + 2 * QUIET_LIMIT_NS,
+        await(
+                "the answers to the final reads",
+                scheduler.nowNs() + 2 * QUIET_LIMIT_NS,
                 () -> clients.stream().allMatch(SimClient::isIdle));
-        await("abandoned sessions to expire", scheduler.nowNs() + QUIET_LIMIT_NS,
+        await(
+                "abandoned sessions to expire",
+                scheduler.nowNs() + QUIET_LIMIT_NS,
                 () -> clients.stream().map(SimClient::session).toList().containsAll(sessions.open()));
     }
 
     private void await(String what, long untilNs, BooleanSupplier condition) {
         while (!condition.getAsBoolean()) {
             if (scheduler.nowNs() >= untilNs) {
-                throw new InvariantViolation("Timed out without faults while waiting for " + what + "; " + describeMembers());
+                throw new InvariantViolation(
+                        "Timed out without faults while waiting for " + what + "; " + describeMembers());
             }
             scheduler.runUntil(scheduler.nowNs() + 100_000_000);
         }
@@ -496,7 +536,9 @@ public final class Simulation {
     private @Nullable SimMember leader() {
         for (SimMember member : members) {
             SimProcess process = member.process();
-            if (process != null && process.isLoaded() && process.status().peer().inSync()
+            if (process != null
+                    && process.isLoaded()
+                    && process.status().peer().inSync()
                     && process.status().peer().role() == PeerView.RoleName.LEADING) {
                 return member;
             }
@@ -511,8 +553,8 @@ public final class Simulation {
 
     private static boolean hasSuccessor(SimMember leader) {
         SimProcess process = leader.process();
-        return process != null && process.status().peer().learners().stream()
-                .anyMatch(learner -> learner.voter() && learner.inSync());
+        return process != null
+                && process.status().peer().learners().stream().anyMatch(learner -> learner.voter() && learner.inSync());
     }
 
     private boolean hasConverged() {
@@ -522,7 +564,9 @@ public final class Simulation {
                 continue;
             }
             SimProcess process = member.process();
-            if (process == null || !process.isLoaded() || !process.status().peer().inSync()
+            if (process == null
+                    || !process.isLoaded()
+                    || !process.status().peer().inSync()
                     || process.status().peer().configuration().isJoint()
                     || process.status().membership().wanted() != null) {
                 return false;
@@ -545,8 +589,11 @@ public final class Simulation {
                 text.append(process == null ? "down" : "starting");
             } else {
                 Status status = process.status();
-                text.append(status.peer()).append(" applied ").append(Zxid.text(status.tree().appliedZxid()))
-                        .append(" connections ").append(process.status().tree().sessions());
+                text.append(status.peer())
+                        .append(" applied ")
+                        .append(Zxid.text(status.tree().appliedZxid()))
+                        .append(" connections ")
+                        .append(process.status().tree().sessions());
             }
         }
         return text.toString();

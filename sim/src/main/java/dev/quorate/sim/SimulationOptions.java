@@ -34,44 +34,71 @@ public record SimulationOptions(
         // Models a throttled or busy volume, on which discovery takes longer than the peer timeout.
         boolean slow = random.split().below(12) == 0;
         EnsembleSettings settings = ensemble(ensemble, faults, slow, restriction);
-        return new SimulationOptions(settings,
-                new NetworkOptions(network.logUniform(20_000, 2_000_000), network.logUniform(20_000, 10_000_000),
+        return new SimulationOptions(
+                settings,
+                new NetworkOptions(
+                        network.logUniform(20_000, 2_000_000),
+                        network.logUniform(20_000, 10_000_000),
                         network.logUniform(20_000_000, 500_000_000)),
-                disk(disk, faults, slow ? settings.peerTimeoutMs() * 1_000_000L / 4 : 0), faults,
+                disk(disk, faults, slow ? settings.peerTimeoutMs() * 1_000_000L / 4 : 0),
+                faults,
                 clients(clients, access, restriction));
     }
 
-    private static EnsembleSettings ensemble(SimRandom random, FaultOptions faults, boolean slowDisk,
-            Restriction restriction) {
+    private static EnsembleSettings ensemble(
+            SimRandom random, FaultOptions faults, boolean slowDisk, Restriction restriction) {
         int scale = slowDisk ? SLOW_DISK_SCALE : 1;
         int voters = Math.min(random.pick(List.of(1, 3, 3, 3, 3, 5, 5)), restriction.voters());
         int observers = Math.min(random.chance(0.25) ? 1 + random.below(2) : 0, restriction.observers());
         int timeoutMs = (int) random.logUniform(300, 2_000);
         int sector = random.chance(0.5) ? 512 : 4096;
-        StorageSettings.Limits limits = new StorageSettings.Limits(scale * random.logUniform(4 << 10, 64 << 10), 2 * sector,
-                sector, scale * (int) random.logUniform(512, 64 << 10), 1 + random.below(3), random.logUniform(1 << 10, 64 << 10),
+        StorageSettings.Limits limits = new StorageSettings.Limits(
+                scale * random.logUniform(4 << 10, 64 << 10),
+                2 * sector,
+                sector,
+                scale * (int) random.logUniform(512, 64 << 10),
+                1 + random.below(3),
+                random.logUniform(1 << 10, 64 << 10),
                 256L * sector);
         long maxCounter = faults.has(Fault.COUNTER_END)
                 ? random.split().logUniform(100, 1_000)
                 : EnsembleSettings.DEFAULT_MAX_COUNTER;
-        return new EnsembleSettings(voters, observers, random.chance(0.5) ? "given" : "", timeoutMs,
-                (int) random.between(20, 50), random.logUniform(1_000, 1_000_000), scale * (int) random.logUniform(5, 500),
-                maxCounter, (int) random.logUniform(4, 1_000), faults.has(Fault.DRIFT) ? 0.01 : 0, limits);
+        return new EnsembleSettings(
+                voters,
+                observers,
+                random.chance(0.5) ? "given" : "",
+                timeoutMs,
+                (int) random.between(20, 50),
+                random.logUniform(1_000, 1_000_000),
+                scale * (int) random.logUniform(5, 500),
+                maxCounter,
+                (int) random.logUniform(4, 1_000),
+                faults.has(Fault.DRIFT) ? 0.01 : 0,
+                limits);
     }
 
     /** @param slowNs mean fsync duration of a slow disk; 0 for a normal disk */
     private static DiskOptions disk(SimRandom random, FaultOptions faults, long slowNs) {
         long forceNs = random.logUniform(100_000, 20_000_000);
-        return new DiskOptions(slowNs > 0 ? slowNs : forceNs, random.logUniform(1_000, 20_000),
-                faults.has(Fault.SLOW_FORCE) && slowNs == 0 ? 0.01 : 0, faults.has(Fault.TORN_SECTORS),
-                random.chance(0.5), faults.has(Fault.REORDERED_NAMES));
+        return new DiskOptions(
+                slowNs > 0 ? slowNs : forceNs,
+                random.logUniform(1_000, 20_000),
+                faults.has(Fault.SLOW_FORCE) && slowNs == 0 ? 0.01 : 0,
+                faults.has(Fault.TORN_SECTORS),
+                random.chance(0.5),
+                faults.has(Fault.REORDERED_NAMES));
     }
 
     private static ClientOptions clients(SimRandom random, SimRandom access, Restriction restriction) {
-        return new ClientOptions(Math.min(2 + random.below(5), restriction.clients()),
-                random.logUniform(100_000_000, 2_000_000_000), 1 + random.below(4), (int) random.logUniform(2_000, 10_000),
-                1 + random.below(6), random.between(2, 8) / 10.0,
-                random.between(0, 6) / 10.0, random.chance(0.4) ? random.logUniform(2, 100) / 1000.0 : 0,
+        return new ClientOptions(
+                Math.min(2 + random.below(5), restriction.clients()),
+                random.logUniform(100_000_000, 2_000_000_000),
+                1 + random.below(4),
+                (int) random.logUniform(2_000, 10_000),
+                1 + random.below(6),
+                random.between(2, 8) / 10.0,
+                random.between(0, 6) / 10.0,
+                random.chance(0.4) ? random.logUniform(2, 100) / 1000.0 : 0,
                 access.below(6) == 5 ? access.logUniform(20, 200) / 1000.0 : 0);
     }
 

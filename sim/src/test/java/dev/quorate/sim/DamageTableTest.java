@@ -9,21 +9,21 @@ import dev.quorate.ensemble.storage.io.StorageSettings;
 import dev.quorate.ensemble.zab.Entry;
 import dev.quorate.sim.check.Invariants;
 import dev.quorate.sim.check.SessionCheck;
-import dev.quorate.sim.client.ClientOptions;
 import dev.quorate.sim.client.ClientHistory;
+import dev.quorate.sim.client.ClientOptions;
 import dev.quorate.sim.client.SimClient;
-import dev.quorate.sim.disk.FileCorruption;
 import dev.quorate.sim.disk.DiskOptions;
+import dev.quorate.sim.disk.FileCorruption;
 import dev.quorate.sim.disk.SimDisk;
 import dev.quorate.sim.fault.FaultCounts;
 import dev.quorate.sim.history.Call;
-import dev.quorate.sim.kernel.SimRandom;
 import dev.quorate.sim.kernel.Scheduler;
+import dev.quorate.sim.kernel.SimRandom;
 import dev.quorate.sim.kernel.Trace;
 import dev.quorate.sim.member.EnsembleSettings;
+import dev.quorate.sim.member.SimContext;
 import dev.quorate.sim.member.SimMember;
 import dev.quorate.sim.member.SimProcess;
-import dev.quorate.sim.member.SimContext;
 import dev.quorate.sim.network.NetworkOptions;
 import dev.quorate.sim.network.SimNetwork;
 import java.io.IOException;
@@ -49,10 +49,10 @@ class DamageTableTest {
     private static final int VICTIM = 2;
     private static final int LAST = 4;
     private static final long EARLIER_EPOCHS = 1_000;
-    private static final StorageSettings.Limits LIMITS = new StorageSettings.Limits(4096, 1024, 512, 16 << 10, 2,
-            64 << 10, 0);
-    private static final EnsembleSettings ENSEMBLE = new EnsembleSettings(3, 0, "given", 500, 20, 100_000, 12,
-            EnsembleSettings.DEFAULT_MAX_COUNTER, 1_000, 0, LIMITS);
+    private static final StorageSettings.Limits LIMITS =
+            new StorageSettings.Limits(4096, 1024, 512, 16 << 10, 2, 64 << 10, 0);
+    private static final EnsembleSettings ENSEMBLE = new EnsembleSettings(
+            3, 0, "given", 500, 20, 100_000, 12, EnsembleSettings.DEFAULT_MAX_COUNTER, 1_000, 0, LIMITS);
 
     private static final List<TreeMap<String, byte[]>> DISKS = new ArrayList<>();
     private static final List<Entry> COMMITTED = new ArrayList<>();
@@ -65,13 +65,20 @@ class DamageTableTest {
 
         Ensemble(long seed) {
             SimRandom random = new SimRandom(seed);
-            SimNetwork network = new SimNetwork(scheduler, random.split(),
-                    new NetworkOptions(20_000, 50_000, 20_000_000), 3);
-            context = new SimContext(scheduler, new Trace(null), network, new Invariants(3, entry -> {}),
-                    new SessionCheck(), ENSEMBLE, new FaultCounts(), new SimRandom(-seed));
+            SimNetwork network =
+                    new SimNetwork(scheduler, random.split(), new NetworkOptions(20_000, 50_000, 20_000_000), 3);
+            context = new SimContext(
+                    scheduler,
+                    new Trace(null),
+                    network,
+                    new Invariants(3, entry -> {}),
+                    new SessionCheck(),
+                    ENSEMBLE,
+                    new FaultCounts(),
+                    new SimRandom(-seed));
             for (int id = 1; id <= 3; id++) {
-                members.add(new SimMember(context, id, random.split(),
-                        new DiskOptions(100_000, 1_000, 0, false, false, false)));
+                members.add(new SimMember(
+                        context, id, random.split(), new DiskOptions(100_000, 1_000, 0, false, false, false)));
             }
         }
 
@@ -100,7 +107,9 @@ class DamageTableTest {
             Status.Tree first = null;
             for (SimMember member : members) {
                 SimProcess process = member.process();
-                if (process == null || !process.isLoaded() || !process.status().peer().inSync()) {
+                if (process == null
+                        || !process.isLoaded()
+                        || !process.status().peer().inSync()) {
                     return false;
                 }
                 Status.Tree tree = process.status().tree();
@@ -116,7 +125,9 @@ class DamageTableTest {
             StringBuilder text = new StringBuilder();
             for (SimMember member : members) {
                 SimProcess process = member.process();
-                text.append("\n  ").append(member.id()).append(": ")
+                text.append("\n  ")
+                        .append(member.id())
+                        .append(": ")
                         .append(process == null ? "down" : process.status().peer());
             }
             return text.toString();
@@ -127,8 +138,13 @@ class DamageTableTest {
     static void write() throws IOException {
         Ensemble ensemble = new Ensemble(1);
         ensemble.start();
-        SimClient client = new SimClient(ensemble.context, ensemble.members, new SimRandom(2),
-                new ClientOptions(1, 200_000, 8, 30_000, 3, 0, 0, 0, 0), 1, new ClientHistory());
+        SimClient client = new SimClient(
+                ensemble.context,
+                ensemble.members,
+                new SimRandom(2),
+                new ClientOptions(1, 200_000, 8, 30_000, 3, 0, 0, 0, 0),
+                1,
+                new ClientHistory());
         client.start();
         ensemble.await("twenty records", 30, () -> ensemble.hasConverged() && applied(ensemble) >= 20);
         client.paused(true);
@@ -145,7 +161,8 @@ class DamageTableTest {
             read(member.disk(), "log", files);
             DISKS.add(files);
         }
-        assertThat(DISKS.get(VICTIM - 1).keySet()).anyMatch(path -> path.contains("/snapshot-"))
+        assertThat(DISKS.get(VICTIM - 1).keySet())
+                .anyMatch(path -> path.contains("/snapshot-"))
                 .anyMatch(path -> path.contains("/log-"));
     }
 
@@ -225,8 +242,11 @@ class DamageTableTest {
 
     private static void flip(byte[] log, Entry entry) {
         byte[] payload = entry.payload().bytes();
-        byte[] record = ByteBuffer.allocate(16 + payload.length).putLong(entry.zxid()).putLong(entry.timeMs())
-                .put(payload).array();
+        byte[] record = ByteBuffer.allocate(16 + payload.length)
+                .putLong(entry.zxid())
+                .putLong(entry.timeMs())
+                .put(payload)
+                .array();
         for (int at = 0; at <= log.length - record.length; at++) {
             if (Arrays.equals(log, at, at + record.length, record, 0, record.length)) {
                 log[at + record.length - 1] ^= 1;
@@ -264,7 +284,11 @@ class DamageTableTest {
             Ensemble ensemble = asWritten();
             for (SimMember member : ensemble.members) {
                 int here = bad >> (4 * (member.id() - 1));
-                flip(member, last.stream().filter(entry -> ((here >> last.indexOf(entry)) & 1) != 0).toList());
+                flip(
+                        member,
+                        last.stream()
+                                .filter(entry -> ((here >> last.indexOf(entry)) & 1) != 0)
+                                .toList());
             }
             ensemble.start();
             String what = "bad records " + Integer.toHexString(bad);
@@ -278,8 +302,12 @@ class DamageTableTest {
     }
 
     private static long newestSnapshot() {
-        return DISKS.stream().flatMap(files -> files.keySet().stream()).filter(path -> path.contains("/snapshot-"))
-                .mapToLong(path -> Long.parseLong(path.substring(path.lastIndexOf('-') + 1), 16)).max().orElse(0);
+        return DISKS.stream()
+                .flatMap(files -> files.keySet().stream())
+                .filter(path -> path.contains("/snapshot-"))
+                .mapToLong(path -> Long.parseLong(path.substring(path.lastIndexOf('-') + 1), 16))
+                .max()
+                .orElse(0);
     }
 
     private static SortedMap<String, byte[]> files() {
@@ -344,8 +372,10 @@ class DamageTableTest {
                     byte[] changed = bytes.clone();
                     int length = Math.min(Math.min(512, bytes.length - sector), others.length - from);
                     System.arraycopy(others, from, changed, sector, length);
-                    recovers(file.getKey(), changed, other.getKey() + " from " + from + " in " + file.getKey() + " at "
-                            + sector);
+                    recovers(
+                            file.getKey(),
+                            changed,
+                            other.getKey() + " from " + from + " in " + file.getKey() + " at " + sector);
                     from = from + 512 < others.length ? from + 512 : 0;
                 }
             }
@@ -367,7 +397,8 @@ class DamageTableTest {
 
     @Test
     void recoversFromSwappedSegments() throws IOException {
-        List<String> segments = files().keySet().stream().filter(path -> path.contains("/log-")).toList();
+        List<String> segments =
+                files().keySet().stream().filter(path -> path.contains("/log-")).toList();
         assertThat(segments).hasSizeGreaterThan(1);
         for (int i = 1; i < segments.size(); i++) {
             TreeMap<String, byte @Nullable []> swapped = new TreeMap<>();

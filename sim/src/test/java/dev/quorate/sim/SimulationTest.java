@@ -37,9 +37,11 @@ class SimulationTest {
         List<String> failed = new CopyOnWriteArrayList<>();
         List<Thread> threads = new ArrayList<>();
         for (int i = 0; i < THREADS; i++) {
-            threads.add(
-                    Thread.ofPlatform().uncaughtExceptionHandler((thread, e) -> failed.add(e.toString())).start(() -> {
-                        for (long seed = next.getAndIncrement(); seed <= lastSeed && failed.isEmpty();
+            threads.add(Thread.ofPlatform()
+                    .uncaughtExceptionHandler((thread, e) -> failed.add(e.toString()))
+                    .start(() -> {
+                        for (long seed = next.getAndIncrement();
+                                seed <= lastSeed && failed.isEmpty();
                                 seed = next.getAndIncrement()) {
                             Simulation.Result result = progress.run(Schedule.of(seed, SECONDS));
                             Failure failure = result.failure();
@@ -84,7 +86,8 @@ class SimulationTest {
         assertThat(result.options().faults().meanMs()).isEmpty();
         assertThat(result.faults().byName()).isEmpty();
         assertThat(result.options().network()).isEqualTo(drawn.network());
-        Restriction named = Restriction.NONE.without(Fault.ONE_WAY).without(Fault.KILL).withClients(2);
+        Restriction named =
+                Restriction.NONE.without(Fault.ONE_WAY).without(Fault.KILL).withClients(2);
         assertThat(new Schedule(7, 5, named).commandLine())
                 .isEqualTo("bin/simulate --seeds 7 --seconds 5 --without kill,one-way --clients 2");
         assertThat(named.without()).isEqualTo(Set.of(Fault.KILL, Fault.ONE_WAY));
@@ -95,7 +98,9 @@ class SimulationTest {
         Restriction others = only(Fault.FILLING_DISK);
         int refusedAndTaken = 0;
         for (long seed = 1; seed <= 200 && refusedAndTaken == 0; seed++) {
-            if (!SimulationOptions.draw(new SimRandom(seed).split(), others).faults().has(Fault.FILLING_DISK)) {
+            if (!SimulationOptions.draw(new SimRandom(seed).split(), others)
+                    .faults()
+                    .has(Fault.FILLING_DISK)) {
                 continue;
             }
             List<Boolean> refused = new ArrayList<>();
@@ -115,7 +120,9 @@ class SimulationTest {
         Restriction others = only(Fault.RUIN);
         int recovered = 0;
         for (long seed = 1; seed <= 300 && recovered < 3; seed++) {
-            if (!SimulationOptions.draw(new SimRandom(seed).split(), others).faults().has(Fault.RUIN)) {
+            if (!SimulationOptions.draw(new SimRandom(seed).split(), others)
+                    .faults()
+                    .has(Fault.RUIN)) {
                 continue;
             }
             List<String> recoveries = new ArrayList<>();
@@ -135,7 +142,9 @@ class SimulationTest {
         Restriction others = only(Fault.COUNTER_END);
         int rollovers = 0;
         for (long seed = 1; seed <= 200 && rollovers < 5; seed++) {
-            long last = SimulationOptions.draw(new SimRandom(seed).split(), others).ensemble().maxCounter();
+            long last = SimulationOptions.draw(new SimRandom(seed).split(), others)
+                    .ensemble()
+                    .maxCounter();
             if (last == EnsembleSettings.DEFAULT_MAX_COUNTER) {
                 continue;
             }
@@ -166,7 +175,9 @@ class SimulationTest {
         Restriction others = only(Fault.DISK_ROLLBACK);
         long rollbacks = 0;
         for (long seed = 1; seed <= 200 && rollbacks < 10; seed++) {
-            if (SimulationOptions.draw(new SimRandom(seed).split(), others).faults().has(Fault.DISK_ROLLBACK)) {
+            if (SimulationOptions.draw(new SimRandom(seed).split(), others)
+                    .faults()
+                    .has(Fault.DISK_ROLLBACK)) {
                 Simulation.Result result = Simulation.run(new Schedule(seed, 90, others), null);
                 assertThat(result.failure()).as("seed " + seed).isNull();
                 rollbacks += result.faults().byName().getOrDefault(Fault.DISK_ROLLBACK.flag(), 0L);
@@ -179,11 +190,15 @@ class SimulationTest {
     void commandRunsSeedsAndRejectsInvalidArguments() {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         PrintStream out = new PrintStream(bytes, true, StandardCharsets.UTF_8);
-        assertThat(Simulate.run(out, "--seeds", "1..2", "--seconds", "5", "--twice")).isZero();
+        assertThat(Simulate.run(out, "--seeds", "1..2", "--seconds", "5", "--twice"))
+                .isZero();
         assertThat(bytes.toString(StandardCharsets.UTF_8)).contains("2 seeds, 0 failed");
         bytes.reset();
-        assertThat(Simulate.run(out, "--seeds", "1..9", "--seconds", "5", "--threads", "2", "--report")).isZero();
-        assertThat(bytes.toString(StandardCharsets.UTF_8)).containsPattern("schedules +9\\n").contains("virtual hours");
+        assertThat(Simulate.run(out, "--seeds", "1..9", "--seconds", "5", "--threads", "2", "--report"))
+                .isZero();
+        assertThat(bytes.toString(StandardCharsets.UTF_8))
+                .containsPattern("schedules +9\\n")
+                .contains("virtual hours");
         assertThat(Simulate.run(out, "--seeds", "one")).isEqualTo(2);
         assertThat(Simulate.run(out, "--seeds", "1", "--without", "gremlins")).isEqualTo(2);
     }

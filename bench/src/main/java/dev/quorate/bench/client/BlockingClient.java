@@ -15,6 +15,7 @@ public final class BlockingClient implements AutoCloseable {
     private static final int SESSION_TIMEOUT_MS = 30_000;
     /** The timeout for connecting and for each reply. */
     private static final int TIMEOUT_MS = 15_000;
+
     private static final int PROBE_TIMEOUT_MS = 250;
     /** The number of requests sent before their replies are read, small enough that no socket buffer fills up. */
     private static final int CHUNK = 2_000;
@@ -64,7 +65,8 @@ public final class BlockingClient implements AutoCloseable {
         return open(member, session, TIMEOUT_MS);
     }
 
-    private static BlockingClient open(InetSocketAddress member, Session session, int socketTimeoutMs) throws IOException {
+    private static BlockingClient open(InetSocketAddress member, Session session, int socketTimeoutMs)
+            throws IOException {
         SocketChannel channel = SocketChannel.open();
         try {
             channel.socket().connect(member, socketTimeoutMs);
@@ -78,8 +80,9 @@ public final class BlockingClient implements AutoCloseable {
     }
 
     private static Session handshake(SocketChannel channel, Session session) throws IOException {
-        channel.socket().getOutputStream().write(
-                RequestBytes.connect(SESSION_TIMEOUT_MS, session.id, session.password));
+        channel.socket()
+                .getOutputStream()
+                .write(RequestBytes.connect(SESSION_TIMEOUT_MS, session.id, session.password));
         var reply = new DataInputStream(channel.socket().getInputStream());
         int length = reply.readInt();
         reply.readInt();
@@ -116,7 +119,8 @@ public final class BlockingClient implements AutoCloseable {
     public void createAll(List<String> paths, byte[] data) throws IOException {
         for (int from = 0; from < paths.size(); from += CHUNK) {
             callAll(paths.subList(from, Math.min(paths.size(), from + CHUNK)).stream()
-                    .map(path -> RequestBytes.create(path, data)).toList());
+                    .map(path -> RequestBytes.create(path, data))
+                    .toList());
         }
     }
 

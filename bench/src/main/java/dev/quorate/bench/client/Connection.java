@@ -19,6 +19,7 @@ final class Connection {
     private final ByteBuffer in = ByteBuffer.allocateDirect(1 << 18);
     /** The requests being written. Newer requests wait until this buffer is drained. */
     private final ByteBuffer out = ByteBuffer.allocateDirect(1 << 18).limit(0);
+
     private final ReplyReader replies = new ReplyReader();
     private final long[] sentNanos = new long[WINDOW];
     private int sentXid;
@@ -71,8 +72,7 @@ final class Connection {
         }
         in.flip();
         int before = replies.lastXid();
-        while (replies.take(in)) {
-        }
+        while (replies.take(in)) {}
         if (in.hasRemaining()) {
             in.compact();
         } else {

@@ -34,6 +34,7 @@ public final class Generator {
     private final long warmUpEndNanos;
     /** The latencies of the current phase. {@link #measured} keeps those of the window. */
     private Histogram latencies = newHistogram();
+
     private Histogram measured = latencies;
     private Phase phase = Phase.WARM_UP;
     private CpuTimes cpuAtStart;
@@ -44,6 +45,7 @@ public final class Generator {
     private int turn;
     /** The start time of the current selector round; valid if {@link #begun} is set. */
     private long now;
+
     private boolean begun;
 
     private Generator(Load load, Target target, Selector selector) throws IOException {
@@ -75,8 +77,7 @@ public final class Generator {
         try (Selector selector = Selector.open()) {
             var generator = new Generator(load, target, selector);
             generator.begin();
-            while (generator.turn()) {
-            }
+            while (generator.turn()) {}
             return generator.finish();
         }
     }
@@ -158,7 +159,11 @@ public final class Generator {
         for (Connection connection : connections) {
             connection.close();
         }
-        return new Measurement(measured.getTotalCount(), endNanos - startNanos, measured, cpuUsed.generatorNanos(),
+        return new Measurement(
+                measured.getTotalCount(),
+                endNanos - startNanos,
+                measured,
+                cpuUsed.generatorNanos(),
                 cpuUsed.membersNanos());
     }
 }

@@ -69,8 +69,8 @@ public final class LibraryLoad {
             for (User user : users) {
                 user.awaitAnswers();
             }
-            return new Measurement(measured.getTotalCount(), windowNanos, measured, cpu.generatorNanos(),
-                    cpu.membersNanos());
+            return new Measurement(
+                    measured.getTotalCount(), windowNanos, measured, cpu.generatorNanos(), cpu.membersNanos());
         } finally {
             stopped = true;
             closeAll(users);
@@ -97,11 +97,12 @@ public final class LibraryLoad {
         private int sent;
 
         User(int number, InetSocketAddress member) throws IOException, InterruptedException {
-            this.order = new SplittableRandom(number).ints(1 << 12, 0, Znodes.COUNT).toArray();
+            this.order =
+                    new SplittableRandom(number).ints(1 << 12, 0, Znodes.COUNT).toArray();
             this.parent = load.mix() == Load.Mix.CREATES ? Znodes.newParent(member) : "";
             var connected = new CountDownLatch(1);
-            this.client = new ZooKeeper(member.getAddress().getHostAddress() + ":" + member.getPort(),
-                    SESSION_TIMEOUT_MS, event -> {
+            this.client = new ZooKeeper(
+                    member.getAddress().getHostAddress() + ":" + member.getPort(), SESSION_TIMEOUT_MS, event -> {
                         if (event.getState() == KeeperState.SyncConnected) {
                             connected.countDown();
                         }
@@ -144,8 +145,13 @@ public final class LibraryLoad {
             String path = paths.get(order[number & (order.length - 1)]);
             long sentNanos = System.nanoTime();
             if (load.mix() == Load.Mix.CREATES) {
-                client.create(parent + "/" + number, data, Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT,
-                        (code, requested, context, name) -> onReply(code, sentNanos), null);
+                client.create(
+                        parent + "/" + number,
+                        data,
+                        Ids.OPEN_ACL_UNSAFE,
+                        CreateMode.PERSISTENT,
+                        (code, requested, context, name) -> onReply(code, sentNanos),
+                        null);
             } else if (load.mix().isRead(number)) {
                 client.getData(path, false, (code, requested, context, read, stat) -> onReply(code, sentNanos), null);
             } else {

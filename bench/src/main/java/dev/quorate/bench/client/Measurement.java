@@ -10,8 +10,8 @@ import org.HdrHistogram.Histogram;
  * @param generatorCpuNanos the CPU time of this whole process in the window
  * @param memberCpuNanos the CPU time of all members in the window
  */
-public record Measurement(long operations, long windowNanos, Histogram latencies, long generatorCpuNanos,
-        long memberCpuNanos) {
+public record Measurement(
+        long operations, long windowNanos, Histogram latencies, long generatorCpuNanos, long memberCpuNanos) {
     private static final double NANOS_PER_SECOND = 1e9;
     private static final double NANOS_PER_MS = 1e6;
     private static final double NANOS_PER_MICRO = 1e3;

@@ -17,13 +17,16 @@ final class RequestSource {
 
     /** The last four characters of each znode's name. */
     private static final int[] DIGITS = IntStream.range(0, Znodes.COUNT)
-            .map(number -> ByteBuffer.wrap("%04d".formatted(number).getBytes(US_ASCII)).getInt()).toArray();
+            .map(number ->
+                    ByteBuffer.wrap("%04d".formatted(number).getBytes(US_ASCII)).getInt())
+            .toArray();
 
     private final Load.Mix mix;
     private final byte[] read;
     private final byte[] write;
     /** The offset of the end of the path in both templates. */
     private final int pathEnd;
+
     private final int seed;
     /** The number of bytes in the output buffer that already hold copies of the template. */
     private int preparedBytes;
@@ -40,12 +43,14 @@ final class RequestSource {
     static RequestSource of(Load load, int connection, InetSocketAddress member) throws IOException {
         byte[] data = Znodes.data(load.dataBytes());
         boolean creates = load.mix() == Load.Mix.CREATES;
-        String path = creates
-                ? Znodes.newParent(member) + "/" + "0".repeat(NAME_DIGITS)
-                : Znodes.path(load.dataBytes(), 0);
-        return new RequestSource(load.mix(), RequestBytes.getData(path),
+        String path =
+                creates ? Znodes.newParent(member) + "/" + "0".repeat(NAME_DIGITS) : Znodes.path(load.dataBytes(), 0);
+        return new RequestSource(
+                load.mix(),
+                RequestBytes.getData(path),
                 creates ? RequestBytes.create(path, data) : RequestBytes.setData(path, data),
-                RequestBytes.PATH_AT + path.length(), connection << 24);
+                RequestBytes.PATH_AT + path.length(),
+                connection << 24);
     }
 
     /**

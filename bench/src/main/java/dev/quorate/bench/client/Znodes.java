@@ -53,8 +53,12 @@ public final class Znodes {
             int parents = Math.ceilDiv(count, COUNT);
             for (int i = 0; i < parents; i++) {
                 String parent = "/fill/p%04d".formatted(i);
-                client.createAll(Stream.concat(Stream.of(parent),
-                        IntStream.range(0, COUNT).mapToObj(child -> "%s/n%04d".formatted(parent, child))).toList(),
+                client.createAll(
+                        Stream.concat(
+                                        Stream.of(parent),
+                                        IntStream.range(0, COUNT)
+                                                .mapToObj(child -> "%s/n%04d".formatted(parent, child)))
+                                .toList(),
                         data);
             }
             return 1 + parents + parents * COUNT;

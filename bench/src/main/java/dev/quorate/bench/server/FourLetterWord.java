@@ -19,8 +19,11 @@ final class FourLetterWord {
      */
     static Optional<String> mode(InetSocketAddress member) {
         try {
-            return ask(member, "srvr").lines().filter(line -> line.startsWith(MODE))
-                    .map(line -> line.substring(MODE.length()).strip()).findFirst();
+            return ask(member, "srvr")
+                    .lines()
+                    .filter(line -> line.startsWith(MODE))
+                    .map(line -> line.substring(MODE.length()).strip())
+                    .findFirst();
         } catch (IOException e) {
             return Optional.empty();
         }

@@ -26,8 +26,9 @@ public final class MemberProcess {
     private final List<String> command;
     private Process process;
 
-    private MemberProcess(Product product, Path folder, int id, InetSocketAddress client, int adminPort,
-            List<String> command) throws IOException {
+    private MemberProcess(
+            Product product, Path folder, int id, InetSocketAddress client, int adminPort, List<String> command)
+            throws IOException {
         this.product = product;
         this.folder = folder;
         this.id = id;
@@ -38,7 +39,8 @@ public final class MemberProcess {
     }
 
     /** Starts the member whose {@code zoo.cfg} is in {@code folder}. */
-    static MemberProcess start(Product product, ProcessSettings settings, Path folder, int id, int clientPort, int adminPort)
+    static MemberProcess start(
+            Product product, ProcessSettings settings, Path folder, int id, int clientPort, int adminPort)
             throws IOException {
         var command = new ArrayList<String>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
@@ -48,14 +50,26 @@ public final class MemberProcess {
         if (settings.recordings() != null) {
             command.addAll(Profile.flags());
         }
-        command.addAll(List.of("-cp", product.classPath(), product.mainClass(), folder.resolve("zoo.cfg").toString()));
-        return new MemberProcess(product, folder, id,
-                new InetSocketAddress(InetAddress.getLoopbackAddress(), clientPort), adminPort, command);
+        command.addAll(List.of(
+                "-cp",
+                product.classPath(),
+                product.mainClass(),
+                folder.resolve("zoo.cfg").toString()));
+        return new MemberProcess(
+                product,
+                folder,
+                id,
+                new InetSocketAddress(InetAddress.getLoopbackAddress(), clientPort),
+                adminPort,
+                command);
     }
 
     private Process launch() throws IOException {
-        return new ProcessBuilder(command).redirectErrorStream(true)
-                .redirectOutput(ProcessBuilder.Redirect.appendTo(folder.resolve("server.log").toFile())).start();
+        return new ProcessBuilder(command)
+                .redirectErrorStream(true)
+                .redirectOutput(ProcessBuilder.Redirect.appendTo(
+                        folder.resolve("server.log").toFile()))
+                .start();
     }
 
     public int id() {
@@ -99,7 +113,8 @@ public final class MemberProcess {
     /** Asks a Quorate leader to hand over. */
     public void handOver() throws IOException, InterruptedException {
         var request = HttpRequest.newBuilder(URI.create("http://" + Members.HOST + ":" + adminPort + "/v1/handover"))
-                .header("Authorization", "Bearer " + Product.ADMIN_TOKEN).POST(HttpRequest.BodyPublishers.noBody());
+                .header("Authorization", "Bearer " + Product.ADMIN_TOKEN)
+                .POST(HttpRequest.BodyPublishers.noBody());
         try (var http = HttpClient.newHttpClient()) {
             var answer = http.send(request.build(), HttpResponse.BodyHandlers.ofString());
             if (answer.statusCode() != 202) {
@@ -124,8 +139,8 @@ public final class MemberProcess {
     /** Throws an exception with the last log lines if the process has exited. */
     void checkAlive() throws IOException {
         if (!process.isAlive()) {
-            throw new IOException("%s member %d exited with code %d; its log ends with:%n%s".formatted(product.title(),
-                    id, process.exitValue(), LogTail.of(folder.resolve("server.log"))));
+            throw new IOException("%s member %d exited with code %d; its log ends with:%n%s"
+                    .formatted(product.title(), id, process.exitValue(), LogTail.of(folder.resolve("server.log"))));
         }
     }
 }

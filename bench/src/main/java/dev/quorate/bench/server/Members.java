@@ -75,9 +75,17 @@ public final class Members implements AutoCloseable {
             Path folder = Files.createDirectories(root.resolve("member-" + id));
             Path data = Files.createDirectories(folder.resolve("data"));
             List<Integer> own = ports.subList(4 * (id - 1), 4 * id);
-            var config = new ArrayList<>(List.of("tickTime=2000", "initLimit=10", "syncLimit=5", "dataDir=" + data,
-                    "clientPort=" + own.get(0), "clientPortAddress=" + HOST, "maxClientCnxns=0",
-                    "autopurge.snapRetainCount=3", "autopurge.purgeInterval=1", "4lw.commands.whitelist=srvr,ruok"));
+            var config = new ArrayList<>(List.of(
+                    "tickTime=2000",
+                    "initLimit=10",
+                    "syncLimit=5",
+                    "dataDir=" + data,
+                    "clientPort=" + own.get(0),
+                    "clientPortAddress=" + HOST,
+                    "maxClientCnxns=0",
+                    "autopurge.snapRetainCount=3",
+                    "autopurge.purgeInterval=1",
+                    "4lw.commands.whitelist=srvr,ruok"));
             config.addAll(product.ownConfig(own.get(1)));
             if (product == Product.QUORATE) {
                 Path token = Files.writeString(folder.resolve("admin.token"), Product.ADMIN_TOKEN);
@@ -86,8 +94,14 @@ public final class Members implements AutoCloseable {
             if (count > 1) {
                 Files.writeString(data.resolve("myid"), id + "\n");
                 for (int other = 1; other <= count; other++) {
-                    config.add("server.%d=%s:%d:%d;%s:%d".formatted(other, HOST, ports.get(4 * other - 2),
-                            ports.get(4 * other - 1), HOST, ports.get(4 * other - 4)));
+                    config.add("server.%d=%s:%d:%d;%s:%d"
+                            .formatted(
+                                    other,
+                                    HOST,
+                                    ports.get(4 * other - 2),
+                                    ports.get(4 * other - 1),
+                                    HOST,
+                                    ports.get(4 * other - 4)));
                 }
             }
             Files.write(folder.resolve("zoo.cfg"), config);
@@ -133,8 +147,11 @@ public final class Members implements AutoCloseable {
     public String logTails() {
         var tails = new StringBuilder();
         for (MemberProcess member : processes) {
-            tails.append("member ").append(member.id()).append(":\n")
-                    .append(LogTail.of(root.resolve("member-" + member.id()).resolve("server.log"))).append("\n");
+            tails.append("member ")
+                    .append(member.id())
+                    .append(":\n")
+                    .append(LogTail.of(root.resolve("member-" + member.id()).resolve("server.log")))
+                    .append("\n");
         }
         return tails.toString();
     }
@@ -150,7 +167,9 @@ public final class Members implements AutoCloseable {
 
     /** Returns the current leader. */
     public MemberProcess leader() throws IOException {
-        return processes.stream().filter(member -> member.mode().filter("leader"::equals).isPresent()).findFirst()
+        return processes.stream()
+                .filter(member -> member.mode().filter("leader"::equals).isPresent())
+                .findFirst()
                 .orElseThrow(() -> new IOException("No member reports that it is the leader."));
     }
 

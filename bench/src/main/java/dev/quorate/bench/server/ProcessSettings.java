@@ -13,14 +13,22 @@ import org.jspecify.annotations.Nullable;
  * @param jvmFlags additional JVM flags
  * @param recordings the directory for flight recordings, or null for none
  */
-public record ProcessSettings(Path dataRoot, String heap, List<String> jvmFlags, @Nullable Path recordings) {
+public record ProcessSettings(
+        Path dataRoot,
+        String heap,
+        List<String> jvmFlags,
+        @Nullable Path recordings) {
     public ProcessSettings withHeap(String otherHeap) {
         return new ProcessSettings(dataRoot, otherHeap, jvmFlags, recordings);
     }
 
     /** Returns a copy with one more JVM flag. */
     public ProcessSettings withFlag(String flag) {
-        return new ProcessSettings(dataRoot, heap, Stream.concat(jvmFlags.stream(), Stream.of(flag)).toList(), recordings);
+        return new ProcessSettings(
+                dataRoot,
+                heap,
+                Stream.concat(jvmFlags.stream(), Stream.of(flag)).toList(),
+                recordings);
     }
 
     public ProcessSettings withoutRecordings() {

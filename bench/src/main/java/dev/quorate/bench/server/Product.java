@@ -28,7 +28,8 @@ public enum Product {
 
         @Override
         List<String> ownFlags() {
-            return List.of("-Dzookeeper.forceSync=yes",
+            return List.of(
+                    "-Dzookeeper.forceSync=yes",
                     "-Dlogback.configurationFile=" + BUILT.resolve("classes/zookeeper-logback.xml"));
         }
     };

@@ -37,7 +37,9 @@ public final class Profile {
 
     /** Returns the JVM flags that start a recording. */
     static List<String> flags() {
-        return List.of("-XX:+UnlockDiagnosticVMOptions", "-XX:+DebugNonSafepoints",
+        return List.of(
+                "-XX:+UnlockDiagnosticVMOptions",
+                "-XX:+DebugNonSafepoints",
                 "-XX:StartFlightRecording=settings=profile,"
                         + "jdk.CPUTimeSample#enabled=true,jdk.CPUTimeSample#throttle=2ms,"
                         + "jdk.ExecutionSample#enabled=false,jdk.NativeMethodSample#enabled=false",
@@ -67,9 +69,9 @@ public final class Profile {
 
     private void add(RecordedEvent event) {
         switch (event.getEventType().getName()) {
-            case "jdk.CPUTimeSample" -> samples
-                    .computeIfAbsent(threadName(event.getThread("eventThread")), thread -> new HashMap<>())
-                    .merge(hotMethod(event.getStackTrace()), 1L, Long::sum);
+            case "jdk.CPUTimeSample" ->
+                samples.computeIfAbsent(threadName(event.getThread("eventThread")), thread -> new HashMap<>())
+                        .merge(hotMethod(event.getStackTrace()), 1L, Long::sum);
             case "jdk.ObjectAllocationSample" ->
                 allocatedBytes.merge(event.getClass("objectClass").getName(), event.getLong("weight"), Long::sum);
             default -> {
@@ -91,8 +93,10 @@ public final class Profile {
         }
         List<RecordedFrame> frames = stack.getFrames();
         RecordedFrame own = frames.stream()
-                .filter(frame -> PRODUCTS.stream().anyMatch(frame.getMethod().getType().getName()::startsWith))
-                .findFirst().orElse(frames.getFirst());
+                .filter(frame ->
+                        PRODUCTS.stream().anyMatch(frame.getMethod().getType().getName()::startsWith))
+                .findFirst()
+                .orElse(frames.getFirst());
         String top = name(frames.getFirst());
         return own.equals(frames.getFirst()) ? top : top + " for " + name(own);
     }
@@ -104,19 +108,23 @@ public final class Profile {
     private void printThreads(PrintStream out) {
         long all = samples.values().stream().mapToLong(Profile::sum).sum();
         samples.entrySet().stream()
-                .sorted(Comparator.comparingLong(entry -> -sum(entry.getValue()))).limit(THREADS).forEach(entry -> {
+                .sorted(Comparator.comparingLong(entry -> -sum(entry.getValue())))
+                .limit(THREADS)
+                .forEach(entry -> {
                     long ofThread = sum(entry.getValue());
                     out.printf("%5.1f %%  thread %s%n", PERCENT * ofThread / all, entry.getKey());
-                    largest(entry.getValue(), METHODS).forEach(method -> out.printf("        %5.1f %%  %s%n",
-                            PERCENT * method.getValue() / ofThread, method.getKey()));
+                    largest(entry.getValue(), METHODS)
+                            .forEach(method -> out.printf(
+                                    "        %5.1f %%  %s%n", PERCENT * method.getValue() / ofThread, method.getKey()));
                 });
     }
 
     private void printAllocations(PrintStream out) {
         long all = sum(allocatedBytes);
         out.printf("allocated:%n");
-        largest(allocatedBytes, CLASSES).forEach(
-                entry -> out.printf("        %5.1f %%  %s%n", PERCENT * entry.getValue() / all, entry.getKey()));
+        largest(allocatedBytes, CLASSES)
+                .forEach(entry ->
+                        out.printf("        %5.1f %%  %s%n", PERCENT * entry.getValue() / all, entry.getKey()));
     }
 
     private static long sum(Map<String, Long> counts) {
@@ -124,7 +132,9 @@ public final class Profile {
     }
 
     private static List<Map.Entry<String, Long>> largest(Map<String, Long> counts, int limit) {
-        return counts.entrySet().stream().sorted(Map.Entry.<String, Long>comparingByValue().reversed()).limit(limit)
+        return counts.entrySet().stream()
+                .sorted(Map.Entry.<String, Long>comparingByValue().reversed())
+                .limit(limit)
                 .toList();
     }
 }

@@ -90,7 +90,8 @@ class LoadTest {
 
     private void assertPlausible(Measurement measured) {
         assertThat(measured.operations()).isPositive();
-        assertThat(measured.windowNanos()).isGreaterThanOrEqualTo(target.window().toNanos());
+        assertThat(measured.windowNanos())
+                .isGreaterThanOrEqualTo(target.window().toNanos());
         assertThat(measured.latencyMs(50)).isPositive().isLessThanOrEqualTo(measured.latencyMs(99));
         assertThat(measured.generatorShare()).isEqualTo(1);
     }

@@ -51,12 +51,14 @@ class ReplyReaderTest {
 
     @Test
     void bytesOfAnotherProtocolAreRejected() {
-        assertRefused("not the client protocol", "HTTP/1.1 400 Bad Request".getBytes(
-                java.nio.charset.StandardCharsets.US_ASCII));
+        assertRefused(
+                "not the client protocol",
+                "HTTP/1.1 400 Bad Request".getBytes(java.nio.charset.StandardCharsets.US_ASCII));
     }
 
     private void assertRefused(String message, byte[] bytes) {
-        assertThatThrownBy(() -> reader.take(ByteBuffer.wrap(bytes))).isInstanceOf(IOException.class)
+        assertThatThrownBy(() -> reader.take(ByteBuffer.wrap(bytes)))
+                .isInstanceOf(IOException.class)
                 .hasMessageContaining(message);
     }
 

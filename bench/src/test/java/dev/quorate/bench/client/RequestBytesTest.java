@@ -32,8 +32,9 @@ class RequestBytesTest {
 
     @Test
     void create() throws IOException {
-        assertThat(RequestBytes.create("/a/ü", DATA)).isEqualTo(frame(new RequestHeader(0, OpCode.create),
-                new CreateRequest("/a/ü", DATA, Ids.OPEN_ACL_UNSAFE, 0)));
+        assertThat(RequestBytes.create("/a/ü", DATA))
+                .isEqualTo(frame(
+                        new RequestHeader(0, OpCode.create), new CreateRequest("/a/ü", DATA, Ids.OPEN_ACL_UNSAFE, 0)));
     }
 
     @Test

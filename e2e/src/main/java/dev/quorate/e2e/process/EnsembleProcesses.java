@@ -38,11 +38,21 @@ public final class EnsembleProcesses implements AutoCloseable {
      * @param jvmFlags flags of every member's JVM
      * @param classPath the server's class path; {@link #ownClassPath()} runs this build
      */
-    public record Options(ServerKind kind, Path folder, int size, Map<String, String> settings, List<String> jvmFlags,
+    public record Options(
+            ServerKind kind,
+            Path folder,
+            int size,
+            Map<String, String> settings,
+            List<String> jvmFlags,
             String classPath) {
         /** Runs this build, with JVM flags for a fast start and a small heap. */
         public Options(ServerKind kind, Path folder, int size) {
-            this(kind, folder, size, Map.of(), List.of("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-Xmx256m"),
+            this(
+                    kind,
+                    folder,
+                    size,
+                    Map.of(),
+                    List.of("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-Xmx256m"),
                     ownClassPath());
         }
 
@@ -96,7 +106,8 @@ public final class EnsembleProcesses implements AutoCloseable {
         }
         // ZooKeeper needs its own line to start. Quorate lists itself as an observer, so that it cannot bootstrap an
         // ensemble but still listens for peers.
-        servers.put("server." + id,
+        servers.put(
+                "server." + id,
                 options.kind() == ServerKind.ZOOKEEPER ? own : own.replace(":participant", ":observer"));
         var member = member(options, id, clientPort, ports.next(), servers);
         member.serverLine(own);
@@ -137,8 +148,10 @@ public final class EnsembleProcesses implements AutoCloseable {
 
     /** Returns the member that reports itself as leader or standalone, or throws if there is none. */
     public MemberProcess leader() {
-        return members.stream().filter(MemberProcess::isAlive)
-                .filter(member -> member.role().filter(role -> role.equals("leader") || role.equals("standalone"))
+        return members.stream()
+                .filter(MemberProcess::isAlive)
+                .filter(member -> member.role()
+                        .filter(role -> role.equals("leader") || role.equals("standalone"))
                         .isPresent())
                 .findFirst()
                 .orElseThrow(() -> new IllegalStateException("No member reports itself as leader"));
@@ -188,18 +201,27 @@ public final class EnsembleProcesses implements AutoCloseable {
         members.forEach(MemberProcess::close);
     }
 
-    private static MemberProcess member(Options options, int id, int clientPort, int adminPort,
-            Map<String, String> servers)
-            throws IOException {
-        var folder = Files.createDirectories(options.folder().resolve(Integer.toString(id))).toAbsolutePath();
+    private static MemberProcess member(
+            Options options, int id, int clientPort, int adminPort, Map<String, String> servers) throws IOException {
+        var folder = Files.createDirectories(options.folder().resolve(Integer.toString(id)))
+                .toAbsolutePath();
         var data = Files.createDirectories(folder.resolve("data"));
         Files.writeString(data.resolve("myid"), id + "\n");
         var config = folder.resolve("zoo.cfg");
         var lines = settings(options.kind(), data, clientPort, adminPort);
         lines.putAll(servers);
         lines.putAll(options.settings());
-        Files.write(config, lines.entrySet().stream().map(line -> line.getKey() + "=" + line.getValue()).toList());
-        return new MemberProcess(id, folder, clientPort, adminPort, options.classPath(),
+        Files.write(
+                config,
+                lines.entrySet().stream()
+                        .map(line -> line.getKey() + "=" + line.getValue())
+                        .toList());
+        return new MemberProcess(
+                id,
+                folder,
+                clientPort,
+                adminPort,
+                options.classPath(),
                 classPath -> command(options.runFrom(classPath), config));
     }
 
@@ -236,7 +258,11 @@ public final class EnsembleProcesses implements AutoCloseable {
         if (options.kind() == ServerKind.QUORATE) {
             command.add("-Dquorate.bind=127.0.0.1");
         }
-        command.addAll(List.of("-cp", options.classPath(), Tether.class.getName(), options.kind().mainClass(),
+        command.addAll(List.of(
+                "-cp",
+                options.classPath(),
+                Tether.class.getName(),
+                options.kind().mainClass(),
                 config.toString()));
         return command;
     }

@@ -12,8 +12,9 @@ import java.util.concurrent.ThreadLocalRandom;
  */
 public final class FreePorts {
     /** The two JVMs that run tests in parallel use separate ranges. */
-    private static final int FIRST = Integer.getInteger("quorate.test.firstPort",
-            Integer.getInteger("quorate.fork", 1) % 2 == 1 ? 12_000 : 22_000);
+    private static final int FIRST = Integer.getInteger(
+            "quorate.test.firstPort", Integer.getInteger("quorate.fork", 1) % 2 == 1 ? 12_000 : 22_000);
+
     private static final int LAST = FIRST + 9_999;
 
     private int next = ThreadLocalRandom.current().nextInt(FIRST, LAST);

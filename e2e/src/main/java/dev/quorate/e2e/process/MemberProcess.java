@@ -25,7 +25,8 @@ import org.jspecify.annotations.Nullable;
 
 /** One member as a child process. A test can kill, pause and restart it on the same directory. */
 public final class MemberProcess implements AutoCloseable {
-    private static final HttpClient HTTP = HttpClient.newBuilder().connectTimeout(Duration.ofSeconds(1)).build();
+    private static final HttpClient HTTP =
+            HttpClient.newBuilder().connectTimeout(Duration.ofSeconds(1)).build();
     private static final int REQUEST_TIMEOUT_MS = 1000;
 
     private final int id;
@@ -38,7 +39,12 @@ public final class MemberProcess implements AutoCloseable {
     private String pvcUid = "";
     private @Nullable Process process;
 
-    MemberProcess(int id, Path folder, int clientPort, int adminPort, String classPath,
+    MemberProcess(
+            int id,
+            Path folder,
+            int clientPort,
+            int adminPort,
+            String classPath,
             Function<String, List<String>> commandForClassPath) {
         this.id = id;
         this.folder = folder;
@@ -121,7 +127,8 @@ public final class MemberProcess implements AutoCloseable {
         if (isAlive()) {
             throw new IllegalStateException("Member " + id + " is already running");
         }
-        var builder = new ProcessBuilder(commandForClassPath.apply(classPath)).directory(folder.toFile())
+        var builder = new ProcessBuilder(commandForClassPath.apply(classPath))
+                .directory(folder.toFile())
                 .redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(log().toFile()));
         builder.environment().put("QUORATE_CLAIM_UID", pvcUid);
@@ -169,7 +176,8 @@ public final class MemberProcess implements AutoCloseable {
      */
     public Optional<String> status() {
         var request = HttpRequest.newBuilder(adminAddress().resolve(Routes.STATUS))
-                .timeout(Duration.ofMillis(REQUEST_TIMEOUT_MS)).build();
+                .timeout(Duration.ofMillis(REQUEST_TIMEOUT_MS))
+                .build();
         try {
             var answer = HTTP.send(request, BodyHandlers.ofString());
             return answer.statusCode() == 200 ? Optional.of(answer.body()) : Optional.empty();
@@ -197,7 +205,10 @@ public final class MemberProcess implements AutoCloseable {
      */
     public Optional<String> role() {
         try {
-            return fourLetterWord("srvr").lines().filter(line -> line.startsWith("Mode: ")).map(line -> line.substring(6))
+            return fourLetterWord("srvr")
+                    .lines()
+                    .filter(line -> line.startsWith("Mode: "))
+                    .map(line -> line.substring(6))
                     .findFirst();
         } catch (IOException notServing) {
             return Optional.empty();
@@ -237,7 +248,10 @@ public final class MemberProcess implements AutoCloseable {
 
     private void signal(String name) throws IOException {
         try {
-            int code = new ProcessBuilder("kill", "-" + name, Long.toString(pid())).inheritIO().start().waitFor();
+            int code = new ProcessBuilder("kill", "-" + name, Long.toString(pid()))
+                    .inheritIO()
+                    .start()
+                    .waitFor();
             if (code != 0) {
                 throw new IOException("kill -" + name + " of member " + id + " exited with " + code);
             }

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.e2e.process.DataFolders;
 import dev.quorate.ensemble.member.port.Storage;
-import dev.quorate.ensemble.storage.io.LogExecutor;
 import dev.quorate.ensemble.storage.FileStorage;
+import dev.quorate.ensemble.storage.io.LogExecutor;
 import dev.quorate.ensemble.storage.io.NioDisk;
 import dev.quorate.ensemble.storage.io.StorageSettings;
 import dev.quorate.ensemble.zab.Entry;
@@ -41,19 +41,23 @@ final class CommittedLog {
     void add(int id, Path data, Path scratch) throws IOException {
         Path copy = Files.createTempDirectory(scratch, "disk");
         DataFolders.copy(data, copy);
-        var settings = new StorageSettings(copy.toString(), copy.toString(), id, "", "", false,
-                StorageSettings.Limits.DEFAULT, () -> 1);
-        var storage = FileStorage.open(new NioDisk(), new LogExecutor() {
-            @Override
-            public void execute(Runnable task) {
-                task.run();
-            }
+        var settings = new StorageSettings(
+                copy.toString(), copy.toString(), id, "", "", false, StorageSettings.Limits.DEFAULT, () -> 1);
+        var storage = FileStorage.open(
+                new NioDisk(),
+                new LogExecutor() {
+                    @Override
+                    public void execute(Runnable task) {
+                        task.run();
+                    }
 
-            @Override
-            public void close() {
-                // Every task has run.
-            }
-        }, Runnable::run, settings);
+                    @Override
+                    public void close() {
+                        // Every task has run.
+                    }
+                },
+                Runnable::run,
+                settings);
         RecoveredState recovered = storage.identity().recovered();
         if (!recovered.holes().isEmpty()) {
             throw new IllegalStateException(data + " lacks " + recovered.holes());
@@ -63,7 +67,8 @@ final class CommittedLog {
             var link = new Link(previous, entry);
             Link known = links.putIfAbsent(entry.zxid(), link);
             assertThat(known == null || known.equals(link))
-                    .as("member %d has %s, another member has %s", id, link, known).isTrue();
+                    .as("member %d has %s, another member has %s", id, link, known)
+                    .isTrue();
             previous = entry.zxid();
         }
         storage.close();
@@ -73,7 +78,7 @@ final class CommittedLog {
     /** Returns the log from its start up to the given committed zxid. */
     List<Entry> upTo(long zxid) {
         List<Entry> entries = new ArrayList<>();
-        for (long at = zxid; at != Zxid.NONE;) {
+        for (long at = zxid; at != Zxid.NONE; ) {
             Link link = links.get(at);
             if (link == null) {
                 throw new IllegalStateException("Transaction " + Zxid.text(at) + " is on no disk");
@@ -87,8 +92,10 @@ final class CommittedLog {
     @SuppressWarnings("unchecked") // The listener's only generic argument is a list of entries.
     private static List<Entry> entries(FileStorage storage, RecoveredState recovered) {
         List<Entry> read = new ArrayList<>();
-        storage.setListener((Storage.Listener) Proxy.newProxyInstance(Storage.Listener.class.getClassLoader(),
-                new Class<?>[]{Storage.Listener.class}, (proxy, method, arguments) -> {
+        storage.setListener((Storage.Listener) Proxy.newProxyInstance(
+                Storage.Listener.class.getClassLoader(),
+                new Class<?>[] {Storage.Listener.class},
+                (proxy, method, arguments) -> {
                     switch (method.getName()) {
                         case "historyRead" -> read.addAll((List<Entry>) arguments[1]);
                         case "failed" -> throw new IllegalStateException("" + arguments[0], (Exception) arguments[1]);

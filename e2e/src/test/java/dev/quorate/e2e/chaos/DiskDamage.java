@@ -25,8 +25,10 @@ final class DiskDamage {
     void wipe() throws IOException {
         List<Path> all;
         try (Stream<Path> walk = Files.walk(data)) {
-            all = walk.filter(path -> !path.equals(data) && !path.getFileName().toString().equals("myid"))
-                    .sorted(Comparator.reverseOrder()).toList();
+            all = walk.filter(path ->
+                            !path.equals(data) && !path.getFileName().toString().equals("myid"))
+                    .sorted(Comparator.reverseOrder())
+                    .toList();
         }
         for (Path path : all) {
             Files.delete(path);
@@ -52,7 +54,9 @@ final class DiskDamage {
 
     /** Cuts off the tail of the newest log segment, and describes what was lost. */
     String truncateLog() throws IOException {
-        Path newest = files(data).filter(path -> path.toString().contains("log")).max(Comparator.naturalOrder())
+        Path newest = files(data)
+                .filter(path -> path.toString().contains("log"))
+                .max(Comparator.naturalOrder())
                 .orElseThrow(() -> new IllegalStateException("no log in " + data));
         long used = used(newest);
         long end = used - Math.min(used, 1 + random.nextInt(2_000));
@@ -64,9 +68,13 @@ final class DiskDamage {
 
     private static Stream<Path> files(Path data) throws IOException {
         try (Stream<Path> walk = Files.walk(data)) {
-            return walk.filter(Files::isRegularFile)
-                    .filter(path -> !List.of("myid", "lock").contains(path.getFileName().toString()))
-                    .sorted().toList().stream();
+            return walk
+                    .filter(Files::isRegularFile)
+                    .filter(path ->
+                            !List.of("myid", "lock").contains(path.getFileName().toString()))
+                    .sorted()
+                    .toList()
+                    .stream();
         }
     }
 

@@ -42,6 +42,7 @@ class DisturbancesUnderLoadTest {
     private static final Duration LONG_DNS_CACHE = Duration.ofSeconds(30);
     /** Restored for later tests on the same cluster. */
     private static final Duration DEFAULT_DNS_CACHE = Duration.ofSeconds(5);
+
     private static final int CLIENTS = 4;
 
     private final Cluster cluster;
@@ -61,7 +62,8 @@ class DisturbancesUnderLoadTest {
     /** Runs after any selection of tests, so that a single scenario has its client history checked too. */
     @AfterAll
     void checkHistoryAndClose() throws InterruptedException {
-        try (cluster; ensemble) {
+        try (cluster;
+                ensemble) {
             ensemble.finish();
         }
     }
@@ -83,8 +85,11 @@ class DisturbancesUnderLoadTest {
         ensemble.scenario("a follower's Pod deleted", () -> {
             List<String> before = ensemble.uids();
             String leader = ensemble.leader();
-            String follower = ensemble.pods().stream().map(pod -> pod.getMetadata().getName())
-                    .filter(name -> !name.equals(leader)).findFirst().orElseThrow();
+            String follower = ensemble.pods().stream()
+                    .map(pod -> pod.getMetadata().getName())
+                    .filter(name -> !name.equals(leader))
+                    .findFirst()
+                    .orElseThrow();
             ensemble.pod(follower).delete();
             await().atMost(LoadedEnsemble.LIMIT).until(() -> !before.containsAll(ensemble.uids()));
             ensemble.awaitSettled(3);
@@ -125,7 +130,7 @@ class DisturbancesUnderLoadTest {
     @Order(4)
     void standbyOperatorFinishesAScale() {
         ensemble.scenario("the operator killed while it scales to 5 and back", () -> {
-            for (int replicas : new int[]{5, 3}) {
+            for (int replicas : new int[] {5, 3}) {
                 int members = ensemble.pods().size();
                 ensemble.resource().scale(replicas);
                 await().atMost(LoadedEnsemble.LIMIT).until(() -> ensemble.pods().size() != members);
@@ -164,7 +169,10 @@ class DisturbancesUnderLoadTest {
     @Test
     @Order(7)
     void rollingUpdateResumesAfterAnApiServerOutage() {
-        duringRollingUpdate("the API server unreachable for 60 s during a rolling update", "6", () -> cluster.cutOffApi(API_OUTAGE));
+        duringRollingUpdate(
+                "the API server unreachable for 60 s during a rolling update",
+                "6",
+                () -> cluster.cutOffApi(API_OUTAGE));
     }
 
     @Test
@@ -189,7 +197,8 @@ class DisturbancesUnderLoadTest {
             nodes.forEach(node -> cordon(node, true));
             evictAllFrom(nodes.getFirst());
             for (Pod pod : podsOn(nodes.getLast())) {
-                assertThat(ensemble.pod(pod.getMetadata().getName()).evict()).as("an eviction beyond the budget")
+                assertThat(ensemble.pod(pod.getMetadata().getName()).evict())
+                        .as("an eviction beyond the budget")
                         .isFalse();
             }
             cordon(nodes.getFirst(), false);
@@ -219,10 +228,14 @@ class DisturbancesUnderLoadTest {
         ensemble.change("{\"heal\":{\"replaceAfterSeconds\":60}}");
         String lost = ensemble.pods().getLast().getMetadata().getName();
         ensemble.scenario("a volume lost, its member replaced automatically", () -> {
-            cluster.client().persistentVolumeClaims().inNamespace(cluster.namespace()).withName("data-" + lost)
+            cluster.client()
+                    .persistentVolumeClaims()
+                    .inNamespace(cluster.namespace())
+                    .withName("data-" + lost)
                     .delete();
             ensemble.pod(lost).delete();
-            ensemble.awaitStatus(status -> status.members().stream().noneMatch(member -> member.pod().equals(lost)));
+            ensemble.awaitStatus(status ->
+                    status.members().stream().noneMatch(member -> member.pod().equals(lost)));
             ensemble.awaitSettled(3);
         });
         assertThat(ensemble.voters()).hasSize(3);
@@ -271,8 +284,11 @@ class DisturbancesUnderLoadTest {
             duringRollingUpdate("a rolling update with a DNS cache of 30 s", "8", () -> {});
             ensemble.outage("all Pods deleted with a DNS cache of 30 s", () -> {
                 List<String> before = ensemble.uids();
-                ensemble.pods().forEach(pod -> ensemble.pod(pod.getMetadata().getName()).delete());
-                await().atMost(LoadedEnsemble.LIMIT).until(() -> ensemble.uids().stream().noneMatch(before::contains));
+                ensemble.pods()
+                        .forEach(
+                                pod -> ensemble.pod(pod.getMetadata().getName()).delete());
+                await().atMost(LoadedEnsemble.LIMIT)
+                        .until(() -> ensemble.uids().stream().noneMatch(before::contains));
                 ensemble.awaitSettled(3);
             });
         } finally {
@@ -291,7 +307,8 @@ class DisturbancesUnderLoadTest {
             cluster.freeze(node);
             try {
                 ensemble.awaitStatus(status -> status.readyMembers() == 3
-                        && status.members().stream().noneMatch(member -> member.pod().equals(lost)));
+                        && status.members().stream()
+                                .noneMatch(member -> member.pod().equals(lost)));
                 ensemble.awaitWrites();
             } finally {
                 cluster.thaw(node);
@@ -332,12 +349,19 @@ class DisturbancesUnderLoadTest {
     }
 
     private List<Pod> podsOn(String node) {
-        return ensemble.pods().stream().filter(pod -> node.equals(pod.getSpec().getNodeName())).toList();
+        return ensemble.pods().stream()
+                .filter(pod -> node.equals(pod.getSpec().getNodeName()))
+                .toList();
     }
 
     private void cordon(String node, boolean cordoned) {
-        Clusters.edit(cluster.client().nodes().withName(node),
-                current -> new NodeBuilder(current).editSpec().withUnschedulable(cordoned).endSpec().build());
+        Clusters.edit(
+                cluster.client().nodes().withName(node),
+                current -> new NodeBuilder(current)
+                        .editSpec()
+                        .withUnschedulable(cordoned)
+                        .endSpec()
+                        .build());
     }
 
     private List<String> spareNodes() {
@@ -347,16 +371,20 @@ class DisturbancesUnderLoadTest {
     }
 
     private String nodeOfOneMember() {
-        return spareNodes().stream().filter(node -> podsOn(node).size() == 1).findFirst().orElseThrow();
+        return spareNodes().stream()
+                .filter(node -> podsOn(node).size() == 1)
+                .findFirst()
+                .orElseThrow();
     }
 
     private Map<String, Integer> restarts() {
-        return ensemble.pods().stream().collect(Collectors.toMap(pod -> pod.getMetadata().getUid(),
-                DisturbancesUnderLoadTest::restarts));
+        return ensemble.pods().stream()
+                .collect(Collectors.toMap(pod -> pod.getMetadata().getUid(), DisturbancesUnderLoadTest::restarts));
     }
 
     private static int restarts(Pod pod) {
         return pod.getStatus().getContainerStatuses().stream()
-                .mapToInt(status -> Objects.requireNonNullElse(status.getRestartCount(), 0)).sum();
+                .mapToInt(status -> Objects.requireNonNullElse(status.getRestartCount(), 0))
+                .sum();
     }
 }

@@ -37,25 +37,30 @@ class EachStepUnderLoadTest {
 
     @Test
     void everyUpdateHitsAConflict() throws Exception {
-        scaleAndRestart("a conflict at each update",
+        scaleAndRestart(
+                "a conflict at each update",
                 (server, members, isDone) -> FaultyOperators.withConflicts(server, isDone));
     }
 
     private void scaleAndRestart(String what, Operators operators) throws Exception {
-        try (var cluster = LocalCluster.start(folder); var ensemble = new LoadedEnsemble(cluster, "zk")) {
+        try (var cluster = LocalCluster.start(folder);
+                var ensemble = new LoadedEnsemble(cluster, "zk")) {
             String server = "http://" + cluster.client().getMasterUrl().getAuthority();
             cluster.startOperator();
             ensemble.start(3, CLIENTS);
             cluster.stopOperator();
             List<String> before = ensemble.uids();
             ensemble.scenario(what + ": to 5, to 3, and a rolling update", () -> {
-                for (String spec : List.of("{\"replicas\":5}", "{\"replicas\":3}",
-                        "{\"config\":{\"autopurge.snapRetainCount\":\"4\"}}")) {
+                for (String spec : List.of(
+                        "{\"replicas\":5}", "{\"replicas\":3}", "{\"config\":{\"autopurge.snapRetainCount\":\"4\"}}")) {
                     ensemble.change(spec);
                     int replicas = ensemble.resource().require().getSpec().replicas();
-                    assertThat(operators.work(server, ensemble::versionAndEpoch,
-                            () -> ensemble.isSettled(ensemble.status(), replicas)))
-                            .as("failures injected on the way to " + spec).isGreaterThan(5);
+                    assertThat(operators.work(
+                                    server,
+                                    ensemble::versionAndEpoch,
+                                    () -> ensemble.isSettled(ensemble.status(), replicas)))
+                            .as("failures injected on the way to " + spec)
+                            .isGreaterThan(5);
                     assertThat(ensemble.voters()).hasSize(replicas);
                 }
             });

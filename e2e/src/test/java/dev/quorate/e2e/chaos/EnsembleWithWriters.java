@@ -30,8 +30,8 @@ final class EnsembleWithWriters implements AutoCloseable {
     /** @param settings extra lines of every zoo.cfg */
     static EnsembleWithWriters start(Path folder, int writers, Map<String, String> settings)
             throws IOException, InterruptedException {
-        var written = new EnsembleWithWriters(EnsembleProcesses
-                .start(new EnsembleProcesses.Options(ServerKind.chosen(), folder, MEMBERS).with(settings)));
+        var written = new EnsembleWithWriters(EnsembleProcesses.start(
+                new EnsembleProcesses.Options(ServerKind.chosen(), folder, MEMBERS).with(settings)));
         try {
             for (int i = 0; i < writers; i++) {
                 MemberProcess member = written.ensemble.member(1 + i % MEMBERS);
@@ -57,9 +57,11 @@ final class EnsembleWithWriters implements AutoCloseable {
     /** Waits until each selected writer has had another write acknowledged. */
     void awaitWrites(Predicate<Writer> which) {
         long sinceNs = System.nanoTime();
-        await().atMost(LIMIT).pollInterval(Duration.ofMillis(20)).untilAsserted(() -> assertThat(writers)
-                .filteredOn(which)
-                .allMatch(writer -> writer.lastAcknowledgedNs() - sinceNs > 0, "has written"));
+        await().atMost(LIMIT)
+                .pollInterval(Duration.ofMillis(20))
+                .untilAsserted(() -> assertThat(writers)
+                        .filteredOn(which)
+                        .allMatch(writer -> writer.lastAcknowledgedNs() - sinceNs > 0, "has written"));
     }
 
     /** An action during which write gaps are measured. */
@@ -71,7 +73,12 @@ final class EnsembleWithWriters implements AutoCloseable {
     long longestGapMs(Predicate<Writer> which, Action action) throws Exception {
         writers.forEach(Writer::forgetGap);
         action.run();
-        return writers.stream().filter(which).mapToLong(Writer::longestGapNs).max().orElseThrow() / 1_000_000;
+        return writers.stream()
+                        .filter(which)
+                        .mapToLong(Writer::longestGapNs)
+                        .max()
+                        .orElseThrow()
+                / 1_000_000;
     }
 
     /** How often each writer's connection was lost so far. */
@@ -83,7 +90,9 @@ final class EnsembleWithWriters implements AutoCloseable {
 
     /** Fails if a selected writer was disconnected since the given counts, or any writer's session expired. */
     void checkConnections(Predicate<Writer> which, Map<Writer, Integer> since, String when) {
-        assertThat(writers).as("connections, %s", when).filteredOn(which)
+        assertThat(writers)
+                .as("connections, %s", when)
+                .filteredOn(which)
                 .allMatch(writer -> writer.disconnects() == since.getOrDefault(writer, -1), "stayed connected");
         assertThat(writers).as("sessions, %s", when).noneMatch(Writer::expired);
     }

@@ -1,15 +1,11 @@
 package dev.quorate.e2e.chaos;
 
-import dev.quorate.admin.AdminClient;
-import dev.quorate.admin.RequestRefusedException;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.quorate.admin.AdminClient;
+import dev.quorate.admin.RequestRefusedException;
 import dev.quorate.e2e.process.MemberProcess;
-import java.io.IOException;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -56,6 +52,7 @@ class FailoverTest {
 
         /** The median gap must stay below this plus {@value #CALM_GAPS} times the usual gap. */
         private final long limitMs;
+
         private final int longRounds;
 
         Trigger(int longRounds, long limitMs) {
@@ -86,7 +83,8 @@ class FailoverTest {
         for (int round = 0; round < (FULL ? end.longRounds : SHORT_ROUNDS); round++) {
             ensemble.awaitWrites(writer -> true);
             MemberProcess leader = ensemble.members().awaitLeader(EnsembleWithWriters.LIMIT);
-            Predicate<Writer> stays = end == Trigger.COMMAND ? writer -> true : writer -> writer.member() != leader.id();
+            Predicate<Writer> stays =
+                    end == Trigger.COMMAND ? writer -> true : writer -> writer.member() != leader.id();
             calmMs.add(ensemble.longestGapMs(stays, () -> {
                 for (int i = 0; i < CALM_WRITES; i++) {
                     ensemble.awaitWrites(writer -> true);
@@ -104,15 +102,20 @@ class FailoverTest {
             ensemble.checkConnections(stays, before, "round " + round);
         }
         System.out.printf("%s: longest gaps of writes, ms: %s, before: %s%n", end, gapsMs, calmMs);
-        assertThat(median(gapsMs)).as("median of the gaps %s; before: %s", gapsMs, calmMs)
+        assertThat(median(gapsMs))
+                .as("median of the gaps %s; before: %s", gapsMs, calmMs)
                 .isLessThan(end.limitMs + CALM_GAPS * median(calmMs));
         if (end == Trigger.SIGTERM) {
             // The gap alone does not distinguish a hand-over from a kill. On a busy machine some hand-overs time out.
-            assertThat(followedSuccessor).as("leaders that followed their successor before they exited")
-                    .filteredOn(followed -> followed).hasSizeGreaterThan(gapsMs.size() / 2);
+            assertThat(followedSuccessor)
+                    .as("leaders that followed their successor before they exited")
+                    .filteredOn(followed -> followed)
+                    .hasSizeGreaterThan(gapsMs.size() / 2);
         }
         if (FULL && end == Trigger.SIGTERM) {
-            assertThat(median(shutdownsMs)).as("from SIGTERM to exit: %s ms", shutdownsMs).isLessThan(2_000);
+            assertThat(median(shutdownsMs))
+                    .as("from SIGTERM to exit: %s ms", shutdownsMs)
+                    .isLessThan(2_000);
         }
     }
 
@@ -131,13 +134,21 @@ class FailoverTest {
                 followedSuccessor.add(log.lastIndexOf("FOLLOWING in epoch") > log.lastIndexOf("LEADING in epoch"));
             }
             case COMMAND -> {
-                assertThat(admin.handOver(leader.adminAddress(), "wrong")).failsWithin(EnsembleWithWriters.LIMIT)
-.withThrowableThat().havingCause().isInstanceOfSatisfying(RequestRefusedException.class,
-refused -> assertThat(refused.status()).isEqualTo(401));
+                assertThat(admin.handOver(leader.adminAddress(), "wrong"))
+                        .failsWithin(EnsembleWithWriters.LIMIT)
+                        .withThrowableThat()
+                        .havingCause()
+                        .isInstanceOfSatisfying(
+                                RequestRefusedException.class,
+                                refused -> assertThat(refused.status()).isEqualTo(401));
                 // On a busy machine both followers can be out of sync for a moment, and the command is refused.
-                await().atMost(EnsembleWithWriters.LIMIT).pollInterval(Duration.ofMillis(20)).untilAsserted(() -> assertThat(admin.handOver(leader.adminAddress(), TOKEN))
-.succeedsWithin(EnsembleWithWriters.LIMIT));
-                await().atMost(EnsembleWithWriters.LIMIT).pollInterval(Duration.ofMillis(20)).ignoreExceptions()
+                await().atMost(EnsembleWithWriters.LIMIT)
+                        .pollInterval(Duration.ofMillis(20))
+                        .untilAsserted(() -> assertThat(admin.handOver(leader.adminAddress(), TOKEN))
+                                .succeedsWithin(EnsembleWithWriters.LIMIT));
+                await().atMost(EnsembleWithWriters.LIMIT)
+                        .pollInterval(Duration.ofMillis(20))
+                        .ignoreExceptions()
                         .until(() -> ensemble.members().leader().id() != leader.id());
             }
         }

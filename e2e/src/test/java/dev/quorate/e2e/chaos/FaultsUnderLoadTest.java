@@ -1,13 +1,12 @@
 package dev.quorate.e2e.chaos;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
 import dev.quorate.admin.AdminClient;
 import dev.quorate.admin.MemberStatus;
 import dev.quorate.admin.MemberStatus.Role;
 import dev.quorate.admin.ReconfigRequest;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.quorate.e2e.load.HistoryClient;
 import dev.quorate.e2e.process.EnsembleProcesses;
 import dev.quorate.e2e.process.MemberProcess;
@@ -20,10 +19,6 @@ import dev.quorate.sim.history.Op;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest.BodyPublishers;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -66,6 +61,7 @@ class FaultsUnderLoadTest {
     private final Map<Fault, Integer> injected = new EnumMap<>(Fault.class);
     /** The members that have not been removed. */
     private final List<MemberProcess> members = new CopyOnWriteArrayList<>();
+
     private final CommittedLog log = new CommittedLog();
     private EnsembleProcesses ensemble;
 
@@ -86,8 +82,13 @@ class FaultsUnderLoadTest {
     void start() throws Exception {
         Path token = Files.writeString(folder.resolve("admin.token"), TOKEN);
         ensemble = EnsembleProcesses.start(new EnsembleProcesses.Options(ServerKind.QUORATE, folder, 3)
-                .with(Map.of("snapCount", "2000", "autopurge.snapRetainCount", "1000",
-                        "quorate.adminTokenFile", token.toString())));
+                .with(Map.of(
+                        "snapCount",
+                        "2000",
+                        "autopurge.snapRetainCount",
+                        "1000",
+                        "quorate.adminTokenFile",
+                        token.toString())));
         members.addAll(ensemble.members());
         for (int i = 0; i < CLIENTS; i++) {
             clients.add(new HistoryClient(i, this::addresses, seed));
@@ -128,11 +129,15 @@ class FaultsUnderLoadTest {
             fired.addAll(client.fired());
         }
         awaitEqual();
-        Files.write(folder.resolve("history.txt"), ops.stream().map(Op::toString).toList());
+        Files.write(
+                folder.resolve("history.txt"), ops.stream().map(Op::toString).toList());
         HistoryChecker.check(ops, fired, List.of(), UnknownWriteResolver.resolve(ops, committed()), Map.of());
-        System.out.printf("seed %d: %d operations, %d of unknown outcome, %d sessions lost, faults %s%n", seed,
+        System.out.printf(
+                "seed %d: %d operations, %d of unknown outcome, %d sessions lost, faults %s%n",
+                seed,
                 ops.size(),
-                ops.stream().filter(op -> op.done() == null).count(), clients.stream().mapToInt(HistoryClient::expired).sum(),
+                ops.stream().filter(op -> op.done() == null).count(),
+                clients.stream().mapToInt(HistoryClient::expired).sum(),
                 injected);
     }
 
@@ -169,10 +174,11 @@ class FaultsUnderLoadTest {
             }
             case PAUSE_ONE -> paused(any);
             case PAUSE_THE_LEADER -> paused(leader);
-            case WIPE_A_DISK -> damaged(any, disk -> {
-                disk.wipe();
-                return "its disk was wiped";
-            });
+            case WIPE_A_DISK ->
+                damaged(any, disk -> {
+                    disk.wipe();
+                    return "its disk was wiped";
+                });
             case FLIP_A_BIT -> damaged(any, disk -> "it flipped " + disk.flipBit());
             case CUT_A_LOG -> damaged(any, disk -> "it lost " + disk.truncateLog());
             case THREE_TO_FIVE_TO_THREE -> reconfigured();
@@ -213,12 +219,14 @@ class FaultsUnderLoadTest {
     private String reconfigured() throws Exception {
         List<MemberProcess> joining = List.of(ensemble.join(), ensemble.join());
         members.addAll(joining);
-        change(ReconfigRequest.incremental(joining.stream().map(MemberProcess::serverLine).toList(), List.of()));
+        change(ReconfigRequest.incremental(
+                joining.stream().map(MemberProcess::serverLine).toList(), List.of()));
         awaitHealed("members " + joining.get(0).id() + " and " + joining.get(1).id() + " joined");
         List<MemberProcess> shuffled = new ArrayList<>(members);
         Collections.shuffle(shuffled, random);
         List<MemberProcess> leaving = shuffled.subList(0, 2);
-        change(ReconfigRequest.incremental(List.of(), leaving.stream().map(MemberProcess::id).toList()));
+        change(ReconfigRequest.incremental(
+                List.of(), leaving.stream().map(MemberProcess::id).toList()));
         members.removeAll(leaving);
         leaving.forEach(MemberProcess::kill);
         return "members " + leaving.get(0).id() + " and " + leaving.get(1).id() + " left";
@@ -226,24 +234,37 @@ class FaultsUnderLoadTest {
 
     /** Retries until the reconfig succeeds. Repeating a completed reconfig has no effect. */
     private void change(ReconfigRequest request) {
-        await(request + ", seed " + seed).atMost(HEALED_WITHIN).pollInterval(Duration.ofMillis(200)).ignoreExceptions()
-                .until(() -> ADMIN.reconfig(ensemble.leader().adminAddress(), TOKEN, request).get() != null);
+        await(request + ", seed " + seed)
+                .atMost(HEALED_WITHIN)
+                .pollInterval(Duration.ofMillis(200))
+                .ignoreExceptions()
+                .until(() -> ADMIN.reconfig(ensemble.leader().adminAddress(), TOKEN, request)
+                                .get()
+                        != null);
     }
 
     private List<InetSocketAddress> addresses() {
-        return members.stream().map(
-                member -> new InetSocketAddress(InetAddress.getLoopbackAddress(), member.clientPort())).toList();
+        return members.stream()
+                .map(member -> new InetSocketAddress(InetAddress.getLoopbackAddress(), member.clientPort()))
+                .toList();
     }
 
     /** Waits until all members vote, are in sync in the same epoch, and have one leader. */
     private void awaitHealed(String after) {
-        await(after + ", seed " + seed).atMost(HEALED_WITHIN).pollInterval(Duration.ofMillis(100)).untilAsserted(() -> {
-            List<MemberStatus> all = statuses();
-            assertThat(all).extracting(MemberStatus::role).containsOnly(Role.LEADER, Role.FOLLOWER)
-                    .containsOnlyOnce(Role.LEADER);
-            assertThat(all).extracting(MemberStatus::epoch).containsOnly(all.getFirst().epoch());
-            assertThat(all).allMatch(MemberStatus::inSync, "is in sync");
-        });
+        await(after + ", seed " + seed)
+                .atMost(HEALED_WITHIN)
+                .pollInterval(Duration.ofMillis(100))
+                .untilAsserted(() -> {
+                    List<MemberStatus> all = statuses();
+                    assertThat(all)
+                            .extracting(MemberStatus::role)
+                            .containsOnly(Role.LEADER, Role.FOLLOWER)
+                            .containsOnlyOnce(Role.LEADER);
+                    assertThat(all)
+                            .extracting(MemberStatus::epoch)
+                            .containsOnly(all.getFirst().epoch());
+                    assertThat(all).allMatch(MemberStatus::inSync, "is in sync");
+                });
     }
 
     private List<MemberStatus> statuses() {
@@ -252,7 +273,9 @@ class FaultsUnderLoadTest {
 
     private void awaitWrites(String after) {
         long sinceNs = System.nanoTime();
-        await(after + ", seed " + seed).atMost(HEALED_WITHIN).pollInterval(Duration.ofMillis(50))
+        await(after + ", seed " + seed)
+                .atMost(HEALED_WITHIN)
+                .pollInterval(Duration.ofMillis(50))
                 .until(() -> {
                     clients.forEach(HistoryClient::check);
                     return clients.stream().allMatch(client -> client.lastWriteNs() - sinceNs > 0);
@@ -262,7 +285,10 @@ class FaultsUnderLoadTest {
     private void awaitEqual() {
         await("all members are equal").atMost(HEALED_WITHIN).untilAsserted(() -> {
             List<MemberStatus> all = statuses();
-            assertThat(all.stream().map(status -> status.appliedZxid() + " " + status.digest()).distinct()).hasSize(1);
+            assertThat(all.stream()
+                            .map(status -> status.appliedZxid() + " " + status.digest())
+                            .distinct())
+                    .hasSize(1);
         });
     }
 }

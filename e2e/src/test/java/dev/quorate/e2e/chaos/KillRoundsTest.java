@@ -123,10 +123,14 @@ class KillRoundsTest {
     private void check(MemberProcess member) throws Exception {
         CountDownLatch connected = new CountDownLatch(1);
         try (ZooKeeper client = new ZooKeeper(member.clientAddress(), 10_000, event -> connected.countDown())) {
-            assertThat(connected.await(LIMIT_SECONDS, TimeUnit.SECONDS)).as("connected").isTrue();
+            assertThat(connected.await(LIMIT_SECONDS, TimeUnit.SECONDS))
+                    .as("connected")
+                    .isTrue();
             CountDownLatch synced = new CountDownLatch(1);
             client.sync("/", (rc, path, context) -> synced.countDown(), null);
-            assertThat(synced.await(LIMIT_SECONDS, TimeUnit.SECONDS)).as("synced").isTrue();
+            assertThat(synced.await(LIMIT_SECONDS, TimeUnit.SECONDS))
+                    .as("synced")
+                    .isTrue();
             for (Writer writer : ensemble.writers()) {
                 check(client, writer, "member " + member.id());
             }
@@ -137,11 +141,15 @@ class KillRoundsTest {
         List<Writer.Acknowledged> acknowledged = writer.acknowledged();
         Set<String> present = new HashSet<>(client.getChildren(writer.parent(), false));
         int name = writer.parent().length() + 1;
-        assertThat(acknowledged).as(where).allMatch(write -> present.contains(write.path().substring(name)), "is there")
+        assertThat(acknowledged)
+                .as(where)
+                .allMatch(write -> present.contains(write.path().substring(name)), "is there")
                 .isSortedAccordingTo((a, b) -> Long.compare(a.zxid(), b.zxid()));
         int unchecked = checkedBefore.getOrDefault(writer.parent(), 0);
         List<Writer.Acknowledged> since = acknowledged.subList(unchecked, acknowledged.size());
-        assertThat(zxids(client, since)).as(where).isEqualTo(since.stream().map(Writer.Acknowledged::zxid).toList());
+        assertThat(zxids(client, since))
+                .as(where)
+                .isEqualTo(since.stream().map(Writer.Acknowledged::zxid).toList());
     }
 
     /** Reads the creation zxids of these znodes in one pipeline. A missing znode gives 0. */
@@ -150,8 +158,11 @@ class KillRoundsTest {
         for (Writer.Acknowledged write : writes) {
             CompletableFuture<Long> answer = new CompletableFuture<>();
             answers.add(answer);
-            client.exists(write.path(), false,
-                    (code, path, context, stat) -> answer.complete(stat == null ? 0 : stat.getCzxid()), null);
+            client.exists(
+                    write.path(),
+                    false,
+                    (code, path, context, stat) -> answer.complete(stat == null ? 0 : stat.getCzxid()),
+                    null);
         }
         List<Long> zxids = new ArrayList<>();
         for (CompletableFuture<Long> answer : answers) {

@@ -53,7 +53,8 @@ class LifeCycleUnderLoadTest {
     /** Runs after any selection of tests, so that a single scenario has its client history checked too. */
     @AfterAll
     void checkHistoryAndClose() throws InterruptedException {
-        try (cluster; ensemble) {
+        try (cluster;
+                ensemble) {
             ensemble.finish();
         }
     }
@@ -90,8 +91,7 @@ class LifeCycleUnderLoadTest {
         assertThat(pvcs).as("retained PVCs are not reused").isGreaterThan(4);
         ensemble.change("{\"storage\":{\"claimPolicy\":\"Delete\"}}");
         ensemble.scenario("scaled from 4 to 3", () -> ensemble.scale(3));
-        await("PVCs retained earlier stay").atMost(LoadedEnsemble.LIMIT)
-                .until(() -> ensemble.pvcCount() == pvcs - 1);
+        await("PVCs retained earlier stay").atMost(LoadedEnsemble.LIMIT).until(() -> ensemble.pvcCount() == pvcs - 1);
     }
 
     /** The autoscaler's bounds need no metrics server. */
@@ -99,9 +99,18 @@ class LifeCycleUnderLoadTest {
     @Order(4)
     void horizontalPodAutoscalerScalesTheEnsemble() {
         assumeTrue(cluster.client().hasApiGroup("autoscaling", false), "skipped: this cluster has no autoscalers");
-        var autoscaler = cluster.client().resource(new HorizontalPodAutoscalerBuilder().withNewMetadata().withName("zk")
-                .withNamespace(cluster.namespace()).endMetadata().withNewSpec().withMinReplicas(4).withMaxReplicas(4)
-                .withNewScaleTargetRef("quorate.dev/v1alpha1", "Ensemble", "zk").endSpec().build());
+        var autoscaler = cluster.client()
+                .resource(new HorizontalPodAutoscalerBuilder()
+                        .withNewMetadata()
+                        .withName("zk")
+                        .withNamespace(cluster.namespace())
+                        .endMetadata()
+                        .withNewSpec()
+                        .withMinReplicas(4)
+                        .withMaxReplicas(4)
+                        .withNewScaleTargetRef("quorate.dev/v1alpha1", "Ensemble", "zk")
+                        .endSpec()
+                        .build());
         ensemble.scenario("scaled to 4 by an autoscaler, and back by hand", () -> {
             autoscaler.create();
             ensemble.awaitSettled(4);
@@ -117,17 +126,25 @@ class LifeCycleUnderLoadTest {
         List<String> before = ensemble.uids();
         ensemble.scenario("a bad image, then reverted", () -> {
             ensemble.change("{\"image\":\"registry.invalid/none:1\"}");
-            ensemble.awaitStatus(
-                    status -> LoadedEnsemble.is(status, "Ready", Condition.Status.False, "RollHalted"));
-            assertThat(ensemble.uids().stream().filter(before::contains).toList()).as("untouched").hasSize(2);
-            assertThat(cluster.client().v1().events().inNamespace(cluster.namespace()).list().getItems())
+            ensemble.awaitStatus(status -> LoadedEnsemble.is(status, "Ready", Condition.Status.False, "RollHalted"));
+            assertThat(ensemble.uids().stream().filter(before::contains).toList())
+                    .as("untouched")
+                    .hasSize(2);
+            assertThat(cluster.client()
+                            .v1()
+                            .events()
+                            .inNamespace(cluster.namespace())
+                            .list()
+                            .getItems())
                     .anyMatch(event -> event.getReason().equals("RollHalted")
                             && event.getInvolvedObject().getName().equals("zk"));
             ensemble.awaitWrites();
             ensemble.change("{\"image\":\"" + cluster.image() + "\"}");
             ensemble.awaitSettled(3);
         });
-        assertThat(ensemble.uids().stream().filter(before::contains).toList()).as("untouched").hasSize(2);
+        assertThat(ensemble.uids().stream().filter(before::contains).toList())
+                .as("untouched")
+                .hasSize(2);
     }
 
     @Test
@@ -163,14 +180,19 @@ class LifeCycleUnderLoadTest {
         String lost = ensemble.pods().getLast().getMetadata().getName();
         String id = lost.substring(lost.lastIndexOf('-') + 1);
         ensemble.scenario("a volume lost, its member replaced", () -> {
-            cluster.client().persistentVolumeClaims().inNamespace(cluster.namespace()).withName("data-" + lost)
+            cluster.client()
+                    .persistentVolumeClaims()
+                    .inNamespace(cluster.namespace())
+                    .withName("data-" + lost)
                     .delete();
             ensemble.pod(lost).delete();
-            ensemble.awaitStatus(
-                    status -> LoadedEnsemble.is(status, "Degraded", Condition.Status.True, "ClaimLost"));
-            ensemble.resource().patch(PatchContext.of(PatchType.JSON_MERGE),
-                    "{\"metadata\":{\"annotations\":{\"quorate.dev/replace\":\"" + id + "\"}}}");
-            ensemble.awaitStatus(status -> status.members().stream().noneMatch(member -> member.pod().equals(lost)));
+            ensemble.awaitStatus(status -> LoadedEnsemble.is(status, "Degraded", Condition.Status.True, "ClaimLost"));
+            ensemble.resource()
+                    .patch(
+                            PatchContext.of(PatchType.JSON_MERGE),
+                            "{\"metadata\":{\"annotations\":{\"quorate.dev/replace\":\"" + id + "\"}}}");
+            ensemble.awaitStatus(status ->
+                    status.members().stream().noneMatch(member -> member.pod().equals(lost)));
             ensemble.awaitSettled(3);
         });
         assertThat(ensemble.voters()).hasSize(3).doesNotContain(Integer.valueOf(id));
@@ -184,27 +206,40 @@ class LifeCycleUnderLoadTest {
             ensemble.change("{\"image\":\"" + cluster.nextImage() + "\"}");
             ensemble.awaitSettled(3);
         });
-        assertThat(ensemble.pods()).extracting(pod -> pod.getSpec().getContainers().getFirst().getImage())
+        assertThat(ensemble.pods())
+                .extracting(pod -> pod.getSpec().getContainers().getFirst().getImage())
                 .containsOnly(cluster.nextImage());
     }
 
     @Test
     @Order(10)
     void expandsVolumes() {
-        assumeTrue(Boolean.TRUE.equals(StorageClasses.defaultOne(cluster.client()).getAllowVolumeExpansion()),
+        assumeTrue(
+                Boolean.TRUE.equals(StorageClasses.defaultOne(cluster.client()).getAllowVolumeExpansion()),
                 "skipped: volumes of the default StorageClass do not grow");
         ensemble.scenario("volumes grown", () -> {
             ensemble.change("{\"storage\":{\"size\":\"1500Mi\"}}");
-            await().atMost(LoadedEnsemble.LIMIT).until(() -> cluster.client().persistentVolumeClaims()
-                    .inNamespace(cluster.namespace()).list().getItems().stream()
-                    .filter(pvc -> uses(pvc.getMetadata().getName()))
-                    .allMatch(pvc -> new Quantity("1500Mi").equals(pvc.getStatus().getCapacity().get("storage"))));
+            await().atMost(LoadedEnsemble.LIMIT)
+                    .until(() ->
+                            cluster
+                                    .client()
+                                    .persistentVolumeClaims()
+                                    .inNamespace(cluster.namespace())
+                                    .list()
+                                    .getItems()
+                                    .stream()
+                                    .filter(pvc -> uses(pvc.getMetadata().getName()))
+                                    .allMatch(pvc -> new Quantity("1500Mi")
+                                            .equals(pvc.getStatus()
+                                                    .getCapacity()
+                                                    .get("storage"))));
             ensemble.awaitSettled(3);
         });
     }
 
     private boolean uses(String pvc) {
-        return ensemble.pods().stream().anyMatch(pod -> pvc.equals("data-" + pod.getMetadata().getName()));
+        return ensemble.pods().stream()
+                .anyMatch(pod -> pvc.equals("data-" + pod.getMetadata().getName()));
     }
 
     @Test
@@ -233,9 +268,15 @@ class LifeCycleUnderLoadTest {
             ensemble.change("{\"storage\":{\"className\":\"" + storageClass + "\"}}");
             ensemble.awaitSettled(3);
         });
-        assertThat(ensemble.status().members()).hasSize(3)
-                .extracting(member -> cluster.client().persistentVolumeClaims().inNamespace(cluster.namespace())
-                        .withName("data-" + member.pod()).get().getSpec().getStorageClassName())
+        assertThat(ensemble.status().members())
+                .hasSize(3)
+                .extracting(member -> cluster.client()
+                        .persistentVolumeClaims()
+                        .inNamespace(cluster.namespace())
+                        .withName("data-" + member.pod())
+                        .get()
+                        .getSpec()
+                        .getStorageClassName())
                 .containsOnly(storageClass);
     }
 }

@@ -1,10 +1,9 @@
 package dev.quorate.e2e.chaos;
 
-import dev.quorate.admin.MalformedBodyException;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+
+import dev.quorate.admin.MalformedBodyException;
 import dev.quorate.crds.Condition;
 import dev.quorate.crds.Ensemble;
 import dev.quorate.crds.EnsembleStatus;
@@ -47,6 +46,7 @@ final class LoadedEnsemble implements AutoCloseable {
     /** The limit for scales, rolling updates and drains. The short forms share the machine with other tests. */
     private static final Duration PLANNED_GAP = Duration.ofMillis(
             Long.getLong("quorate.test.gapMs", Boolean.getBoolean("quorate.full") ? 1000 : FAULT_GAP.toMillis()));
+
     private static final Duration OUTAGE = Duration.ofSeconds(90);
     private static final int CLIENT_PORT = 2181;
     private static final int LOOKUP_INTERVAL_MS = 200;
@@ -59,6 +59,7 @@ final class LoadedEnsemble implements AutoCloseable {
     private final Map<String, InetSocketAddress> addresses = new ConcurrentHashMap<>();
     /** Looks up the members in the background, so that a slow API server does not show as a write gap. */
     private final ScheduledExecutorService memberLookup = Executors.newSingleThreadScheduledExecutor();
+
     private volatile List<InetSocketAddress> members = List.of();
     private boolean unchecked;
 
@@ -70,7 +71,9 @@ final class LoadedEnsemble implements AutoCloseable {
 
     /** Creates the resource, as {@code kubectl apply} does. */
     void create(int replicas) {
-        client.resource(Clusters.ensemble(cluster, name, replicas)).fieldManager("scenario").serverSideApply();
+        client.resource(Clusters.ensemble(cluster, name, replicas))
+                .fieldManager("scenario")
+                .serverSideApply();
     }
 
     /** Creates the resource if needed, waits until it is settled, and starts the clients. */
@@ -81,7 +84,8 @@ final class LoadedEnsemble implements AutoCloseable {
             }
             awaitSettled(replicas);
         });
-        var unused = memberLookup.scheduleWithFixedDelay(() -> members = findMembers(), 0, LOOKUP_INTERVAL_MS, TimeUnit.MILLISECONDS);
+        var unused = memberLookup.scheduleWithFixedDelay(
+                () -> members = findMembers(), 0, LOOKUP_INTERVAL_MS, TimeUnit.MILLISECONDS);
         for (int i = 0; i < load; i++) {
             clients.add(new HistoryClient(i, () -> members, 1));
             clients.getLast().start();
@@ -145,13 +149,22 @@ final class LoadedEnsemble implements AutoCloseable {
             ops.addAll(load.finish());
             fired.addAll(load.fired());
         }
-        await("all members are equal").atMost(LIMIT).until(() -> pods().stream()
-                .map(pod -> cluster.memberStatus(pod.getMetadata().getName()))
-                .map(status -> status.appliedZxid() + " " + status.digest()).distinct()
-                .count() == 1);
+        await("all members are equal")
+                .atMost(LIMIT)
+                .until(() -> pods().stream()
+                                .map(pod ->
+                                        cluster.memberStatus(pod.getMetadata().getName()))
+                                .map(status -> status.appliedZxid() + " " + status.digest())
+                                .distinct()
+                                .count()
+                        == 1);
         System.out.print(scenarios.table(ops));
-        System.out.printf("%d operations, %d of unknown outcome, %d events, %d lock acquisitions, %d sessions expired%n",
-                ops.size(), ops.stream().filter(op -> op.done() == null).count(), fired.size(), lockAcquisitions(),
+        System.out.printf(
+                "%d operations, %d of unknown outcome, %d events, %d lock acquisitions, %d sessions expired%n",
+                ops.size(),
+                ops.stream().filter(op -> op.done() == null).count(),
+                fired.size(),
+                lockAcquisitions(),
                 expired());
         check(ops, fired);
         assertThat(fired).isNotEmpty();
@@ -165,7 +178,11 @@ final class LoadedEnsemble implements AutoCloseable {
         } catch (HistoryViolation violation) {
             var kept = Path.of("target", name + "-" + System.currentTimeMillis() + ".history");
             try {
-                Files.write(kept, Stream.concat(ops.stream(), fired.stream()).map(Object::toString).toList());
+                Files.write(
+                        kept,
+                        Stream.concat(ops.stream(), fired.stream())
+                                .map(Object::toString)
+                                .toList());
             } catch (IOException e) {
                 violation.addSuppressed(e);
             }
@@ -201,7 +218,11 @@ final class LoadedEnsemble implements AutoCloseable {
     }
 
     List<Pod> pods() {
-        return client.pods().inNamespace(cluster.namespace()).withLabel("quorate.dev/ensemble", name).list().getItems();
+        return client.pods()
+                .inNamespace(cluster.namespace())
+                .withLabel("quorate.dev/ensemble", name)
+                .list()
+                .getItems();
     }
 
     List<String> uids() {
@@ -239,8 +260,12 @@ final class LoadedEnsemble implements AutoCloseable {
 
     /** The number of PVCs, including those of removed members. */
     int pvcCount() {
-        return client.persistentVolumeClaims().inNamespace(cluster.namespace()).withLabel("quorate.dev/ensemble", name)
-                .list().getItems().size();
+        return client.persistentVolumeClaims()
+                .inNamespace(cluster.namespace())
+                .withLabel("quorate.dev/ensemble", name)
+                .list()
+                .getItems()
+                .size();
     }
 
     void awaitSettled(int replicas) {
@@ -249,10 +274,12 @@ final class LoadedEnsemble implements AutoCloseable {
 
     /** True if the status reports the current spec as reached and no surplus Pod is left. */
     boolean isSettled(EnsembleStatus status, int replicas) {
-        return status.readyMembers() == replicas && status.members().size() == replicas
+        return status.readyMembers() == replicas
+                && status.members().size() == replicas
                 && is(status, "Ready", Condition.Status.True, "AllMembersServe")
                 && is(status, "Progressing", Condition.Status.False, "Settled")
-                && status.observedGeneration() == resource().require().getMetadata().getGeneration()
+                && status.observedGeneration()
+                        == resource().require().getMetadata().getGeneration()
                 && pods().size() == replicas;
     }
 
@@ -265,8 +292,10 @@ final class LoadedEnsemble implements AutoCloseable {
     }
 
     static boolean is(EnsembleStatus status, String type, Condition.Status value, String reason) {
-        return status.conditions().stream().anyMatch(condition -> condition.type().equals(type)
-                && condition.status() == value && condition.reason().equals(reason));
+        return status.conditions().stream()
+                .anyMatch(condition -> condition.type().equals(type)
+                        && condition.status() == value
+                        && condition.reason().equals(reason));
     }
 
     /** Waits until every client has had another write acknowledged. */
@@ -282,7 +311,8 @@ final class LoadedEnsemble implements AutoCloseable {
     private List<InetSocketAddress> findMembers() {
         try {
             List<Pod> pods = pods().stream()
-                    .filter(pod -> pod.getStatus() != null && pod.getStatus().getPodIP() != null).toList();
+                    .filter(pod -> pod.getStatus() != null && pod.getStatus().getPodIP() != null)
+                    .toList();
             List<Pod> ready = pods.stream().filter(LoadedEnsemble::isReady).toList();
             return (ready.isEmpty() ? pods : ready).stream().map(this::address).toList();
         } catch (RuntimeException unansweredOrPodGone) {
@@ -291,15 +321,18 @@ final class LoadedEnsemble implements AutoCloseable {
     }
 
     static boolean isReady(Pod pod) {
-        return pod.getMetadata().getDeletionTimestamp() == null && pod.getStatus().getConditions().stream()
-                .anyMatch(condition -> condition.getType().equals("Ready") && condition.getStatus().equals("True"));
+        return pod.getMetadata().getDeletionTimestamp() == null
+                && pod.getStatus().getConditions().stream()
+                        .anyMatch(condition -> condition.getType().equals("Ready")
+                                && condition.getStatus().equals("True"));
     }
 
     private InetSocketAddress address(Pod pod) {
         return addresses.computeIfAbsent(pod.getMetadata().getUid(), uid -> {
-            String[] hostAndPort = cluster.connectString(List.of(pod.getMetadata().getName())).split(":");
-            return new InetSocketAddress(hostAndPort[0],
-                    hostAndPort.length > 1 ? Integer.parseInt(hostAndPort[1]) : CLIENT_PORT);
+            String[] hostAndPort =
+                    cluster.connectString(List.of(pod.getMetadata().getName())).split(":");
+            return new InetSocketAddress(
+                    hostAndPort[0], hostAndPort.length > 1 ? Integer.parseInt(hostAndPort[1]) : CLIENT_PORT);
         });
     }
 }

@@ -18,14 +18,17 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("cluster")
 @Tag("timed")
 @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
-@EnabledIfSystemProperty(named = "quorate.test.before", matches = ".+",
+@EnabledIfSystemProperty(
+        named = "quorate.test.before",
+        matches = ".+",
         disabledReason = "-Dquorate.test.before names no previous release")
 class OperatorUpgradeTest {
     private static final int CLIENTS = 4;
 
     @Test
     void chartUpgradeRestartsNoMember(@TempDir Path folder) throws Exception {
-        try (var cluster = Clusters.open(folder); var ensemble = new LoadedEnsemble(cluster, "zk")) {
+        try (var cluster = Clusters.open(folder);
+                var ensemble = new LoadedEnsemble(cluster, "zk")) {
             assumeTrue(cluster.startOlderOperator(), "skipped: this cluster has no chart to upgrade");
             create(cluster);
             ensemble.start(3, CLIENTS);
@@ -51,7 +54,10 @@ class OperatorUpgradeTest {
         var ensemble = new GenericKubernetesResource();
         ensemble.setApiVersion("quorate.dev/v1alpha1");
         ensemble.setKind("Ensemble");
-        ensemble.setMetadata(new ObjectMetaBuilder().withName("zk").withNamespace(cluster.namespace()).build());
+        ensemble.setMetadata(new ObjectMetaBuilder()
+                .withName("zk")
+                .withNamespace(cluster.namespace())
+                .build());
         ensemble.setAdditionalProperty("spec", Map.of("replicas", 3, "image", cluster.olderImage()));
         cluster.client().resource(ensemble).create();
     }

@@ -45,13 +45,17 @@ final class ScenarioTimeline {
 
     /** A Markdown table with one row for each scenario. */
     String table(List<Op> ops) {
-        var table = new StringBuilder(
-                "| scenario | seconds | writes | p50 ms | longest gap ms |\n|---|---|---|---|---|\n");
+        var table =
+                new StringBuilder("| scenario | seconds | writes | p50 ms | longest gap ms |\n|---|---|---|---|---|\n");
         for (Window window : windows) {
             List<Op> within = within(window, ops);
-            table.append("| %s | %.1f | %d | %.1f | %d |%n".formatted(window.what,
-                    (window.toNs - window.fromNs) / 1e9, within.size(), median(within).toNanos() / 1e6,
-                    longestGap(window, ops).toMillis()));
+            table.append("| %s | %.1f | %d | %.1f | %d |%n"
+                    .formatted(
+                            window.what,
+                            (window.toNs - window.fromNs) / 1e9,
+                            within.size(),
+                            median(within).toNanos() / 1e6,
+                            longestGap(window, ops).toMillis()));
         }
         return table.toString();
     }
@@ -59,8 +63,11 @@ final class ScenarioTimeline {
     /** Fails if a write gap exceeds its scenario's limit, or the median write exceeds a tenth of that limit. */
     void checkGaps(List<Op> ops) {
         for (Window window : windows) {
-            assertThat(longestGap(window, ops)).as("longest gap: " + window.what).isLessThan(window.longestGap);
-            assertThat(median(within(window, ops))).as("median write: " + window.what)
+            assertThat(longestGap(window, ops))
+                    .as("longest gap: " + window.what)
+                    .isLessThan(window.longestGap);
+            assertThat(median(within(window, ops)))
+                    .as("median write: " + window.what)
                     .isLessThan(window.longestGap.dividedBy(10));
         }
     }
@@ -70,8 +77,12 @@ final class ScenarioTimeline {
     }
 
     private static Duration median(List<Op> writes) {
-        return Duration.ofNanos(writes.stream().mapToLong(op -> doneNs(op) - op.invokedNs()).sorted()
-                .skip(writes.size() / 2).findFirst().orElse(0));
+        return Duration.ofNanos(writes.stream()
+                .mapToLong(op -> doneNs(op) - op.invokedNs())
+                .sorted()
+                .skip(writes.size() / 2)
+                .findFirst()
+                .orElse(0));
     }
 
     /**
@@ -81,7 +92,10 @@ final class ScenarioTimeline {
     private static Duration longestGap(Window window, List<Op> ops) {
         long lastNs = window.fromNs;
         long longestNs = 0;
-        for (long doneNs : within(window, ops).stream().mapToLong(ScenarioTimeline::doneNs).sorted().toArray()) {
+        for (long doneNs : within(window, ops).stream()
+                .mapToLong(ScenarioTimeline::doneNs)
+                .sorted()
+                .toArray()) {
             longestNs = Math.max(longestNs, doneNs - lastNs);
             lastNs = doneNs;
         }
@@ -93,6 +107,8 @@ final class ScenarioTimeline {
     }
 
     private static List<Op> writes(List<Op> ops) {
-        return ops.stream().filter(op -> op.call() instanceof Call.Write && op.succeeded()).toList();
+        return ops.stream()
+                .filter(op -> op.call() instanceof Call.Write && op.succeeded())
+                .toList();
     }
 }

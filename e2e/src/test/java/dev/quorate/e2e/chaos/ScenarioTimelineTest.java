@@ -41,7 +41,13 @@ class ScenarioTimelineTest {
         var nowNs = new AtomicLong();
         var scenarios = new ScenarioTimeline(nowNs::get);
         scenarios.add("a restart", Duration.ofSeconds(1), () -> nowNs.set(MILLISECONDS.toNanos(2000)));
-        scenarios.checkGaps(LongStream.of(doneMs).mapToObj(ms -> new Op(1, ms, MILLISECONDS.toNanos(ms - tookMs),
-                new Call.Delete("/a", -1), new Op.Done(MILLISECONDS.toNanos(ms), ms, 0, Result.NONE))).toList());
+        scenarios.checkGaps(LongStream.of(doneMs)
+                .mapToObj(ms -> new Op(
+                        1,
+                        ms,
+                        MILLISECONDS.toNanos(ms - tookMs),
+                        new Call.Delete("/a", -1),
+                        new Op.Done(MILLISECONDS.toNanos(ms), ms, 0, Result.NONE)))
+                .toList());
     }
 }

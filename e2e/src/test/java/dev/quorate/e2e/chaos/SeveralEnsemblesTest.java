@@ -54,7 +54,9 @@ class SeveralEnsemblesTest {
     /** Runs after any selection of tests, so that a single scenario has its client history checked too. */
     @AfterAll
     void checkHistoryAndClose() throws InterruptedException {
-        try (cluster; kept; deleted) {
+        try (cluster;
+                kept;
+                deleted) {
             kept.finish();
             deleted.finish();
         }
@@ -63,7 +65,9 @@ class SeveralEnsemblesTest {
     @Test
     @Order(1)
     void bothAreUpdatedConcurrently() {
-        List<String> before = List.of(kept.uids(), deleted.uids()).stream().flatMap(List::stream).toList();
+        List<String> before = List.of(kept.uids(), deleted.uids()).stream()
+                .flatMap(List::stream)
+                .toList();
         kept.scenario("two rolling updates at once", () -> {
             kept.change("{\"config\":{\"autopurge.snapRetainCount\":\"4\"}}");
             deleted.change("{\"config\":{\"autopurge.snapRetainCount\":\"5\"}}");

@@ -148,8 +148,12 @@ final class Writer implements Watcher, AutoCloseable {
         String path = parent + "/" + String.format("%08d", next++);
         Stat stat = new Stat();
         try {
-            client.create(path, path.getBytes(java.nio.charset.StandardCharsets.UTF_8), ZooDefs.Ids.OPEN_ACL_UNSAFE,
-                    CreateMode.PERSISTENT, stat);
+            client.create(
+                    path,
+                    path.getBytes(java.nio.charset.StandardCharsets.UTF_8),
+                    ZooDefs.Ids.OPEN_ACL_UNSAFE,
+                    CreateMode.PERSISTENT,
+                    stat);
             synchronized (acknowledged) {
                 acknowledged.add(new Acknowledged(path, stat.getCzxid()));
             }

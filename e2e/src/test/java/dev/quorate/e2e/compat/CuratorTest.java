@@ -52,7 +52,8 @@ class CuratorTest {
 
     @Test
     void mutexIsExclusiveAndReentrant() throws Exception {
-        try (var first = client(1); var second = client(3)) {
+        try (var first = client(1);
+                var second = client(3)) {
             var mine = new InterProcessMutex(first, "/mutex");
             var theirs = new InterProcessMutex(second, "/mutex");
             mine.acquire();
@@ -67,13 +68,21 @@ class CuratorTest {
 
     @Test
     void lockIsReleasedWhenItsHolderIsKilled() throws Exception {
-        var holder = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:TieredStopAtLevel=1", "-cp",
-                EnsembleProcesses.ownClassPath(), LockHolder.class.getName(), ensemble.connectString(), "/killed",
-                Integer.toString(SESSION_TIMEOUT_MS)).redirectError(ProcessBuilder.Redirect.DISCARD).start();
+        var holder = new ProcessBuilder(
+                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        "-XX:TieredStopAtLevel=1",
+                        "-cp",
+                        EnsembleProcesses.ownClassPath(),
+                        LockHolder.class.getName(),
+                        ensemble.connectString(),
+                        "/killed",
+                        Integer.toString(SESSION_TIMEOUT_MS))
+                .redirectError(ProcessBuilder.Redirect.DISCARD)
+                .start();
         try (var waiting = client(2);
                 var out = new BufferedReader(new InputStreamReader(holder.getInputStream(), UTF_8))) {
-            assertThat(out.lines().filter("held"::equals).findFirst()).as("the other process holds the lock")
+            assertThat(out.lines().filter("held"::equals).findFirst())
+                    .as("the other process holds the lock")
                     .isPresent();
             var mutex = new InterProcessMutex(waiting, "/killed");
             assertThat(mutex.acquire(200, TimeUnit.MILLISECONDS)).isFalse();
@@ -104,19 +113,22 @@ class CuratorTest {
     void persistentNodeIsRecreatedAfterDeletion() throws Exception {
         try (var first = client(1);
                 var second = client(3);
-                var node = new PersistentNode(first, CreateMode.EPHEMERAL, false, "/persistent",
-                        "kept".getBytes(UTF_8))) {
+                var node =
+                        new PersistentNode(first, CreateMode.EPHEMERAL, false, "/persistent", "kept".getBytes(UTF_8))) {
             node.start();
             assertThat(node.waitForInitialCreate(30, TimeUnit.SECONDS)).isTrue();
             second.sync().forPath("/persistent");
             second.delete().forPath("/persistent");
-            await().atMost(LIMIT).ignoreExceptions()
+            await().atMost(LIMIT)
+                    .ignoreExceptions()
                     .until(() -> new String(second.getData().forPath("/persistent"), UTF_8).equals("kept"));
         }
     }
 
     private CuratorFramework client(int member) {
-        var client = CuratorFrameworkFactory.newClient(ensemble.member(member).clientAddress(), SESSION_TIMEOUT_MS,
+        var client = CuratorFrameworkFactory.newClient(
+                ensemble.member(member).clientAddress(),
+                SESSION_TIMEOUT_MS,
                 15_000,
                 new ExponentialBackoffRetry(100, 5));
         client.start();

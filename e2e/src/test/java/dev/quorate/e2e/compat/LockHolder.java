@@ -13,8 +13,8 @@ final class LockHolder {
     private LockHolder() {}
 
     public static void main(String[] args) throws Exception {
-        var client = CuratorFrameworkFactory.newClient(args[0], Integer.parseInt(args[2]), 15_000,
-                new RetryOneTime(1000));
+        var client =
+                CuratorFrameworkFactory.newClient(args[0], Integer.parseInt(args[2]), 15_000, new RetryOneTime(1000));
         client.start();
         new InterProcessMutex(client, args[1]).acquire();
         System.out.println("held");

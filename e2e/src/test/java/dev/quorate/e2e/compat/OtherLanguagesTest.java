@@ -2,7 +2,6 @@ package dev.quorate.e2e.compat;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.quorate.e2e.process.EnsembleProcesses;
 import java.io.IOException;
@@ -11,7 +10,6 @@ import java.nio.file.Path;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -34,8 +32,10 @@ class OtherLanguagesTest {
     @Test
     void kazooWorks(EnsembleProcesses ensemble) throws Exception {
         var python = PYTHON.resolve("bin/python");
-        require("python3 with venv, and " + KAZOO, python + " -c 'import kazoo' || (python3 -m venv " + PYTHON + " && " + python
-                + " -m pip install --quiet " + KAZOO + ")");
+        require(
+                "python3 with venv, and " + KAZOO,
+                python + " -c 'import kazoo' || (python3 -m venv " + PYTHON + " && " + python
+                        + " -m pip install --quiet " + KAZOO + ")");
         program("kazoo_check.py");
         assertPasses("kazoo", python + " kazoo_check.py " + ensemble.connectString());
     }
@@ -51,13 +51,16 @@ class OtherLanguagesTest {
     void cClientWorks(EnsembleProcesses ensemble) throws Exception {
         require("a C compiler and libzookeeper-mt-dev", "echo '#include <zookeeper/zookeeper.h>' | cc -E -");
         program("c_check.c");
-        assertPasses("c", "cc -DTHREADED -o c_check c_check.c -lzookeeper_mt -lpthread && ./c_check "
-                + ensemble.connectString());
+        assertPasses(
+                "c",
+                "cc -DTHREADED -o c_check c_check.c -lzookeeper_mt -lpthread && ./c_check " + ensemble.connectString());
     }
 
     private void require(String tools, String setUp) throws IOException, InterruptedException {
         var result = run(setUp);
-        assertThat(result.code()).as("This test needs %s: %s", tools, result.output()).isZero();
+        assertThat(result.code())
+                .as("This test needs %s: %s", tools, result.output())
+                .isZero();
     }
 
     private void program(String name) throws IOException {
@@ -74,8 +77,11 @@ class OtherLanguagesTest {
 
     private Result run(String command) throws IOException, InterruptedException {
         var output = folder.resolve("output");
-        var process = new ProcessBuilder("sh", "-c", command).directory(folder.toFile()).redirectErrorStream(true)
-                .redirectOutput(output.toFile()).start();
+        var process = new ProcessBuilder("sh", "-c", command)
+                .directory(folder.toFile())
+                .redirectErrorStream(true)
+                .redirectOutput(output.toFile())
+                .start();
         if (!process.waitFor(LIMIT_SECONDS, TimeUnit.SECONDS)) {
             process.descendants().forEach(ProcessHandle::destroyForcibly);
             process.destroyForcibly().waitFor();

@@ -15,9 +15,8 @@ final class SharedEnsemble implements ParameterResolver {
         static Running start() {
             try {
                 var folder = Files.createDirectories(Path.of("target", "compat"));
-                return new Running(EnsembleProcesses
-                        .start(new EnsembleProcesses.Options(ServerKind.chosen(),
-                                Files.createTempDirectory(folder, "ensemble"), 3)));
+                return new Running(EnsembleProcesses.start(new EnsembleProcesses.Options(
+                        ServerKind.chosen(), Files.createTempDirectory(folder, "ensemble"), 3)));
             } catch (java.io.IOException | InterruptedException failed) {
                 throw new IllegalStateException("the ensemble did not start", failed);
             }
@@ -36,7 +35,9 @@ final class SharedEnsemble implements ParameterResolver {
 
     @Override
     public Object resolveParameter(ParameterContext parameter, ExtensionContext context) {
-        return context.getRoot().getStore(Namespace.create(SharedEnsemble.class))
-                .computeIfAbsent(Running.class, key -> Running.start(), Running.class).processes();
+        return context.getRoot()
+                .getStore(Namespace.create(SharedEnsemble.class))
+                .computeIfAbsent(Running.class, key -> Running.start(), Running.class)
+                .processes();
     }
 }

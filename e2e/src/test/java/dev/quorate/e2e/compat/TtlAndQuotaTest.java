@@ -49,8 +49,8 @@ class TtlAndQuotaTest {
             assertThat(stat.getEphemeralOwner()).isZero();
             assertThat(stat.getDataLength()).isEqualTo(DATA.length);
 
-            List<OpResult> results =
-                    client.multi(List.of(Op.create("/long/s-", DATA, OPEN_ACL_UNSAFE, PERSISTENT_SEQUENTIAL_WITH_TTL, 50)));
+            List<OpResult> results = client.multi(
+                    List.of(Op.create("/long/s-", DATA, OPEN_ACL_UNSAFE, PERSISTENT_SEQUENTIAL_WITH_TTL, 50)));
             assertThat(((OpResult.CreateResult) results.getFirst()).getPath()).isEqualTo("/long/s-0000000000");
             await().atMost(LIMIT).until(() -> client.getChildren("/long", false).isEmpty());
         }
@@ -58,19 +58,23 @@ class TtlAndQuotaTest {
 
     @Test
     void zkCliManagesAHardQuota() throws Exception {
-        try (var ensemble = start(Map.of("enforceQuota", "true")); var client = connect(ensemble)) {
+        try (var ensemble = start(Map.of("enforceQuota", "true"));
+                var client = connect(ensemble)) {
             client.create("/app", DATA, OPEN_ACL_UNSAFE, PERSISTENT);
             zkCli(client, new SetQuotaCommand(), "setquota -N 2 /app");
             zkCli(client, new SetQuotaCommand(), "setquota -b 5 /app");
             client.create("/app/1", DATA, OPEN_ACL_UNSAFE, PERSISTENT);
             assertThatThrownBy(() -> client.create("/app/2", DATA, OPEN_ACL_UNSAFE, PERSISTENT))
                     .isInstanceOf(KeeperException.QuotaExceededException.class);
-            assertThat(zkCli(client, new ListQuotaCommand(), "listquota /app")).contains(
-                    "Output quota for /app count=-1,bytes=5=;byteHardLimit=-1;countHardLimit=2",
-                    "Output stat for /app count=2,bytes=8");
-            await().atMost(LIMIT).untilAsserted(() -> assertThat(ensemble.member(1).log()).content()
-                    .contains("to 8 bytes, above the soft quota of 5", "to 3 znodes, above the hard quota of 2")
-                    .doesNotContain("ephemeral"));
+            assertThat(zkCli(client, new ListQuotaCommand(), "listquota /app"))
+                    .contains(
+                            "Output quota for /app count=-1,bytes=5=;byteHardLimit=-1;countHardLimit=2",
+                            "Output stat for /app count=2,bytes=8");
+            await().atMost(LIMIT)
+                    .untilAsserted(() -> assertThat(ensemble.member(1).log())
+                            .content()
+                            .contains("to 8 bytes, above the soft quota of 5", "to 3 znodes, above the hard quota of 2")
+                            .doesNotContain("ephemeral"));
 
             zkCli(client, new DelQuotaCommand(), "delquota /app");
             assertThat(client.getChildren("/zookeeper/quota", false)).isEmpty();
@@ -80,19 +84,25 @@ class TtlAndQuotaTest {
 
     @Test
     void ttlZnodesAndHardQuotasAreOffByDefault() throws Exception {
-        try (var ensemble = start(Map.of()); var client = connect(ensemble)) {
+        try (var ensemble = start(Map.of());
+                var client = connect(ensemble)) {
             assertThatThrownBy(() -> client.create("/t", DATA, OPEN_ACL_UNSAFE, PERSISTENT_WITH_TTL, null, 50))
                     .isInstanceOf(KeeperException.UnimplementedException.class);
-            assertThatThrownBy(() -> client.multi(
-                    List.of(Op.check("/", -1), Op.create("/t", DATA, OPEN_ACL_UNSAFE, PERSISTENT_WITH_TTL, 50))))
-                    .isInstanceOfSatisfying(KeeperException.class, failure -> assertThat(failure.getResults())
-                            .extracting(result -> ((OpResult.ErrorResult) result).getErr()).containsExactly(0, -6));
+            assertThatThrownBy(() -> client.multi(List.of(
+                            Op.check("/", -1), Op.create("/t", DATA, OPEN_ACL_UNSAFE, PERSISTENT_WITH_TTL, 50))))
+                    .isInstanceOfSatisfying(
+                            KeeperException.class,
+                            failure -> assertThat(failure.getResults())
+                                    .extracting(result -> ((OpResult.ErrorResult) result).getErr())
+                                    .containsExactly(0, -6));
 
             client.create("/app", DATA, OPEN_ACL_UNSAFE, PERSISTENT);
             zkCli(client, new SetQuotaCommand(), "setquota -N 1 /app");
             client.create("/app/1", DATA, OPEN_ACL_UNSAFE, PERSISTENT);
-            await().atMost(LIMIT).untilAsserted(
-                    () -> assertThat(ensemble.member(1).log()).content().contains("(extendedTypesEnabled)", "(enforceQuota)"));
+            await().atMost(LIMIT)
+                    .untilAsserted(() -> assertThat(ensemble.member(1).log())
+                            .content()
+                            .contains("(extendedTypesEnabled)", "(enforceQuota)"));
         }
     }
 

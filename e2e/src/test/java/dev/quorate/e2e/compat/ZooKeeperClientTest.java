@@ -58,7 +58,8 @@ class ZooKeeperClientTest {
 
     @Test
     void writeIsVisibleOnAnotherMemberAfterSync() throws Exception {
-        try (var writer = connect(1); var reader = connect(2)) {
+        try (var writer = connect(1);
+                var reader = connect(2)) {
             writer.create("/shared", bytes("value"), Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
             sync(reader, "/shared");
             assertThat(reader.getData("/shared", false, null)).isEqualTo(bytes("value"));
@@ -86,7 +87,8 @@ class ZooKeeperClientTest {
 
     @Test
     void childWatchFiresOnce() throws Exception {
-        try (var watcher = connect(1); var writer = connect(3)) {
+        try (var watcher = connect(1);
+                var writer = connect(3)) {
             writer.create("/parent", bytes(""), Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
             sync(watcher, "/parent");
             var events = new CopyOnWriteArrayList<WatchedEvent>();
@@ -102,7 +104,8 @@ class ZooKeeperClientTest {
 
     @Test
     void sequentialNamesGrowAcrossMembers() throws Exception {
-        try (var first = connect(1); var second = connect(2)) {
+        try (var first = connect(1);
+                var second = connect(2)) {
             first.create("/queue", bytes(""), Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
             sync(second, "/queue");
             var names = List.of(sequential(first), sequential(second), sequential(first), sequential(second));
@@ -114,12 +117,13 @@ class ZooKeeperClientTest {
     void multiIsAtomic() throws Exception {
         try (var client = connect(1)) {
             client.create("/multi", bytes(""), Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
-            assertThatThrownBy(() -> client
-                    .multi(List.of(Op.create("/multi/a", bytes(""), Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT),
+            assertThatThrownBy(() -> client.multi(List.of(
+                            Op.create("/multi/a", bytes(""), Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT),
                             Op.check("/multi", 7))))
                     .isInstanceOf(KeeperException.BadVersionException.class);
             assertThat(client.getChildren("/multi", false)).isEmpty();
-            client.multi(List.of(Op.create("/multi/a", bytes(""), Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT),
+            client.multi(List.of(
+                    Op.create("/multi/a", bytes(""), Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT),
                     Op.setData("/multi", bytes("1"), 0)));
             assertThat(client.getChildren("/multi", false)).containsExactly("a");
         }
@@ -127,18 +131,24 @@ class ZooKeeperClientTest {
 
     @Test
     void persistentRecursiveWatchSeesEveryChange() throws Exception {
-        try (var watcher = connect(1); var writer = connect(2)) {
+        try (var watcher = connect(1);
+                var writer = connect(2)) {
             var events = new CopyOnWriteArrayList<String>();
-            watcher.addWatch("/tree", event -> events.add(event.getType() + " " + event.getPath()),
+            watcher.addWatch(
+                    "/tree",
+                    event -> events.add(event.getType() + " " + event.getPath()),
                     AddWatchMode.PERSISTENT_RECURSIVE);
             writer.create("/tree", bytes(""), Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
             writer.create("/tree/leaf", bytes(""), Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
             writer.setData("/tree/leaf", bytes("1"), -1);
             writer.delete("/tree/leaf", -1);
             await().atMost(Duration.ofSeconds(10)).until(() -> events.size() == 4);
-            assertThat(events).containsExactly("NodeCreated /tree", "NodeCreated /tree/leaf",
-                    "NodeDataChanged /tree/leaf",
-                    "NodeDeleted /tree/leaf");
+            assertThat(events)
+                    .containsExactly(
+                            "NodeCreated /tree",
+                            "NodeCreated /tree/leaf",
+                            "NodeDataChanged /tree/leaf",
+                            "NodeDeleted /tree/leaf");
         }
     }
 
@@ -146,19 +156,25 @@ class ZooKeeperClientTest {
     void sessionResumesOnAnotherMemberWithItsEphemerals() throws Exception {
         try (var owner = connect(1)) {
             owner.create("/resumed", bytes(""), Ids.OPEN_ACL_UNSAFE, CreateMode.EPHEMERAL);
-            try (var resumed = new ZooKeeper(ensemble.member(2).clientAddress(), SESSION_TIMEOUT_MS, event -> {},
+            try (var resumed = new ZooKeeper(
+                    ensemble.member(2).clientAddress(),
+                    SESSION_TIMEOUT_MS,
+                    event -> {},
                     owner.getSessionId(),
                     owner.getSessionPasswd())) {
-                await().atMost(Duration.ofSeconds(20)).until(() -> resumed.getState().isConnected());
+                await().atMost(Duration.ofSeconds(20))
+                        .until(() -> resumed.getState().isConnected());
                 assertThat(resumed.getSessionId()).isEqualTo(owner.getSessionId());
-                assertThat(resumed.exists("/resumed", false).getEphemeralOwner()).isEqualTo(owner.getSessionId());
+                assertThat(resumed.exists("/resumed", false).getEphemeralOwner())
+                        .isEqualTo(owner.getSessionId());
             }
         }
     }
 
     @Test
     void digestAclKeepsOthersOut() throws Exception {
-        try (var owner = connect(1); var other = connect(1)) {
+        try (var owner = connect(1);
+                var other = connect(1)) {
             owner.addAuthInfo("digest", bytes("user:secret"));
             owner.create("/private", bytes("secret"), Ids.CREATOR_ALL_ACL, CreateMode.PERSISTENT);
             assertThatThrownBy(() -> other.getData("/private", false, null))
@@ -175,7 +191,9 @@ class ZooKeeperClientTest {
                 connected.countDown();
             }
         });
-        assertThat(connected.await(20, TimeUnit.SECONDS)).as("connected to member %s", member).isTrue();
+        assertThat(connected.await(20, TimeUnit.SECONDS))
+                .as("connected to member %s", member)
+                .isTrue();
         return client;
     }
 

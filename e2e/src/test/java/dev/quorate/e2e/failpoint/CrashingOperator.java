@@ -21,7 +21,8 @@ final class CrashingOperator {
      */
     static @Nullable String work(String server, FaultInjectingProxy.Rules rules, BooleanSupplier isDone)
             throws Exception {
-        try (var proxy = FaultInjectingProxy.open(server, rules); var connection = ModelCluster.connect(proxy.url())) {
+        try (var proxy = FaultInjectingProxy.open(server, rules);
+                var connection = ModelCluster.connect(proxy.url())) {
             var killed = new CompletableFuture<Void>();
             var running = CompletableFuture.runAsync(() -> run(connection, proxy, killed), Thread::startVirtualThread);
             try {

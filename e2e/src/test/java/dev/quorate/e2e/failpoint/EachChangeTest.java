@@ -32,7 +32,8 @@ class EachChangeTest {
     /** Every change fails once. The operator must retry soon and succeed. */
     @ParameterizedTest
     @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "NONE")
-    void lifeCycleCompletesWhenEveryCallFailsOnce(FaultInjectingProxy.Failure failure, @TempDir Path folder) throws Exception {
+    void lifeCycleCompletesWhenEveryCallFailsOnce(FaultInjectingProxy.Failure failure, @TempDir Path folder)
+            throws Exception {
         try (var cluster = ModelCluster.start(folder, "127.79." + NETWORKS.getAndIncrement());
                 var proxy = FaultInjectingProxy.open(cluster.url(), FaultInjectingProxy.Rules.failing(failure));
                 var connection = ModelCluster.connect(proxy.url());
@@ -40,7 +41,8 @@ class EachChangeTest {
             assertThat(operator.httpPort()).isEmpty();
             new LifecycleScenarios(cluster).runAll((what, isDone) -> reach(proxy, what, isDone));
             assertThat(proxy.slowestStatusRetry()).isLessThan(SOON);
-            assertThat(proxy.slowestStatusRetry().isPositive()).isEqualTo(failure != FaultInjectingProxy.Failure.UNREADABLE);
+            assertThat(proxy.slowestStatusRetry().isPositive())
+                    .isEqualTo(failure != FaultInjectingProxy.Failure.UNREADABLE);
         }
     }
 
@@ -55,9 +57,11 @@ class EachChangeTest {
     @Test
     void lifeCycleCompletesWhenEachOperatorDiesAfterOneChange(@TempDir Path folder) throws Exception {
         try (var cluster = ModelCluster.start(folder, "127.78.0")) {
-            new LifecycleScenarios(cluster).runAll((what, isDone) -> assertThat(
-                    FaultyOperators.crashingAfterEachChange(cluster.url(), cluster.members()::state, isDone))
-                    .as("operators until " + what).isGreaterThan(10));
+            new LifecycleScenarios(cluster)
+                    .runAll((what, isDone) -> assertThat(FaultyOperators.crashingAfterEachChange(
+                                    cluster.url(), cluster.members()::state, isDone))
+                            .as("operators until " + what)
+                            .isGreaterThan(10));
         }
     }
 }

@@ -58,7 +58,8 @@ final class FaultInjectingProxy implements AutoCloseable {
 
         private byte[] body() {
             return "{\"kind\":\"Status\",\"apiVersion\":\"v1\",\"status\":\"Failure\",\"message\":\"%s\",\"code\":%d}"
-                    .formatted(this, code).getBytes(StandardCharsets.UTF_8);
+                    .formatted(this, code)
+                    .getBytes(StandardCharsets.UTF_8);
         }
     }
 
@@ -67,7 +68,12 @@ final class FaultInjectingProxy implements AutoCloseable {
      *
      * @param members returns the members' state, which changes with every admin command
      */
-    record Rules(int calls, boolean countReads, boolean staleLists, String staleVersion, Failure failure,
+    record Rules(
+            int calls,
+            boolean countReads,
+            boolean staleLists,
+            String staleVersion,
+            Failure failure,
             Supplier<String> members) {
         private Rules(int calls, boolean countReads, boolean staleLists, String staleVersion, Failure failure) {
             this(calls, countReads, staleLists, staleVersion, failure, () -> "");
@@ -108,15 +114,28 @@ final class FaultInjectingProxy implements AutoCloseable {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final Pattern COLLECTION = Pattern.compile("/namespaces/[^/]+/([a-z]+)$");
     private static final Pattern OBJECT = Pattern.compile("/namespaces/[^/]+/[a-z]+/[^/]+$");
-    private static final Map<String, String> KINDS = Map.of("pods", "v1 Pod", "persistentvolumeclaims",
-            "v1 PersistentVolumeClaim", "services", "v1 Service", "configmaps", "v1 ConfigMap", "secrets", "v1 Secret",
-            "serviceaccounts", "v1 ServiceAccount", "poddisruptionbudgets", "policy/v1 PodDisruptionBudget");
+    private static final Map<String, String> KINDS = Map.of(
+            "pods",
+            "v1 Pod",
+            "persistentvolumeclaims",
+            "v1 PersistentVolumeClaim",
+            "services",
+            "v1 Service",
+            "configmaps",
+            "v1 ConfigMap",
+            "secrets",
+            "v1 Secret",
+            "serviceaccounts",
+            "v1 ServiceAccount",
+            "poddisruptionbudgets",
+            "policy/v1 PodDisruptionBudget");
 
     private final String server;
     private final Rules rules;
     private final String initialMemberState;
     private final HttpServer http;
-    private final HttpClient client = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+    private final HttpClient client =
+            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
     private final AtomicInteger counted = new AtomicInteger();
     private final AtomicInteger staleListsServed = new AtomicInteger();
@@ -134,8 +153,8 @@ final class FaultInjectingProxy implements AutoCloseable {
     }
 
     static FaultInjectingProxy open(String server, Rules rules) throws IOException {
-        var proxy = new FaultInjectingProxy(server, rules,
-                HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0));
+        var proxy = new FaultInjectingProxy(
+                server, rules, HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0));
         proxy.http.createContext("/", proxy::pass);
         proxy.http.setExecutor(proxy.threads);
         proxy.http.start();
@@ -237,7 +256,8 @@ final class FaultInjectingProxy implements AutoCloseable {
 
     /** Events and dry runs change nothing that the next operator reads. */
     private static boolean isChange(HttpExchange exchange) {
-        return !exchange.getRequestMethod().equals("GET") && !exchange.getRequestURI().getPath().contains("/events")
+        return !exchange.getRequestMethod().equals("GET")
+                && !exchange.getRequestURI().getPath().contains("/events")
                 && !String.valueOf(exchange.getRequestURI().getQuery()).contains("dryRun=");
     }
 
@@ -273,8 +293,10 @@ final class FaultInjectingProxy implements AutoCloseable {
     private HttpRequest forwarded(HttpExchange exchange, byte[] sent) {
         var request = HttpRequest.newBuilder(URI.create(server + exchange.getRequestURI()))
                 .method(exchange.getRequestMethod(), BodyPublishers.ofByteArray(sent));
-        Stream.of("Content-Type", "Accept").filter(exchange.getRequestHeaders()::containsKey)
-                .forEach(name -> request.header(name, exchange.getRequestHeaders().getFirst(name)));
+        Stream.of("Content-Type", "Accept")
+                .filter(exchange.getRequestHeaders()::containsKey)
+                .forEach(name ->
+                        request.header(name, exchange.getRequestHeaders().getFirst(name)));
         return request.build();
     }
 
@@ -309,7 +331,8 @@ final class FaultInjectingProxy implements AutoCloseable {
     private static String call(HttpExchange exchange, byte[] sent) throws IOException {
         String method = exchange.getRequestMethod();
         // The path of a creation does not name the object.
-        String name = method.equals("POST") ? JSON.readTree(sent).at("/metadata/name").asText() : "";
+        String name =
+                method.equals("POST") ? JSON.readTree(sent).at("/metadata/name").asText() : "";
         return method + " " + exchange.getRequestURI().getPath() + " " + name;
     }
 
@@ -319,9 +342,12 @@ final class FaultInjectingProxy implements AutoCloseable {
 
     /** True for the first list of a kind that allows a stale answer. */
     private boolean isStale(HttpExchange exchange) {
-        return rules.staleLists() && exchange.getRequestMethod().equals("GET") && !isWatch(exchange)
+        return rules.staleLists()
+                && exchange.getRequestMethod().equals("GET")
+                && !isWatch(exchange)
                 && String.valueOf(exchange.getRequestURI().getQuery()).contains("resourceVersion=0")
-                && KINDS.containsKey(plural(exchange)) && listed.add(plural(exchange));
+                && KINDS.containsKey(plural(exchange))
+                && listed.add(plural(exchange));
     }
 
     private static String plural(HttpExchange exchange) {

@@ -33,8 +33,8 @@ class LifeCycleFailpointTest {
     /** Gives each test its own range of Pod addresses. */
     private static final AtomicInteger NETWORKS = new AtomicInteger();
 
-    private static final int STEP = Integer.getInteger("quorate.calls.step",
-            Boolean.getBoolean("quorate.full") ? 13 : 29);
+    private static final int STEP =
+            Integer.getInteger("quorate.calls.step", Boolean.getBoolean("quorate.full") ? 13 : 29);
 
     private ModelCluster cluster;
     private LifecycleScenarios scenarios;
@@ -75,8 +75,11 @@ class LifeCycleFailpointTest {
         for (int calls = 1; died; calls += STEP) {
             String image = "model:" + calls;
             died = disturbed(ModelCluster.ensemble(3, image), calls);
-            assertThat(cluster.pods()).as("killed after call " + calls).hasSize(3)
-                    .allMatch(pod -> pod.getSpec().getContainers().getFirst().getImage().equals(image));
+            assertThat(cluster.pods())
+                    .as("killed after call " + calls)
+                    .hasSize(3)
+                    .allMatch(pod ->
+                            pod.getSpec().getContainers().getFirst().getImage().equals(image));
         }
         assertThat(cluster.members().quorumLosses()).isEmpty();
     }
@@ -90,7 +93,10 @@ class LifeCycleFailpointTest {
             int replacedId = replaced++;
             scenarios.replace(replacedId);
             died = disturbed(() -> scenarios.isSettledWithout(List.of(replacedId)), calls);
-            assertThat(cluster.members().voters()).as("killed after call " + calls).hasSize(3).doesNotContain(replacedId);
+            assertThat(cluster.members().voters())
+                    .as("killed after call " + calls)
+                    .hasSize(3)
+                    .doesNotContain(replacedId);
             assertThat(cluster.pods()).hasSize(3);
         }
         assertThat(cluster.members().quorumLosses()).isEmpty();
@@ -105,7 +111,9 @@ class LifeCycleFailpointTest {
             List<Integer> lost = scenarios.loseQuorum();
             scenarios.authorizeRecovery(lost);
             died = disturbed(() -> scenarios.isSettledWithout(lost), calls);
-            assertThat(cluster.members().voters()).as("killed after call " + calls).hasSize(3);
+            assertThat(cluster.members().voters())
+                    .as("killed after call " + calls)
+                    .hasSize(3);
         }
         assertThat(cluster.kubelet().bootstraps()).hasSize(1);
     }
@@ -117,7 +125,9 @@ class LifeCycleFailpointTest {
         for (int calls = 1; died; calls += STEP) {
             String size = 10 + calls + "Gi";
             died = disturbed(LifecycleScenarios.withStorage(3, StorageSpec.of(size, null, null)), calls);
-            assertThat(scenarios.volumes(size, null)).as("killed after call " + calls).isEqualTo(3);
+            assertThat(scenarios.volumes(size, null))
+                    .as("killed after call " + calls)
+                    .isEqualTo(3);
         }
     }
 
@@ -158,7 +168,8 @@ class LifeCycleFailpointTest {
         try (var connection = ModelCluster.connect(cluster.url());
                 var operator = Operator.start(connection, ModelCluster.SETTINGS, expected -> {})) {
             assertThat(operator.httpPort()).isEmpty();
-            await().atMost(ModelCluster.SETTLED_WITHIN).until(() -> cluster.members().voters().size() == 1);
+            await().atMost(ModelCluster.SETTLED_WITHIN)
+                    .until(() -> cluster.members().voters().size() == 1);
             connection.close(); // From here on the operator can neither read nor write.
         }
         killed.countDown();
@@ -169,20 +180,47 @@ class LifeCycleFailpointTest {
     @Test
     void membersKeepRunningWhilePvcsDisagreeOnTheClusterId() {
         List<Pod> before = cluster.pods();
-        cluster.client().persistentVolumeClaims().inNamespace("default").withName("data-zk-1")
-                .edit(pvc -> new PersistentVolumeClaimBuilder(pvc).editMetadata()
-                        .addToAnnotations("quorate.dev/cluster-id", "another").endMetadata().build());
-        cluster.finish(() -> cluster.client().resources(Ensemble.class).inNamespace("default").withName("zk").get()
-                .getStatus().conditions().stream().anyMatch(condition -> condition.reason().equals("ClaimsDisagree")));
-        assertThat(cluster.pods()).extracting(pod -> pod.getMetadata().getUid())
-                .containsExactlyElementsOf(before.stream().map(pod -> pod.getMetadata().getUid()).toList());
+        cluster.client()
+                .persistentVolumeClaims()
+                .inNamespace("default")
+                .withName("data-zk-1")
+                .edit(pvc -> new PersistentVolumeClaimBuilder(pvc)
+                        .editMetadata()
+                        .addToAnnotations("quorate.dev/cluster-id", "another")
+                        .endMetadata()
+                        .build());
+        cluster.finish(() -> cluster
+                .client()
+                .resources(Ensemble.class)
+                .inNamespace("default")
+                .withName("zk")
+                .get()
+                .getStatus()
+                .conditions()
+                .stream()
+                .anyMatch(condition -> condition.reason().equals("ClaimsDisagree")));
+        assertThat(cluster.pods())
+                .extracting(pod -> pod.getMetadata().getUid())
+                .containsExactlyElementsOf(
+                        before.stream().map(pod -> pod.getMetadata().getUid()).toList());
     }
 
     @Test
     void featureLevelIsRaisedStepByStep() {
-        cluster.change(
-                ensemble -> ensemble.setSpec(new EnsembleSpec(3, 7, "model:0", StorageSpec.defaults(), null, null,
-                        null, false, 600, 0, HealSpec.defaults(), null, null)));
+        cluster.change(ensemble -> ensemble.setSpec(new EnsembleSpec(
+                3,
+                7,
+                "model:0",
+                StorageSpec.defaults(),
+                null,
+                null,
+                null,
+                false,
+                600,
+                0,
+                HealSpec.defaults(),
+                null,
+                null)));
         cluster.finish(() -> cluster.members().level() == ModelMembers.SUPPORTED_LEVEL);
         assertThat(cluster.members().quorumLosses()).isEmpty();
     }
@@ -194,8 +232,8 @@ class LifeCycleFailpointTest {
     }
 
     private boolean disturbed(BooleanSupplier isDone, int calls) throws Exception {
-        boolean died = CrashingOperator.work(cluster.url(), FaultInjectingProxy.Rules.cutOffAfter(calls, false),
-                isDone) != null;
+        boolean died = CrashingOperator.work(cluster.url(), FaultInjectingProxy.Rules.cutOffAfter(calls, false), isDone)
+                != null;
         cluster.finish(isDone);
         return died;
     }

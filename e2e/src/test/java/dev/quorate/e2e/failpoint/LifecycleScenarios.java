@@ -29,8 +29,10 @@ record LifecycleScenarios(ModelCluster cluster) {
         assertThat(cluster.members().voters()).hasSize(5);
         spec(ModelCluster.ensemble(5, "model:1"));
         operators.driveUntil("updated", cluster::isSettled);
-        assertThat(cluster.pods()).hasSize(5).allMatch(
-                pod -> pod.getSpec().getContainers().getFirst().getImage().equals("model:1"));
+        assertThat(cluster.pods())
+                .hasSize(5)
+                .allMatch(pod ->
+                        pod.getSpec().getContainers().getFirst().getImage().equals("model:1"));
         spec(withStorage(3, StorageSpec.of("20Gi", null, null)));
         operators.driveUntil("scaled down, with larger volumes", cluster::isSettled);
         assertThat(volumes("20Gi", null)).isEqualTo(3);
@@ -71,9 +73,14 @@ record LifecycleScenarios(ModelCluster cluster) {
 
     /** Deletes all voters but one, with their PVCs, and returns their ids. */
     List<Integer> loseQuorum() {
-        List<Integer> lost = cluster.members().voters().stream().sorted().skip(1).toList();
+        List<Integer> lost =
+                cluster.members().voters().stream().sorted().skip(1).toList();
         lost.forEach(id -> {
-            cluster.client().persistentVolumeClaims().inNamespace("default").withName("data-zk-" + id).delete();
+            cluster.client()
+                    .persistentVolumeClaims()
+                    .inNamespace("default")
+                    .withName("data-zk-" + id)
+                    .delete();
             cluster.client().pods().inNamespace("default").withName("zk-" + id).delete();
         });
         await().atMost(ModelCluster.SETTLED_WITHIN).until(() -> cluster.pods().size() == 1);
@@ -84,8 +91,20 @@ record LifecycleScenarios(ModelCluster cluster) {
     void authorizeRecovery(List<Integer> lost) {
         cluster.change(ensemble -> {
             EnsembleSpec spec = ensemble.getSpec();
-            ensemble.setSpec(new EnsembleSpec(spec.replicas(), spec.maxVoters(), spec.image(), spec.storage(), null,
-                    null, null, false, 600, 0, spec.heal(), null, new RecoverySpec(lost)));
+            ensemble.setSpec(new EnsembleSpec(
+                    spec.replicas(),
+                    spec.maxVoters(),
+                    spec.image(),
+                    spec.storage(),
+                    null,
+                    null,
+                    null,
+                    false,
+                    600,
+                    0,
+                    spec.heal(),
+                    null,
+                    new RecoverySpec(lost)));
         });
     }
 
@@ -94,7 +113,8 @@ record LifecycleScenarios(ModelCluster cluster) {
      * settled status may be stale; it then still lists them.
      */
     boolean isSettledWithout(List<Integer> lost) {
-        return cluster.isSettledWithout(lost) && cluster.members().voters().stream().noneMatch(lost::contains);
+        return cluster.isSettledWithout(lost)
+                && cluster.members().voters().stream().noneMatch(lost::contains);
     }
 
     /** Deletes the Ensemble and creates one of the same name on its PVCs. */
@@ -106,16 +126,25 @@ record LifecycleScenarios(ModelCluster cluster) {
 
     /** All PVCs, including those retained from removed members. */
     List<PersistentVolumeClaim> pvcs() {
-        return cluster.client().persistentVolumeClaims().inNamespace("default").list().getItems();
+        return cluster.client()
+                .persistentVolumeClaims()
+                .inNamespace("default")
+                .list()
+                .getItems();
     }
 
     /** The number of members whose PVC has this size and class. Null matches any. */
     long volumes(@Nullable String size, @Nullable String className) {
-        List<String> used = cluster.pods().stream().map(pod -> "data-" + pod.getMetadata().getName()).toList();
-        return pvcs().stream().filter(pvc -> used.contains(pvc.getMetadata().getName()))
+        List<String> used = cluster.pods().stream()
+                .map(pod -> "data-" + pod.getMetadata().getName())
+                .toList();
+        return pvcs().stream()
+                .filter(pvc -> used.contains(pvc.getMetadata().getName()))
                 .map(PersistentVolumeClaim::getSpec)
                 .filter(pvc -> size == null
-                        || new Quantity(size).equals(pvc.getResources().getRequests().get("storage")))
-                .filter(pvc -> className == null || className.equals(pvc.getStorageClassName())).count();
+                        || new Quantity(size)
+                                .equals(pvc.getResources().getRequests().get("storage")))
+                .filter(pvc -> className == null || className.equals(pvc.getStorageClassName()))
+                .count();
     }
 }

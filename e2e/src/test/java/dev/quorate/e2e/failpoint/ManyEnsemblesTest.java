@@ -56,8 +56,11 @@ class ManyEnsemblesTest {
                 var kubelet = new StubKubelet(client, "127.75")) {
             client.resource(Serialization.unmarshal(Ensemble.definitionYaml(), CustomResourceDefinition.class))
                     .create();
-            var settings = new Settings(Set.of("default"), Optional.empty(),
-                    Optional.of(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0)), Duration.ofMillis(200),
+            var settings = new Settings(
+                    Set.of("default"),
+                    Optional.empty(),
+                    Optional.of(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0)),
+                    Duration.ofMillis(200),
                     Duration.ofSeconds(5));
             try (var operator = Operator.start(connection, settings, lost -> {})) {
                 int idle = quietCalls(proxy);
@@ -67,15 +70,17 @@ class ManyEnsemblesTest {
                 int many = quietCalls(proxy);
                 double costOfFew = (few - idle) / (double) FEW;
                 double costOfMore = (many - few) / (double) (MANY - FEW);
-                System.out.printf("calls of an ensemble: %.1f among %d, %.1f among %d%n", costOfFew, FEW, costOfMore,
-                        MANY);
+                System.out.printf(
+                        "calls of an ensemble: %.1f among %d, %.1f among %d%n", costOfFew, FEW, costOfMore, MANY);
                 assertThat(costOfMore).isLessThan(costOfFew * TOLERANCE);
 
                 double roundsBefore = metric(operator, "quorate_operator_reconcile_seconds_count");
                 touch(client);
-                await().atMost(LIMIT).until(() -> metric(operator, "quorate_operator_reconcile_seconds_count")
-                        - roundsBefore >= MANY);
-                assertThat(quietCalls(proxy) - many).as("calls of %d reconciles that have nothing to do", MANY)
+                await().atMost(LIMIT)
+                        .until(() ->
+                                metric(operator, "quorate_operator_reconcile_seconds_count") - roundsBefore >= MANY);
+                assertThat(quietCalls(proxy) - many)
+                        .as("calls of %d reconciles that have nothing to do", MANY)
                         .isLessThan(WATCHES);
             }
         }
@@ -84,12 +89,19 @@ class ManyEnsemblesTest {
     private static void create(KubernetesClient client, int from, int to) {
         for (int i = from; i < to; i++) {
             var ensemble = new Ensemble();
-            ensemble.setMetadata(new ObjectMetaBuilder().withName("e" + i).withNamespace("default").build());
+            ensemble.setMetadata(new ObjectMetaBuilder()
+                    .withName("e" + i)
+                    .withNamespace("default")
+                    .build());
             ensemble.setSpec(EnsembleSpec.of(1, "model", StorageSpec.defaults()));
             client.resource(ensemble).create();
         }
-        await().atMost(LIMIT).pollInterval(Duration.ofSeconds(1)).until(() -> client.resources(Ensemble.class)
-                .inNamespace("default").list().getItems().stream().filter(ManyEnsemblesTest::isSettled).count() == to);
+        await().atMost(LIMIT)
+                .pollInterval(Duration.ofSeconds(1))
+                .until(() -> client.resources(Ensemble.class).inNamespace("default").list().getItems().stream()
+                                .filter(ManyEnsemblesTest::isSettled)
+                                .count()
+                        == to);
     }
 
     private static boolean isSettled(Ensemble ensemble) {
@@ -98,7 +110,10 @@ class ManyEnsemblesTest {
 
     /** Triggers a reconcile of every Ensemble. */
     private static void touch(KubernetesClient client) {
-        client.resources(Ensemble.class).inNamespace("default").list().getItems()
+        client.resources(Ensemble.class)
+                .inNamespace("default")
+                .list()
+                .getItems()
                 .forEach(ensemble -> Clusters.edit(client.resource(ensemble), live -> {
                     live.getMetadata().getAnnotations().put("touched", "yes");
                     return live;
@@ -107,7 +122,7 @@ class ManyEnsemblesTest {
 
     /** Waits until the calls stop, and returns their number. */
     private static int quietCalls(FaultInjectingProxy proxy) {
-        var last = new int[]{-1};
+        var last = new int[] {-1};
         await().atMost(LIMIT).pollDelay(Duration.ZERO).pollInterval(QUIET).until(() -> {
             int now = proxy.counted();
             boolean quiet = now == last[0];
@@ -118,10 +133,16 @@ class ManyEnsemblesTest {
     }
 
     private double metric(Operator operator, String name) throws IOException, InterruptedException {
-        var page = http.send(HttpRequest.newBuilder(
-                URI.create("http://localhost:" + operator.httpPort().orElseThrow() + "/metrics")).build(),
-                BodyHandlers.ofString()).body();
-        return page.lines().filter(line -> line.startsWith(name + " "))
-                .mapToDouble(line -> Double.parseDouble(line.substring(name.length()))).findFirst().orElse(0);
+        var page = http.send(
+                        HttpRequest.newBuilder(URI.create("http://localhost:"
+                                        + operator.httpPort().orElseThrow() + "/metrics"))
+                                .build(),
+                        BodyHandlers.ofString())
+                .body();
+        return page.lines()
+                .filter(line -> line.startsWith(name + " "))
+                .mapToDouble(line -> Double.parseDouble(line.substring(name.length())))
+                .findFirst()
+                .orElse(0);
     }
 }

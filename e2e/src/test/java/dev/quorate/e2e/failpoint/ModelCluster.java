@@ -52,7 +52,8 @@ final class ModelCluster implements AutoCloseable {
     static ModelCluster start(Path folder, String network) throws IOException {
         ApiServer api = ApiServer.start(Files.createDirectories(folder).resolve("objects"));
         KubernetesClient client = connect(api.url());
-        client.resource(Serialization.unmarshal(Ensemble.definitionYaml(), CustomResourceDefinition.class)).create();
+        client.resource(Serialization.unmarshal(Ensemble.definitionYaml(), CustomResourceDefinition.class))
+                .create();
         StorageClasses.makeDefault(client, "model");
         var cluster = new ModelCluster(api, client, new ModelKubelet(client, network));
         client.resource(ensemble(3, "model:0")).create();
@@ -61,16 +62,23 @@ final class ModelCluster implements AutoCloseable {
 
     static Ensemble ensemble(int replicas, String image) {
         var ensemble = new Ensemble();
-        ensemble.setMetadata(new ObjectMetaBuilder().withName("zk").withNamespace("default").build());
+        ensemble.setMetadata(
+                new ObjectMetaBuilder().withName("zk").withNamespace("default").build());
         ensemble.setSpec(EnsembleSpec.of(replicas, image, StorageSpec.defaults()));
         return ensemble;
     }
 
     /** A client that does not retry. */
     static KubernetesClient connect(String url) {
-        return new KubernetesClientBuilder().withKubernetesSerialization(SERIALIZATION)
-                .withConfig(new ConfigBuilder().withAutoConfigure(false).withMasterUrl(url)
-                        .withNamespace("default").withRequestRetryBackoffLimit(0).withRequestTimeout(60_000).build())
+        return new KubernetesClientBuilder()
+                .withKubernetesSerialization(SERIALIZATION)
+                .withConfig(new ConfigBuilder()
+                        .withAutoConfigure(false)
+                        .withMasterUrl(url)
+                        .withNamespace("default")
+                        .withRequestRetryBackoffLimit(0)
+                        .withRequestTimeout(60_000)
+                        .build())
                 .build();
     }
 
@@ -93,7 +101,8 @@ final class ModelCluster implements AutoCloseable {
     /** The Pods that are not terminating. The operator does not wait for the others to go. */
     List<Pod> pods() {
         return client.pods().inNamespace("default").list().getItems().stream()
-                .filter(pod -> pod.getMetadata().getDeletionTimestamp() == null).toList();
+                .filter(pod -> pod.getMetadata().getDeletionTimestamp() == null)
+                .toList();
     }
 
     void change(Consumer<Ensemble> edit) {
@@ -110,23 +119,30 @@ final class ModelCluster implements AutoCloseable {
 
     /** Like {@link #isSettled()}, and the status lists none of these members. */
     boolean isSettledWithout(List<Integer> former) {
-        var ensemble = client.resources(Ensemble.class).inNamespace("default").withName("zk").get();
+        var ensemble = client.resources(Ensemble.class)
+                .inNamespace("default")
+                .withName("zk")
+                .get();
         var status = ensemble.getStatus();
-        return status != null && status.observedGeneration() == ensemble.getMetadata().getGeneration()
+        return status != null
+                && status.observedGeneration() == ensemble.getMetadata().getGeneration()
                 && status.members().size() == ensemble.getSpec().replicas()
-                && status.members().stream().noneMatch(member -> former.contains(member.id())) && isSettled(status);
+                && status.members().stream().noneMatch(member -> former.contains(member.id()))
+                && isSettled(status);
     }
 
     /** True if nothing is left to do now. The model members support a feature level that is raised later. */
     static boolean isSettled(EnsembleStatus status) {
-        return status.conditions().stream().anyMatch(condition -> condition.type().equals("Progressing")
-                && condition.status() == Condition.Status.False
-                && Set.of("Settled", "LevelSettling").contains(condition.reason()));
+        return status.conditions().stream()
+                .anyMatch(condition -> condition.type().equals("Progressing")
+                        && condition.status() == Condition.Status.False
+                        && Set.of("Settled", "LevelSettling").contains(condition.reason()));
     }
 
     /** Runs an undisturbed operator until the work is done. */
     void finish(BooleanSupplier isDone) {
-        try (var connection = connect(api.url()); var operator = Operator.start(connection, SETTINGS, lost -> {})) {
+        try (var connection = connect(api.url());
+                var operator = Operator.start(connection, SETTINGS, lost -> {})) {
             assertThat(operator.httpPort()).isEmpty();
             await().atMost(SETTLED_WITHIN).until(isDone::getAsBoolean);
         }

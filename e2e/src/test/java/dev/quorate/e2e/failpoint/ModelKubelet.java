@@ -41,8 +41,8 @@ final class ModelKubelet implements AutoCloseable {
 
     private final KubernetesClient client;
     private final String network;
-    private final ScheduledExecutorService timer = Executors
-            .newSingleThreadScheduledExecutor(Thread.ofPlatform().name("model-kubelet").daemon().factory());
+    private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(
+            Thread.ofPlatform().name("model-kubelet").daemon().factory());
     private final Map<String, HttpServer> servers = new ConcurrentHashMap<>();
     private final Map<String, String> clusterIdByPvc = new ConcurrentHashMap<>();
     private final List<String> bootstraps = new CopyOnWriteArrayList<>();
@@ -53,9 +53,21 @@ final class ModelKubelet implements AutoCloseable {
     ModelKubelet(KubernetesClient client, String network) {
         this.client = client;
         this.network = network;
-        var node = client.resource(new NodeBuilder().withNewMetadata().withName(NODE).endMetadata().build()).create();
-        client.resource(new NodeBuilder(node).withNewStatus().addNewCondition().withType("Ready").withStatus("True")
-                .endCondition().endStatus().build()).updateStatus();
+        var node = client.resource(new NodeBuilder()
+                        .withNewMetadata()
+                        .withName(NODE)
+                        .endMetadata()
+                        .build())
+                .create();
+        client.resource(new NodeBuilder(node)
+                        .withNewStatus()
+                        .addNewCondition()
+                        .withType("Ready")
+                        .withStatus("True")
+                        .endCondition()
+                        .endStatus()
+                        .build())
+                .updateStatus();
         var unused = timer.scheduleWithFixedDelay(this::sync, 0, PERIOD_MS, TimeUnit.MILLISECONDS);
     }
 
@@ -94,8 +106,10 @@ final class ModelKubelet implements AutoCloseable {
             client.persistentVolumeClaims().list().getItems().forEach(this::provision);
             pods.forEach(this::run);
             bootstrap(pods);
-            members.running(pods.stream().filter(pod -> servers.containsKey(pod.getMetadata().getUid()))
-                    .map(pod -> Integer.valueOf(env(pod).get("QUORATE_ID"))).toList());
+            members.running(pods.stream()
+                    .filter(pod -> servers.containsKey(pod.getMetadata().getUid()))
+                    .map(pod -> Integer.valueOf(env(pod).get("QUORATE_ID")))
+                    .toList());
         } catch (KubernetesClientException concurrent) {
             // An object changed concurrently, or the API server is down. The next round retries.
         } catch (RuntimeException failed) {
@@ -107,8 +121,13 @@ final class ModelKubelet implements AutoCloseable {
     private void provision(PersistentVolumeClaim pvc) {
         var wanted = pvc.getSpec().getResources().getRequests();
         if (pvc.getStatus() == null || !wanted.equals(pvc.getStatus().getCapacity())) {
-            client.resource(pvc).editStatus(now -> new PersistentVolumeClaimBuilder(now).withNewStatus()
-                    .withPhase("Bound").withCapacity(wanted).endStatus().build());
+            client.resource(pvc)
+                    .editStatus(now -> new PersistentVolumeClaimBuilder(now)
+                            .withNewStatus()
+                            .withPhase("Bound")
+                            .withCapacity(wanted)
+                            .endStatus()
+                            .build());
         }
     }
 
@@ -121,27 +140,50 @@ final class ModelKubelet implements AutoCloseable {
             }
             client.resource(pod).withGracePeriod(0).delete();
         } else if (pod.getSpec().getNodeName() == null) {
-            client.raw("/api/v1/namespaces/" + pod.getMetadata().getNamespace() + "/pods/" + name + "/binding", "POST",
-                    new BindingBuilder().withNewMetadata().withName(name).endMetadata().withNewTarget()
-                            .withKind("Node").withName(NODE).endTarget().build());
+            client.raw(
+                    "/api/v1/namespaces/" + pod.getMetadata().getNamespace() + "/pods/" + name + "/binding",
+                    "POST",
+                    new BindingBuilder()
+                            .withNewMetadata()
+                            .withName(name)
+                            .endMetadata()
+                            .withNewTarget()
+                            .withKind("Node")
+                            .withName(NODE)
+                            .endTarget()
+                            .build());
         } else if ((pod.getStatus() == null || pod.getStatus().getPodIP() == null) && isAdmitted(pod)) {
             var address = network + "." + env(pod).get("QUORATE_ID");
             servers.computeIfAbsent(pod.getMetadata().getUid(), uid -> serve(address, pod));
-            client.resource(new PodBuilder(pod).withNewStatus().withPhase("Running").withPodIP(address)
-                    .withConditions(new PodConditionBuilder().withType("Ready").withStatus("True").build()).endStatus()
-                    .build()).updateStatus();
+            client.resource(new PodBuilder(pod)
+                            .withNewStatus()
+                            .withPhase("Running")
+                            .withPodIP(address)
+                            .withConditions(new PodConditionBuilder()
+                                    .withType("Ready")
+                                    .withStatus("True")
+                                    .build())
+                            .endStatus()
+                            .build())
+                    .updateStatus();
         }
     }
 
     /** Until then the container lacks a required variable. */
     private boolean isAdmitted(Pod pod) {
-        return client.configMaps().inNamespace(pod.getMetadata().getNamespace()).withName(DesiredState.admission(pod))
-                .get() != null;
+        return client.configMaps()
+                        .inNamespace(pod.getMetadata().getNamespace())
+                        .withName(DesiredState.admission(pod))
+                        .get()
+                != null;
     }
 
     private static Map<String, String> env(Pod pod) {
         var env = new TreeMap<String, String>();
-        pod.getSpec().getContainers().getFirst().getEnv()
+        pod.getSpec()
+                .getContainers()
+                .getFirst()
+                .getEnv()
                 .forEach(variable -> env.put(variable.getName(), variable.getValue()));
         env.put("QUORATE_FOUNDED", pod.getMetadata().getAnnotations().get("quorate.dev/founded"));
         return env;
@@ -150,16 +192,20 @@ final class ModelKubelet implements AutoCloseable {
     /** Bootstraps if all initial members run with empty disks and none was told that the ensemble exists. */
     private void bootstrap(List<Pod> pods) {
         boolean all = pods.size() == MEMBERS
-                && pods.stream().allMatch(pod -> servers.containsKey(pod.getMetadata().getUid()));
-        boolean empty = all && pods.stream().map(pod -> env(pod).get("QUORATE_CLAIM_UID"))
-                .noneMatch(clusterIdByPvc::containsKey);
+                && pods.stream()
+                        .allMatch(pod -> servers.containsKey(pod.getMetadata().getUid()));
+        boolean empty = all
+                && pods.stream().map(pod -> env(pod).get("QUORATE_CLAIM_UID")).noneMatch(clusterIdByPvc::containsKey);
         boolean told = pods.stream().anyMatch(pod -> "true".equals(env(pod).get("QUORATE_FOUNDED")));
         if (empty && !told) {
-            var clusters = pods.stream().map(pod -> env(pod).get("QUORATE_CLUSTER_ID")).distinct().toList();
+            var clusters = pods.stream()
+                    .map(pod -> env(pod).get("QUORATE_CLUSTER_ID"))
+                    .distinct()
+                    .toList();
             bootstraps.add(String.join(" and ", clusters));
             members.bootstrap(MEMBERS);
-            pods.forEach(pod -> clusterIdByPvc.put(env(pod).get("QUORATE_CLAIM_UID"),
-                    env(pod).get("QUORATE_CLUSTER_ID")));
+            pods.forEach(
+                    pod -> clusterIdByPvc.put(env(pod).get("QUORATE_CLAIM_UID"), env(pod).get("QUORATE_CLUSTER_ID")));
         }
     }
 

@@ -85,7 +85,10 @@ final class ModelMembers {
         if (asked != leader) {
             return Response.error(409, "This member is not the leader");
         }
-        leader = voters.stream().filter(id -> id != asked && running.contains(id)).findFirst().orElse(asked);
+        leader = voters.stream()
+                .filter(id -> id != asked && running.contains(id))
+                .findFirst()
+                .orElse(asked);
         return Response.of(202, new HandOverResponse("handing over"));
     }
 
@@ -112,7 +115,9 @@ final class ModelMembers {
         if (!left.removeAll(lost)) {
             return Response.of(200, new RecoverResponse.Recovered("", version));
         }
-        if (hasQuorum() || !voters.contains(asked) || !running.containsAll(left)
+        if (hasQuorum()
+                || !voters.contains(asked)
+                || !running.containsAll(left)
                 || lost.stream().anyMatch(running::contains)) {
             return Response.error(409, "A quorum may be left");
         }
@@ -160,9 +165,44 @@ final class ModelMembers {
         boolean member = voters.contains(id) || observers.contains(id);
         boolean inSync = hasData && hasQuorum() && (member || id > highestId);
         var role = !hasData ? Role.BOOTSTRAPPING : !inSync ? Role.LOOKING : id == leader ? Role.LEADER : Role.FOLLOWER;
-        return AdminJson.write(new MemberStatus(MemberStatus.API_VERSION, "model", id, cluster, "0", 1, level,
-                SUPPORTED_LEVEL, role, 1, inSync ? leader : 0, 0, 0, 0, version, highestId, List.copyOf(voters),
-                List.copyOf(observers), List.of(), null, List.of(), hasData, inSync, null, null, false, null, "", 0, 0,
-                0, 0, "0", 0, false, false, null, new TreeMap<>()));
+        return AdminJson.write(new MemberStatus(
+                MemberStatus.API_VERSION,
+                "model",
+                id,
+                cluster,
+                "0",
+                1,
+                level,
+                SUPPORTED_LEVEL,
+                role,
+                1,
+                inSync ? leader : 0,
+                0,
+                0,
+                0,
+                version,
+                highestId,
+                List.copyOf(voters),
+                List.copyOf(observers),
+                List.of(),
+                null,
+                List.of(),
+                hasData,
+                inSync,
+                null,
+                null,
+                false,
+                null,
+                "",
+                0,
+                0,
+                0,
+                0,
+                "0",
+                0,
+                false,
+                false,
+                null,
+                new TreeMap<>()));
     }
 }

@@ -67,17 +67,23 @@ class OperatorFailpointTest {
 
     /** Runs one bootstrap and kills the operator after this many calls. Returns false if it finished first. */
     private boolean bootstrap(int calls, boolean staleLists) throws Exception {
-        try (var api = ApiServer.start(Files.createDirectories(folder.resolve("round" + ++round)).resolve("objects"));
+        try (var api = ApiServer.start(Files.createDirectories(folder.resolve("round" + ++round))
+                        .resolve("objects"));
                 var client = ModelCluster.connect(api.url())) {
             client.resource(Serialization.unmarshal(Ensemble.definitionYaml(), CustomResourceDefinition.class))
                     .create();
-            String staleVersion = client.pods().inNamespace("default").list().getMetadata().getResourceVersion();
+            String staleVersion =
+                    client.pods().inNamespace("default").list().getMetadata().getResourceVersion();
             try (var kubelet = new ModelKubelet(client, network())) {
                 client.resource(ensemble()).create();
-                boolean died = CrashingOperator.work(api.url(), FaultInjectingProxy.Rules.cutOffAfter(calls, FULL),
-                        () -> isSettled(client)) != null;
-                secondOperator(api,
-                        staleLists && died ? FaultInjectingProxy.Rules.stale(staleVersion) : FaultInjectingProxy.Rules.open(),
+                boolean died = CrashingOperator.work(
+                                api.url(), FaultInjectingProxy.Rules.cutOffAfter(calls, FULL), () -> isSettled(client))
+                        != null;
+                secondOperator(
+                        api,
+                        staleLists && died
+                                ? FaultInjectingProxy.Rules.stale(staleVersion)
+                                : FaultInjectingProxy.Rules.open(),
                         client);
                 verify(client, kubelet, calls);
                 return died;
@@ -97,26 +103,35 @@ class OperatorFailpointTest {
                 var connection = ModelCluster.connect(proxy.url());
                 var operator = Operator.start(connection, SETTINGS, lost::set)) {
             await().atMost(SETTLED_WITHIN).until(() -> isSettled(client));
-            assertThat(proxy.staleListsServed() > 0).as("stale lists were served").isEqualTo(rules.staleLists());
+            assertThat(proxy.staleListsServed() > 0)
+                    .as("stale lists were served")
+                    .isEqualTo(rules.staleLists());
             assertThat(lost.get()).as("why it stopped watching").isNull();
         }
     }
 
     private static void verify(KubernetesClient client, ModelKubelet kubelet, int calls) {
         var uid = client.resource(ensemble()).get().getMetadata().getUid();
-        assertThat(kubelet.bootstraps()).as("bootstraps, killed after call " + calls).containsExactly(uid);
-        assertThat(names(client.pods().inNamespace("default").list().getItems())).containsExactly("zk-1", "zk-2",
-                "zk-3");
-        assertThat(client.persistentVolumeClaims().inNamespace("default").list().getItems()).hasSize(3)
+        assertThat(kubelet.bootstraps())
+                .as("bootstraps, killed after call " + calls)
+                .containsExactly(uid);
+        assertThat(names(client.pods().inNamespace("default").list().getItems()))
+                .containsExactly("zk-1", "zk-2", "zk-3");
+        assertThat(client.persistentVolumeClaims().inNamespace("default").list().getItems())
+                .hasSize(3)
                 .allMatch(pvc -> uid.equals(pvc.getMetadata().getAnnotations().get("quorate.dev/cluster-id")));
-        assertThat(names(client.secrets().inNamespace("default").list().getItems())).containsExactly("zk-binding",
-                "zk-credentials");
+        assertThat(names(client.secrets().inNamespace("default").list().getItems()))
+                .containsExactly("zk-binding", "zk-credentials");
         assertThat(names(client.configMaps().inNamespace("default").list().getItems()))
-                .as("the configuration, and one for each Pod").hasSize(4);
+                .as("the configuration, and one for each Pod")
+                .hasSize(4);
     }
 
     private static List<String> names(List<? extends HasMetadata> objects) {
-        return objects.stream().map(object -> object.getMetadata().getName()).sorted().toList();
+        return objects.stream()
+                .map(object -> object.getMetadata().getName())
+                .sorted()
+                .toList();
     }
 
     private static boolean isSettled(KubernetesClient client) {
@@ -126,7 +141,8 @@ class OperatorFailpointTest {
 
     private static Ensemble ensemble() {
         var ensemble = new Ensemble();
-        ensemble.setMetadata(new ObjectMetaBuilder().withName("zk").withNamespace("default").build());
+        ensemble.setMetadata(
+                new ObjectMetaBuilder().withName("zk").withNamespace("default").build());
         ensemble.setSpec(EnsembleSpec.of(3, "model", StorageSpec.defaults()));
         return ensemble;
     }

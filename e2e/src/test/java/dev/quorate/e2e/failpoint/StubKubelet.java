@@ -28,17 +28,29 @@ final class StubKubelet implements AutoCloseable {
 
     private final KubernetesClient client;
     private final String network;
-    private final ScheduledExecutorService timer = Executors
-            .newSingleThreadScheduledExecutor(Thread.ofPlatform().name("stub-kubelet").daemon().factory());
+    private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(
+            Thread.ofPlatform().name("stub-kubelet").daemon().factory());
     private final Map<String, HttpServer> servers = new ConcurrentHashMap<>();
 
     /** @param network the first two octets of the Pod addresses */
     StubKubelet(KubernetesClient client, String network) {
         this.client = client;
         this.network = network;
-        var node = client.resource(new NodeBuilder().withNewMetadata().withName(NODE).endMetadata().build()).create();
-        client.resource(new NodeBuilder(node).withNewStatus().addNewCondition().withType("Ready").withStatus("True")
-                .endCondition().endStatus().build()).updateStatus();
+        var node = client.resource(new NodeBuilder()
+                        .withNewMetadata()
+                        .withName(NODE)
+                        .endMetadata()
+                        .build())
+                .create();
+        client.resource(new NodeBuilder(node)
+                        .withNewStatus()
+                        .addNewCondition()
+                        .withType("Ready")
+                        .withStatus("True")
+                        .endCondition()
+                        .endStatus()
+                        .build())
+                .updateStatus();
         var unused = timer.scheduleWithFixedDelay(this::sync, 0, PERIOD_MS, TimeUnit.MILLISECONDS);
     }
 
@@ -61,25 +73,45 @@ final class StubKubelet implements AutoCloseable {
     private void run(Pod pod) {
         var name = pod.getMetadata().getName();
         if (pod.getSpec().getNodeName() == null) {
-            client.raw("/api/v1/namespaces/" + pod.getMetadata().getNamespace() + "/pods/" + name + "/binding", "POST",
-                    new BindingBuilder().withNewMetadata().withName(name).endMetadata().withNewTarget()
-                            .withKind("Node").withName(NODE).endTarget().build());
+            client.raw(
+                    "/api/v1/namespaces/" + pod.getMetadata().getNamespace() + "/pods/" + name + "/binding",
+                    "POST",
+                    new BindingBuilder()
+                            .withNewMetadata()
+                            .withName(name)
+                            .endMetadata()
+                            .withNewTarget()
+                            .withKind("Node")
+                            .withName(NODE)
+                            .endTarget()
+                            .build());
         } else if (pod.getStatus() == null || pod.getStatus().getPodIP() == null) {
             var server = servers.computeIfAbsent(pod.getMetadata().getUid(), uid -> serve(pod));
-            client.resource(new PodBuilder(pod).withNewStatus().withPhase("Running")
-                    .withPodIP(server.getAddress().getAddress().getHostAddress())
-                    .withConditions(new PodConditionBuilder().withType("Ready").withStatus("True").build()).endStatus()
-                    .build()).updateStatus();
+            client.resource(new PodBuilder(pod)
+                            .withNewStatus()
+                            .withPhase("Running")
+                            .withPodIP(server.getAddress().getAddress().getHostAddress())
+                            .withConditions(new PodConditionBuilder()
+                                    .withType("Ready")
+                                    .withStatus("True")
+                                    .build())
+                            .endStatus()
+                            .build())
+                    .updateStatus();
         }
     }
 
     private HttpServer serve(Pod pod) {
         try {
             int number = servers.size();
-            var server = HttpServer.create(new InetSocketAddress(
-                    network + "." + number / PER_NETWORK + "." + (1 + number % PER_NETWORK), ADMIN_PORT), 0);
+            var server = HttpServer.create(
+                    new InetSocketAddress(
+                            network + "." + number / PER_NETWORK + "." + (1 + number % PER_NETWORK), ADMIN_PORT),
+                    0);
             var cluster = pod.getSpec().getContainers().getFirst().getEnv().stream()
-                    .filter(variable -> variable.getName().equals("QUORATE_CLUSTER_ID")).findFirst().orElseThrow()
+                    .filter(variable -> variable.getName().equals("QUORATE_CLUSTER_ID"))
+                    .findFirst()
+                    .orElseThrow()
                     .getValue();
             var members = new ModelMembers();
             members.bootstrap(1);

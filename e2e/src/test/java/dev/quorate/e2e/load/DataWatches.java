@@ -34,7 +34,8 @@ final class DataWatches {
     void fired(long session, long order, WatcherEvent event, long zxid) {
         paths.remove(event.getPath());
         boolean deleted = event.getType() == EventType.NodeDeleted.getIntValue();
-        fired.add(new FiredWatch(session, order, event.getPath(), deleted ? FiredWatch.Kind.DELETED : FiredWatch.Kind.NODE, zxid));
+        fired.add(new FiredWatch(
+                session, order, event.getPath(), deleted ? FiredWatch.Kind.DELETED : FiredWatch.Kind.NODE, zxid));
     }
 
     /** Builds the request that restores the watches. Changes after {@code seenZxid} fire at once. */

@@ -38,6 +38,7 @@ public final class HistoryClient implements AutoCloseable {
     static final List<String> ROOTS = List.of("/r", "/e");
     /** An ephemeral znode. Its creator holds the lock, and the other clients watch it. */
     private static final String LOCK = "/e/lock";
+
     private static final int REGISTERS = 8;
     private static final Duration THINK = Duration.ofMillis(20);
     /** Clients switch members regularly; otherwise all could be connected to the one that fails next. */
@@ -50,6 +51,7 @@ public final class HistoryClient implements AutoCloseable {
     private final Thread thread;
     /** Index of the next member to try. As in ZooKeeper's clients, a member that failed is tried again last. */
     private int turn;
+
     private final int[] versions = new int[REGISTERS];
     private final DataWatches watches = new DataWatches();
     private RawSession session = new RawSession(this::fired);
@@ -119,7 +121,7 @@ public final class HistoryClient implements AutoCloseable {
 
     private void run() {
         try {
-            for (int root = 0; root < ROOTS.size() && !stopped;) {
+            for (int root = 0; root < ROOTS.size() && !stopped; ) {
                 root += perform(new Call.Create(ROOTS.get(root), "", false, false)) ? 1 : 0;
             }
             while (!stopped) {
@@ -143,9 +145,10 @@ public final class HistoryClient implements AutoCloseable {
         return switch (random.nextInt(20)) {
             case 0 -> new Call.Delete(path, version);
             case 1, 2 -> new Call.Create(path, value(), false, false);
-            case 3 -> ephemeralExists
-                    ? new Call.Delete("/e/" + number, -1)
-                    : new Call.Create("/e/" + number, value(), true, false);
+            case 3 ->
+                ephemeralExists
+                        ? new Call.Delete("/e/" + number, -1)
+                        : new Call.Create("/e/" + number, value(), true, false);
             case 4 -> new Call.GetChildren("/r", false);
             case 5 -> new Call.GetData("/e/" + random.nextInt(REGISTERS), false);
             case 6, 7, 8 -> new Call.Sync("/r");
@@ -182,7 +185,11 @@ public final class HistoryClient implements AutoCloseable {
             RawSession.Reply reply = session.call(type(call), request(call));
             lastAnsweredNs = invokedNs;
             Result result = reply.error() == 0 ? result(call, reply) : Result.NONE;
-            ops.add(new Op(session.id(), order++, invokedNs, call,
+            ops.add(new Op(
+                    session.id(),
+                    order++,
+                    invokedNs,
+                    call,
                     new Op.Done(System.nanoTime(), reply.zxid(), reply.error(), result)));
             learn(call, reply.error(), result);
         } catch (IOException lost) {
@@ -272,8 +279,9 @@ public final class HistoryClient implements AutoCloseable {
 
     private static @Nullable Record request(Call call) {
         return switch (call) {
-            case Call.Create create -> new CreateRequest(create.path(), bytes(create.data()),
-                    ZooDefs.Ids.OPEN_ACL_UNSAFE, create.ephemeral() ? 1 : 0);
+            case Call.Create create ->
+                new CreateRequest(
+                        create.path(), bytes(create.data()), ZooDefs.Ids.OPEN_ACL_UNSAFE, create.ephemeral() ? 1 : 0);
             case Call.SetData set -> new SetDataRequest(set.path(), bytes(set.data()), set.version());
             case Call.Delete delete -> new DeleteRequest(delete.path(), delete.version());
             case Call.GetData read -> new GetDataRequest(read.path(), read.watch());
@@ -285,8 +293,10 @@ public final class HistoryClient implements AutoCloseable {
 
     private static Result result(Call call, RawSession.Reply reply) throws IOException {
         return switch (call) {
-            case Call.Create unused -> new Result.Created(read(reply, new Create2Response()).getPath());
-            case Call.SetData unused -> new Result.Stated(stat(read(reply, new SetDataResponse()).getStat()));
+            case Call.Create unused ->
+                new Result.Created(read(reply, new Create2Response()).getPath());
+            case Call.SetData unused ->
+                new Result.Stated(stat(read(reply, new SetDataResponse()).getStat()));
             case Call.GetData unused -> {
                 var read = read(reply, new GetDataResponse());
                 yield new Result.Data(new String(read.getData(), StandardCharsets.UTF_8), stat(read.getStat()));
@@ -303,8 +313,8 @@ public final class HistoryClient implements AutoCloseable {
     }
 
     private static Result.NodeStat stat(Stat stat) {
-        return new Result.NodeStat(stat.getCzxid(), stat.getMzxid(), stat.getVersion(), stat.getEphemeralOwner(),
-                stat.getNumChildren());
+        return new Result.NodeStat(
+                stat.getCzxid(), stat.getMzxid(), stat.getVersion(), stat.getEphemeralOwner(), stat.getNumChildren());
     }
 
     private static byte[] bytes(String text) {

@@ -30,6 +30,7 @@ final class RawSession implements AutoCloseable {
      * that waited there would show a write gap that the ensemble does not have.
      */
     private static final int CONNECT_TIMEOUT_MS = 1_000;
+
     private static final int EVENT_XID = -1;
     private static final int MAX_FRAME_BYTES = 4 << 20;
 

@@ -23,17 +23,24 @@ class CuratorReconfigTest extends MembershipTestBase {
     void ensembleTrackerFollowsAReconfig() throws Exception {
         try (var client = client(ensemble.member(1))) {
             var joiner = ensemble.join();
-            await().atMost(ZooKeeperAdminClient.LIMIT).pollInterval(Duration.ofMillis(100)).until(() -> {
-                try {
-                    client.reconfig().joining(joiner.serverLine()).leaving("2").forEnsemble();
-                    return true;
-                } catch (KeeperException.NewConfigNoQuorum notYet) {
-                    return false;
-                }
-            });
+            await().atMost(ZooKeeperAdminClient.LIMIT)
+                    .pollInterval(Duration.ofMillis(100))
+                    .until(() -> {
+                        try {
+                            client.reconfig()
+                                    .joining(joiner.serverLine())
+                                    .leaving("2")
+                                    .forEnsemble();
+                            return true;
+                        } catch (KeeperException.NewConfigNoQuorum notYet) {
+                            return false;
+                        }
+                    });
             assertThat(new String(client.getConfig().forEnsemble(), UTF_8)).contains(joiner.serverLine());
-            await().atMost(ZooKeeperAdminClient.LIMIT).until(
-                    () -> client.getZookeeperClient().getCurrentConnectionString().contains(joiner.clientAddress()));
+            await().atMost(ZooKeeperAdminClient.LIMIT)
+                    .until(() -> client.getZookeeperClient()
+                            .getCurrentConnectionString()
+                            .contains(joiner.clientAddress()));
             assertThat(client.getZookeeperClient().getCurrentConnectionString())
                     .doesNotContain(ensemble.member(2).clientAddress());
             assertThat(client.getCurrentConfig().getAllMembers()).containsOnlyKeys(1L, 3L, 4L);
@@ -44,8 +51,11 @@ class CuratorReconfigTest extends MembershipTestBase {
     void zkCliAddsAMemberAndShowsTheConfiguration() throws Exception {
         var joiner = ensemble.join();
         try (var admin = ZooKeeperAdminClient.superuser(ensemble.member(1))) {
-            await().atMost(ZooKeeperAdminClient.LIMIT).until(() -> zkCli("addauth digest " + ZooKeeperAdminClient.SUPER_USER,
-                    "reconfig -add " + joiner.serverLine()).contains("Committed new configuration:"));
+            await().atMost(ZooKeeperAdminClient.LIMIT)
+                    .until(() -> zkCli(
+                                    "addauth digest " + ZooKeeperAdminClient.SUPER_USER,
+                                    "reconfig -add " + joiner.serverLine())
+                            .contains("Committed new configuration:"));
             assertThat(zkCli("config")).contains(joiner.serverLine());
             assertThat(zkCli("config -c")).contains(joiner.clientAddress());
             assertThat(zkCli("addauth digest " + ZooKeeperAdminClient.SUPER_USER, "reconfig -remove 4 -v 7"))
@@ -56,10 +66,17 @@ class CuratorReconfigTest extends MembershipTestBase {
 
     /** Types these lines into zkCli and returns its output. */
     private String zkCli(String... lines) throws IOException, InterruptedException {
-        var process = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:TieredStopAtLevel=1", "-cp", EnsembleProcesses.ownClassPath(),
-                "org.apache.zookeeper.ZooKeeperMain", "-waitforconnection", "-server",
-                ensemble.member(1).clientAddress()).redirectErrorStream(true).start();
+        var process = new ProcessBuilder(
+                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        "-XX:TieredStopAtLevel=1",
+                        "-cp",
+                        EnsembleProcesses.ownClassPath(),
+                        "org.apache.zookeeper.ZooKeeperMain",
+                        "-waitforconnection",
+                        "-server",
+                        ensemble.member(1).clientAddress())
+                .redirectErrorStream(true)
+                .start();
         try (var in = process.outputWriter(UTF_8)) {
             in.write(String.join("\n", lines) + "\nquit\n");
         }
@@ -69,9 +86,14 @@ class CuratorReconfigTest extends MembershipTestBase {
     }
 
     private static CuratorFramework client(MemberProcess member) throws InterruptedException {
-        var client = CuratorFrameworkFactory.builder().connectString(member.clientAddress()).ensembleTracker(true)
-                .authorization("digest", ZooKeeperAdminClient.SUPER_USER.getBytes(UTF_8)).sessionTimeoutMs(10_000)
-                .connectionTimeoutMs(15_000).retryPolicy(new ExponentialBackoffRetry(100, 5)).build();
+        var client = CuratorFrameworkFactory.builder()
+                .connectString(member.clientAddress())
+                .ensembleTracker(true)
+                .authorization("digest", ZooKeeperAdminClient.SUPER_USER.getBytes(UTF_8))
+                .sessionTimeoutMs(10_000)
+                .connectionTimeoutMs(15_000)
+                .retryPolicy(new ExponentialBackoffRetry(100, 5))
+                .build();
         client.start();
         client.blockUntilConnected();
         return client;

@@ -30,6 +30,7 @@ abstract class MembershipTestBase {
 
     @TempDir
     private Path folder;
+
     EnsembleProcesses ensemble;
 
     @BeforeEach
@@ -50,8 +51,9 @@ abstract class MembershipTestBase {
             var token = Files.writeString(folder.resolve("admin.token"), TOKEN + "\n");
             settings.put("quorate.adminTokenFile", token.toString());
         }
-        return EnsembleProcesses.start(new EnsembleProcesses.Options(ServerKind.chosen(),
-                Files.createTempDirectory(folder, "members"), size).with(settings));
+        return EnsembleProcesses.start(
+                new EnsembleProcesses.Options(ServerKind.chosen(), Files.createTempDirectory(folder, "members"), size)
+                        .with(settings));
     }
 
     Path data(int id) {
@@ -60,8 +62,10 @@ abstract class MembershipTestBase {
 
     /** Polls fast, because a status must be true from the moment that it is reported. */
     void awaitStatus(int id, String pattern) {
-        await().atMost(ZooKeeperAdminClient.LIMIT).pollInterval(Duration.ofMillis(1))
-                .untilAsserted(() -> assertThat(ensemble.member(id).status().orElse("")).containsPattern(pattern));
+        await().atMost(ZooKeeperAdminClient.LIMIT)
+                .pollInterval(Duration.ofMillis(1))
+                .untilAsserted(() ->
+                        assertThat(ensemble.member(id).status().orElse("")).containsPattern(pattern));
     }
 
     /** Requests a recovery, and returns the HTTP status and body. */
@@ -72,8 +76,12 @@ abstract class MembershipTestBase {
 
     /** Posts raw JSON to the admin API, so that tests can check the wire format and send invalid bodies. */
     static HttpResponse<String> post(MemberProcess member, String path, String body, String token) throws Exception {
-        return HTTP.send(HttpRequest.newBuilder(member.adminAddress().resolve(path)).timeout(Duration.ofSeconds(40))
-                .header("Authorization", "Bearer " + token).POST(BodyPublishers.ofString(body)).build(),
+        return HTTP.send(
+                HttpRequest.newBuilder(member.adminAddress().resolve(path))
+                        .timeout(Duration.ofSeconds(40))
+                        .header("Authorization", "Bearer " + token)
+                        .POST(BodyPublishers.ofString(body))
+                        .build(),
                 BodyHandlers.ofString());
     }
 }

@@ -16,7 +16,10 @@ import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /** After a permanent loss of quorum, {@code /v1/recover} lets one surviving member continue with its data. */
-@DisabledIfSystemProperty(named = "quorate.test.server", matches = "zookeeper", disabledReason = "ZooKeeper has no recovery")
+@DisabledIfSystemProperty(
+        named = "quorate.test.server",
+        matches = "zookeeper",
+        disabledReason = "ZooKeeper has no recovery")
 @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
 class RecoveryTest extends MembershipTestBase {
     @Test
@@ -29,7 +32,8 @@ class RecoveryTest extends MembershipTestBase {
             lose(ensemble.member(2));
             assertThat(recover(last, "[3]")).startsWith("400").contains("Member 3 received this request");
             assertThat(recover(last, "[4]")).startsWith("400").contains("Member 4 has never existed");
-            await().atMost(ZooKeeperAdminClient.LIMIT).until(() -> !recover(last, "[1]").contains("leads it"));
+            await().atMost(ZooKeeperAdminClient.LIMIT)
+                    .until(() -> !recover(last, "[1]").contains("leads it"));
             assertRefused(last, "[1]", "QuorumLeft", "a quorum is left: start its members");
 
             var done = recover(last, "[1,2]");
@@ -38,8 +42,11 @@ class RecoveryTest extends MembershipTestBase {
             assertThat(client.client.getData("/kept", false, null)).isEqualTo("1".getBytes(UTF_8));
 
             var lines = ensemble.join().serverLine() + "\",\"" + ensemble.join().serverLine();
-            await().atMost(ZooKeeperAdminClient.LIMIT).pollInterval(Duration.ofMillis(100)).until(() -> post(last,
-                    "/v1/reconfig", "{\"add\":[\"" + lines + "\"]}", TOKEN).statusCode() == 200);
+            await().atMost(ZooKeeperAdminClient.LIMIT)
+                    .pollInterval(Duration.ofMillis(100))
+                    .until(() -> post(last, "/v1/reconfig", "{\"add\":[\"" + lines + "\"]}", TOKEN)
+                                    .statusCode()
+                            == 200);
             assertThat(last.status().orElseThrow()).contains("\"voters\":[3,4,5]");
             create(client, "/after", "2");
         }
@@ -53,15 +60,25 @@ class RecoveryTest extends MembershipTestBase {
     @Test
     void membersDeclaredLostCannotOverrideTheRecovery() throws Exception {
         var leader = ensemble.awaitLeader(ZooKeeperAdminClient.LIMIT);
-        var last = ensemble.members().stream().filter(member -> !member.equals(leader)).findFirst().orElseThrow();
-        var others = ensemble.members().stream().filter(member -> !member.equals(last)).toList();
+        var last = ensemble.members().stream()
+                .filter(member -> !member.equals(leader))
+                .findFirst()
+                .orElseThrow();
+        var others = ensemble.members().stream()
+                .filter(member -> !member.equals(last))
+                .toList();
         try (var before = new ZooKeeperAdminClient(last)) {
             create(before, "/kept", "1");
         }
         last.pause();
         // Until the leader drops the link, the paused member would still find proposals in its socket buffer.
-        await().atMost(ZooKeeperAdminClient.LIMIT).ignoreExceptions().until(() -> !ensemble.leader().status().orElseThrow()
-                .split("\"learners\":")[1].contains("{\"id\":" + last.id() + ","));
+        await().atMost(ZooKeeperAdminClient.LIMIT)
+                .ignoreExceptions()
+                .until(() -> !ensemble.leader()
+                        .status()
+                        .orElseThrow()
+                        .split("\"learners\":")[1]
+                        .contains("{\"id\":" + last.id() + ","));
         try (var theirs = new ZooKeeperAdminClient(others.getFirst())) {
             create(theirs, "/theirs", "2");
             for (var other : others) {
@@ -69,20 +86,25 @@ class RecoveryTest extends MembershipTestBase {
             }
             last.resume();
             var lost = others.stream().map(MemberProcess::id).toList();
-            await().atMost(ZooKeeperAdminClient.LIMIT).until(() -> recover(last, lost.toString()).startsWith("200"));
+            await().atMost(ZooKeeperAdminClient.LIMIT)
+                    .until(() -> recover(last, lost.toString()).startsWith("200"));
             try (var client = new ZooKeeperAdminClient(last)) {
                 create(client, "/ours", "3");
                 for (var other : others) {
                     other.resume();
                 }
                 for (var other : others) {
-                    await().atMost(ZooKeeperAdminClient.LIMIT).until(
-                            () -> other.status().orElse("").contains("is not part of the ensemble any more"));
+                    await().atMost(ZooKeeperAdminClient.LIMIT)
+                            .until(() -> other.status().orElse("").contains("is not part of the ensemble any more"));
                     other.checkAlive();
                 }
-                assertThat(client.client.getChildren("/", false)).contains("kept", "ours").doesNotContain("theirs");
+                assertThat(client.client.getChildren("/", false))
+                        .contains("kept", "ours")
+                        .doesNotContain("theirs");
                 create(client, "/more", "4");
-                assertThat(client.wasDisconnected()).as("a client of the recovered member").isFalse();
+                assertThat(client.wasDisconnected())
+                        .as("a client of the recovered member")
+                        .isFalse();
             }
         }
     }
@@ -92,18 +114,25 @@ class RecoveryTest extends MembershipTestBase {
         var last = ensemble.member(3);
         var observer = ensemble.join();
         var line = observer.serverLine().replace(":participant", ":observer");
-        await().atMost(ZooKeeperAdminClient.LIMIT).pollInterval(Duration.ofMillis(100)).until(() -> post(last, "/v1/reconfig",
-                "{\"add\":[\"" + line + "\"]}", TOKEN).statusCode() == 200);
+        await().atMost(ZooKeeperAdminClient.LIMIT)
+                .pollInterval(Duration.ofMillis(100))
+                .until(() -> post(last, "/v1/reconfig", "{\"add\":[\"" + line + "\"]}", TOKEN)
+                                .statusCode()
+                        == 200);
         observer.kill();
         lose(ensemble.member(1));
         lose(ensemble.member(2));
-        await().atMost(ZooKeeperAdminClient.LIMIT).until(() -> !recover(last, "[1,2]").contains("leads it"));
+        await().atMost(ZooKeeperAdminClient.LIMIT)
+                .until(() -> !recover(last, "[1,2]").contains("leads it"));
         assertRefused(last, "[1,2]", "MemberMissing", "Members [4] are not connected");
         observer.start();
-        await().atMost(ZooKeeperAdminClient.LIMIT).until(() -> observer.status().orElse("").contains("\"role\":\"looking\""));
-        await().atMost(ZooKeeperAdminClient.LIMIT).until(() -> !recover(last, "[1,2]").contains("MemberMissing"));
+        await().atMost(ZooKeeperAdminClient.LIMIT)
+                .until(() -> observer.status().orElse("").contains("\"role\":\"looking\""));
+        await().atMost(ZooKeeperAdminClient.LIMIT)
+                .until(() -> !recover(last, "[1,2]").contains("MemberMissing"));
         assertThat(recover(last, "[1,2]")).startsWith("200").contains(line);
-        await().atMost(ZooKeeperAdminClient.LIMIT).until(() -> observer.role().filter("observer"::equals).isPresent());
+        await().atMost(ZooKeeperAdminClient.LIMIT)
+                .until(() -> observer.role().filter("observer"::equals).isPresent());
         try (var client = new ZooKeeperAdminClient(observer)) {
             create(client, "/after", "1");
         }
@@ -113,18 +142,23 @@ class RecoveryTest extends MembershipTestBase {
     void observerRecoversWhenNoVoterIsLeft() throws Exception {
         var observer = ensemble.join();
         var line = observer.serverLine().replace(":participant", ":observer");
-        await().atMost(ZooKeeperAdminClient.LIMIT).pollInterval(Duration.ofMillis(100)).until(() -> post(ensemble.member(1),
-                "/v1/reconfig", "{\"add\":[\"" + line + "\"]}", TOKEN).statusCode() == 200);
+        await().atMost(ZooKeeperAdminClient.LIMIT)
+                .pollInterval(Duration.ofMillis(100))
+                .until(() -> post(ensemble.member(1), "/v1/reconfig", "{\"add\":[\"" + line + "\"]}", TOKEN)
+                                .statusCode()
+                        == 200);
         try (var client = new ZooKeeperAdminClient(observer)) {
             create(client, "/kept", "1");
             for (int id = 1; id <= 3; id++) {
                 lose(ensemble.member(id));
             }
-            await().atMost(ZooKeeperAdminClient.LIMIT).until(() -> recover(observer, "[1,2,3]").startsWith("200"));
+            await().atMost(ZooKeeperAdminClient.LIMIT)
+                    .until(() -> recover(observer, "[1,2,3]").startsWith("200"));
             assertThat(observer.status().orElseThrow()).contains("\"voters\":[4]");
             create(client, "/after", "2");
             assertThat(client.client.getChildren("/", false)).contains("kept", "after");
-            assertThat(client.client.getData("/zookeeper/config", false, null)).asString(UTF_8)
+            assertThat(client.client.getData("/zookeeper/config", false, null))
+                    .asString(UTF_8)
                     .contains(observer.serverLine());
         }
     }
@@ -141,6 +175,9 @@ class RecoveryTest extends MembershipTestBase {
     }
 
     private static void assertRefused(MemberProcess member, String lost, String code, String message) throws Exception {
-        assertThat(recover(member, lost)).startsWith("409").contains("\"code\":\"" + code + "\"").contains(message);
+        assertThat(recover(member, lost))
+                .startsWith("409")
+                .contains("\"code\":\"" + code + "\"")
+                .contains(message);
     }
 }

@@ -19,7 +19,10 @@ import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /** Volumes restored from a backup have new PVC UIDs. Their members do not vote until a recovery is authorized. */
-@DisabledIfSystemProperty(named = "quorate.test.server", matches = "zookeeper", disabledReason = "ZooKeeper does not detect restores")
+@DisabledIfSystemProperty(
+        named = "quorate.test.server",
+        matches = "zookeeper",
+        disabledReason = "ZooKeeper does not detect restores")
 @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
 class RestoreTest extends MembershipTestBase {
     @BeforeEach
@@ -29,7 +32,8 @@ class RestoreTest extends MembershipTestBase {
         try (var client = new ZooKeeperAdminClient(ensemble.member(1))) {
             client.client.create("/kept", "1".getBytes(UTF_8), Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
             // Members 1 and 3 are a quorum, but the tests recover member 2, which must have the write.
-            DataFolders.awaitPeerWatermark(data(1), 2, client.client.exists("/kept", false).getCzxid());
+            DataFolders.awaitPeerWatermark(
+                    data(1), 2, client.client.exists("/kept", false).getCzxid());
         }
     }
 
@@ -42,15 +46,21 @@ class RestoreTest extends MembershipTestBase {
             assertThat(status(member)).contains("\"role\":\"founding\"", "\"damage\":null");
         }
         assertThat(recover(chosen, "[]")).startsWith("202").contains("repeat the request");
-        await().atMost(ZooKeeperAdminClient.LIMIT).ignoreExceptions().until(() -> recover(chosen, "[]").startsWith("200"));
+        await().atMost(ZooKeeperAdminClient.LIMIT)
+                .ignoreExceptions()
+                .until(() -> recover(chosen, "[]").startsWith("200"));
         chosen.checkAlive();
-        assertThat(status(chosen)).contains("\"voters\":[2]", "\"observers\":[1,3]",
-                "\"setAside\":null");
+        assertThat(status(chosen)).contains("\"voters\":[2]", "\"observers\":[1,3]", "\"setAside\":null");
 
-        var lines = ensemble.members().stream().filter(member -> !member.equals(chosen))
-                .map(MemberProcess::serverLine).collect(Collectors.joining("\",\""));
-        await().atMost(ZooKeeperAdminClient.LIMIT).pollInterval(Duration.ofMillis(100)).until(() -> post(chosen,
-                "/v1/reconfig", "{\"add\":[\"" + lines + "\"]}", TOKEN).statusCode() == 200);
+        var lines = ensemble.members().stream()
+                .filter(member -> !member.equals(chosen))
+                .map(MemberProcess::serverLine)
+                .collect(Collectors.joining("\",\""));
+        await().atMost(ZooKeeperAdminClient.LIMIT)
+                .pollInterval(Duration.ofMillis(100))
+                .until(() -> post(chosen, "/v1/reconfig", "{\"add\":[\"" + lines + "\"]}", TOKEN)
+                                .statusCode()
+                        == 200);
         assertThat(status(chosen)).contains("\"voters\":[1,2,3]");
         chosen.kill();
         try (var client = new ZooKeeperAdminClient(ensemble.member(3))) {
@@ -64,11 +74,15 @@ class RestoreTest extends MembershipTestBase {
     void memberWithItsOriginalDataIsPreferred() throws Exception {
         restartOnPvcs("second", 2, 3);
         var survivor = ensemble.member(1);
-        await().atMost(ZooKeeperAdminClient.LIMIT).ignoreExceptions()
+        await().atMost(ZooKeeperAdminClient.LIMIT)
+                .ignoreExceptions()
                 .until(() -> recover(ensemble.member(2), "[]").contains("member 1 has data"));
-        await().atMost(ZooKeeperAdminClient.LIMIT).until(() -> recover(survivor, "[]").startsWith("200"));
+        await().atMost(ZooKeeperAdminClient.LIMIT)
+                .until(() -> recover(survivor, "[]").startsWith("200"));
         assertThat(status(survivor)).contains("\"voters\":[1]", "\"observers\":[2,3]");
-        await().atMost(ZooKeeperAdminClient.LIMIT).until(() -> ensemble.member(2).role().filter("observer"::equals).isPresent());
+        await().atMost(ZooKeeperAdminClient.LIMIT)
+                .until(() ->
+                        ensemble.member(2).role().filter("observer"::equals).isPresent());
         assertThat(status(ensemble.member(2))).contains("\"setAside\":null");
     }
 
@@ -85,7 +99,9 @@ class RestoreTest extends MembershipTestBase {
 
     /** Retries, because a request can time out on a busy machine. */
     private static String status(MemberProcess member) {
-        return await().atMost(ZooKeeperAdminClient.LIMIT).until(member::status, Optional::isPresent).orElseThrow();
+        return await().atMost(ZooKeeperAdminClient.LIMIT)
+                .until(member::status, Optional::isPresent)
+                .orElseThrow();
     }
 
     /** Restarts these members on the same data, but with other PVC UIDs. */

@@ -16,7 +16,10 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Volumes are reverted in place. Only the watermarks that other members keep can reveal this. */
-@DisabledIfSystemProperty(named = "quorate.test.server", matches = "zookeeper", disabledReason = "ZooKeeper does not detect this")
+@DisabledIfSystemProperty(
+        named = "quorate.test.server",
+        matches = "zookeeper",
+        disabledReason = "ZooKeeper does not detect this")
 class RevertTest extends MembershipTestBase {
     @TempDir
     private Path snapshots;
@@ -36,7 +39,9 @@ class RevertTest extends MembershipTestBase {
         ensemble.member(1).kill();
         create(2, "/after");
         assertThat(children(2)).contains("seen", "missed", "after");
-        assertThat(ensemble.member(2).log()).content().contains("The disk was rolled back: member 3 has seen a newer state");
+        assertThat(ensemble.member(2).log())
+                .content()
+                .contains("The disk was rolled back: member 3 has seen a newer state");
     }
 
     @Test
@@ -46,7 +51,8 @@ class RevertTest extends MembershipTestBase {
         ensemble.member(3).start();
         awaitStatus(1, "\"setAside\":\\{");
         awaitStatus(2, "\"setAside\":\\{");
-        await().atMost(ZooKeeperAdminClient.LIMIT).until(() -> recover(ensemble.member(3), "[]").startsWith("200"));
+        await().atMost(ZooKeeperAdminClient.LIMIT)
+                .until(() -> recover(ensemble.member(3), "[]").startsWith("200"));
         assertThat(children(1)).contains("seen").doesNotContain("apart");
     }
 
@@ -54,10 +60,13 @@ class RevertTest extends MembershipTestBase {
     @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
     void rollbackReportFromARemovedMemberIsIgnored() throws Exception {
         revertTwoBehindTheThird();
-        assertThat(post(ensemble.member(1), "/v1/reconfig", "{\"remove\":[3]}", TOKEN).statusCode()).isEqualTo(200);
+        assertThat(post(ensemble.member(1), "/v1/reconfig", "{\"remove\":[3]}", TOKEN)
+                        .statusCode())
+                .isEqualTo(200);
         ensemble.member(3).start();
-        await().atMost(ZooKeeperAdminClient.LIMIT).untilAsserted(
-                () -> assertThat(ensemble.member(1).log()).content().contains("it knows a later state"));
+        await().atMost(ZooKeeperAdminClient.LIMIT)
+                .untilAsserted(
+                        () -> assertThat(ensemble.member(1).log()).content().contains("it knows a later state"));
         create(1, "/after");
         assertThat(children(2)).contains("apart", "after");
     }

@@ -38,7 +38,9 @@ final class ZooKeeperAdminClient implements AutoCloseable {
                 connected.countDown();
             }
         });
-        assertThat(connected.await(30, TimeUnit.SECONDS)).as("connected to %s", address).isTrue();
+        assertThat(connected.await(30, TimeUnit.SECONDS))
+                .as("connected to %s", address)
+                .isTrue();
     }
 
     static ZooKeeperAdminClient superuser(MemberProcess member) throws Exception {
@@ -81,8 +83,9 @@ final class ZooKeeperAdminClient implements AutoCloseable {
 
     /** Whether the connection was lost at any time. */
     boolean wasDisconnected() {
-        return events.stream().anyMatch(event -> event.getState() == KeeperState.Disconnected
-                || event.getState() == KeeperState.Expired);
+        return events.stream()
+                .anyMatch(event ->
+                        event.getState() == KeeperState.Disconnected || event.getState() == KeeperState.Expired);
     }
 
     @Override

@@ -34,7 +34,8 @@ public final class DataFolders {
     public static void awaitPeerWatermark(Path dataDir, int id, long zxid) {
         var file = new PeerWatermarkFile(new NioDisk(unusedNs -> {}), dataDir.toString());
         await().atMost(Duration.ofMinutes(1))
-                .until(() -> file.read().stream().anyMatch(watermark -> watermark.id() == id && watermark.zxid() >= zxid));
+                .until(() ->
+                        file.read().stream().anyMatch(watermark -> watermark.id() == id && watermark.zxid() >= zxid));
     }
 
     private static List<Path> tree(Path folder) throws IOException {

@@ -29,14 +29,16 @@ class EnsembleProcessesTest {
             second.pause();
             await().atMost(Duration.ofSeconds(60)).ignoreExceptions().until(() -> otherLeads(ensemble, second));
             second.resume();
-            await().atMost(Duration.ofSeconds(30)).until(() -> second.role().filter("follower"::equals).isPresent());
+            await().atMost(Duration.ofSeconds(30))
+                    .until(() -> second.role().filter("follower"::equals).isPresent());
 
             assertThat(first.stop(Duration.ofSeconds(10))).isIn(0, 143);
         }
     }
 
     private static boolean otherLeads(EnsembleProcesses ensemble, MemberProcess old) {
-        return ensemble.members().stream().filter(member -> member != old)
+        return ensemble.members().stream()
+                .filter(member -> member != old)
                 .anyMatch(member -> member.role().filter("leader"::equals).isPresent());
     }
 }

@@ -29,11 +29,16 @@ import org.junit.jupiter.api.io.TempDir;
 class FullHeapTest {
     private static final Duration LIMIT = Duration.ofSeconds(120);
     private static final long TREE_LIMIT_BYTES = 32 << 20;
-    private static final List<String> JVM_FLAGS = List.of("-Xmx128m", "-XX:+UseG1GC", "-XX:+UseCompactObjectHeaders",
-            "-XX:+ExitOnOutOfMemoryError", "-XX:TieredStopAtLevel=1");
+    private static final List<String> JVM_FLAGS = List.of(
+            "-Xmx128m",
+            "-XX:+UseG1GC",
+            "-XX:+UseCompactObjectHeaders",
+            "-XX:+ExitOnOutOfMemoryError",
+            "-XX:TieredStopAtLevel=1");
     /** The members purge their logs early, so that a member that was down needs a snapshot. */
     private static final Map<String, String> SETTINGS =
             Map.of("snapCount", "100", "autopurge.snapRetainCount", "1", "quorate.peerTimeoutMs", "5000");
+
     private static final int IN_FLIGHT = 200;
 
     @TempDir
@@ -56,18 +61,27 @@ class FullHeapTest {
 
     private void assertExcessIsRefusedAndNoMemberExits(int requests, int znodesPerRequest, int znodeBytes)
             throws Exception {
-        var options = new EnsembleProcesses.Options(ServerKind.QUORATE, folder, 3, SETTINGS, JVM_FLAGS,
-                EnsembleProcesses.ownClassPath());
-        try (var ensemble = EnsembleProcesses.start(options); var client = connect(ensemble.awaitLeader(LIMIT))) {
+        var options = new EnsembleProcesses.Options(
+                ServerKind.QUORATE, folder, 3, SETTINGS, JVM_FLAGS, EnsembleProcesses.ownClassPath());
+        try (var ensemble = EnsembleProcesses.start(options);
+                var client = connect(ensemble.awaitLeader(LIMIT))) {
             var leader = ensemble.leader();
-            var follower = ensemble.members().stream().filter(member -> member != leader).findFirst().orElseThrow();
+            var follower = ensemble.members().stream()
+                    .filter(member -> member != leader)
+                    .findFirst()
+                    .orElseThrow();
             var data = new byte[znodeBytes];
             client.create("/small", null, Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
 
-            var results = sendAll(requests, (i, done) -> client.multi(creates(i, znodesPerRequest, data),
-                    (code, path, context, parts) -> done.accept(code), null));
+            var results = sendAll(
+                    requests,
+                    (i, done) -> client.multi(
+                            creates(i, znodesPerRequest, data),
+                            (code, path, context, parts) -> done.accept(code),
+                            null));
             assertThat(results).containsOnlyKeys(Code.OK, Code.QUOTAEXCEEDED);
-            var status = await().atMost(LIMIT).ignoreExceptionsInstanceOf(AssertionError.class)
+            var status = await().atMost(LIMIT)
+                    .ignoreExceptionsInstanceOf(AssertionError.class)
                     .until(leader::assertStatus, MemberStatus::inSync);
             assertThat(status.treeSize()).isNotNull().satisfies(size -> {
                 assertThat(size.limitBytes()).isEqualTo(TREE_LIMIT_BYTES);
@@ -95,7 +109,9 @@ class FullHeapTest {
             var excess = creates(requests, znodesPerRequest, data);
             assertThatThrownBy(() -> client.multi(excess)).isInstanceOf(KeeperException.QuotaExceededException.class);
             for (int i = 0; i < 3; i++) {
-                client.multi(creates(i, znodesPerRequest, data).stream().map(op -> Op.delete(op.getPath(), -1)).toList());
+                client.multi(creates(i, znodesPerRequest, data).stream()
+                        .map(op -> Op.delete(op.getPath(), -1))
+                        .toList());
             }
             client.multi(excess);
             awaitEqualTrees(ensemble);
@@ -113,10 +129,16 @@ class FullHeapTest {
     /** Logs more than the members keep, in enough transactions for a snapshot. Failed writes are logged too. */
     private static void overflowTheLog(ZooKeeper client, int znodes) throws InterruptedException {
         var large = new byte[100_000];
-        assertThat(sendAll(3_000, (i, done) -> client.setData("/missing", large, -1,
-                (code, path, context, stat) -> done.accept(code), null))).containsOnlyKeys(Code.NONODE);
-        assertThat(sendAll(znodes + 200, (i, done) -> client.setData("/small", null, -1,
-                (code, path, context, stat) -> done.accept(code), null))).containsOnlyKeys(Code.OK);
+        assertThat(sendAll(
+                        3_000,
+                        (i, done) -> client.setData(
+                                "/missing", large, -1, (code, path, context, stat) -> done.accept(code), null)))
+                .containsOnlyKeys(Code.NONODE);
+        assertThat(sendAll(
+                        znodes + 200,
+                        (i, done) -> client.setData(
+                                "/small", null, -1, (code, path, context, stat) -> done.accept(code), null)))
+                .containsOnlyKeys(Code.OK);
     }
 
     private interface Sender {
@@ -134,7 +156,8 @@ class FullHeapTest {
                 window.release();
             });
         }
-        assertThat(window.tryAcquire(IN_FLIGHT, LIMIT.toSeconds(), TimeUnit.SECONDS)).isTrue();
+        assertThat(window.tryAcquire(IN_FLIGHT, LIMIT.toSeconds(), TimeUnit.SECONDS))
+                .isTrue();
         return results;
     }
 
@@ -147,12 +170,17 @@ class FullHeapTest {
     /** Fails at once if a member has exited. */
     private static void awaitEqualTrees(EnsembleProcesses ensemble) {
         await().atMost(LIMIT).untilAsserted(() -> {
-            var statuses = ensemble.members().stream().map(MemberProcess::assertStatus).toList();
-            assertThat(statuses).allMatch(status -> status.inSync() && status.digest().equals(statuses.getFirst().digest()));
+            var statuses =
+                    ensemble.members().stream().map(MemberProcess::assertStatus).toList();
+            assertThat(statuses)
+                    .allMatch(status -> status.inSync()
+                            && status.digest().equals(statuses.getFirst().digest()));
         });
     }
 
     private static long snapshotsReceived(MemberProcess member) throws IOException {
-        return Files.readAllLines(member.log()).stream().filter(line -> line.contains("(SNAP)")).count();
+        return Files.readAllLines(member.log()).stream()
+                .filter(line -> line.contains("(SNAP)"))
+                .count();
     }
 }

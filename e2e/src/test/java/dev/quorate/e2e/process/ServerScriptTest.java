@@ -36,12 +36,17 @@ class ServerScriptTest {
                 admin.enableServer=false
                 """.formatted(folder.resolve("data"), port));
         Process server = new ProcessBuilder(ROOT.resolve("bin/quorate-server").toString(), file.toString())
-                .redirectErrorStream(true).redirectOutput(folder.resolve("log").toFile()).start();
+                .redirectErrorStream(true)
+                .redirectOutput(folder.resolve("log").toFile())
+                .start();
         try {
-            await().atMost(Duration.ofSeconds(60)).ignoreExceptions()
+            await().atMost(Duration.ofSeconds(60))
+                    .ignoreExceptions()
                     .until(() -> ask(port, "srvr").contains("Mode: standalone"));
             server.destroy();
-            assertThat(server.waitFor(2, TimeUnit.SECONDS)).as("exited within 2 s").isTrue();
+            assertThat(server.waitFor(2, TimeUnit.SECONDS))
+                    .as("exited within 2 s")
+                    .isTrue();
             assertThat(server.exitValue()).isZero();
         } finally {
             server.destroyForcibly();

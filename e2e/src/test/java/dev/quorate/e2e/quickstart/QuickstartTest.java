@@ -31,13 +31,23 @@ class QuickstartTest {
 
     private Process start(Path file) throws IOException {
         // A background build ignores SIGINT, and its children would inherit that.
-        return new ProcessBuilder("env", "--default-signal=INT",
-                ProcessHandle.current().info().command().orElse("java"), "-XX:+UseSerialGC",
-                "-XX:TieredStopAtLevel=1", "--sun-misc-unsafe-memory-access=allow",
-                "-Dquorate.archive=" + System.getProperty("quorate.archive", ""),
-                "-cp", ServerClasses.path(),
-                Quickstart.class.getName(), "--data", folder.resolve("data").toString(), file.toString())
-                .redirectErrorStream(true).redirectOutput(output().toFile()).start();
+        return new ProcessBuilder(
+                        "env",
+                        "--default-signal=INT",
+                        ProcessHandle.current().info().command().orElse("java"),
+                        "-XX:+UseSerialGC",
+                        "-XX:TieredStopAtLevel=1",
+                        "--sun-misc-unsafe-memory-access=allow",
+                        "-Dquorate.archive=" + System.getProperty("quorate.archive", ""),
+                        "-cp",
+                        ServerClasses.path(),
+                        Quickstart.class.getName(),
+                        "--data",
+                        folder.resolve("data").toString(),
+                        file.toString())
+                .redirectErrorStream(true)
+                .redirectOutput(output().toFile())
+                .start();
     }
 
     @Test

@@ -39,9 +39,14 @@ final class DataFixtureWriter {
     /** @param args the zip file to write */
     public static void main(String[] args) throws Exception {
         Path work = Files.createTempDirectory("fixture");
-        var options = new EnsembleProcesses.Options(ServerKind.QUORATE, work, 3).with(Map.of("snapCount", "200",
-                "reconfigEnabled", "true", "DigestAuthenticationProvider.superDigest",
-                DigestAuthenticationProvider.generateDigest(SUPER_USER)));
+        var options = new EnsembleProcesses.Options(ServerKind.QUORATE, work, 3)
+                .with(Map.of(
+                        "snapCount",
+                        "200",
+                        "reconfigEnabled",
+                        "true",
+                        "DigestAuthenticationProvider.superDigest",
+                        DigestAuthenticationProvider.generateDigest(SUPER_USER)));
         try (var ensemble = EnsembleProcesses.start(options.runFrom(PreviousRelease.serverClassPath()));
                 var zip = FileSystems.newFileSystem(Path.of(args[0]), Map.of("create", "true"))) {
             MemberProcess member = ensemble.member(1);
@@ -64,8 +69,9 @@ final class DataFixtureWriter {
             awaitWrite(client, "/in-log");
 
             Files.write(zip.getPath("tree.txt"), SampleData.dump(client, "/"));
-            Files.write(zip.getPath("session.txt"), List.of(Long.toString(client.getSessionId()),
-                    HexFormat.of().formatHex(client.getSessionPasswd())));
+            Files.write(
+                    zip.getPath("session.txt"),
+                    List.of(Long.toString(client.getSessionId()), HexFormat.of().formatHex(client.getSessionPasswd())));
             Files.writeString(zip.getPath("status.json"), member.status().orElseThrow());
             member.kill();
             DataFolders.copy(data, zip.getPath("data"));
@@ -76,14 +82,18 @@ final class DataFixtureWriter {
 
     /** Retries a write across the hand-over that a reconfig can cause, and returns its zxid. */
     private static long awaitWrite(ZooKeeper client, String path) {
-        return await().atMost(LIMIT).ignoreExceptionsInstanceOf(KeeperException.class)
+        return await().atMost(LIMIT)
+                .ignoreExceptionsInstanceOf(KeeperException.class)
                 .until(() -> client.setData(path, new byte[0], -1).getMzxid(), zxid -> zxid > 0);
     }
 
     private static long newestSnapshotZxid(Path data) throws IOException {
         try (var files = Files.walk(data)) {
-            return files.map(file -> file.getFileName().toString()).filter(name -> name.startsWith(SNAPSHOT))
-                    .mapToLong(name -> Long.parseLong(name.substring(SNAPSHOT.length()), 16)).max().orElse(0);
+            return files.map(file -> file.getFileName().toString())
+                    .filter(name -> name.startsWith(SNAPSHOT))
+                    .mapToLong(name -> Long.parseLong(name.substring(SNAPSHOT.length()), 16))
+                    .max()
+                    .orElse(0);
         }
     }
 }

@@ -15,8 +15,8 @@ import dev.quorate.admin.RecoverRequest;
 import dev.quorate.admin.RecoverResponse;
 import dev.quorate.admin.Routes;
 import dev.quorate.crds.Ensemble;
-import dev.quorate.ensemble.settings.Settings;
 import dev.quorate.ensemble.member.ExclusionReason;
+import dev.quorate.ensemble.settings.Settings;
 import dev.quorate.operator.desired.Labels;
 import dev.quorate.operator.plan.state.Problem;
 import dev.quorate.operator.plan.step.StepReason;
@@ -69,7 +69,10 @@ final class DeclaredSurface {
     }
 
     private void addChart() throws IOException {
-        addSchema("chart-value", "values", JSON.readTree(CHART.resolve("values.schema.json").toFile()));
+        addSchema(
+                "chart-value",
+                "values",
+                JSON.readTree(CHART.resolve("values.schema.json").toFile()));
         addMatches("alert", "alert: (\\w+)", "charts/quorate-operator/files/alerts.yaml");
     }
 
@@ -77,7 +80,9 @@ final class DeclaredSurface {
         Settings.all().forEach(setting -> add("config-key", setting.key()));
         addMatches("server-environment", "\"(QUORATE_[A-Z_]+)\"", "ensemble/src/main/java");
         addMatches("server-property", "System\\.getProperty\\(\"(quorate\\.[^\"]+)\"", "ensemble/src/main/java");
-        addMatches("server-exit-code", "\\b([A-Z_]+\\(\\d+\\))",
+        addMatches(
+                "server-exit-code",
+                "\\b([A-Z_]+\\(\\d+\\))",
                 "ensemble/src/main/java/dev/quorate/ensemble/ExitCode.java");
     }
 
@@ -101,8 +106,8 @@ final class DeclaredSurface {
     }
 
     private void addOperator() throws IOException, ReflectiveOperationException {
-        for (Class<?> reasons : List.of(Problem.Reason.class, StepReason.class,
-                Class.forName("dev.quorate.operator.reconcile.StatusReason"))) {
+        for (Class<?> reasons : List.of(
+                Problem.Reason.class, StepReason.class, Class.forName("dev.quorate.operator.reconcile.StatusReason"))) {
             Arrays.stream(reasons.getEnumConstants()).forEach(reason -> add("condition-reason", reason.toString()));
         }
         constants(Labels.class).forEach(name -> add(name.contains("/") ? "label-or-annotation" : "label-value", name));
@@ -112,7 +117,8 @@ final class DeclaredSurface {
     }
 
     private void addCommandLines() throws IOException {
-        files("bin").stream().filter(file -> !file.startsWith(ROOT.resolve("bin/lib")))
+        files("bin").stream()
+                .filter(file -> !file.startsWith(ROOT.resolve("bin/lib")))
                 .forEach(script -> add("command", script.getFileName().toString()));
         addMatches("command-environment", "\\$\\{(QUORATE_[A-Z_]+)", "bin");
         String option = "@Option\\(names = \"([^\"]+)\"";
@@ -135,7 +141,9 @@ final class DeclaredSurface {
 
     /** Adds the fields of a record under the names that Jackson gives them. */
     private void addJson(String prefix, Class<?> record) {
-        for (var property : JSON.getDeserializationConfig().introspect(JSON.constructType(record)).findProperties()) {
+        for (var property : JSON.getDeserializationConfig()
+                .introspect(JSON.constructType(record))
+                .findProperties()) {
             if (!property.hasConstructorParameter()) {
                 continue;
             }
@@ -154,9 +162,11 @@ final class DeclaredSurface {
         }
         add("crds-jar", type.getName());
         Stream.<Member[]>of(type.getDeclaredConstructors(), type.getDeclaredMethods(), type.getDeclaredFields())
-                .flatMap(Arrays::stream).filter(member -> Modifier.isPublic(member.getModifiers()))
+                .flatMap(Arrays::stream)
+                .filter(member -> Modifier.isPublic(member.getModifiers()))
                 .filter(member -> !member.isSynthetic() && !member.getName().matches("equals|hashCode|toString"))
-                .forEach(member -> add("crds-jar", member.toString().replaceAll("public |final |\\b([a-z0-9]+\\.)+", "")));
+                .forEach(member ->
+                        add("crds-jar", member.toString().replaceAll("public |final |\\b([a-z0-9]+\\.)+", "")));
         Arrays.stream(type.getDeclaredClasses()).forEach(this::addPublicClass);
     }
 

@@ -28,7 +28,9 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Feature level 2 beside the previous release, which supports only feature level 1. */
-@EnabledIfSystemProperty(named = PreviousRelease.PROPERTY, matches = ".+",
+@EnabledIfSystemProperty(
+        named = PreviousRelease.PROPERTY,
+        matches = ".+",
         disabledReason = "needs the previous release: see .ci/build-previous-release")
 class FeatureLevelTest {
     private static final Duration LIMIT = Duration.ofSeconds(90);
@@ -49,8 +51,13 @@ class FeatureLevelTest {
     void prepare() throws Exception {
         Path token = Files.writeString(folder.resolve("admin.token"), TOKEN);
         ensemble = EnsembleProcesses.prepare(new EnsembleProcesses.Options(ServerKind.QUORATE, folder, 3)
-                .with(Map.of("quorate.adminTokenFile", token.toString(), "extendedTypesEnabled", "true",
-                        "snapCount", Integer.toString(SNAP_COUNT))));
+                .with(Map.of(
+                        "quorate.adminTokenFile",
+                        token.toString(),
+                        "extendedTypesEnabled",
+                        "true",
+                        "snapCount",
+                        Integer.toString(SNAP_COUNT))));
         first = ensemble.members().getFirst();
         last = ensemble.members().getLast();
     }
@@ -64,9 +71,11 @@ class FeatureLevelTest {
     void requestOfLevelTwoIsUnimplementedUntilTheLevelIsRaised() throws Exception {
         last.runFrom(PreviousRelease.serverClassPath());
         startAll(1);
-        try (var admin = new AdminClient(); ZooKeeper client = SampleData.connect(first.clientAddress())) {
+        try (var admin = new AdminClient();
+                ZooKeeper client = SampleData.connect(first.clientAddress())) {
             assertThatThrownBy(() -> createWithTtl(client)).isInstanceOf(KeeperException.UnimplementedException.class);
-            await().atMost(LIMIT).untilAsserted(() -> assertThat(first.log()).content().contains("POST /v1/level"));
+            await().atMost(LIMIT)
+                    .untilAsserted(() -> assertThat(first.log()).content().contains("POST /v1/level"));
             assertThatThrownBy(() -> raiseLevel(admin)).hasMessageContaining("does not support the feature level");
         }
 
@@ -74,7 +83,8 @@ class FeatureLevelTest {
         last.runFrom(EnsembleProcesses.ownClassPath());
         last.start();
         awaitAgreement(1);
-        try (var admin = new AdminClient(); ZooKeeper client = SampleData.connect(first.clientAddress())) {
+        try (var admin = new AdminClient();
+                ZooKeeper client = SampleData.connect(first.clientAddress())) {
             raiseLevel(admin);
             createWithTtl(client);
             for (int i = 0; i < 10 * SNAP_COUNT; i++) {
@@ -132,16 +142,24 @@ class FeatureLevelTest {
     }
 
     private static void createWithTtl(ZooKeeper client) throws Exception {
-        client.create("/ttl", new byte[0], Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT_WITH_TTL, null,
+        client.create(
+                "/ttl",
+                new byte[0],
+                Ids.OPEN_ACL_UNSAFE,
+                CreateMode.PERSISTENT_WITH_TTL,
+                null,
                 Duration.ofHours(1).toMillis());
     }
 
     private void awaitAgreement(int level) {
         await("all members serve the same data").atMost(LIMIT).untilAsserted(() -> {
-            List<MemberStatus> statuses = ensemble.members().stream().map(MemberProcess::assertStatus).toList();
-            assertThat(statuses).allMatch(status -> status.isServing() && status.change() == null
-                    && status.level() == level);
-            assertThat(statuses.stream().map(status -> status.appliedZxid() + " " + status.digest()).distinct())
+            List<MemberStatus> statuses =
+                    ensemble.members().stream().map(MemberProcess::assertStatus).toList();
+            assertThat(statuses)
+                    .allMatch(status -> status.isServing() && status.change() == null && status.level() == level);
+            assertThat(statuses.stream()
+                            .map(status -> status.appliedZxid() + " " + status.digest())
+                            .distinct())
                     .hasSize(1);
         });
     }

@@ -1,11 +1,9 @@
 package dev.quorate.e2e.release;
 
-import dev.quorate.admin.MemberStatus;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.quorate.admin.MemberStatus;
 import dev.quorate.e2e.load.HistoryClient;
 import dev.quorate.e2e.process.DataFolders;
 import dev.quorate.e2e.process.EnsembleProcesses;
@@ -14,7 +12,6 @@ import dev.quorate.e2e.process.ServerKind;
 import dev.quorate.sim.history.FiredWatch;
 import dev.quorate.sim.history.HistoryChecker;
 import dev.quorate.sim.history.Op;
-import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
@@ -36,7 +33,9 @@ import org.junit.jupiter.api.io.TempDir;
  * The previous release and today's server run in one ensemble under load: a rolling upgrade, then a rollback. Each
  * version leads the other, sends it a snapshot, and opens the data that the other wrote.
  */
-@EnabledIfSystemProperty(named = PreviousRelease.PROPERTY, matches = ".+",
+@EnabledIfSystemProperty(
+        named = PreviousRelease.PROPERTY,
+        matches = ".+",
         disabledReason = "needs the previous release: see .ci/build-previous-release")
 class MixedVersionsTest {
     private static final Duration LIMIT = Duration.ofSeconds(90);
@@ -49,16 +48,19 @@ class MixedVersionsTest {
     private final List<HistoryClient> clients = new ArrayList<>();
     /** The dump of each sample subtree, taken when it was written. */
     private final Map<String, List<String>> samples = new LinkedHashMap<>();
+
     private EnsembleProcesses ensemble;
     private ZooKeeper sampleOwner;
 
     @BeforeEach
     void startPreviousRelease() throws Exception {
         ensemble = EnsembleProcesses.start(new EnsembleProcesses.Options(ServerKind.QUORATE, folder, 3)
-                .with(Map.of("snapCount", Integer.toString(SNAP_COUNT))).runFrom(PreviousRelease.serverClassPath()));
+                .with(Map.of("snapCount", Integer.toString(SNAP_COUNT)))
+                .runFrom(PreviousRelease.serverClassPath()));
         sampleOwner = SampleData.connect(ensemble.connectString());
         List<InetSocketAddress> addresses = ensemble.members().stream()
-                .map(member -> new InetSocketAddress(InetAddress.getLoopbackAddress(), member.clientPort())).toList();
+                .map(member -> new InetSocketAddress(InetAddress.getLoopbackAddress(), member.clientPort()))
+                .toList();
         for (int i = 0; i < CLIENTS; i++) {
             clients.add(new HistoryClient(i, () -> addresses, 1));
             clients.getLast().start();
@@ -88,13 +90,19 @@ class MixedVersionsTest {
             assertThat(client.expired()).as("expired sessions").isZero();
         }
         HistoryChecker.check(ops, events);
-        await("equal digests").atMost(LIMIT).untilAsserted(() -> assertThat(statuses().stream()
-                .map(status -> status.appliedZxid() + " " + status.digest()).distinct()).hasSize(1));
+        await("equal digests")
+                .atMost(LIMIT)
+                .untilAsserted(() -> assertThat(statuses().stream()
+                                .map(status -> status.appliedZxid() + " " + status.digest())
+                                .distinct())
+                        .hasSize(1));
     }
 
     private void switchVersion(String from, String to) throws Exception {
         MemberProcess oldLeader = ensemble.awaitLeader(LIMIT);
-        List<MemberProcess> followers = ensemble.members().stream().filter(member -> member != oldLeader).toList();
+        List<MemberProcess> followers = ensemble.members().stream()
+                .filter(member -> member != oldLeader)
+                .toList();
         for (MemberProcess follower : followers) {
             restart(follower, to);
         }
@@ -135,7 +143,8 @@ class MixedVersionsTest {
             try (ZooKeeper reader = SampleData.connect(member.clientAddress())) {
                 reader.sync("/");
                 for (var sample : samples.entrySet()) {
-                    assertThat(SampleData.dump(reader, sample.getKey())).as("member %d", member.id())
+                    assertThat(SampleData.dump(reader, sample.getKey()))
+                            .as("member %d", member.id())
                             .isEqualTo(sample.getValue());
                 }
             }
@@ -148,8 +157,10 @@ class MixedVersionsTest {
     }
 
     private void awaitAllVoting() {
-        await("all members vote").atMost(LIMIT).untilAsserted(() -> assertThat(statuses())
-                .allMatch(status -> status.isServing() && status.change() == null));
+        await("all members vote")
+                .atMost(LIMIT)
+                .untilAsserted(
+                        () -> assertThat(statuses()).allMatch(status -> status.isServing() && status.change() == null));
     }
 
     private List<MemberStatus> statuses() {

@@ -18,7 +18,8 @@ final class PreviousRelease {
     static String serverClassPath() throws URISyntaxException {
         Path jars = Path.of(System.getProperty(PROPERTY), "lib").toAbsolutePath();
         assertThat(jars).as("the previous release's jars").isNotEmptyDirectory();
-        Path tether = Path.of(Tether.class.getProtectionDomain().getCodeSource().getLocation().toURI());
+        Path tether = Path.of(
+                Tether.class.getProtectionDomain().getCodeSource().getLocation().toURI());
         return jars.resolve("*") + File.pathSeparator + tether;
     }
 }

@@ -20,16 +20,21 @@ class PublicSurfaceTest {
     void productHasExactlyTheListedNames(@TempDir Path folder) throws Exception {
         SortedSet<String> actual = new TreeSet<>(DeclaredSurface.collect());
         actual.addAll(ServedSurface.collect(folder));
-        List<String> listed = Files.readAllLines(LIST).stream().filter(line -> !line.isBlank() && !line.startsWith("#"))
+        List<String> listed = Files.readAllLines(LIST).stream()
+                .filter(line -> !line.isBlank() && !line.startsWith("#"))
                 .toList();
 
-        String missing = String.join("\n", listed.stream().filter(line -> !actual.contains(line)).toList());
-        String unlisted = String.join("\n", actual.stream().filter(line -> !listed.contains(line)).toList());
+        String missing = String.join(
+                "\n", listed.stream().filter(line -> !actual.contains(line)).toList());
+        String unlisted = String.join(
+                "\n", actual.stream().filter(line -> !listed.contains(line)).toList());
         assertSoftly(softly -> {
-            softly.assertThat(missing).withFailMessage("Users rely on these names. Restore them:%n%s", missing)
+            softly.assertThat(missing)
+                    .withFailMessage("Users rely on these names. Restore them:%n%s", missing)
                     .isEmpty();
             softly.assertThat(unlisted)
-                    .withFailMessage("These names are new. Add them to public-surface.txt:%n%s", unlisted).isEmpty();
+                    .withFailMessage("These names are new. Add them to public-surface.txt:%n%s", unlisted)
+                    .isEmpty();
         });
     }
 }

@@ -64,27 +64,44 @@ class ReleasedDataTest {
     private static void assertSameState(MemberProcess member, JsonNode stored) throws IOException {
         member.checkAlive();
         JsonNode status = JSON.readTree(member.status().orElse("{}"));
-        for (String field : List.of("inSync", "clusterId", "incarnation", "level", "configVersion", "highestId",
-                "members", "znodes", "sessions", "digest", "setAside")) {
+        for (String field : List.of(
+                "inSync",
+                "clusterId",
+                "incarnation",
+                "level",
+                "configVersion",
+                "highestId",
+                "members",
+                "znodes",
+                "sessions",
+                "digest",
+                "setAside")) {
             assertThat(status.path(field)).as(field).isEqualTo(stored.required(field));
         }
     }
 
     private static ZooKeeper resumeSession(FileSystem fixture, String address) throws IOException {
         List<String> session = Files.readAllLines(fixture.getPath("session.txt"));
-        return SampleData.authenticated(new ZooKeeper(address, SampleData.SESSION_TIMEOUT_MS, event -> {},
-                Long.parseLong(session.get(0)), HexFormat.of().parseHex(session.get(1))));
+        return SampleData.authenticated(new ZooKeeper(
+                address,
+                SampleData.SESSION_TIMEOUT_MS,
+                event -> {},
+                Long.parseLong(session.get(0)),
+                HexFormat.of().parseHex(session.get(1))));
     }
 
     /** Checks what no stat shows: ephemeral ownership, sequence counters, container flags and ACL enforcement. */
     private static void assertHiddenStateSurvived(ZooKeeper client, String root) throws Exception {
-        assertThat(client.exists(root + "/ephemeral", false)).as("the closed session's ephemeral").isNull();
+        assertThat(client.exists(root + "/ephemeral", false))
+                .as("the closed session's ephemeral")
+                .isNull();
         assertThat(SampleData.create(client, root + "/queue/item-", CreateMode.PERSISTENT_SEQUENTIAL))
                 .endsWith("item-0000000002");
         assertThatThrownBy(() -> client.getData(root + "/private", false, null))
                 .isInstanceOf(KeeperException.NoAuthException.class);
         client.delete(root + "/container/child", -1);
-        await("the empty container is deleted").atMost(LIMIT)
+        await("the empty container is deleted")
+                .atMost(LIMIT)
                 .until(() -> client.exists(root + "/container", false) == null);
     }
 }

@@ -41,7 +41,7 @@ final class SampleData {
     static void write(ZooKeeper client, String root) throws KeeperException, InterruptedException {
         create(client, root, CreateMode.PERSISTENT);
         client.create(root + "/null-data", null, OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
-        client.create(root + "/grüße", new byte[]{0, -1, 127, -128}, OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
+        client.create(root + "/grüße", new byte[] {0, -1, 127, -128}, OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
         client.setData(create(client, root + "/changed", CreateMode.PERSISTENT), bytes("second"), 0);
         client.delete(create(client, root + "/deleted", CreateMode.PERSISTENT), 0);
 
@@ -53,13 +53,17 @@ final class SampleData {
         create(client, root + "/container/child", CreateMode.PERSISTENT);
 
         client.create(root + "/private", bytes("hidden"), CREATOR_ALL_ACL, CreateMode.PERSISTENT);
-        client.setACL(create(client, root + "/by-address", CreateMode.PERSISTENT), new ArrayList<>(
-                List.of(new ACL(Perms.READ | Perms.ADMIN, new Id("ip", "127.0.0.0/8")))), 0);
+        client.setACL(
+                create(client, root + "/by-address", CreateMode.PERSISTENT),
+                new ArrayList<>(List.of(new ACL(Perms.READ | Perms.ADMIN, new Id("ip", "127.0.0.0/8")))),
+                0);
 
-        client.multi(List.of(Op.check(root + "/changed", 1),
+        client.multi(List.of(
+                Op.check(root + "/changed", 1),
                 Op.create(root + "/multi", bytes("first"), OPEN_ACL_UNSAFE, CreateMode.PERSISTENT),
                 Op.create(root + "/multi/gone", bytes(""), OPEN_ACL_UNSAFE, CreateMode.PERSISTENT),
-                Op.setData(root + "/multi", bytes("second"), 0), Op.delete(root + "/multi/gone", 0)));
+                Op.setData(root + "/multi", bytes("second"), 0),
+                Op.delete(root + "/multi/gone", 0)));
         // The log holds commands, so a write that fails is stored too and must fail again on replay.
         assertThatThrownBy(() -> client.multi(List.of(Op.delete(root + "/multi", -1), Op.check(root, 7))))
                 .isInstanceOf(KeeperException.BadVersionException.class);
@@ -73,8 +77,12 @@ final class SampleData {
                 .map(entry -> entry.getId().getScheme() + ":" + entry.getId().getId() + ":" + entry.getPerms())
                 .toList();
         List<String> lines = new ArrayList<>();
-        lines.add("%s data=%s acl=%s stat=%s".formatted(path, data == null ? "null" : HexFormat.of().formatHex(data),
-                acl, stat.toString().strip()));
+        lines.add("%s data=%s acl=%s stat=%s"
+                .formatted(
+                        path,
+                        data == null ? "null" : HexFormat.of().formatHex(data),
+                        acl,
+                        stat.toString().strip()));
         for (String child : client.getChildren(path, false).stream().sorted().toList()) {
             lines.addAll(dump(client, (path.equals("/") ? "" : path) + "/" + child));
         }

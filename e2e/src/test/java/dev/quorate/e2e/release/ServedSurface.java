@@ -36,14 +36,18 @@ final class ServedSurface {
                 var operator = Operator.start(cluster.client(), settings(cluster), cause -> {})) {
             var resource = cluster.client().resource(Clusters.ensemble(cluster, "zk", 3));
             resource.create();
-            var status = await().atMost(LIMIT).until(resource::get, ServedSurface::isReady).getStatus();
+            var status = await().atMost(LIMIT)
+                    .until(resource::get, ServedSurface::isReady)
+                    .getStatus();
             status.conditions().forEach(condition -> lines.add("condition-type " + condition.type()));
 
             String leader = Objects.requireNonNull(status.leader());
             lines.addAll(metrics("member-metric ", cluster.adminGet(leader, "/metrics")));
-            mntr(cluster.connectString(List.of(leader))).lines()
+            mntr(cluster.connectString(List.of(leader)))
+                    .lines()
                     .forEach(line -> lines.add("mntr-key " + line.split("\t")[0]));
-            var url = URI.create("http://127.0.0.1:" + operator.httpPort().orElseThrow() + "/metrics").toURL();
+            var url = URI.create("http://127.0.0.1:" + operator.httpPort().orElseThrow() + "/metrics")
+                    .toURL();
             try (var page = url.openStream()) {
                 lines.addAll(metrics("operator-metric ", new String(page.readAllBytes(), UTF_8)));
             }
@@ -53,8 +57,11 @@ final class ServedSurface {
 
     private static Settings settings(LocalCluster cluster) {
         var defaults = Settings.forNamespaces(cluster.namespace());
-        return new Settings(defaults.namespaces(), defaults.lease(),
-                Optional.of(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0)), defaults.busyPoll(),
+        return new Settings(
+                defaults.namespaces(),
+                defaults.lease(),
+                Optional.of(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0)),
+                defaults.busyPoll(),
                 defaults.settledPoll());
     }
 
@@ -67,9 +74,15 @@ final class ServedSurface {
     private static List<String> metrics(String kind, String page) {
         List<String> names = new ArrayList<>();
         TYPE.matcher(page).results().forEach(type -> names.add(type.group(1)));
-        LABELED_SAMPLE.matcher(page).results().forEach(sample -> LABEL.matcher(sample.group(2)).results()
-                .forEach(label -> names.add(sample.group(1) + " {" + label.group(1) + "}")));
-        return names.stream().filter(name -> !name.matches("(jvm|process)_.*|\\w+_created .*")).map(kind::concat)
+        LABELED_SAMPLE
+                .matcher(page)
+                .results()
+                .forEach(sample -> LABEL.matcher(sample.group(2))
+                        .results()
+                        .forEach(label -> names.add(sample.group(1) + " {" + label.group(1) + "}")));
+        return names.stream()
+                .filter(name -> !name.matches("(jvm|process)_.*|\\w+_created .*"))
+                .map(kind::concat)
                 .toList();
     }
 

@@ -66,10 +66,12 @@ public final class AdminCommands {
      */
     public void post(String path, String bearer, String body, Reply reply) {
         var unused = CompletableFuture.runAsync(() -> dispatch(path, bearer, body, reply), worker)
-                .exceptionallyAsync(failure -> {
-                    send(internalError(failure), reply);
-                    return null;
-                }, worker);
+                .exceptionallyAsync(
+                        failure -> {
+                            send(internalError(failure), reply);
+                            return null;
+                        },
+                        worker);
     }
 
     private void dispatch(String path, String bearer, String body, Reply reply) {
@@ -82,16 +84,20 @@ public final class AdminCommands {
         } else if (!MessageDigest.isEqual(token, bearer.getBytes(StandardCharsets.UTF_8))) {
             send(CommandResult.error(401, "Missing or wrong admin token: send Authorization: Bearer TOKEN"), reply);
         } else {
-            loop.call(command.parse(body)::start, result -> sendWhenDone(result, reply),
+            loop.call(
+                    command.parse(body)::start,
+                    result -> sendWhenDone(result, reply),
                     () -> send(CommandResult.error(503, LoopGateway.NO_RESPONSE), reply));
         }
     }
 
     private void sendWhenDone(CompletionStage<CommandResult> result, Reply reply) {
-        var timedOut = CommandResult.error(504,
-                "No result after " + timeoutMs + " ms. The command may still take effect: check /v1/status");
-        var unused = result.toCompletableFuture().completeOnTimeout(timedOut, timeoutMs, TimeUnit.MILLISECONDS)
-                .exceptionally(AdminCommands::internalError).thenAcceptAsync(done -> send(done, reply), worker);
+        var timedOut = CommandResult.error(
+                504, "No result after " + timeoutMs + " ms. The command may still take effect: check /v1/status");
+        var unused = result.toCompletableFuture()
+                .completeOnTimeout(timedOut, timeoutMs, TimeUnit.MILLISECONDS)
+                .exceptionally(AdminCommands::internalError)
+                .thenAcceptAsync(done -> send(done, reply), worker);
     }
 
     private static CommandResult internalError(Throwable failure) {
@@ -116,9 +122,11 @@ public final class AdminCommands {
     private static CommandResult handOver(MemberView view, Consumer<String> handOver) {
         var peer = view.status().peer();
         if (!view.isLeader()) {
-            return CommandResult.error(409, peer.leader() == 0
-                    ? "This member is not the leader, and no leader is known"
-                    : "This member is not the leader: member " + MemberIds.number(peer.leader()) + " is");
+            return CommandResult.error(
+                    409,
+                    peer.leader() == 0
+                            ? "This member is not the leader, and no leader is known"
+                            : "This member is not the leader: member " + MemberIds.number(peer.leader()) + " is");
         }
         if (peer.learners().stream().noneMatch(learner -> learner.voter() && learner.inSync())) {
             return CommandResult.error(409, "No other voter is in sync");

@@ -25,8 +25,12 @@ public final class AdminPages {
      * @param version the release that this member runs
      * @param supportedLevel the highest feature level that this release supports
      */
-    public AdminPages(LoopGateway loop, MetricsPage metricsPage, Supplier<SortedMap<String, String>> settings,
-            String version, int supportedLevel) {
+    public AdminPages(
+            LoopGateway loop,
+            MetricsPage metricsPage,
+            Supplier<SortedMap<String, String>> settings,
+            String version,
+            int supportedLevel) {
         this.loop = loop;
         this.metricsPage = metricsPage;
         this.statusPage = new StatusPage(version, supportedLevel, settings);
@@ -40,8 +44,13 @@ public final class AdminPages {
             case Routes.STATUS -> observe(reply, view -> reply.send(200, JSON, statusPage.render(view)));
             case Routes.METRICS ->
                 observe(reply, view -> reply.send(200, MetricsPage.CONTENT_TYPE, metricsPage.render(view)));
-            default -> reply.send(404, TEXT, "No such page. Available: "
-                    + String.join(", ", Routes.LIVENESS, Routes.READINESS, Routes.STATUS, Routes.METRICS) + "\n");
+            default ->
+                reply.send(
+                        404,
+                        TEXT,
+                        "No such page. Available: "
+                                + String.join(", ", Routes.LIVENESS, Routes.READINESS, Routes.STATUS, Routes.METRICS)
+                                + "\n");
         }
     }
 

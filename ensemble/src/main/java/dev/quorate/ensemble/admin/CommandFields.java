@@ -41,19 +41,30 @@ final class CommandFields {
 
     /** Lists the settings of {@code conf} instead of the file's text, which may hold passwords. */
     Map<String, Object> initialConfiguration() {
-        return Map.of("initial_configuration", member.conf().entrySet().stream()
-                .map(setting -> setting.getKey() + "=" + setting.getValue() + "\n").collect(Collectors.joining()));
+        return Map.of(
+                "initial_configuration",
+                member.conf().entrySet().stream()
+                        .map(setting -> setting.getKey() + "=" + setting.getValue() + "\n")
+                        .collect(Collectors.joining()));
     }
 
     Map<String, Object> connections(boolean withSessions) {
-        return Map.of("connections", member.connections().stream().map(each -> connection(each, withSessions)).toList(),
-                "secure_connections", List.of());
+        return Map.of(
+                "connections",
+                member.connections().stream()
+                        .map(each -> connection(each, withSessions))
+                        .toList(),
+                "secure_connections",
+                List.of());
     }
 
     private static Map<String, Object> connection(ConnectionStats.Snapshot connection, boolean withSession) {
         var fields = new LinkedHashMap<String, Object>();
-        fields.put("remote_socket_address",
-                ServerLine.address(connection.address().getHostString(), connection.address().getPort()));
+        fields.put(
+                "remote_socket_address",
+                ServerLine.address(
+                        connection.address().getHostString(),
+                        connection.address().getPort()));
         fields.put("interest_ops", connection.reading() ? 1 : 0);
         fields.put("outstanding_requests", connection.outstanding());
         fields.put("packets_received", connection.received());
@@ -81,10 +92,14 @@ final class CommandFields {
     Map<String, Object> dump(MemberView view) {
         var expiries = new LinkedHashMap<Long, List<Long>>();
         if (view.isLeader()) {
-            Diagnostics.byExpiry(member.listings.sessions(), SessionExpiry::expiresMs).forEach(
-                    (timeMs, sessions) -> expiries.put(timeMs, sessions.stream().map(SessionExpiry::id).toList()));
+            Diagnostics.byExpiry(member.listings.sessions(), SessionExpiry::expiresMs)
+                    .forEach((timeMs, sessions) -> expiries.put(
+                            timeMs, sessions.stream().map(SessionExpiry::id).toList()));
         }
-        return Map.of("expiry_time_to_session_ids", expiries, "session_id_to_ephemeral_paths",
+        return Map.of(
+                "expiry_time_to_session_ids",
+                expiries,
+                "session_id_to_ephemeral_paths",
                 member.listings.ephemeralsBySession());
     }
 
@@ -95,25 +110,42 @@ final class CommandFields {
     Map<String, Object> lastSnapshot() {
         var latest = member.latestSnapshot();
         boolean exists = latest.zxid() != Zxid.NONE;
-        return Map.of("zxid", Long.toHexString(exists ? latest.zxid() : -1), "timestamp",
+        return Map.of(
+                "zxid",
+                Long.toHexString(exists ? latest.zxid() : -1),
+                "timestamp",
                 exists ? latest.timeMs() / 1000 : -1);
     }
 
     static Map<String, Object> leader(MemberView view) {
-        int id = view.isLeader() ? view.status().identity().id() : view.status().peer().leader();
+        int id = view.isLeader()
+                ? view.status().identity().id()
+                : view.status().peer().leader();
         var line = Diagnostics.serverLines(view).get(id);
-        return Map.of("is_leader", view.isLeader(), "leader_id", id == 0 ? -1 : MemberIds.number(id),
-                "leader_ip", line == null ? "" : line.host());
+        return Map.of(
+                "is_leader",
+                view.isLeader(),
+                "leader_id",
+                id == 0 ? -1 : MemberIds.number(id),
+                "leader_ip",
+                line == null ? "" : line.host());
     }
 
     static Map<String, Object> observers(MemberView view) {
         var lines = Diagnostics.serverLines(view);
-        var observers = view.status().peer().learners().stream().filter(each -> each.inSync() && !each.voter())
+        var observers = view.status().peer().learners().stream()
+                .filter(each -> each.inSync() && !each.voter())
                 .map(observer -> {
                     var line = lines.get(observer.id());
-                    return Map.of("sid", MemberIds.number(observer.id()), "last_zxid", observer.ackedZxid(),
-                            "remote_socket_address", line == null ? "" : line.peerAddress());
-                }).toList();
+                    return Map.of(
+                            "sid",
+                            MemberIds.number(observer.id()),
+                            "last_zxid",
+                            observer.ackedZxid(),
+                            "remote_socket_address",
+                            line == null ? "" : line.peerAddress());
+                })
+                .toList();
         return Map.of("synced_observers", observers.size(), "observers", observers);
     }
 
@@ -136,7 +168,8 @@ final class CommandFields {
         var fields = new LinkedHashMap<String, Object>();
         fields.put("packets_sent", stats.sent());
         fields.put("packets_received", stats.received());
-        fields.put("fsync_threshold_exceed_count",
+        fields.put(
+                "fsync_threshold_exceed_count",
                 fsyncs[fsyncs.length - 1] - fsyncs[Histogram.BOUNDS_NS.indexOf(SLOW_FSYNC_NS)]);
         fields.put("client_response_stats", sizes(member.metrics.clients().replyBytes));
         fields.put("auth_failed_count", member.metrics.clients().authFailures.sum());
@@ -156,9 +189,10 @@ final class CommandFields {
     /** Monitors read this page for its counters, so it is served without the clients if those must stay hidden. */
     Map<String, Object> stats(MemberView view) {
         var fields = serverStats(view);
-        fields.putAll(member.settings().get(Settings.ADMIN_DETAILS)
-                ? connections(false)
-                : Map.of("connections", List.of(), "secure_connections", List.of()));
+        fields.putAll(
+                member.settings().get(Settings.ADMIN_DETAILS)
+                        ? connections(false)
+                        : Map.of("connections", List.of(), "secure_connections", List.of()));
         return fields;
     }
 
@@ -166,10 +200,17 @@ final class CommandFields {
         var voters = new LinkedHashMap<Integer, Object>();
         Diagnostics.serverLines(view).forEach((id, line) -> {
             if (!line.observer()) {
-                voters.put(MemberIds.number(id),
-                        Map.of("server_addresses", List.of(line.peerAddress()), "election_addresses",
-                        List.of(electionAddress(line)), "client_address", line.clientAddress(), "learner_type",
-                        "participant"));
+                voters.put(
+                        MemberIds.number(id),
+                        Map.of(
+                                "server_addresses",
+                                List.of(line.peerAddress()),
+                                "election_addresses",
+                                List.of(electionAddress(line)),
+                                "client_address",
+                                line.clientAddress(),
+                                "learner_type",
+                                "participant"));
             }
         });
         return Map.of("current_config", voters);
@@ -177,7 +218,12 @@ final class CommandFields {
 
     Map<String, Object> watchSummary() {
         var summary = member.watchSummary();
-        return Map.of("num_connections", summary.sessions(), "num_paths", summary.paths(), "num_total_watches",
+        return Map.of(
+                "num_connections",
+                summary.sessions(),
+                "num_paths",
+                summary.paths(),
+                "num_total_watches",
                 summary.watches());
     }
 
@@ -197,10 +243,13 @@ final class CommandFields {
         fields.put("last_zxid", Zxid.text(zxid));
         fields.put("zab_epoch", Zxid.epoch(zxid));
         fields.put("zab_counter", Zxid.counter(zxid));
-        fields.put("zabstate", switch (view.status().peer().role()) {
-            case LEADING, FOLLOWING, OBSERVING -> view.status().peer().inSync() ? "broadcast" : "synchronization";
-            case BOOTSTRAPPING, LOOKING, STOPPED -> "election";
-        });
+        fields.put(
+                "zabstate",
+                switch (view.status().peer().role()) {
+                    case LEADING, FOLLOWING, OBSERVING ->
+                        view.status().peer().inSync() ? "broadcast" : "synchronization";
+                    case BOOTSTRAPPING, LOOKING, STOPPED -> "election";
+                });
         return fields;
     }
 

@@ -24,8 +24,19 @@ public final class CommandPages {
     /** The path of the index, and the prefix of all commands. */
     public static final String ROOT = "/commands";
 
-    private static final Set<String> NOT_READ_ONLY = Set.of("connection_stat_reset", "crst", "stat_reset", "srst",
-            "observer_connection_stat_reset", "orst", "set_trace_mask", "stmk", "snapshot", "snap", "restore", "rest");
+    private static final Set<String> NOT_READ_ONLY = Set.of(
+            "connection_stat_reset",
+            "crst",
+            "stat_reset",
+            "srst",
+            "observer_connection_stat_reset",
+            "orst",
+            "set_trace_mask",
+            "stmk",
+            "snapshot",
+            "snap",
+            "restore",
+            "rest");
 
     private final Diagnostics member;
     private final List<Page> pages;
@@ -52,28 +63,38 @@ public final class CommandPages {
         var fields = new CommandFields(member);
         this.pages = List.of(
                 page("configuration conf config", fields::configuration, Trait.DETAILS),
-                page("connections cons", _ -> fields.connections(true), Trait.DETAILS, Trait.LONG),
-                page("dirs", _ -> fields.directories()),
+                page("connections cons", unused -> fields.connections(true), Trait.DETAILS, Trait.LONG),
+                page("dirs", unused -> fields.directories()),
                 page("dump", fields::dump, Trait.DETAILS, Trait.LONG),
-                page("environment env envi", _ -> Environment.describe(member.version), Trait.DETAILS, Trait.ALWAYS),
-                page("get_trace_mask gtmk", _ -> Map.of("tracemask", member.traceMask), Trait.ALWAYS),
-                page("hash", _ -> Map.of("digests", member.digests())),
-                page("initial_configuration icfg", _ -> fields.initialConfiguration(), Trait.DETAILS),
+                page(
+                        "environment env envi",
+                        unused -> Environment.describe(member.version),
+                        Trait.DETAILS,
+                        Trait.ALWAYS),
+                page("get_trace_mask gtmk", unused -> Map.of("tracemask", member.traceMask), Trait.ALWAYS),
+                page("hash", unused -> Map.of("digests", member.digests())),
+                page("initial_configuration icfg", unused -> fields.initialConfiguration(), Trait.DETAILS),
                 page("is_read_only isro", CommandFields::readOnly),
-                page("last_snapshot lsnp", _ -> fields.lastSnapshot()),
+                page("last_snapshot lsnp", unused -> fields.lastSnapshot()),
                 page("leader lead", CommandFields::leader),
                 page("monitor mntr", member::monitor, Trait.ALWAYS),
                 page("observers obsr", CommandFields::observers),
-                page("ruok", _ -> Map.of()),
+                page("ruok", unused -> Map.of()),
                 page("server_stats srvr", fields::serverStats),
                 page("stats stat", fields::stats, Trait.LONG),
-                page("system_properties sysp", _ -> Environment.systemProperties(), Trait.DETAILS, Trait.ALWAYS),
+                page("system_properties sysp", unused -> Environment.systemProperties(), Trait.DETAILS, Trait.ALWAYS),
                 page("voting_view", CommandFields::votingView),
-                page("watch_summary wchs", _ -> fields.watchSummary()),
-                page("watches wchc", _ -> Map.of("session_id_to_watched_paths", member.listings.watchesBySession()),
-                        Trait.DETAILS, Trait.LONG),
-                page("watches_by_path wchp", _ -> Map.of("path_to_session_ids", member.listings.watchesByPath()),
-                        Trait.DETAILS, Trait.LONG),
+                page("watch_summary wchs", unused -> fields.watchSummary()),
+                page(
+                        "watches wchc",
+                        unused -> Map.of("session_id_to_watched_paths", member.listings.watchesBySession()),
+                        Trait.DETAILS,
+                        Trait.LONG),
+                page(
+                        "watches_by_path wchp",
+                        unused -> Map.of("path_to_session_ids", member.listings.watchesByPath()),
+                        Trait.DETAILS,
+                        Trait.LONG),
                 page("zabstate", CommandFields::zabState, Trait.ALWAYS));
     }
 
@@ -88,7 +109,10 @@ public final class CommandPages {
     /** Handles a path that it {@link #serves}. The reply may be sent later and from another thread. */
     public void get(String path, AdminPages.Reply reply) {
         String name = path.substring(Math.min(path.length(), ROOT.length() + 1));
-        Page page = pages.stream().filter(each -> each.names().contains(name)).findFirst().orElse(null);
+        Page page = pages.stream()
+                .filter(each -> each.names().contains(name))
+                .findFirst()
+                .orElse(null);
         if (name.isEmpty()) {
             reply.send(200, "text/html; charset=utf-8", index());
         } else if (NOT_READ_ONLY.contains(name)) {
@@ -96,10 +120,16 @@ public final class CommandPages {
         } else if (page == null) {
             refuse(200, name, "Unknown command: " + name, reply);
         } else if (page.traits().contains(Trait.DETAILS) && !member.settings().get(Settings.ADMIN_DETAILS)) {
-            refuse(403, name, "This command is served only with " + Settings.ADMIN_DETAILS.key()
-                    + "=true, because the admin port has no authentication", reply);
+            refuse(
+                    403,
+                    name,
+                    "This command is served only with " + Settings.ADMIN_DETAILS.key()
+                            + "=true, because the admin port has no authentication",
+                    reply);
         } else {
-            member.answer(page.traits().contains(Trait.LONG), view -> render(page, name, view),
+            member.answer(
+                    page.traits().contains(Trait.LONG),
+                    view -> render(page, name, view),
                     body -> reply.send(200, AdminPages.JSON, body),
                     error -> reply.send(503, AdminPages.JSON, json(Map.of(), name, error)));
         }
@@ -117,7 +147,8 @@ public final class CommandPages {
     }
 
     private String index() {
-        return pages.stream().map(page -> page.names().getFirst())
+        return pages.stream()
+                .map(page -> page.names().getFirst())
                 .map(name -> "<a href=\"" + ROOT + "/" + name + "\">" + name + "</a><br/>\n")
                 .collect(Collectors.joining());
     }

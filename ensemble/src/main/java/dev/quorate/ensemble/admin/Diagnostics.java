@@ -59,8 +59,13 @@ public final class Diagnostics {
      * @param conf the current settings, in the order in which {@code conf} lists them
      * @param version the release in ZooKeeper's format: {@code 3.9.5-..., built on MM/dd/yyyy HH:mm UTC}
      */
-    public Diagnostics(LoopGateway loop, MemberInspector member, ZooKeeperMetrics metrics,
-            Supplier<SettingValues> settings, Supplier<Map<String, String>> conf, String version) {
+    public Diagnostics(
+            LoopGateway loop,
+            MemberInspector member,
+            ZooKeeperMetrics metrics,
+            Supplier<SettingValues> settings,
+            Supplier<Map<String, String>> conf,
+            String version) {
         this.loop = loop;
         this.member = member;
         this.metrics = metrics;
@@ -77,8 +82,8 @@ public final class Diagnostics {
      * @param isLong whether the answer grows with the number of clients or znodes
      * @param onError receives the reason why there is no answer
      */
-    void answer(boolean isLong, Function<MemberView, String> render, Consumer<String> onAnswer,
-            Consumer<String> onError) {
+    void answer(
+            boolean isLong, Function<MemberView, String> render, Consumer<String> onAnswer, Consumer<String> onError) {
         Thread.ofVirtual().name("admin-answer").start(() -> {
             if (isLong) {
                 longAnswer.lock();
@@ -114,8 +119,10 @@ public final class Diagnostics {
 
     /** Returns the open client connections, oldest first. */
     List<ConnectionStats.Snapshot> connections() {
-        return metrics.clients().connections.stream().map(ConnectionStats::snapshot)
-                .sorted(Comparator.comparingLong(ConnectionStats.Snapshot::establishedMs)).toList();
+        return metrics.clients().connections.stream()
+                .map(ConnectionStats::snapshot)
+                .sorted(Comparator.comparingLong(ConnectionStats.Snapshot::establishedMs))
+                .toList();
     }
 
     TreeListings.WatchSummary watchSummary() {
@@ -141,9 +148,11 @@ public final class Diagnostics {
     /** Groups elements by the time at which they expire, rounded up to a whole second. */
     static <T> Map<Long, List<T>> byExpiry(List<T> elements, Function<T, Long> expiresMs) {
         long secondMs = TimeUnit.SECONDS.toMillis(1);
-        return elements.stream().collect(Collectors.groupingBy(
-                element -> Math.ceilDiv(expiresMs.apply(element), secondMs) * secondMs, TreeMap::new,
-                Collectors.toList()));
+        return elements.stream()
+                .collect(Collectors.groupingBy(
+                        element -> Math.ceilDiv(expiresMs.apply(element), secondMs) * secondMs,
+                        TreeMap::new,
+                        Collectors.toList()));
     }
 
     /** Returns the members' server lines by id. A standalone server has none. */

@@ -9,9 +9,20 @@ import java.util.Map;
 /** Describes the process for {@code envi}. It reads a fixed list of system properties, as others may hold secrets. */
 final class Environment {
     private static final String UNKNOWN = "<NA>";
-    private static final List<String> PROPERTIES = List.of("java.version", "java.vendor", "java.home",
-            "java.class.path", "java.library.path", "java.io.tmpdir", "java.compiler", "os.name", "os.arch",
-            "os.version", "user.name", "user.home", "user.dir");
+    private static final List<String> PROPERTIES = List.of(
+            "java.version",
+            "java.vendor",
+            "java.home",
+            "java.class.path",
+            "java.library.path",
+            "java.io.tmpdir",
+            "java.compiler",
+            "os.name",
+            "os.arch",
+            "os.version",
+            "user.name",
+            "user.home",
+            "user.dir");
 
     private Environment() {}
 

@@ -33,14 +33,19 @@ public final class FourLetterWords {
             reply.accept(word + " is not executed because it is not in the whitelist.\n");
             return;
         }
-        member.answer(LONG_ANSWERS.contains(word), view -> render(word, request.substring(4).strip(), view), reply,
+        member.answer(
+                LONG_ANSWERS.contains(word),
+                view -> render(word, request.substring(4).strip(), view),
+                reply,
                 error -> reply.accept(error + "\n"));
     }
 
     /** As in ZooKeeper, {@code zkServer.sh} may always ask {@code srvr}, and read-only clients {@code isro}. */
     private boolean isAllowed(String word) {
         Set<String> listed = member.settings().get(Settings.WORDS);
-        return listed.contains(word) || listed.contains("*") || word.equals("srvr")
+        return listed.contains(word)
+                || listed.contains("*")
+                || word.equals("srvr")
                 || (word.equals("isro") && member.settings().get(Settings.READ_ONLY_MODE));
     }
 
@@ -51,9 +56,8 @@ public final class FourLetterWords {
             case "gtmk" -> Long.toString(member.traceMask);
             case "stmk" -> setTraceMask(argument);
             case "isro" -> view.isReadOnly() ? "ro" : view.isServing() ? "rw" : "null";
-            default -> view.isServing() || view.isReadOnly()
-                    ? renderWhileServing(word, view)
-                    : Diagnostics.NOT_SERVING + "\n";
+            default ->
+                view.isServing() || view.isReadOnly() ? renderWhileServing(word, view) : Diagnostics.NOT_SERVING + "\n";
         };
     }
 
@@ -64,8 +68,12 @@ public final class FourLetterWords {
             case "mntr" -> lines(member.monitor(view), "zk_", "\t");
             case "conf" -> renderConf(view);
             case "cons" -> ListingText.connections(member.connections(), true);
-            case "dump" -> ListingText.dump(view.isLeader(), member.listings.sessions(),
-                    member.listings.ephemeralsBySession(), member.connections());
+            case "dump" ->
+                ListingText.dump(
+                        view.isLeader(),
+                        member.listings.sessions(),
+                        member.listings.ephemeralsBySession(),
+                        member.connections());
             case "wchs" -> renderWatchSummary();
             case "wchc" -> ListingText.watchesBySession(member.listings.watchesBySession());
             case "wchp" -> ListingText.watchesByPath(member.listings.watchesByPath());
@@ -132,8 +140,8 @@ public final class FourLetterWords {
             values.put("quorumPort", own.peerPort());
             values.put("peerType", own.observer() ? 1 : 0);
         }
-        return lines(values, "", "=") + "membership: \n" + ConfigText.of(view.status().membership().configuration())
-                + "\n";
+        return lines(values, "", "=") + "membership: \n"
+                + ConfigText.of(view.status().membership().configuration()) + "\n";
     }
 
     private String renderWatchSummary() {
@@ -144,14 +152,18 @@ public final class FourLetterWords {
 
     private String renderDigests() {
         var text = new StringBuilder();
-        member.digests().forEach(entry -> text.append(Long.toHexString(entry.zxid())).append(": ")
-                .append(entry.digest()).append('\n'));
+        member.digests()
+                .forEach(entry -> text.append(Long.toHexString(entry.zxid()))
+                        .append(": ")
+                        .append(entry.digest())
+                        .append('\n'));
         return text.toString();
     }
 
     private static String lines(Map<String, ?> values, String prefix, String separator) {
         var text = new StringBuilder();
-        values.forEach((key, value) -> text.append(prefix).append(key).append(separator).append(value).append('\n'));
+        values.forEach((key, value) ->
+                text.append(prefix).append(key).append(separator).append(value).append('\n'));
         return text.toString();
     }
 }

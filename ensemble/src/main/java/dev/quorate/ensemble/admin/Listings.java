@@ -42,7 +42,8 @@ final class Listings {
         var sessions = new ArrayList<SessionExpiry>();
         List<SessionExpiry> slice;
         do {
-            long after = sessions.isEmpty() ? Long.MIN_VALUE : sessions.getLast().id();
+            long after =
+                    sessions.isEmpty() ? Long.MIN_VALUE : sessions.getLast().id();
             slice = loop.await(() -> member.sessionsAfter(after, SLICE));
             sessions.addAll(slice);
             checkSize((long) sessions.size() * ELEMENT_BYTES);
@@ -60,8 +61,10 @@ final class Listings {
 
     Map<String, List<Long>> watchesByPath() {
         var byPath = new TreeMap<String, List<Long>>();
-        watchesBySession().forEach((session, paths) -> paths
-                .forEach(path -> byPath.computeIfAbsent(path, _ -> new ArrayList<>(1)).add(session)));
+        watchesBySession()
+                .forEach((session, paths) ->
+                        paths.forEach(path -> byPath.computeIfAbsent(path, unused -> new ArrayList<>(1))
+                                .add(session)));
         return byPath;
     }
 
@@ -73,7 +76,9 @@ final class Listings {
             SessionPath last = slice.getLast();
             slice = loop.await(() -> sliceAfter.apply(last));
             for (SessionPath element : slice) {
-                bySession.computeIfAbsent(element.sessionId(), _ -> new ArrayList<>()).add(element.path());
+                bySession
+                        .computeIfAbsent(element.sessionId(), unused -> new ArrayList<>())
+                        .add(element.path());
                 bytes += ELEMENT_BYTES + element.path().length();
             }
             checkSize(bytes);

@@ -47,7 +47,9 @@ public final class LoopGateway {
     /** Runs {@code work} on the loop and waits for its result. Must not be called on the loop. */
     <T> T await(Supplier<T> work) {
         try {
-            return CompletableFuture.supplyAsync(work, loop).orTimeout(timeoutMs, TimeUnit.MILLISECONDS).join();
+            return CompletableFuture.supplyAsync(work, loop)
+                    .orTimeout(timeoutMs, TimeUnit.MILLISECONDS)
+                    .join();
         } catch (CompletionException failure) {
             throw failure.getCause() instanceof TimeoutException ? new NoResponseException(failure) : failure;
         }

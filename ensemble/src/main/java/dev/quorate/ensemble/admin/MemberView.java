@@ -29,8 +29,16 @@ public record MemberView(Status status, Traffic traffic, boolean shuttingDown) {
      * @param slowClosed connections closed because the client did not read its replies
      * @param latencyNs the time from the arrival of a request until its reply
      */
-    public record Traffic(int connections, int outstanding, long received, long sent, long rejected, long malformed,
-            long tooLarge, long slowClosed, Histogram latencyNs) {}
+    public record Traffic(
+            int connections,
+            int outstanding,
+            long received,
+            long sent,
+            long rejected,
+            long malformed,
+            long tooLarge,
+            long slowClosed,
+            Histogram latencyNs) {}
 
     /** Returns whether the member serves clients as part of a quorum. */
     public boolean isServing() {
@@ -49,7 +57,8 @@ public record MemberView(Status status, Traffic traffic, boolean shuttingDown) {
     /** Returns whether a leader has resynchronized the member while its vote still belongs to its previous disk. */
     boolean awaitsReadmission() {
         var identity = status.identity();
-        return status.peer().epoch() > 0 && status.quarantinedData() == null
+        return status.peer().epoch() > 0
+                && status.quarantinedData() == null
                 && status.peer().configuration().hasOtherIncarnation(identity.id(), identity.incarnation());
     }
 
@@ -63,7 +72,8 @@ public record MemberView(Status status, Traffic traffic, boolean shuttingDown) {
             return ExclusionReason.of(exclusion).message().replaceAll("\\s+", " ");
         }
         if (status.peer().role() == PeerView.RoleName.BOOTSTRAPPING) {
-            return "Waiting for voters " + MemberIds.numbers(status.peer().configuration().voters())
+            return "Waiting for voters "
+                    + MemberIds.numbers(status.peer().configuration().voters())
                     + " to bootstrap the ensemble, or to rejoin it after a loss of data";
         }
         return "Not in sync with a quorum: " + role();
@@ -96,7 +106,8 @@ public record MemberView(Status status, Traffic traffic, boolean shuttingDown) {
         if (isReadOnly()) {
             return "read-only";
         }
-        boolean alone = status.membership().voters().size() <= 1 && status.membership().observers().isEmpty();
+        boolean alone = status.membership().voters().size() <= 1
+                && status.membership().observers().isEmpty();
         return alone && isLeader() ? "standalone" : role();
     }
 }

@@ -66,7 +66,9 @@ public final class MembershipCommands {
         if (incremental == (request.members() != null)) {
             return badArguments("Send either members, or add and remove");
         }
-        var command = new Command.Reconfig(join(request.add()), join(request.remove()),
+        var command = new Command.Reconfig(
+                join(request.add()),
+                join(request.remove()),
                 incremental ? null : join(request.members()),
                 Objects.requireNonNullElse(request.fromVersion(), (long) Command.ANY_VERSION));
         try {
@@ -86,17 +88,25 @@ public final class MembershipCommands {
         }
         var size = view.status().tree().size();
         if (next == FeatureLevel.TWO && size.isFull()) {
-            return CommandResult.error(409, ErrorCode.QUOTA_EXCEEDED, "Feature level " + next + " would limit the tree to "
-                    + size.limitBytes() + " bytes, and it has " + size.bytes() + ", so writes would be refused: first"
-                    + " delete znodes, give every voter a larger heap, or set quorate.treeBytesLimit").completed();
+            return CommandResult.error(
+                            409,
+                            ErrorCode.QUOTA_EXCEEDED,
+                            "Feature level " + next + " would limit the tree to "
+                                    + size.limitBytes() + " bytes, and it has " + size.bytes()
+                                    + ", so writes would be refused: first"
+                                    + " delete znodes, give every voter a larger heap, or set quorate.treeBytesLimit")
+                    .completed();
         }
         return submit(view, new Command.RaiseLevel(next));
     }
 
     private CompletionStage<CommandResult> submit(MemberView view, Command command) {
         if (!view.isServing()) {
-            return CommandResult.error(503, "This member is not part of a quorum: send the request to another member. "
-                    + view.notServingReason()).completed();
+            return CommandResult.error(
+                            503,
+                            "This member is not part of a quorum: send the request to another member. "
+                                    + view.notServingReason())
+                    .completed();
         }
         var result = new CompletableFuture<CommandResult>();
         submitter.submit(command, (zxid, outcome) -> result.complete(toResult(zxid, outcome)));
@@ -121,8 +131,9 @@ public final class MembershipCommands {
         var lines = new ArrayList<ServerLine>();
         for (ConfigMember member : current.members()) {
             if (member.address().isEmpty()) {
-                throw new InvalidServerLineException("Member " + MemberIds.number(member.id()) + " has no address yet, so other members"
-                        + " cannot reach it: first send a request whose members field holds only its server line");
+                throw new InvalidServerLineException(
+                        "Member " + MemberIds.number(member.id()) + " has no address yet, so other members"
+                                + " cannot reach it: first send a request whose members field holds only its server line");
             }
             lines.add(ServerLine.parse(member.id(), member.address()));
         }
@@ -132,7 +143,9 @@ public final class MembershipCommands {
     private static CommandResult toResult(long zxid, Outcome outcome) {
         return switch (outcome) {
             case Outcome.Reconfigured done ->
-                new CommandResult(200, new ReconfigResponse(done.text().text(), done.stat().mzxid(), zxid));
+                new CommandResult(
+                        200,
+                        new ReconfigResponse(done.text().text(), done.stat().mzxid(), zxid));
             case Outcome.Failed failed -> toError(failed.error());
             default -> throw new IllegalStateException("Not an outcome of a reconfiguration: " + outcome);
         };
@@ -140,16 +153,26 @@ public final class MembershipCommands {
 
     private static CommandResult toError(ErrorCode error) {
         return switch (error) {
-            case BAD_VERSION -> CommandResult.error(409, error,
-                    "The configuration has changed since fromVersion: read configVersion at /v1/status and retry");
-            case RECONFIG_IN_PROGRESS -> CommandResult.error(409, error,
-                    "Another reconfiguration is in progress: retry when change is null at /v1/status");
-            case NEW_CONFIG_NO_QUORUM -> CommandResult.error(409, error,
-                    "A voter of the new configuration is not in sync, or a member does not support the feature level:"
-                            + " start it, and retry when the leader's /v1/status lists it under learners with inSync"
-                            + " true");
-            case BAD_ARGUMENTS -> CommandResult.error(400, error,
-                    "The new configuration is invalid: each new member needs an id above highestId at /v1/status");
+            case BAD_VERSION ->
+                CommandResult.error(
+                        409,
+                        error,
+                        "The configuration has changed since fromVersion: read configVersion at /v1/status and retry");
+            case RECONFIG_IN_PROGRESS ->
+                CommandResult.error(
+                        409, error, "Another reconfiguration is in progress: retry when change is null at /v1/status");
+            case NEW_CONFIG_NO_QUORUM ->
+                CommandResult.error(
+                        409,
+                        error,
+                        "A voter of the new configuration is not in sync, or a member does not support the feature level:"
+                                + " start it, and retry when the leader's /v1/status lists it under learners with inSync"
+                                + " true");
+            case BAD_ARGUMENTS ->
+                CommandResult.error(
+                        400,
+                        error,
+                        "The new configuration is invalid: each new member needs an id above highestId at /v1/status");
             default -> CommandResult.error(500, error, "The reconfiguration failed: see the leader's log");
         };
     }

@@ -84,14 +84,16 @@ public final class MetricsPage {
         addTrafficMetrics(view.traffic(), families);
         addLatencyMetrics(families);
         for (Metric metric : zooKeeperMetrics.list(view)) {
-            families.add(switch (metric) {
-                case Metric.Gauge(String name, String help, long value) -> gauge(name, help, value);
-                case Metric.Counter(String name, String help, long value) -> counter(name, help, value);
-                case Metric.Summary(String name, String help, Histogram ns) -> summary(name, help, ns);
-                case Metric.Counts(String name, String help, Tally.Values values) -> summary(name, help, values);
-            });
+            families.add(
+                    switch (metric) {
+                        case Metric.Gauge gauge -> gauge(gauge.name(), gauge.help(), gauge.value());
+                        case Metric.Counter counter -> counter(counter.name(), counter.help(), counter.value());
+                        case Metric.Summary summary -> summary(summary.name(), summary.help(), summary.ns());
+                        case Metric.Counts counts -> summary(counts.name(), counts.help(), counts.values());
+                    });
         }
-        counters.forEach((name, added) -> families.add(counter(name, added.help(), added.value().getAsLong())));
+        counters.forEach((name, added) ->
+                families.add(counter(name, added.help(), added.value().getAsLong())));
         return families;
     }
 
@@ -101,18 +103,35 @@ public final class MetricsPage {
         for (var role : List.of("leader", "follower", "observer", "looking", "founding", "stopped")) {
             roles.add(new Sample("role", List.of("role"), List.of(role), role.equals(view.role()) ? 1 : 0));
         }
-        families.add(
-                new MetricFamilySamples("role", Collector.Type.GAUGE, "1 for this member's current role, 0 for the others.", roles));
-        families.add(gauge("leader_id", "Id of the leader that this member knows. If it knows none: 0, or -1 with a server.0.",
+        families.add(new MetricFamilySamples(
+                "role", Collector.Type.GAUGE, "1 for this member's current role, 0 for the others.", roles));
+        families.add(gauge(
+                "leader_id",
+                "Id of the leader that this member knows. If it knows none: 0, or -1 with a server.0.",
                 MemberIds.leaderNumber(peer.leader(), peer.configuration())));
         families.add(gauge("epoch", "Epoch of this member's history.", peer.epoch()));
-        families.add(gauge("in_sync", "1 if this member is in sync with a quorum, otherwise 0.", peer.inSync() ? 1 : 0));
-        families.add(gauge("quorum_size", "Number of voters in the committed configuration.", view.status().membership().voters().size()));
-        families.add(gauge("last_logged_zxid", "Zxid of the last transaction in this member's log.", peer.lastLoggedZxid()));
-        families.add(gauge("committed_zxid", "Zxid of the last transaction that this member knows to be committed.", peer.committedZxid()));
-        families.add(gauge("last_applied_zxid", "Zxid of the last transaction applied to the tree.", view.status().tree().appliedZxid()));
-        families.add(counter("elections", "Number of elections that this process has taken part in.", peer.elections()));
-        families.add(counter("looking_count", "Number of elections that this process has taken part in (ZooKeeper's name).", peer.elections()));
+        families.add(
+                gauge("in_sync", "1 if this member is in sync with a quorum, otherwise 0.", peer.inSync() ? 1 : 0));
+        families.add(gauge(
+                "quorum_size",
+                "Number of voters in the committed configuration.",
+                view.status().membership().voters().size()));
+        families.add(
+                gauge("last_logged_zxid", "Zxid of the last transaction in this member's log.", peer.lastLoggedZxid()));
+        families.add(gauge(
+                "committed_zxid",
+                "Zxid of the last transaction that this member knows to be committed.",
+                peer.committedZxid()));
+        families.add(gauge(
+                "last_applied_zxid",
+                "Zxid of the last transaction applied to the tree.",
+                view.status().tree().appliedZxid()));
+        families.add(
+                counter("elections", "Number of elections that this process has taken part in.", peer.elections()));
+        families.add(counter(
+                "looking_count",
+                "Number of elections that this process has taken part in (ZooKeeper's name).",
+                peer.elections()));
     }
 
     private static void addLearnerMetrics(MemberView view, List<MetricFamilySamples> families) {
@@ -124,15 +143,29 @@ public final class MetricsPage {
             lag.add(new Sample("learner_lag", List.of("id"), labels, (double) view.lag(learner)));
             inSync.add(new Sample("learner_in_sync", List.of("id"), labels, learner.inSync() ? 1 : 0));
         }
-        families.add(new MetricFamilySamples("learner_lag", Collector.Type.GAUGE,
-                "Number of transactions that a learner has not acknowledged. Only the leader reports it.", lag));
-        families.add(new MetricFamilySamples("learner_in_sync", Collector.Type.GAUGE,
-                "1 if a learner is in sync, otherwise 0. Only the leader reports it.", inSync));
+        families.add(new MetricFamilySamples(
+                "learner_lag",
+                Collector.Type.GAUGE,
+                "Number of transactions that a learner has not acknowledged. Only the leader reports it.",
+                lag));
+        families.add(new MetricFamilySamples(
+                "learner_in_sync",
+                Collector.Type.GAUGE,
+                "1 if a learner is in sync, otherwise 0. Only the leader reports it.",
+                inSync));
         families.add(gauge("learners", "Number of learners connected to this member as leader.", learners.size()));
-        families.add(gauge("synced_followers", "Number of followers in sync with this member as leader.",
-                learners.stream().filter(learner -> learner.inSync() && learner.voter()).count()));
-        families.add(gauge("synced_observers", "Number of observers in sync with this member as leader.",
-                learners.stream().filter(learner -> learner.inSync() && !learner.voter()).count()));
+        families.add(gauge(
+                "synced_followers",
+                "Number of followers in sync with this member as leader.",
+                learners.stream()
+                        .filter(learner -> learner.inSync() && learner.voter())
+                        .count()));
+        families.add(gauge(
+                "synced_observers",
+                "Number of observers in sync with this member as leader.",
+                learners.stream()
+                        .filter(learner -> learner.inSync() && !learner.voter())
+                        .count()));
     }
 
     private static void addDataMetrics(MemberView view, List<MetricFamilySamples> families) {
@@ -141,28 +174,49 @@ public final class MetricsPage {
         families.add(gauge("znode_count", "Number of znodes.", tree.znodes()));
         families.add(gauge("watch_count", "Number of watches set by this member's clients.", tree.watches()));
         families.add(gauge("ephemerals_count", "Number of ephemeral znodes.", tree.ephemerals()));
-        families.add(gauge("approximate_data_size", "Approximate size of all paths and data, in bytes.", tree.dataBytes()));
+        families.add(
+                gauge("approximate_data_size", "Approximate size of all paths and data, in bytes.", tree.dataBytes()));
         families.add(gauge("global_sessions", "Number of open sessions in the whole ensemble.", tree.sessions()));
-        families.add(gauge("uptime", "Time since the process started, in milliseconds.", view.status().identity().uptimeMs()));
-        families.add(counter("proposal_count", "Number of transactions that this member has proposed as leader.", work.proposals()));
+        families.add(gauge(
+                "uptime",
+                "Time since the process started, in milliseconds.",
+                view.status().identity().uptimeMs()));
+        families.add(counter(
+                "proposal_count", "Number of transactions that this member has proposed as leader.", work.proposals()));
         families.add(counter("commit_count", "Number of transactions applied to the tree.", work.commits()));
-        families.add(counter("apply_time_ms", "Total time spent applying transactions, in milliseconds.", work.applyNs() / NS_PER_MS));
+        families.add(counter(
+                "apply_time_ms",
+                "Total time spent applying transactions, in milliseconds.",
+                work.applyNs() / NS_PER_MS));
         families.add(counter("snapshots_taken", "Number of snapshots taken.", work.snapshots()));
         families.add(gauge("snapshottime", "Duration of the last snapshot, in milliseconds.", work.snapshotMs()));
-        families.add(gauge("tree_size_bytes", "Estimated heap use of the znodes, ACLs and sessions, in bytes.",
+        families.add(gauge(
+                "tree_size_bytes",
+                "Estimated heap use of the znodes, ACLs and sessions, in bytes.",
                 tree.size().bytes()));
-        families.add(gauge("tree_size_limit_bytes",
+        families.add(gauge(
+                "tree_size_limit_bytes",
                 "Limit on the size of the tree, in bytes, or 0 for none. It is enforced from feature level 2.",
                 tree.size().limitBytes()));
-        families.add(counter("tree_size_refusals", "Number of writes in the whole ensemble that the limit has refused.",
+        families.add(counter(
+                "tree_size_refusals",
+                "Number of writes in the whole ensemble that the limit has refused.",
                 tree.size().refusals()));
         var disk = view.status().disk();
         families.add(gauge("disk_usable_bytes", "Free disk space, in bytes.", disk.usableBytes()));
-        families.add(gauge("disk_short", "1 if the free disk space is below the reserve, otherwise 0.", disk.isLow() ? 1 : 0));
-        families.add(gauge("writes_refused", "1 if writes that grow the data are refused because no quorum has free space, otherwise 0.",
+        families.add(gauge(
+                "disk_short", "1 if the free disk space is below the reserve, otherwise 0.", disk.isLow() ? 1 : 0));
+        families.add(gauge(
+                "writes_refused",
+                "1 if writes that grow the data are refused because no quorum has free space, otherwise 0.",
                 disk.rejectingWrites() ? 1 : 0));
-        families.add(gauge("log_queue_bytes", "Size of the transactions waiting to be written to the log, in bytes.", disk.queuedBytes()));
-        families.add(counter("stale_sessions_expired", "Number of sessions that expired because their client timed out.",
+        families.add(gauge(
+                "log_queue_bytes",
+                "Size of the transactions waiting to be written to the log, in bytes.",
+                disk.queuedBytes()));
+        families.add(counter(
+                "stale_sessions_expired",
+                "Number of sessions that expired because their client timed out.",
                 work.sessionsExpired()));
     }
 
@@ -170,39 +224,62 @@ public final class MetricsPage {
         var latency = traffic.latencyNs();
         long count = latency.count();
         families.add(gauge("num_alive_connections", "Number of open client connections.", traffic.connections()));
-        families.add(gauge("outstanding_requests", "Number of client requests that have no reply yet.", traffic.outstanding()));
+        families.add(gauge(
+                "outstanding_requests", "Number of client requests that have no reply yet.", traffic.outstanding()));
         families.add(counter("packets_received", "Number of client requests received.", traffic.received()));
         families.add(counter("packets_sent", "Number of replies and watch events sent.", traffic.sent()));
-        families.add(counter("connection_rejected", "Number of client connections refused because of a limit.", traffic.rejected()));
-        families.add(counter("malformed_requests", "Number of client connections closed because of a malformed request.",
+        families.add(counter(
+                "connection_rejected", "Number of client connections refused because of a limit.", traffic.rejected()));
+        families.add(counter(
+                "malformed_requests",
+                "Number of client connections closed because of a malformed request.",
                 traffic.malformed()));
-        families.add(counter("large_requests_rejected", "Number of client connections closed because a request exceeded the size limit.",
+        families.add(counter(
+                "large_requests_rejected",
+                "Number of client connections closed because a request exceeded the size limit.",
                 traffic.tooLarge()));
-        families.add(counter("slow_clients_closed", "Number of client connections closed because the client did not read its replies.",
+        families.add(counter(
+                "slow_clients_closed",
+                "Number of client connections closed because the client did not read its replies.",
                 traffic.slowClosed()));
-        families.add(gauge("min_latency", "Lowest request latency since the start, in milliseconds.", latency.min() / NS_PER_MS));
-        families.add(gauge("avg_latency", "Mean request latency since the start, in milliseconds.", count == 0 ? 0 : latency.sum() / NS_PER_MS / count));
-        families.add(gauge("max_latency", "Highest request latency since the start, in milliseconds.", latency.max() / NS_PER_MS));
+        families.add(gauge(
+                "min_latency", "Lowest request latency since the start, in milliseconds.", latency.min() / NS_PER_MS));
+        families.add(gauge(
+                "avg_latency",
+                "Mean request latency since the start, in milliseconds.",
+                count == 0 ? 0 : latency.sum() / NS_PER_MS / count));
+        families.add(gauge(
+                "max_latency", "Highest request latency since the start, in milliseconds.", latency.max() / NS_PER_MS));
     }
 
     private void addLatencyMetrics(List<MetricFamilySamples> families) {
-        families.add(summary("request_latency_ms", "Request latency since the start, in milliseconds.", latencies.request));
-        families.add(summary("fsynctime", "Duration of fsync calls since the start, in milliseconds.", latencies.fsync));
+        families.add(
+                summary("request_latency_ms", "Request latency since the start, in milliseconds.", latencies.request));
+        families.add(
+                summary("fsynctime", "Duration of fsync calls since the start, in milliseconds.", latencies.fsync));
         // ZooKeeper's snapshottime is a summary. The released gauge has that name, so the totals are added beside it.
-        families.add(counter("snapshottime_count", "Number of snapshots taken (ZooKeeper's name).",
-                latencies.snapshot.count()));
-        families.add(counter("snapshottime_sum", "Total duration of snapshots, in milliseconds.",
+        families.add(counter(
+                "snapshottime_count", "Number of snapshots taken (ZooKeeper's name).", latencies.snapshot.count()));
+        families.add(counter(
+                "snapshottime_sum",
+                "Total duration of snapshots, in milliseconds.",
                 latencies.snapshot.sum() / NS_PER_MS));
-        families.add(histogram("quorate_request_duration_seconds",
-                "Time from the arrival of a client request until its reply, in seconds.", latencies.request));
-        families.add(histogram("quorate_fsync_duration_seconds", "Duration of fsync calls, in seconds.",
-                latencies.fsync));
-        families.add(histogram("quorate_commit_duration_seconds",
-                "Time from the leader's proposal of a transaction until its commit, in seconds.", latencies.commit));
-        families.add(histogram("quorate_snapshot_duration_seconds", "Duration of snapshots, in seconds.",
-                latencies.snapshot));
-        families.add(histogram("quorate_election_duration_seconds",
-                "Time from the start of an election until this member is in sync, in seconds.", latencies.election));
+        families.add(histogram(
+                "quorate_request_duration_seconds",
+                "Time from the arrival of a client request until its reply, in seconds.",
+                latencies.request));
+        families.add(
+                histogram("quorate_fsync_duration_seconds", "Duration of fsync calls, in seconds.", latencies.fsync));
+        families.add(histogram(
+                "quorate_commit_duration_seconds",
+                "Time from the leader's proposal of a transaction until its commit, in seconds.",
+                latencies.commit));
+        families.add(histogram(
+                "quorate_snapshot_duration_seconds", "Duration of snapshots, in seconds.", latencies.snapshot));
+        families.add(histogram(
+                "quorate_election_duration_seconds",
+                "Time from the start of an election until this member is in sync, in seconds.",
+                latencies.election));
     }
 
     private static MetricFamilySamples histogram(String name, String help, Histogram ns) {
@@ -223,15 +300,22 @@ public final class MetricsPage {
     }
 
     private static MetricFamilySamples summary(String name, String help, Tally.Values values) {
-        return new MetricFamilySamples(name, Collector.Type.SUMMARY, help,
-                List.of(new Sample(name + "_count", List.of(), List.of(), (double) values.samples()),
+        return new MetricFamilySamples(
+                name,
+                Collector.Type.SUMMARY,
+                help,
+                List.of(
+                        new Sample(name + "_count", List.of(), List.of(), (double) values.samples()),
                         new Sample(name + "_sum", List.of(), List.of(), (double) values.sum())));
     }
 
     private static MetricFamilySamples summary(String name, String help, Histogram ns) {
         var samples = new ArrayList<Sample>();
         for (double quantile : QUANTILES) {
-            samples.add(new Sample(name, List.of("quantile"), List.of(Collector.doubleToGoString(quantile)),
+            samples.add(new Sample(
+                    name,
+                    List.of("quantile"),
+                    List.of(Collector.doubleToGoString(quantile)),
                     ns.quantile(quantile) / NS_PER_MS));
         }
         samples.add(new Sample(name + "_count", List.of(), List.of(), (double) ns.count()));
@@ -248,13 +332,13 @@ public final class MetricsPage {
     }
 
     private static MetricFamilySamples gauge(String name, String help, double value) {
-        return new MetricFamilySamples(name, Collector.Type.GAUGE, help,
-                List.of(new Sample(name, List.of(), List.of(), value)));
+        return new MetricFamilySamples(
+                name, Collector.Type.GAUGE, help, List.of(new Sample(name, List.of(), List.of(), value)));
     }
 
     /** Exports a counter as untyped. The counter type would append {@code _total} to ZooKeeper's name. */
     private static MetricFamilySamples counter(String name, String help, double value) {
-        return new MetricFamilySamples(name, Collector.Type.UNKNOWN, help,
-                List.of(new Sample(name, List.of(), List.of(), value)));
+        return new MetricFamilySamples(
+                name, Collector.Type.UNKNOWN, help, List.of(new Sample(name, List.of(), List.of(), value)));
     }
 }

@@ -36,20 +36,30 @@ final class MonitorValues {
 
     private void addState(MemberView view) {
         values.put("server_state", view.mode());
-        values.put("peer_state", switch (view.status().peer().role()) {
-            case LEADING -> "leading - broadcast";
-            case FOLLOWING -> "following - broadcast";
-            case OBSERVING -> "observing - broadcast";
-            case BOOTSTRAPPING, LOOKING, STOPPED -> "looking";
-        });
+        values.put(
+                "peer_state",
+                switch (view.status().peer().role()) {
+                    case LEADING -> "leading - broadcast";
+                    case FOLLOWING -> "following - broadcast";
+                    case OBSERVING -> "observing - broadcast";
+                    case BOOTSTRAPPING, LOOKING, STOPPED -> "looking";
+                });
         values.put("uptime", view.status().identity().uptimeMs());
         values.put("quorum_size", view.status().membership().voters().size());
         values.put("looking_count", view.status().peer().elections());
         if (view.isLeader()) {
             var learners = view.status().peer().learners();
             values.put("learners", learners.size());
-            values.put("synced_followers", learners.stream().filter(each -> each.inSync() && each.voter()).count());
-            values.put("synced_observers", learners.stream().filter(each -> each.inSync() && !each.voter()).count());
+            values.put(
+                    "synced_followers",
+                    learners.stream()
+                            .filter(each -> each.inSync() && each.voter())
+                            .count());
+            values.put(
+                    "synced_observers",
+                    learners.stream()
+                            .filter(each -> each.inSync() && !each.voter())
+                            .count());
         }
     }
 
@@ -79,8 +89,10 @@ final class MonitorValues {
     }
 
     private void addCounts(String name, Tally.Values counts) {
-        values.put("avg_" + name, BigDecimal.valueOf(counts.sum())
-                .divide(BigDecimal.valueOf(Math.max(1, counts.samples())), 4, RoundingMode.HALF_UP));
+        values.put(
+                "avg_" + name,
+                BigDecimal.valueOf(counts.sum())
+                        .divide(BigDecimal.valueOf(Math.max(1, counts.samples())), 4, RoundingMode.HALF_UP));
         values.put("min_" + name, counts.min());
         values.put("max_" + name, counts.max());
         values.put("cnt_" + name, counts.samples());

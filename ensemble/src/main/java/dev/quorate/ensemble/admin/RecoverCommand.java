@@ -48,7 +48,12 @@ public final class RecoverCommand {
         var response = outcome.thenApply(RecoverCommand::toResult);
         // After the request has timed out, the recovery must not start.
         var unused = response.whenComplete((result, failure) -> outcome.cancel(false));
-        member.recover(request.lost().stream().map(Long::intValue).map(MemberIds::fromNumber).toList(), outcome);
+        member.recover(
+                request.lost().stream()
+                        .map(Long::intValue)
+                        .map(MemberIds::fromNumber)
+                        .toList(),
+                outcome);
         return response;
     }
 
@@ -73,10 +78,17 @@ public final class RecoverCommand {
 
     private static CommandResult toResult(ForcedRecoveryResult outcome) {
         return switch (outcome) {
-            case ForcedRecoveryResult.Done done -> new CommandResult(200,
-                    new RecoverResponse.Recovered(ConfigText.of(done.configuration()), done.configuration().version()));
-            case ForcedRecoveryResult.Restorable unused -> new CommandResult(202, new RecoverResponse.Restarting(
-                    "This member is restarting with its quarantined data: repeat the request in a few seconds"));
+            case ForcedRecoveryResult.Done done ->
+                new CommandResult(
+                        200,
+                        new RecoverResponse.Recovered(
+                                ConfigText.of(done.configuration()),
+                                done.configuration().version()));
+            case ForcedRecoveryResult.Restorable unused ->
+                new CommandResult(
+                        202,
+                        new RecoverResponse.Restarting(
+                                "This member is restarting with its quarantined data: repeat the request in a few seconds"));
             case ForcedRecoveryResult.Refused refused -> CommandResult.error(409, refused.reason(), refused.error());
             default -> throw new IllegalStateException("Not a final result of a recovery: " + outcome);
         };

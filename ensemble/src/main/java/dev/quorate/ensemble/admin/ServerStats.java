@@ -14,7 +14,10 @@ final class ServerStats {
 
     private record Totals(long received, long sent, long replies, long latencyNs) {
         static Totals of(MemberView.Traffic traffic) {
-            return new Totals(traffic.received(), traffic.sent(), traffic.latencyNs().count(),
+            return new Totals(
+                    traffic.received(),
+                    traffic.sent(),
+                    traffic.latencyNs().count(),
                     traffic.latencyNs().sum());
         }
     }
@@ -33,7 +36,9 @@ final class ServerStats {
         double meanMs = replies <= 0 ? 0 : (now.latencyNs() - start.latencyNs()) / 1e6 / replies;
         var latencyNs = metrics.clients().latencyNs;
         // The view may be older than a concurrent reset.
-        return new Values(Math.max(0, now.received() - start.received()), Math.max(0, now.sent() - start.sent()),
+        return new Values(
+                Math.max(0, now.received() - start.received()),
+                Math.max(0, now.sent() - start.sent()),
                 TimeUnit.NANOSECONDS.toMillis(latencyNs.min()),
                 BigDecimal.valueOf(meanMs).setScale(4, RoundingMode.HALF_UP),
                 TimeUnit.NANOSECONDS.toMillis(latencyNs.max()));

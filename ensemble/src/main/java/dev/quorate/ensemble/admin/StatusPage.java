@@ -75,7 +75,10 @@ final class StatusPage {
                 disk.usableBytes(),
                 disk.isLow(),
                 disk.rejectingWrites(),
-                new MemberStatus.TreeSize(tree.size().bytes(), tree.size().limitBytes(), tree.size().isFull()),
+                new MemberStatus.TreeSize(
+                        tree.size().bytes(),
+                        tree.size().limitBytes(),
+                        tree.size().isFull()),
                 settings.get());
     }
 
@@ -92,23 +95,28 @@ final class StatusPage {
 
     private static List<MemberStatus.Member> members(List<ConfigMember> members) {
         return members.stream()
-                .map(member -> new MemberStatus.Member(MemberIds.number(member.id()),
-                        member.voter() ? MemberStatus.Member.VOTER : MemberStatus.Member.OBSERVER, member.address(),
+                .map(member -> new MemberStatus.Member(
+                        MemberIds.number(member.id()),
+                        member.voter() ? MemberStatus.Member.VOTER : MemberStatus.Member.OBSERVER,
+                        member.address(),
                         Long.toHexString(member.incarnation())))
                 .toList();
     }
 
     private static List<MemberStatus.Learner> learners(MemberView view) {
         return view.status().peer().learners().stream()
-                .map(learner -> new MemberStatus.Learner(MemberIds.number(learner.id()), Long.toHexString(learner.incarnation()),
-                        learner.inSync(), view.lag(learner)))
+                .map(learner -> new MemberStatus.Learner(
+                        MemberIds.number(learner.id()),
+                        Long.toHexString(learner.incarnation()),
+                        learner.inSync(),
+                        view.lag(learner)))
                 .toList();
     }
 
     private static MemberStatus.@Nullable Quarantine quarantine(@Nullable QuarantinedData data) {
         return data == null
                 ? null
-                : new MemberStatus.Quarantine(DataLoss.describe(data.reason()), data.epoch(), data.lastZxid(),
-                        data.damage());
+                : new MemberStatus.Quarantine(
+                        DataLoss.describe(data.reason()), data.epoch(), data.lastZxid(), data.damage());
     }
 }

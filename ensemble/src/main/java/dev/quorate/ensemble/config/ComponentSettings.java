@@ -17,29 +17,43 @@ public final class ComponentSettings {
     public static StorageSettings storage(Config config, RandomSource random) {
         var identity = config.identity();
         var defaults = StorageSettings.Limits.DEFAULT;
-        var limits = new StorageSettings.Limits(defaults.segmentBytes(), defaults.allocateBytes(),
-                defaults.sectorBytes(), defaults.batchBytes(), config.get(Settings.SNAP_RETAIN_COUNT),
-                defaults.logKeptBytes(), config.get(Settings.DISK_RESERVE_BYTES));
-        return new StorageSettings(config.get(Settings.DATA_DIR).toString(),
-                config.get(Settings.DATA_LOG_DIR).toString(), identity.id(), identity.clusterId(), identity.pvcUid(),
-                identity.ensembleExists(), limits, random::nextLong);
+        var limits = new StorageSettings.Limits(
+                defaults.segmentBytes(),
+                defaults.allocateBytes(),
+                defaults.sectorBytes(),
+                defaults.batchBytes(),
+                config.get(Settings.SNAP_RETAIN_COUNT),
+                defaults.logKeptBytes(),
+                config.get(Settings.DISK_RESERVE_BYTES));
+        return new StorageSettings(
+                config.get(Settings.DATA_DIR).toString(),
+                config.get(Settings.DATA_LOG_DIR).toString(),
+                identity.id(),
+                identity.clusterId(),
+                identity.pvcUid(),
+                identity.ensembleExists(),
+                limits,
+                random::nextLong);
     }
 
     public static PeerSettings protocol(Config config, long incarnation) {
         var defaults = PeerSettings.defaults(config.identity().id(), incarnation);
         return defaults.withTail(defaults.tailEntries(), HeapBudget.queueBytes(defaults.tailBytes()))
-                .withPeerTimeoutMs(config.get(Settings.PEER_TIMEOUT_MS)).withConfigurations(TxnCodec::configuration);
+                .withPeerTimeoutMs(config.get(Settings.PEER_TIMEOUT_MS))
+                .withConfigurations(TxnCodec::configuration);
     }
 
     public static MemberSettings member(Config config, LiveSettings live, IntConsumer clientPortListener) {
         int id = config.identity().id();
         List<ServerLine> lines = config.servers().stream()
-                .map(server -> new ServerLine(server.id(), !server.observer(), server.peerText(),
-                        server.clientAddress()))
+                .map(server ->
+                        new ServerLine(server.id(), !server.observer(), server.peerText(), server.clientAddress()))
                 .toList();
         return MemberSettings.builder(id, config.clientAddress(), live::values)
                 .servers(lines.isEmpty() ? List.of(new ServerLine(id, true, "", "")) : lines)
                 .snapshotBufferBytes(HeapBudget.queueBytes(MemberSettings.DEFAULT_SNAPSHOT_BUFFER_BYTES))
-                .clusterId(config.identity().clusterId()).clientPortListener(clientPortListener).build();
+                .clusterId(config.identity().clusterId())
+                .clientPortListener(clientPortListener)
+                .build();
     }
 }

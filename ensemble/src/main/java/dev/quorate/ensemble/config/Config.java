@@ -25,8 +25,16 @@ import org.jspecify.annotations.Nullable;
  * @param warnings problems that do not prevent a start, to be logged once logging is configured
  * @param ignoredKeys the keys of ZooKeeper that are set and have no effect here
  */
-public record Config(Identity identity, Live live, List<ServerLine> servers, Ports ports, ClientLimits clients,
-        TransportSettings peers, String adminToken, List<String> warnings, List<String> ignoredKeys) {
+public record Config(
+        Identity identity,
+        Live live,
+        List<ServerLine> servers,
+        Ports ports,
+        ClientLimits clients,
+        TransportSettings peers,
+        String adminToken,
+        List<String> warnings,
+        List<String> ignoredKeys) {
 
     /**
      * Identifies a member and its ensemble.
@@ -45,8 +53,11 @@ public record Config(Identity identity, Live live, List<ServerLine> servers, Por
      * @param metrics null if only the admin port serves the metrics
      * @param advertisedHost the host at which clients reach the client port
      */
-    public record Ports(InetSocketAddress client, @Nullable InetSocketAddress admin,
-            @Nullable InetSocketAddress metrics, String advertisedHost) {}
+    public record Ports(
+            InetSocketAddress client,
+            @Nullable InetSocketAddress admin,
+            @Nullable InetSocketAddress metrics,
+            String advertisedHost) {}
 
     /**
      * The state of {@link LiveSettings}: the values of all settings, and which live ones are set explicitly.
@@ -65,7 +76,9 @@ public record Config(Identity identity, Live live, List<ServerLine> servers, Por
     public String summary() {
         var admin = ports.admin();
         var peer = peers.listen();
-        var members = servers.isEmpty() ? List.of(identity.id()) : servers.stream().map(ServerLine::id).toList();
+        var members = servers.isEmpty()
+                ? List.of(identity.id())
+                : servers.stream().map(ServerLine::id).toList();
         return "members=" + MemberIds.numbers(members)
                 + ", clientAddress=" + clientAddress()
                 + ", peerPort=" + (peer == null ? "none" : peer.getPort())

@@ -37,6 +37,7 @@ final class ConfigFile {
     private final boolean substitutes;
     /** Sets, so that a finding that is detected twice is reported once. */
     private final Set<String> problems = new LinkedHashSet<>();
+
     private final Set<String> warnings = new LinkedHashSet<>();
     private final Set<String> ignoredKeys = new TreeSet<>();
     /** Warnings that are also reported with the problems, because a misspelled key may be their cause. */
@@ -52,7 +53,9 @@ final class ConfigFile {
             addDynamicConfig(dynamicFile);
         }
         lines.stringPropertyNames().stream().sorted().forEach(this::checkKey);
-        flags.stringPropertyNames().stream().sorted().filter(ZooKeeperKeys::isSettingFlag)
+        flags.stringPropertyNames().stream()
+                .sorted()
+                .filter(ZooKeeperKeys::isSettingFlag)
                 .forEach(flag -> addFlag(flag, flags));
     }
 
@@ -215,7 +218,8 @@ final class ConfigFile {
     /** @throws ConfigException if any problem was recorded */
     void throwProblems() throws ConfigException {
         if (!problems.isEmpty()) {
-            throw new ConfigException(Stream.concat(problems.stream(), spellingHints.stream()).toList());
+            throw new ConfigException(
+                    Stream.concat(problems.stream(), spellingHints.stream()).toList());
         }
     }
 
@@ -236,7 +240,10 @@ final class ConfigFile {
         } else if (Settings.isDeclared(key)) {
             lines.setProperty(key, value);
         } else {
-            classify(key, value, "-D" + flag,
+            classify(
+                    key,
+                    value,
+                    "-D" + flag,
                     other -> lines.getProperty(other, flags.getProperty(ZooKeeperKeys.FLAG_PREFIX + other)));
         }
     }

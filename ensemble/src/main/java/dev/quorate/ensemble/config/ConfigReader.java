@@ -46,7 +46,10 @@ final class ConfigReader {
         var givenId = givenId(values.get(Settings.DATA_DIR));
         boolean standalone = isStandalone(givenId);
         var identity = identity(givenId == null ? defaultId(standalone) : givenId);
-        var own = servers.stream().filter(server -> server.id() == identity.id()).findFirst().orElse(null);
+        var own = servers.stream()
+                .filter(server -> server.id() == identity.id())
+                .findFirst()
+                .orElse(null);
         // The line of a standalone server supplies only its id and its client address.
         List<ServerLine> members = standalone ? List.of() : servers;
         if (!standalone) {
@@ -55,8 +58,16 @@ final class ConfigReader {
         checkPeerType(own);
         checkSessionTimeouts();
         checkDirectoriesExist();
-        var config = new Config(identity, new Config.Live(values, file.liveTexts()), members, ports(own, standalone),
-                clients(), peers(members, standalone ? null : own), adminToken(), file.warnings(), file.ignoredKeys());
+        var config = new Config(
+                identity,
+                new Config.Live(values, file.liveTexts()),
+                members,
+                ports(own, standalone),
+                clients(),
+                peers(members, standalone ? null : own),
+                adminToken(),
+                file.warnings(),
+                file.ignoredKeys());
         file.throwProblems();
         return config;
     }
@@ -78,8 +89,10 @@ final class ConfigReader {
             return true;
         }
         boolean joinsThatMember = givenId != null && givenId != line.id();
-        boolean preparedForPeers = !values.get(Settings.STANDALONE_ENABLED) || !variable("QUORATE_CLUSTER_ID").isEmpty()
-                || file.has(Settings.PEER_KEY_FILE) || (file.has(Settings.PEER_AUTH) && !line.isLoopback());
+        boolean preparedForPeers = !values.get(Settings.STANDALONE_ENABLED)
+                || !variable("QUORATE_CLUSTER_ID").isEmpty()
+                || file.has(Settings.PEER_KEY_FILE)
+                || (file.has(Settings.PEER_AUTH) && !line.isLoopback());
         return !joinsThatMember && !preparedForPeers;
     }
 
@@ -103,8 +116,8 @@ final class ConfigReader {
         int tickMs = parsed.get(Settings.TICK_TIME_MS);
         int threads = Math.clamp(Runtime.getRuntime().availableProcessors() / 2, 1, MAX_NETWORK_THREADS);
         var dataDir = parsed.get(Settings.DATA_DIR);
-        boolean separateLog = file.has(Settings.DATA_LOG_DIR)
-                && !isSameDirectory(dataDir, parsed.get(Settings.DATA_LOG_DIR));
+        boolean separateLog =
+                file.has(Settings.DATA_LOG_DIR) && !isSameDirectory(dataDir, parsed.get(Settings.DATA_LOG_DIR));
         var resolved = separateLog ? parsed : parsed.with(Settings.DATA_LOG_DIR, dataDir);
         resolved = unlessPositive(resolved, Settings.MIN_SESSION_TIMEOUT_MS, 2 * tickMs);
         resolved = unlessPositive(resolved, Settings.MAX_SESSION_TIMEOUT_MS, 20 * tickMs);
@@ -142,7 +155,10 @@ final class ConfigReader {
     }
 
     private Config.Identity identity(int id) {
-        return new Config.Identity(id, variable("QUORATE_CLUSTER_ID"), variable("QUORATE_CLAIM_UID"),
+        return new Config.Identity(
+                id,
+                variable("QUORATE_CLUSTER_ID"),
+                variable("QUORATE_CLAIM_UID"),
                 Boolean.parseBoolean(environment.getOrDefault("QUORATE_FOUNDED", "false")));
     }
 
@@ -180,8 +196,8 @@ final class ConfigReader {
     }
 
     private String askForId() {
-        return "Write this member's id, the N of its server.N line, to " + values.get(Settings.DATA_DIR).resolve("myid")
-                + " or set QUORATE_ID";
+        return "Write this member's id, the N of its server.N line, to "
+                + values.get(Settings.DATA_DIR).resolve("myid") + " or set QUORATE_ID";
     }
 
     private void checkPeerType(@Nullable ServerLine own) {
@@ -279,19 +295,29 @@ final class ConfigReader {
 
     private ClientLimits clients() {
         return new ClientLimits(
-                new ClientLimits.Connections(values.get(Settings.MAX_CLIENT_CNXNS), values.get(Settings.MAX_CNXNS),
-                        values.get(Settings.HANDSHAKE_TIMEOUT_MS), values.get(Settings.SLOW_CLIENT_TIMEOUT_MS),
-                        values.get(Settings.CLIENT_QUEUE_LIMIT), values.get(Settings.CLIENT_QUEUE_BYTES),
+                new ClientLimits.Connections(
+                        values.get(Settings.MAX_CLIENT_CNXNS),
+                        values.get(Settings.MAX_CNXNS),
+                        values.get(Settings.HANDSHAKE_TIMEOUT_MS),
+                        values.get(Settings.SLOW_CLIENT_TIMEOUT_MS),
+                        values.get(Settings.CLIENT_QUEUE_LIMIT),
+                        values.get(Settings.CLIENT_QUEUE_BYTES),
                         values.get(Settings.UNREAD_BYTES)),
-                new ClientLimits.Requests(values.get(Settings.JUTE_MAXBUFFER),
+                new ClientLimits.Requests(
+                        values.get(Settings.JUTE_MAXBUFFER),
                         values.get(Settings.CONNECTION_OUTSTANDING_LIMIT),
-                        values.get(Settings.GLOBAL_OUTSTANDING_LIMIT), values.get(Settings.OUTSTANDING_BYTES)));
+                        values.get(Settings.GLOBAL_OUTSTANDING_LIMIT),
+                        values.get(Settings.OUTSTANDING_BYTES)));
     }
 
     private TransportSettings peers(List<ServerLine> members, @Nullable ServerLine own) {
         // A member with a loopback address listens only there, unless a bind address overrides that.
         var listen = own == null ? null : address(own.isLoopback() ? own.host() : null, own.peerPort());
-        return new TransportSettings(listen, bind, peerKey(members, own), values.get(Settings.PEER_TIMEOUT_MS),
+        return new TransportSettings(
+                listen,
+                bind,
+                peerKey(members, own),
+                values.get(Settings.PEER_TIMEOUT_MS),
                 values.get(Settings.PEER_QUEUE_BYTES));
     }
 
@@ -342,8 +368,8 @@ final class ConfigReader {
         try {
             var token = TextFiles.read(tokenFile).strip();
             if (token.isEmpty()) {
-                file.problem("quorate.adminTokenFile " + tokenFile
-                        + " is empty: head -c 32 /dev/urandom | base64 > " + tokenFile);
+                file.problem("quorate.adminTokenFile " + tokenFile + " is empty: head -c 32 /dev/urandom | base64 > "
+                        + tokenFile);
             }
             return token;
         } catch (IOException unreadable) {

@@ -19,6 +19,7 @@ final class TextFiles {
     private static final Pattern INVISIBLE = Pattern.compile("[\\uFEFF\\u200B\\x1A]");
     /** Text that is copied from a web page has these in place of spaces. */
     private static final Pattern NO_BREAK_SPACE = Pattern.compile("[\\u00A0\\u202F]");
+
     private static final List<String> QUOTE_PAIRS = List.of("\"\"", "''", "“”", "‘’");
 
     private TextFiles() {}
@@ -35,8 +36,8 @@ final class TextFiles {
 
     /** Returns the value without the pair of quotes around it, if it has one. */
     static String unquote(String value) {
-        boolean quoted = value.length() >= 2
-                && QUOTE_PAIRS.contains("" + value.charAt(0) + value.charAt(value.length() - 1));
+        boolean quoted =
+                value.length() >= 2 && QUOTE_PAIRS.contains("" + value.charAt(0) + value.charAt(value.length() - 1));
         return quoted ? value.substring(1, value.length() - 1).strip() : value;
     }
 
@@ -75,8 +76,10 @@ final class TextFiles {
      */
     private static String asUtf8IfValid(String line) {
         try {
-            return StandardCharsets.UTF_8.newDecoder()
-                    .decode(ByteBuffer.wrap(line.getBytes(StandardCharsets.ISO_8859_1))).toString();
+            return StandardCharsets.UTF_8
+                    .newDecoder()
+                    .decode(ByteBuffer.wrap(line.getBytes(StandardCharsets.ISO_8859_1)))
+                    .toString();
         } catch (CharacterCodingException notUtf8) {
             return line;
         }

@@ -17,8 +17,8 @@ final class UnsupportedSettings {
             + " restrict access to the client port, protect znodes with ACLs, and remove this setting";
     private static final String NO_TLS = "TLS is not supported: restrict access to the port or terminate TLS in a"
             + " proxy, and remove this setting";
-    private static final String USE_PEER_KEY = "members authenticate with a shared key: set quorate.peerKeyFile and"
-            + " remove this setting";
+    private static final String USE_PEER_KEY =
+            "members authenticate with a shared key: set quorate.peerKeyFile and" + " remove this setting";
 
     private static final Map<String, String> ALWAYS_REJECTED = Map.of(
             "group", "hierarchical quorums are not supported: remove the group lines",
@@ -57,8 +57,8 @@ final class UnsupportedSettings {
             "audit.enable", "there is no audit log");
 
     /** The authentication providers whose schemes need no {@code authProvider.N} line here. */
-    private static final Pattern BUILT_IN_PROVIDER = Pattern
-            .compile("org\\.apache\\.zookeeper\\.server\\.auth\\.(Ensemble|Digest|IP)AuthenticationProvider");
+    private static final Pattern BUILT_IN_PROVIDER =
+            Pattern.compile("org\\.apache\\.zookeeper\\.server\\.auth\\.(Ensemble|Digest|IP)AuthenticationProvider");
 
     private UnsupportedSettings() {}
 
@@ -67,8 +67,11 @@ final class UnsupportedSettings {
         if (isOff(value) || BUILT_IN_PROVIDER.matcher(value).matches()) {
             return null;
         }
-        return MISSING_FEATURES.entrySet().stream().filter(feature -> key.startsWith(feature.getKey()))
-                .map(Map.Entry::getValue).findFirst().orElse(null);
+        return MISSING_FEATURES.entrySet().stream()
+                .filter(feature -> key.startsWith(feature.getKey()))
+                .map(Map.Entry::getValue)
+                .findFirst()
+                .orElse(null);
     }
 
     /**

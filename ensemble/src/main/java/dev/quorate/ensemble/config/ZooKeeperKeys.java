@@ -15,8 +15,13 @@ final class ZooKeeperKeys {
     static final String FLAG_PREFIX = "zookeeper.";
 
     /** ZooKeeper reads these system properties without the prefix {@code zookeeper.}. */
-    private static final List<String> BARE_FLAG_PREFIXES = List.of("jute.maxbuffer", "readonlymode.enabled",
-            "znode.container.", "fsync.warningthresholdms", "leader.nodelay", "follower.nodelay");
+    private static final List<String> BARE_FLAG_PREFIXES = List.of(
+            "jute.maxbuffer",
+            "readonlymode.enabled",
+            "znode.container.",
+            "fsync.warningthresholdms",
+            "leader.nodelay",
+            "follower.nodelay");
 
     /** Families whose keys end in a name that the administrator or a plug-in chooses. */
     private static final List<String> FAMILIES = List.of("authProvider.", "metricsProvider.", "ssl.");
@@ -93,8 +98,15 @@ final class ZooKeeperKeys {
             throttledOpWaitTime maxTimeToWaitForEpoch traceFile
             """;
 
-    private static final Set<String> KEYS = Set.of((SESSIONS_AND_CLIENTS + THROTTLING + STORAGE + QUORUM + MONITORING
-            + SECURITY + JAVA_CLIENT + GUIDE_HEADINGS).split("\\s+"));
+    private static final Set<String> KEYS = Set.of((SESSIONS_AND_CLIENTS
+                    + THROTTLING
+                    + STORAGE
+                    + QUORUM
+                    + MONITORING
+                    + SECURITY
+                    + JAVA_CLIENT
+                    + GUIDE_HEADINGS)
+            .split("\\s+"));
 
     private ZooKeeperKeys() {}
 
@@ -105,7 +117,9 @@ final class ZooKeeperKeys {
     /** Returns the known key that this one differs from only in case or by the prefix of a flag, or null. */
     static @Nullable String intendedKey(String misspelled) {
         return Stream.concat(Settings.all().stream().map(Setting::key), KEYS.stream())
-                .filter(keyOfFlag(misspelled)::equalsIgnoreCase).findFirst().orElse(null);
+                .filter(keyOfFlag(misspelled)::equalsIgnoreCase)
+                .findFirst()
+                .orElse(null);
     }
 
     /** Returns whether ZooKeeper takes this system property for a setting. */

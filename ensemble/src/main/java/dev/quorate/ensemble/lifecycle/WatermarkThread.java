@@ -14,7 +14,8 @@ public final class WatermarkThread {
     private final DiskRollbackDetector detector;
     private final WatermarkSender sender;
     private final Executor loop;
-    private final Thread thread = Thread.ofPlatform().name("watermarks").daemon().unstarted(this::run);
+    private final Thread thread =
+            Thread.ofPlatform().name("watermarks").daemon().unstarted(this::run);
     private final CountDownLatch closing = new CountDownLatch(1);
 
     public WatermarkThread(DiskRollbackDetector detector, WatermarkSender sender, Executor loop) {

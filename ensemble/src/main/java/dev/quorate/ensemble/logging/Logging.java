@@ -13,12 +13,17 @@ public final class Logging {
 
     /** The lowest severity that is logged. */
     public enum Level {
-        TRACE, DEBUG, INFO, WARN, ERROR
+        TRACE,
+        DEBUG,
+        INFO,
+        WARN,
+        ERROR
     }
 
     /** The format of a log line. */
     public enum Format {
-        TEXT, JSON;
+        TEXT,
+        JSON;
 
         String resource() {
             return "dev/quorate/ensemble/logging/logback-" + name().toLowerCase(Locale.ROOT) + ".xml";

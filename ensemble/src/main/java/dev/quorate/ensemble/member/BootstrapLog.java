@@ -12,6 +12,7 @@ import org.slf4j.Logger;
 final class BootstrapLog {
     /** Members that are started together normally connect within this time. */
     static final long GRACE_MS = 5_000;
+
     static final long INTERVAL_MS = 30_000;
 
     private final int id;
@@ -55,19 +56,26 @@ final class BootstrapLog {
     }
 
     private void warn(long waitedSeconds) {
-        List<Integer> missing = initialVoters.stream().filter(voter -> voter != id && !links.containsKey(voter))
+        List<Integer> missing = initialVoters.stream()
+                .filter(voter -> voter != id && !links.containsKey(voter))
                 .toList();
         if (!canBootstrap) {
             log.warn(
                     "Waiting for {} s to join the ensemble: no bootstrapped member is connected, unreachable voters {}",
-                    waitedSeconds, MemberIds.numbers(missing));
+                    waitedSeconds,
+                    MemberIds.numbers(missing));
         } else if (missing.isEmpty()) {
-            log.warn("Bootstrap has waited {} s for the initial voters {} to agree: all are connected to this member;"
-                    + " check that they can reach each other and have the same server lines", waitedSeconds,
+            log.warn(
+                    "Bootstrap has waited {} s for the initial voters {} to agree: all are connected to this member;"
+                            + " check that they can reach each other and have the same server lines",
+                    waitedSeconds,
                     MemberIds.numbers(initialVoters));
         } else {
-            log.warn("Bootstrap has waited {} s for members {}: all initial voters {} must be connected", waitedSeconds,
-                    MemberIds.numbers(missing), MemberIds.numbers(initialVoters));
+            log.warn(
+                    "Bootstrap has waited {} s for members {}: all initial voters {} must be connected",
+                    waitedSeconds,
+                    MemberIds.numbers(missing),
+                    MemberIds.numbers(initialVoters));
         }
     }
 }

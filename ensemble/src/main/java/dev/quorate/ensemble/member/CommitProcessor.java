@@ -25,7 +25,12 @@ final class CommitProcessor {
     private long sizeRefusals;
     private long applyNs;
 
-    CommitProcessor(Replica replica, SnapshotTaker snapshots, PendingRequests requests, RoleManager roles, Clock clock,
+    CommitProcessor(
+            Replica replica,
+            SnapshotTaker snapshots,
+            PendingRequests requests,
+            RoleManager roles,
+            Clock clock,
             ReconfigLog reconfigLog) {
         this.replica = replica;
         this.snapshots = snapshots;
@@ -54,7 +59,8 @@ final class CommitProcessor {
             sizeRefusals++;
         }
         if (txn.command() instanceof Command.Reconfig reconfig && outcome instanceof Outcome.Failed failed) {
-            reconfigLog.onRefused(entry.zxid(), reconfig, failed.error(), replica.tree().configuration());
+            reconfigLog.onRefused(
+                    entry.zxid(), reconfig, failed.error(), replica.tree().configuration());
         }
         reconfigLog.onApplied(entry, outcome, replica.tree().membership());
         requests.onApplied(entry.zxid(), txn, outcome);
@@ -65,8 +71,8 @@ final class CommitProcessor {
         snapshots.abandon();
         replica.install();
         if (replica.tree().lastZxid() < zxid) {
-            throw new IllegalStateException("The staged snapshot ends at zxid " + Zxid.text(replica.tree().lastZxid())
-                    + ", expected " + Zxid.text(zxid));
+            throw new IllegalStateException("The staged snapshot ends at zxid "
+                    + Zxid.text(replica.tree().lastZxid()) + ", expected " + Zxid.text(zxid));
         }
         reconfigLog.reset();
         requests.onSnapshotInstalled(zxid);

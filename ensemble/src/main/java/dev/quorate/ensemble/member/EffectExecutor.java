@@ -20,9 +20,17 @@ final class EffectExecutor {
     private final LocalIdentity identity;
     private final PeerAddressBook addressBook;
 
-    EffectExecutor(Transport transport, LogWriter logWriter, CommitProcessor commits, RoleManager roles,
-            ClientTable clients, CatchUpSender catchUp, CatchUpLog catchUpLog, LogRepairSource repairSource,
-            LocalIdentity identity, PeerAddressBook addressBook) {
+    EffectExecutor(
+            Transport transport,
+            LogWriter logWriter,
+            CommitProcessor commits,
+            RoleManager roles,
+            ClientTable clients,
+            CatchUpSender catchUp,
+            CatchUpLog catchUpLog,
+            LogRepairSource repairSource,
+            LocalIdentity identity,
+            PeerAddressBook addressBook) {
         this.transport = transport;
         this.logWriter = logWriter;
         this.commits = commits;

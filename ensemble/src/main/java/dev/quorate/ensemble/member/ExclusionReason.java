@@ -65,17 +65,25 @@ public record ExclusionReason(Code code, String message) {
             case Exclusion.DiskFailed failed ->
                 new ExclusionReason(Code.DISK_FAILED, "The disk failed: " + failed.operation());
             case Exclusion.LogDamaged damaged -> logDamaged(damaged);
-            case Exclusion.Superseded unused -> new ExclusionReason(Code.SUPERSEDED,
-                    "The ensemble was recovered without the data of this member, which is waiting for the leader of"
-                            + " the recovered ensemble. If this member was declared lost, shut it down permanently");
-            case Exclusion.Removed removed -> new ExclusionReason(Code.REMOVED,
-                    "Member " + MemberIds.number(removed.memberId()) + " is not part of the ensemble any more"
-                            + " (configuration " + Zxid.text(removed.version()) + "). Shut it down permanently. To add"
-                            + " it again, give it a new id above " + removed.highestId());
+            case Exclusion.Superseded unused ->
+                new ExclusionReason(
+                        Code.SUPERSEDED,
+                        "The ensemble was recovered without the data of this member, which is waiting for the leader of"
+                                + " the recovered ensemble. If this member was declared lost, shut it down permanently");
+            case Exclusion.Removed removed ->
+                new ExclusionReason(
+                        Code.REMOVED,
+                        "Member " + MemberIds.number(removed.memberId()) + " is not part of the ensemble any more"
+                                + " (configuration " + Zxid.text(removed.version())
+                                + "). Shut it down permanently. To add"
+                                + " it again, give it a new id above " + removed.highestId());
             case Exclusion.AwaitingResync waiting ->
                 newIncarnation(waiting.memberId(), waiting.dataLoss(), resyncAdvice(waiting));
-            case Exclusion.AwaitingReadmission waiting -> newIncarnation(waiting.memberId(), waiting.dataLoss(),
-                    "It is in sync, but has no vote until a configuration change readmits it");
+            case Exclusion.AwaitingReadmission waiting ->
+                newIncarnation(
+                        waiting.memberId(),
+                        waiting.dataLoss(),
+                        "It is in sync, but has no vote until a configuration change readmits it");
         };
     }
 
@@ -83,16 +91,19 @@ public record ExclusionReason(Code code, String message) {
         String damage = "The log of this member is damaged: transactions are missing " + describe(damaged.holes());
         List<Integer> unreachable = damaged.unreachableVoters();
         if (damaged.connected().isEmpty() && unreachable.isEmpty()) {
-            return new ExclusionReason(Code.LOG_UNREPAIRABLE,
+            return new ExclusionReason(
+                    Code.LOG_UNREPAIRABLE,
                     damage + ". There is no other member to fetch them from. " + RESTORE_OR_RESET);
         }
-        return new ExclusionReason(Code.LOG_DAMAGED,
+        return new ExclusionReason(
+                Code.LOG_DAMAGED,
                 damage + ". It cannot lead until it has fetched them. Connected members: " + damaged.connected()
                         + (unreachable.isEmpty() ? "" : ". Unreachable voters: " + unreachable));
     }
 
     private static String describe(List<Hole> holes) {
-        String listed = holes.stream().limit(MAX_LISTED_HOLES).map(Hole::toString).collect(Collectors.joining(", "));
+        String listed =
+                holes.stream().limit(MAX_LISTED_HOLES).map(Hole::toString).collect(Collectors.joining(", "));
         int unlisted = holes.size() - MAX_LISTED_HOLES;
         return unlisted > 0 ? listed + " and in " + unlisted + " more places" : listed;
     }
@@ -109,7 +120,8 @@ public record ExclusionReason(Code code, String message) {
         String cause = dataLoss == null
                 ? "The configuration lists another disk for member " + MemberIds.number(memberId)
                 : DataLoss.describe(dataLoss);
-        return new ExclusionReason(codeOf(dataLoss == null ? null : DataLoss.of(dataLoss)),
+        return new ExclusionReason(
+                codeOf(dataLoss == null ? null : DataLoss.of(dataLoss)),
                 cause + ". This member runs under a new disk incarnation. " + state);
     }
 

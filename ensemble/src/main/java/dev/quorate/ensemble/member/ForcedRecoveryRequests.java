@@ -53,12 +53,14 @@ final class ForcedRecoveryRequests {
                     // Evaluate it again on the next tick.
                 }
                 case ForcedRecoveryResult.Possible possible -> {
-                    LOG.warn("Forced recovery: continuing with this member's data, without members {}",
+                    LOG.warn(
+                            "Forced recovery: continuing with this member's data, without members {}",
                             MemberIds.numbers(request.lost()));
                     step.accept(new Event.Recover(payload(possible.next()), wallMs));
                 }
                 case ForcedRecoveryResult.Done done -> request.answer().complete(done);
-                case ForcedRecoveryResult.Restorable restorable -> request.answer().complete(restorable);
+                case ForcedRecoveryResult.Restorable restorable ->
+                    request.answer().complete(restorable);
                 case ForcedRecoveryResult.Refused refused -> request.answer().complete(refused);
             }
         }
@@ -78,7 +80,8 @@ final class ForcedRecoveryRequests {
 
     private static Payload payload(Configuration next) {
         List<ConfigMember> members = next.members().stream()
-                .map(member -> member.address().isEmpty() ? member : withRoleInAddress(member)).toList();
+                .map(member -> member.address().isEmpty() ? member : withRoleInAddress(member))
+                .toList();
         Command command = new Command.Recover(next.level(), next.highestId(), members);
         return TxnCodec.encode(new Txn(Leadership.LEADER, 0, Caller.ENSEMBLE, command));
     }
@@ -86,7 +89,10 @@ final class ForcedRecoveryRequests {
     private static ConfigMember withRoleInAddress(ConfigMember member) {
         try {
             ServerLine line = ServerLine.parse(member.id(), member.address());
-            return new ConfigMember(member.id(), member.incarnation(), member.voter(),
+            return new ConfigMember(
+                    member.id(),
+                    member.incarnation(),
+                    member.voter(),
                     line.withVote(member.voter()).text());
         } catch (InvalidServerLineException e) {
             throw new IllegalStateException("The configuration contains an invalid server line", e);

@@ -24,8 +24,13 @@ final class HandOverTrigger {
     private long loggedEpoch = -1;
     private long loggedMs;
 
-    HandOverTrigger(PeerDriver driver, SlowDiskDetector slowDisk, DiskPressure diskPressure, CatchUpSender catchUp,
-            Clock clock, Logger log) {
+    HandOverTrigger(
+            PeerDriver driver,
+            SlowDiskDetector slowDisk,
+            DiskPressure diskPressure,
+            CatchUpSender catchUp,
+            Clock clock,
+            Logger log) {
         this.driver = driver;
         this.slowDisk = slowDisk;
         this.diskPressure = diskPressure;
@@ -59,7 +64,10 @@ final class HandOverTrigger {
         }
         loggedEpoch = view.epoch();
         loggedMs = nowMs;
-        log.info("Handing over leadership of epoch {} at zxid {}: {}", view.epoch(), Zxid.text(view.lastLoggedZxid()),
+        log.info(
+                "Handing over leadership of epoch {} at zxid {}: {}",
+                view.epoch(),
+                Zxid.text(view.lastLoggedZxid()),
                 reason);
     }
 }

@@ -37,9 +37,18 @@ final class LeaderDuties implements RoleDuties {
     private final HandOverTrigger handOver;
     private final ProposalMetrics proposals;
 
-    LeaderDuties(int id, Leadership leadership, PeerDriver driver, Transport transport, Clock clock,
-            PendingRequests requests, ClientTable clients, CatchUpSender catchUp, DiskPressure diskPressure,
-            HandOverTrigger handOver, ProposalMetrics proposals) {
+    LeaderDuties(
+            int id,
+            Leadership leadership,
+            PeerDriver driver,
+            Transport transport,
+            Clock clock,
+            PendingRequests requests,
+            ClientTable clients,
+            CatchUpSender catchUp,
+            DiskPressure diskPressure,
+            HandOverTrigger handOver,
+            ProposalMetrics proposals) {
         this.id = id;
         this.leadership = leadership;
         this.driver = driver;
@@ -70,7 +79,8 @@ final class LeaderDuties implements RoleDuties {
     /** Backpressure: proposals wait while the log or the links to a quorum are backed up, or the quorum is late. */
     private boolean canPropose() {
         Peer peer = driver.peer();
-        return peer.hasFreshQuorum() && catchUp.hasLogCapacity()
+        return peer.hasFreshQuorum()
+                && catchUp.hasLogCapacity()
                 && peer.configuration().isQuorum((voter, disk) -> voter == id || catchUp.hasLinkCapacity(voter));
     }
 
@@ -89,8 +99,10 @@ final class LeaderDuties implements RoleDuties {
         PeerView view = peer.view();
         catchUp.releaseSyncedLearners(view.learners());
         diskPressure.updateAsLeader(view);
-        leadership.acknowledge(peer.quorumHeardMs(), (learner, link, round) -> transport.send(learner, link,
-                new MemberMessage.TouchAck(round, diskPressure.isRejectingWrites())));
+        leadership.acknowledge(
+                peer.quorumHeardMs(),
+                (learner, link, round) -> transport.send(
+                        learner, link, new MemberMessage.TouchAck(round, diskPressure.isRejectingWrites())));
         handOver.checkDisk(view, nowMs);
         // The hand-over may have ended this leadership. The peer then has no fresh quorum.
         if (peer.hasFreshQuorum() && leadership.mayReconfigure(nowMs) && leadership.reconfigure(peer.view(), nowMs)) {
@@ -119,7 +131,8 @@ final class LeaderDuties implements RoleDuties {
         if (route.link() == LOCAL_LINK) {
             requests.onSyncAnswered(route.token(), ready.committedZxid());
         } else {
-            transport.send(route.peer(), route.link(), new MemberMessage.SyncReply(route.token(), ready.committedZxid()));
+            transport.send(
+                    route.peer(), route.link(), new MemberMessage.SyncReply(route.token(), ready.committedZxid()));
         }
     }
 

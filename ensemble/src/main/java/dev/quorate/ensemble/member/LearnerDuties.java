@@ -39,8 +39,10 @@ final class LearnerDuties implements RoleDuties {
         if (!synced) {
             return;
         }
-        requests.forwarder().takeUnsent(() -> catchUp.hasLinkCapacity(leader),
-                (firstSeq, payloads) -> sendToLeader(new MemberMessage.Forward(firstSeq, payloads)));
+        requests.forwarder()
+                .takeUnsent(
+                        () -> catchUp.hasLinkCapacity(leader),
+                        (firstSeq, payloads) -> sendToLeader(new MemberMessage.Forward(firstSeq, payloads)));
         for (long token : requests.takeUnsentSyncs()) {
             sendToLeader(new MemberMessage.SyncRequest(token));
         }

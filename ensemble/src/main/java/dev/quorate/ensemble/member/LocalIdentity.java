@@ -71,13 +71,20 @@ final class LocalIdentity {
 
     Transport.LocalInfo localInfo() {
         Storage.DiskIdentity disk = storage.identity();
-        PeerInfo info = new PeerInfo(disk.incarnation(), disk.boot(), bootstrapped, settings.levels().highest());
+        PeerInfo info = new PeerInfo(
+                disk.incarnation(), disk.boot(), bootstrapped, settings.levels().highest());
         return new Transport.LocalInfo(settings.id(), clusterId, info);
     }
 
     Status.MemberInfo memberInfo() {
         Storage.DiskIdentity disk = storage.identity();
-        return new Status.MemberInfo(settings.id(), clusterId, disk.incarnation(), disk.boot(), bootstrapped,
-                clientAddress, clock.monotonicMs() - startedMs);
+        return new Status.MemberInfo(
+                settings.id(),
+                clusterId,
+                disk.incarnation(),
+                disk.boot(),
+                bootstrapped,
+                clientAddress,
+                clock.monotonicMs() - startedMs);
     }
 }

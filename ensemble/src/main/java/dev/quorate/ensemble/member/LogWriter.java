@@ -44,8 +44,13 @@ final class LogWriter {
     /** When the storage could start its current write. Time spent queued behind earlier appends is not included. */
     private long writeStartedMs;
 
-    LogWriter(Storage storage, Replica replica, SnapshotReceiver snapshotReceiver, SlowDiskDetector slowDisk,
-            Clock clock, Logger log) {
+    LogWriter(
+            Storage storage,
+            Replica replica,
+            SnapshotReceiver snapshotReceiver,
+            SlowDiskDetector slowDisk,
+            Clock clock,
+            Logger log) {
         this.storage = storage;
         this.replica = replica;
         this.snapshotReceiver = snapshotReceiver;
@@ -74,8 +79,12 @@ final class LogWriter {
             return;
         }
         if (nowMs - writeStartedMs > SLOW_FSYNC_MS) {
-            log.warn(nowMs, "fsync", "Slow fsync: writing the transaction log up to zxid {} took {} ms",
-                    Zxid.text(zxid), nowMs - writeStartedMs);
+            log.warn(
+                    nowMs,
+                    "fsync",
+                    "Slow fsync: writing the transaction log up to zxid {} took {} ms",
+                    Zxid.text(zxid),
+                    nowMs - writeStartedMs);
         }
         writeStartedMs = nowMs;
         if (zxid >= inFlightZxid) {

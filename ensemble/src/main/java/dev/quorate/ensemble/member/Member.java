@@ -84,20 +84,49 @@ public final class Member implements Loop.Handler {
     private final BootstrapLevel bootstrapLevel;
 
     /** Creates a member whose latencies are not published. */
-    public Member(MemberSettings settings, PeerSettings peerSettings, Storage storage, Transport transport, Clock clock,
-            RandomSource random, FatalErrorHandler fatal) {
+    public Member(
+            MemberSettings settings,
+            PeerSettings peerSettings,
+            Storage storage,
+            Transport transport,
+            Clock clock,
+            RandomSource random,
+            FatalErrorHandler fatal) {
         this(settings, peerSettings, storage, transport, clock, random, fatal, new Latencies());
     }
 
     /** @param latencies receives the commit, snapshot and election latencies */
-    public Member(MemberSettings settings, PeerSettings peerSettings, Storage storage, Transport transport, Clock clock,
-            RandomSource random, FatalErrorHandler fatal, Latencies latencies) {
-        this(settings, peerSettings, storage, transport, clock, random, fatal, latencies,
+    public Member(
+            MemberSettings settings,
+            PeerSettings peerSettings,
+            Storage storage,
+            Transport transport,
+            Clock clock,
+            RandomSource random,
+            FatalErrorHandler fatal,
+            Latencies latencies) {
+        this(
+                settings,
+                peerSettings,
+                storage,
+                transport,
+                clock,
+                random,
+                fatal,
+                latencies,
                 LoggerFactory.getLogger(Member.class));
     }
 
-    Member(MemberSettings settings, PeerSettings peerSettings, Storage storage, Transport transport, Clock clock,
-            RandomSource random, FatalErrorHandler fatal, Latencies latencies, Logger log) {
+    Member(
+            MemberSettings settings,
+            PeerSettings peerSettings,
+            Storage storage,
+            Transport transport,
+            Clock clock,
+            RandomSource random,
+            FatalErrorHandler fatal,
+            Latencies latencies,
+            Logger log) {
         this.settings = settings;
         this.peerSettings = peerSettings;
         this.storage = storage;
@@ -129,8 +158,8 @@ public final class Member implements Loop.Handler {
         var catchUpLog = new CatchUpLog(clock, log);
         var repairSource = new LogRepairSource(storage, transport);
         meter = new ReplicationMeter(clock);
-        loader = new TreeLoader(storage, replica, snapshots, clients, driver, meter.metrics(), clock, log,
-                this::startProtocol);
+        loader = new TreeLoader(
+                storage, replica, snapshots, clients, driver, meter.metrics(), clock, log, this::startProtocol);
 
         // Roles.
         addressBook = new PeerAddressBook(settings.id(), transport, settings.seeds());
@@ -138,20 +167,60 @@ public final class Member implements Loop.Handler {
         forcedRecovery = new ForcedRecoveryRequests(storage);
         proposals = new ProposalMetrics(clock, latencies.commit);
         expiryLog = new SessionExpiryLog(log);
-        bootstrapLog = new BootstrapLog(settings.id(), initial.voters(), disk.recovered().dataLoss() != null, log);
+        bootstrapLog = new BootstrapLog(
+                settings.id(), initial.voters(), disk.recovered().dataLoss() != null, log);
         bootstrapLevel = new BootstrapLevel(settings.id(), settings.levels().highest(), initial.members());
-        roles = new RoleManager(driver.view(), new LearnerDuties(transport, requests, clients, catchUp),
-                this::newLeaderDuties, requests, clients, catchUp, slowDisk, addressBook,
+        roles = new RoleManager(
+                driver.view(),
+                new LearnerDuties(transport, requests, clients, catchUp),
+                this::newLeaderDuties,
+                requests,
+                clients,
+                catchUp,
+                slowDisk,
+                addressBook,
                 new RoleLog(clock, latencies.election, log));
 
         // Inputs and outputs of the protocol.
         commits = new CommitProcessor(replica, snapshots, requests, roles, clock, new ReconfigLog(log));
-        effects = new EffectExecutor(transport, logWriter, commits, roles, clients, catchUp, catchUpLog, repairSource,
-                identity, addressBook);
-        peerMessages = new PeerMessageHandler(driver, roles, transport, identity, addressBook, requests, clients,
-                diskPressure, capacity, catchUp, catchUpLog, snapshotReceiver, bootstrapLog, bootstrapLevel);
-        storageEvents = new StorageEventHandler(driver, loader, logWriter, snapshots, snapshotReceiver, catchUp,
-                repairSource, diskPressure, identity, transport, this::onStorageFailure);
+        effects = new EffectExecutor(
+                transport,
+                logWriter,
+                commits,
+                roles,
+                clients,
+                catchUp,
+                catchUpLog,
+                repairSource,
+                identity,
+                addressBook);
+        peerMessages = new PeerMessageHandler(
+                driver,
+                roles,
+                transport,
+                identity,
+                addressBook,
+                requests,
+                clients,
+                diskPressure,
+                capacity,
+                catchUp,
+                catchUpLog,
+                snapshotReceiver,
+                bootstrapLog,
+                bootstrapLevel);
+        storageEvents = new StorageEventHandler(
+                driver,
+                loader,
+                logWriter,
+                snapshots,
+                snapshotReceiver,
+                catchUp,
+                repairSource,
+                diskPressure,
+                identity,
+                transport,
+                this::onStorageFailure);
     }
 
     /** Starts loading the data from disk. The member connects to its peers when that is done. */
@@ -232,13 +301,27 @@ public final class Member implements Loop.Handler {
     public Status status() {
         DataTree tree = replica.tree();
         PeerView view = driver.view();
-        var work = new Status.Work(proposals.count(), commits.count(), snapshots.taken(), commits.sessionsExpired(),
-                commits.applyNs(), snapshots.lastDurationMs());
-        var disk = new Status.Disk(diskPressure.usableBytes(), diskPressure.isLow(), diskPressure.isRejectingWrites(),
+        var work = new Status.Work(
+                proposals.count(),
+                commits.count(),
+                snapshots.taken(),
+                commits.sessionsExpired(),
+                commits.applyNs(),
+                snapshots.lastDurationMs());
+        var disk = new Status.Disk(
+                diskPressure.usableBytes(),
+                diskPressure.isLow(),
+                diskPressure.isRejectingWrites(),
                 storage.queuedBytes());
-        return new Status(identity.memberInfo(), view, Status.membership(view, tree.membership()), 
+        return new Status(
+                identity.memberInfo(),
+                view,
+                Status.membership(view, tree.membership()),
                 Status.tree(tree, new Status.TreeSize(tree.sizeBytes(), capacity.limitBytes(), commits.sizeRefusals())),
-                work, disk, storage.quarantinedData(), clients.isReadOnly());
+                work,
+                disk,
+                storage.quarantinedData(),
+                clients.isReadOnly());
     }
 
     /** Any thread may call this. */
@@ -257,23 +340,40 @@ public final class Member implements Loop.Handler {
 
     private void startProtocol() {
         meter.onLoaded();
-        driver.attach(new Peer(peerSettings, settings.initialMembers(), storage.identity().recovered(),
-                replica.loadedConfigurations(), random::nextLong));
+        driver.attach(new Peer(
+                peerSettings,
+                settings.initialMembers(),
+                storage.identity().recovered(),
+                replica.loadedConfigurations(),
+                random::nextLong));
         transport.start(peerMessages, identity.localInfo());
         driver.start();
     }
 
     private RoleDuties newLeaderDuties(Effect.Activated activated) {
-        var leadership = new Leadership(settings, storage.identity().incarnation(), replica, expiryLog,
-                clock.monotonicMs());
+        var leadership =
+                new Leadership(settings, storage.identity().incarnation(), replica, expiryLog, clock.monotonicMs());
         if (activated.historyIsEmpty()) {
             byte[] clusterKey = new byte[32];
             random.nextBytes(clusterKey);
-            leadership.bootstrap(bootstrapLevel.choose(), identity.clusterId(), clusterKey,
+            leadership.bootstrap(
+                    bootstrapLevel.choose(),
+                    identity.clusterId(),
+                    clusterKey,
                     addressBook.initialMembers(roles.view().configuration().members()));
         }
-        return new LeaderDuties(settings.id(), leadership, driver, transport, clock, requests, clients, catchUp,
-                diskPressure, handOver, proposals);
+        return new LeaderDuties(
+                settings.id(),
+                leadership,
+                driver,
+                transport,
+                clock,
+                requests,
+                clients,
+                catchUp,
+                diskPressure,
+                handOver,
+                proposals);
     }
 
     private void onStorageFailure(String operation, Exception cause) {

@@ -21,8 +21,13 @@ public final class MemberInspector {
     /** @param expiresMs when the leader expires the session unless it is touched, in milliseconds since 1970 */
     public record SessionExpiry(long id, int timeoutMs, long expiresMs) {}
 
-    MemberInspector(Replica replica, RoleManager roles, SnapshotTaker snapshots,
-            ReplicationMetrics metrics, SessionMetrics sessionMetrics, Clock clock) {
+    MemberInspector(
+            Replica replica,
+            RoleManager roles,
+            SnapshotTaker snapshots,
+            ReplicationMetrics metrics,
+            SessionMetrics sessionMetrics,
+            Clock clock) {
         this.replica = replica;
         this.roles = roles;
         this.snapshots = snapshots;
@@ -41,8 +46,11 @@ public final class MemberInspector {
         long nowMs = clock.monotonicMs();
         long wallOffsetMs = clock.wallMs() - nowMs;
         return tree().sessionsAfter(sessionId, limit).stream()
-                .map(session -> new SessionExpiry(session.id(), session.timeoutMs(), wallOffsetMs
-                        + roles.duties().sessionDeadlineMs(session.id()).orElse(nowMs + session.timeoutMs())))
+                .map(session -> new SessionExpiry(
+                        session.id(),
+                        session.timeoutMs(),
+                        wallOffsetMs
+                                + roles.duties().sessionDeadlineMs(session.id()).orElse(nowMs + session.timeoutMs())))
                 .toList();
     }
 

@@ -29,6 +29,7 @@ public final class PeerAddressBook {
     private final List<PeerAddress> seeds;
     /** This member's host as reported by its peers; empty until one reports it. */
     private String ownHost = "";
+
     private Directory inForce = Directory.EMPTY;
     private Directory newestFromPeers = Directory.EMPTY;
     private boolean inSync;
@@ -59,8 +60,10 @@ public final class PeerAddressBook {
     }
 
     public static List<PeerAddress> addresses(List<ConfigMember> members) {
-        return members.stream().filter(member -> !member.address().isEmpty())
-                .map(member -> address(member.id(), member.address())).toList();
+        return members.stream()
+                .filter(member -> !member.address().isEmpty())
+                .map(member -> address(member.id(), member.address()))
+                .toList();
     }
 
     void inForce(Directory members) {
@@ -75,23 +78,30 @@ public final class PeerAddressBook {
             return;
         }
         compared = true;
-        if (!seeds.isEmpty() && !inForce.members().equals(seeds.stream().map(this::inForce).toList())) {
-            LOG.warn("The ensemble's members are {} (configuration {}). The server lines in the config file, {}, are"
-                    + " only used to find them. Change the members with reconfig or the admin API",
-                    text(inForce.members()), Zxid.text(inForce.version()), text(seeds));
+        if (!seeds.isEmpty()
+                && !inForce.members().equals(seeds.stream().map(this::inForce).toList())) {
+            LOG.warn(
+                    "The ensemble's members are {} (configuration {}). The server lines in the config file, {}, are"
+                            + " only used to find them. Change the members with reconfig or the admin API",
+                    text(inForce.members()),
+                    Zxid.text(inForce.version()),
+                    text(seeds));
         }
     }
 
     /** Resolves a wildcard host in this member's own server line to its address in the current configuration. */
     private PeerAddress inForce(PeerAddress seed) {
         return seed.id() == id && ServerLine.isWildcard(seed.host())
-                ? inForce.members().stream().filter(member -> member.id() == id).findFirst().orElse(seed)
+                ? inForce.members().stream()
+                        .filter(member -> member.id() == id)
+                        .findFirst()
+                        .orElse(seed)
                 : seed;
     }
 
     private static String text(List<PeerAddress> members) {
-        return members.stream().map(member -> MemberIds.number(member.id()) + "="
-                + ServerLine.address(member.host(), member.port()))
+        return members.stream()
+                .map(member -> MemberIds.number(member.id()) + "=" + ServerLine.address(member.host(), member.port()))
                 .collect(Collectors.joining(", "));
     }
 
@@ -107,13 +117,17 @@ public final class PeerAddressBook {
      * wildcard host in the member's own line. The other members know its real host, and report it before it can lead.
      */
     List<ConfigMember> initialMembers(List<ConfigMember> members) {
-        return members.stream().map(member -> isUnreachable(member) ? InitialConfiguration.withHost(ownHost, member) : member)
+        return members.stream()
+                .map(member -> isUnreachable(member) ? InitialConfiguration.withHost(ownHost, member) : member)
                 .toList();
     }
 
     private boolean isUnreachable(ConfigMember member) {
-        return member.id() == id && !ownHost.isEmpty() && !member.address().isEmpty()
-                && ServerLine.isWildcard(InitialConfiguration.parseLine(id, member.address()).host());
+        return member.id() == id
+                && !ownHost.isEmpty()
+                && !member.address().isEmpty()
+                && ServerLine.isWildcard(
+                        InitialConfiguration.parseLine(id, member.address()).host());
     }
 
     /** A peer has reported the members of its configuration. */

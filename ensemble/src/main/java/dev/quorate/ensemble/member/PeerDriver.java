@@ -24,6 +24,7 @@ final class PeerDriver {
 
     /** Null until the data has been loaded from disk. */
     private @Nullable Peer peer;
+
     private boolean stepping;
     private boolean paused;
     private boolean halted;

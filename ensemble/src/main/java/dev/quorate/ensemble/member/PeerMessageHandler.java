@@ -32,10 +32,20 @@ final class PeerMessageHandler implements Transport.Listener {
     private final BootstrapLog bootstrapLog;
     private final BootstrapLevel bootstrapLevel;
 
-    PeerMessageHandler(PeerDriver driver, RoleManager roles, Transport transport, LocalIdentity identity,
-            PeerAddressBook addressBook, PendingRequests requests, ClientTable clients, DiskPressure diskPressure,
+    PeerMessageHandler(
+            PeerDriver driver,
+            RoleManager roles,
+            Transport transport,
+            LocalIdentity identity,
+            PeerAddressBook addressBook,
+            PendingRequests requests,
+            ClientTable clients,
+            DiskPressure diskPressure,
             TreeCapacity capacity,
-            CatchUpSender catchUp, CatchUpLog catchUpLog, SnapshotReceiver snapshotReceiver, BootstrapLog bootstrapLog,
+            CatchUpSender catchUp,
+            CatchUpLog catchUpLog,
+            SnapshotReceiver snapshotReceiver,
+            BootstrapLog bootstrapLog,
             BootstrapLevel bootstrapLevel) {
         this.driver = driver;
         this.roles = roles;

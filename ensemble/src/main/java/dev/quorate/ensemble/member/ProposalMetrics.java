@@ -17,6 +17,7 @@ final class ProposalMetrics {
     private final Histogram commitLatency;
     /** In zxid order. */
     private final ArrayDeque<Batch> inFlight = new ArrayDeque<>();
+
     private long count;
 
     ProposalMetrics(Clock clock, Histogram commitLatency) {

@@ -48,8 +48,9 @@ final class ReconfigLog {
         }
         String reason = switch (error) {
             case BAD_ARGUMENTS -> invalidReason(reconfig, configuration);
-            case BAD_VERSION -> "it expects configuration version " + Zxid.text(reconfig.fromVersion())
-                    + ", but the current one is " + Zxid.text(configuration.version());
+            case BAD_VERSION ->
+                "it expects configuration version " + Zxid.text(reconfig.fromVersion()) + ", but the current one is "
+                        + Zxid.text(configuration.version());
             case RECONFIG_IN_PROGRESS -> "another change has not finished";
             case NO_AUTH -> "the client may not write /zookeeper/config";
             default -> "the client's session has expired or moved";
@@ -74,15 +75,23 @@ final class ReconfigLog {
     private void logResult(Entry entry, Outcome outcome, Configuration configuration) {
         String duration = first == null ? "" : " after " + (entry.timeMs() - first.timeMs()) + " ms";
         // A forced recovery fails the pending reconfig, but commits a configuration of its own.
-        if (configuration.version() != entry.zxid() && outcome instanceof Outcome.ChangeDone done
+        if (configuration.version() != entry.zxid()
+                && outcome instanceof Outcome.ChangeDone done
                 && done.result() instanceof Outcome.Failed failed) {
-            log.info("Reconfig abandoned at zxid {}{}: {}. A new voter, or a quorum of the new voters, was not in sync"
-                    + " with the leader in time; or a member does not support the requested feature level",
-                    Zxid.text(entry.zxid()), duration, failed.error());
+            log.info(
+                    "Reconfig abandoned at zxid {}{}: {}. A new voter, or a quorum of the new voters, was not in sync"
+                            + " with the leader in time; or a member does not support the requested feature level",
+                    Zxid.text(entry.zxid()),
+                    duration,
+                    failed.error());
         } else {
-            log.info("Reconfig committed at zxid {}{}: voters {}, observers {}, feature level {}",
-                    Zxid.text(entry.zxid()), duration, MemberIds.numbers(configuration.voters()),
-                    MemberIds.numbers(configuration.observers()), configuration.level());
+            log.info(
+                    "Reconfig committed at zxid {}{}: voters {}, observers {}, feature level {}",
+                    Zxid.text(entry.zxid()),
+                    duration,
+                    MemberIds.numbers(configuration.voters()),
+                    MemberIds.numbers(configuration.observers()),
+                    configuration.level());
         }
     }
 }

@@ -39,11 +39,14 @@ final class ReplicationMeter {
         switch (effect) {
             case Effect.Append append -> onAppend(append.entries());
             case Effect.Commit commit -> onCommit(commit.entries());
-            case Effect.Send send when send.message() instanceof Message.Diff
-                    || send.message() instanceof Message.Trunc -> metrics.diffsSent.increment();
-            case Effect.SendSnapshot _ -> metrics.snapshotsSent.increment();
+            case Effect.Send send -> {
+                if (send.message() instanceof Message.Diff || send.message() instanceof Message.Trunc) {
+                    metrics.diffsSent.increment();
+                }
+            }
+            case Effect.SendSnapshot unused -> metrics.snapshotsSent.increment();
             case Effect.RoleChanged changed -> onRoleChanged(changed.view());
-            case Effect.Activated _ -> {
+            case Effect.Activated unused -> {
                 metrics.leaderSinceUptimeMs = TimeUnit.NANOSECONDS.toMillis(clock.monotonicNs() - startedNs);
                 metrics.proposalBytes.reset();
             }

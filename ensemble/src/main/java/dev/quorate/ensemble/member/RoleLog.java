@@ -32,7 +32,10 @@ final class RoleLog {
             electionStartedNs = clock.monotonicNs();
         }
         if (next.role() != previous.role() || next.leader() != previous.leader()) {
-            log.info("{} in epoch {}, leader {}, last logged zxid {}", next.role(), next.epoch(),
+            log.info(
+                    "{} in epoch {}, leader {}, last logged zxid {}",
+                    next.role(),
+                    next.epoch(),
                     next.leader() == 0 ? "unknown" : Integer.toString(MemberIds.number(next.leader())),
                     Zxid.text(next.lastLoggedZxid()));
         }
@@ -42,13 +45,17 @@ final class RoleLog {
             electionLatency.record(durationNs);
             log.info(
                     "Election finished in {} ms: member {} is the leader, this member is in sync in epoch {} at zxid {}",
-                    TimeUnit.NANOSECONDS.toMillis(durationNs), MemberIds.number(next.leader()), next.epoch(),
+                    TimeUnit.NANOSECONDS.toMillis(durationNs),
+                    MemberIds.number(next.leader()),
+                    next.epoch(),
                     Zxid.text(next.lastLoggedZxid()));
         } else if (next.inSync() && !previous.inSync()) {
             log.info("Back in sync in epoch {}", next.epoch());
         }
         if (next.exclusion() != null && previous.exclusion() == null) {
-            log.warn("This member is excluded from the quorum: {}", ExclusionReason.of(next.exclusion()).message());
+            log.warn(
+                    "This member is excluded from the quorum: {}",
+                    ExclusionReason.of(next.exclusion()).message());
         }
     }
 }

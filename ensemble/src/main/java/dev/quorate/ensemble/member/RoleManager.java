@@ -23,9 +23,16 @@ final class RoleManager {
     private RoleDuties duties;
     private long nextReportMs;
 
-    RoleManager(PeerView initial, LearnerDuties learnerDuties, Function<Effect.Activated, RoleDuties> newLeaderDuties,
-            PendingRequests requests, ClientTable clients, CatchUpSender catchUp, SlowDiskDetector slowDisk,
-            PeerAddressBook addressBook, RoleLog roleLog) {
+    RoleManager(
+            PeerView initial,
+            LearnerDuties learnerDuties,
+            Function<Effect.Activated, RoleDuties> newLeaderDuties,
+            PendingRequests requests,
+            ClientTable clients,
+            CatchUpSender catchUp,
+            SlowDiskDetector slowDisk,
+            PeerAddressBook addressBook,
+            RoleLog roleLog) {
         this.learnerDuties = learnerDuties;
         this.newLeaderDuties = newLeaderDuties;
         this.requests = requests;
@@ -85,7 +92,9 @@ final class RoleManager {
     }
 
     private static boolean hasSamePathToLeader(PeerView a, PeerView b) {
-        return a.leader() == b.leader() && a.leaderLink() == b.leaderLink() && a.epoch() == b.epoch()
+        return a.leader() == b.leader()
+                && a.leaderLink() == b.leaderLink()
+                && a.epoch() == b.epoch()
                 && a.inSync() == b.inSync();
     }
 }

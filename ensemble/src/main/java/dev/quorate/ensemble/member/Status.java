@@ -18,8 +18,15 @@ import org.jspecify.annotations.Nullable;
  * @param quarantinedData data that the member will not use without authorization; null if there is none
  * @param readOnly whether the member has no quorum and serves clients in read-only mode
  */
-public record Status(MemberInfo identity, PeerView peer, MembershipInfo membership, Tree tree, Work work, Disk disk,
-        @Nullable QuarantinedData quarantinedData, boolean readOnly) {
+public record Status(
+        MemberInfo identity,
+        PeerView peer,
+        MembershipInfo membership,
+        Tree tree,
+        Work work,
+        Disk disk,
+        @Nullable QuarantinedData quarantinedData,
+        boolean readOnly) {
 
     /** Creates the status of a member that has no quarantined data and is not in read-only mode. */
     public Status(MemberInfo identity, PeerView peer, MembershipInfo membership, Tree tree, Work work, Disk disk) {
@@ -36,7 +43,13 @@ public record Status(MemberInfo identity, PeerView peer, MembershipInfo membersh
      * @param clientAddress the {@code host:port} for clients
      * @param uptimeMs the time since this process started
      */
-    public record MemberInfo(int id, String clusterId, long incarnation, long boot, boolean bootstrapped, String clientAddress,
+    public record MemberInfo(
+            int id,
+            String clusterId,
+            long incarnation,
+            long boot,
+            boolean bootstrapped,
+            String clientAddress,
             long uptimeMs) {}
 
     /**
@@ -45,7 +58,8 @@ public record Status(MemberInfo identity, PeerView peer, MembershipInfo membersh
      * @param configuration the committed configuration, or the one from the config file before the first commit
      * @param wanted the target members of the reconfig in progress; null if there is none
      */
-    public record MembershipInfo(Configuration configuration, @Nullable List<ConfigMember> wanted) {
+    public record MembershipInfo(
+            Configuration configuration, @Nullable List<ConfigMember> wanted) {
         /** Returns the zxid of the transaction that created the configuration. */
         public long configVersion() {
             return configuration.version();
@@ -75,8 +89,15 @@ public record Status(MemberInfo identity, PeerView peer, MembershipInfo membersh
     }
 
     static Tree tree(DataTree tree, TreeSize size) {
-        return new Tree(tree.lastZxid(), tree.digest(), tree.znodeCount(), tree.ephemeralCount(), tree.watchCount(),
-                tree.approximateDataSize(), tree.sessionCount(), size);
+        return new Tree(
+                tree.lastZxid(),
+                tree.digest(),
+                tree.znodeCount(),
+                tree.ephemeralCount(),
+                tree.watchCount(),
+                tree.approximateDataSize(),
+                tree.sessionCount(),
+                size);
     }
 
     /**
@@ -88,12 +109,32 @@ public record Status(MemberInfo identity, PeerView peer, MembershipInfo membersh
      * @param dataBytes the approximate size of all paths and data
      * @param sessions the number of open sessions in the whole ensemble
      */
-    public record Tree(long appliedZxid, long digest, long znodes, long ephemerals, long watches, long dataBytes,
-            long sessions, TreeSize size) {
+    public record Tree(
+            long appliedZxid,
+            long digest,
+            long znodes,
+            long ephemerals,
+            long watches,
+            long dataBytes,
+            long sessions,
+            TreeSize size) {
         /** Creates the statistics of a tree without a size limit. */
-        public Tree(long appliedZxid, long digest, long znodes, long ephemerals, long watches, long dataBytes,
+        public Tree(
+                long appliedZxid,
+                long digest,
+                long znodes,
+                long ephemerals,
+                long watches,
+                long dataBytes,
                 long sessions) {
-            this(appliedZxid, digest, znodes, ephemerals, watches, dataBytes, sessions,
+            this(
+                    appliedZxid,
+                    digest,
+                    znodes,
+                    ephemerals,
+                    watches,
+                    dataBytes,
+                    sessions,
                     new TreeSize(dataBytes, SizeLimit.NONE, 0));
         }
     }
@@ -135,6 +176,6 @@ public record Status(MemberInfo identity, PeerView peer, MembershipInfo membersh
      * @param applyNs total time spent applying transactions
      * @param snapshotMs the duration of the last snapshot
      */
-    public record Work(long proposals, long commits, long snapshots, long sessionsExpired, long applyNs,
-            long snapshotMs) {}
+    public record Work(
+            long proposals, long commits, long snapshots, long sessionsExpired, long applyNs, long snapshotMs) {}
 }

@@ -30,9 +30,18 @@ final class StorageEventHandler implements Storage.Listener {
     private final Transport transport;
     private final FatalErrorHandler failureHandler;
 
-    StorageEventHandler(PeerDriver driver, TreeLoader loader, LogWriter logWriter, SnapshotTaker snapshots,
-            SnapshotReceiver snapshotReceiver, CatchUpSender catchUp, LogRepairSource repairSource,
-            DiskPressure diskPressure, LocalIdentity identity, Transport transport, FatalErrorHandler failureHandler) {
+    StorageEventHandler(
+            PeerDriver driver,
+            TreeLoader loader,
+            LogWriter logWriter,
+            SnapshotTaker snapshots,
+            SnapshotReceiver snapshotReceiver,
+            CatchUpSender catchUp,
+            LogRepairSource repairSource,
+            DiskPressure diskPressure,
+            LocalIdentity identity,
+            Transport transport,
+            FatalErrorHandler failureHandler) {
         this.driver = driver;
         this.loader = loader;
         this.logWriter = logWriter;

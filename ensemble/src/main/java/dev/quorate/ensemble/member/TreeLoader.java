@@ -33,12 +33,21 @@ final class TreeLoader {
 
     /** Non-null during a reload. */
     private @Nullable ResumeEvent resumeEvent;
+
     private long startedMs;
     private long replayStartedMs;
     private long replayedEntries;
 
-    TreeLoader(Storage storage, Replica replica, SnapshotTaker snapshots, ClientTable clients, PeerDriver driver,
-            ReplicationMetrics metrics, Clock clock, Logger log, Runnable onFirstLoad) {
+    TreeLoader(
+            Storage storage,
+            Replica replica,
+            SnapshotTaker snapshots,
+            ClientTable clients,
+            PeerDriver driver,
+            ReplicationMetrics metrics,
+            Clock clock,
+            Logger log,
+            Runnable onFirstLoad) {
         this.storage = storage;
         this.replica = replica;
         this.snapshots = snapshots;
@@ -101,10 +110,15 @@ final class TreeLoader {
         resumeEvent = null;
         long snapshotZxid = replica.loadedSnapshotZxid();
         snapshots.onLoaded(snapshotZxid);
-        log.info("{} from disk in {} ms: {}, {} transactions replayed, last zxid {}, {} znodes, {} sessions",
-                event == null ? "Recovered" : "Reloaded", clock.monotonicMs() - startedMs,
+        log.info(
+                "{} from disk in {} ms: {}, {} transactions replayed, last zxid {}, {} znodes, {} sessions",
+                event == null ? "Recovered" : "Reloaded",
+                clock.monotonicMs() - startedMs,
                 snapshotZxid == Zxid.NONE ? "no snapshot" : "snapshot at zxid " + Zxid.text(snapshotZxid),
-                replayedEntries, Zxid.text(lastZxid), replica.tree().znodeCount(), replica.tree().sessionCount());
+                replayedEntries,
+                Zxid.text(lastZxid),
+                replica.tree().znodeCount(),
+                replica.tree().sessionCount());
         if (event == null) {
             metrics.snapshotLoadNs.record(TimeUnit.MILLISECONDS.toNanos(replayStartedMs - startedMs));
             metrics.replayNs.record(TimeUnit.MILLISECONDS.toNanos(clock.monotonicMs() - replayStartedMs));

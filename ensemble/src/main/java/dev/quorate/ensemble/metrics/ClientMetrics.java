@@ -16,6 +16,7 @@ public final class ClientMetrics {
     public final Range latencyNs = new Range();
     /** The size of the replies since the last {@code srst}. */
     public final Range replyBytes = new Range();
+
     public final LongAdder receivedBytes = new LongAdder();
     public final LongAdder totalReplyBytes = new LongAdder();
     public final LongAdder watchEventBytes = new LongAdder();
@@ -24,6 +25,7 @@ public final class ClientMetrics {
     public final LongAdder resumeRequests = new LongAdder();
     /** Connections of sessions that have closed, for any reason. */
     public final LongAdder droppedConnections = new LongAdder();
+
     public final LongAdder handshakeTimeouts = new LongAdder();
     public final LongAdder authFailures = new LongAdder();
 }

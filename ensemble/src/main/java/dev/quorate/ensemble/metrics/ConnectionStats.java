@@ -39,9 +39,23 @@ public final class ConnectionStats {
      * @param lastXid the last xid that the client chose; -1 if there is none
      * @param lastReplyMs 0 if there was no reply
      */
-    public record Snapshot(InetSocketAddress address, boolean reading, long outstanding, long received, long sent,
-            long sessionId, int timeoutMs, long establishedMs, long expiresMs, String lastOperation, long lastXid,
-            long lastZxid, long lastReplyMs, long lastLatencyMs, long minLatencyMs, long avgLatencyMs,
+    public record Snapshot(
+            InetSocketAddress address,
+            boolean reading,
+            long outstanding,
+            long received,
+            long sent,
+            long sessionId,
+            int timeoutMs,
+            long establishedMs,
+            long expiresMs,
+            String lastOperation,
+            long lastXid,
+            long lastZxid,
+            long lastReplyMs,
+            long lastLatencyMs,
+            long minLatencyMs,
+            long avgLatencyMs,
             long maxLatencyMs) {}
 
     /** @param handshakeTimeoutMs applies until the connection has a session */
@@ -107,10 +121,24 @@ public final class ConnectionStats {
     }
 
     public synchronized Snapshot snapshot() {
-        return new Snapshot(address, reading, outstanding, received, sent, sessionId, timeoutMs, establishedMs,
-                wallMs(lastReceivedNs) + timeoutMs, lastOperation, lastXid, lastZxid,
-                replies == 0 ? 0 : wallMs(lastReplyNs), toMs(lastLatencyNs), toMs(minLatencyNs),
-                replies == 0 ? 0 : toMs(totalLatencyNs / replies), toMs(maxLatencyNs));
+        return new Snapshot(
+                address,
+                reading,
+                outstanding,
+                received,
+                sent,
+                sessionId,
+                timeoutMs,
+                establishedMs,
+                wallMs(lastReceivedNs) + timeoutMs,
+                lastOperation,
+                lastXid,
+                lastZxid,
+                replies == 0 ? 0 : wallMs(lastReplyNs),
+                toMs(lastLatencyNs),
+                toMs(minLatencyNs),
+                replies == 0 ? 0 : toMs(totalLatencyNs / replies),
+                toMs(maxLatencyNs));
     }
 
     private long wallMs(long monotonicNs) {

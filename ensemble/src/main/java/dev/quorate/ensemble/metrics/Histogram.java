@@ -14,9 +14,25 @@ import java.util.concurrent.atomic.AtomicLongArray;
  */
 public final class Histogram {
     /** The upper bounds of {@link #cumulativeCounts}, from 100 microseconds to 60 seconds. No two share a bucket. */
-    public static final List<Long> BOUNDS_NS = List.of(100_000L, 250_000L, 500_000L, 1_000_000L, 2_500_000L, 5_000_000L,
-            10_000_000L, 25_000_000L, 50_000_000L, 100_000_000L, 250_000_000L, 500_000_000L, 1_000_000_000L,
-            2_500_000_000L, 5_000_000_000L, 10_000_000_000L, 30_000_000_000L, 60_000_000_000L);
+    public static final List<Long> BOUNDS_NS = List.of(
+            100_000L,
+            250_000L,
+            500_000L,
+            1_000_000L,
+            2_500_000L,
+            5_000_000L,
+            10_000_000L,
+            25_000_000L,
+            50_000_000L,
+            100_000_000L,
+            250_000_000L,
+            500_000_000L,
+            1_000_000_000L,
+            2_500_000_000L,
+            5_000_000_000L,
+            10_000_000_000L,
+            30_000_000_000L,
+            60_000_000_000L);
 
     private static final int STEPS_BITS = 2;
     private static final int STEPS = 1 << STEPS_BITS;

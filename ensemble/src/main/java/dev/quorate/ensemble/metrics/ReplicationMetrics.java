@@ -10,16 +10,20 @@ public final class ReplicationMetrics {
     public final Histogram loadNs = new Histogram();
     /** The two phases of loading the tree at start-up. */
     public final Histogram snapshotLoadNs = new Histogram();
+
     public final Histogram replayNs = new Histogram();
     public final Tally replayedTransactions = new Tally();
     /** From choosing a leader until being in sync with it. */
     public final Histogram followerSyncNs = new Histogram();
+
     public final Histogram observerSyncNs = new Histogram();
     /** From losing the quorum until being in sync again, in any role and as leader. */
     public final Histogram unavailableNs = new Histogram();
+
     public final Histogram leaderUnavailableNs = new Histogram();
     /** From a transaction's timestamp until this member receives it as learner, and until it commits it. */
     public final Histogram proposalLatencyNs = new Histogram();
+
     public final Histogram propagationLatencyNs = new Histogram();
     public final LongAdder diffsSent = new LongAdder();
     public final LongAdder snapshotsSent = new LongAdder();

@@ -6,6 +6,7 @@ import java.util.concurrent.atomic.LongAdder;
 public final class SessionMetrics {
     /** Each sample is the number of sessions that one change has notified. */
     public final Tally createdWatches = new Tally();
+
     public final Tally deletedWatches = new Tally();
     public final Tally changedWatches = new Tally();
     public final Tally childrenWatches = new Tally();

@@ -47,7 +47,9 @@ public final class ListeningPort {
     public InetSocketAddress listen(InetSocketAddress address) throws IOException {
         var bound = bootstrap.bind(address).awaitUninterruptibly();
         if (!bound.isSuccess()) {
-            throw new IOException("Cannot listen for " + audience + " on " + address + ": " + bound.cause().getMessage(),
+            throw new IOException(
+                    "Cannot listen for " + audience + " on " + address + ": "
+                            + bound.cause().getMessage(),
                     bound.cause());
         }
         listening = bound.channel();
@@ -105,14 +107,17 @@ public final class ListeningPort {
     }
 
     private void open(InetSocketAddress address) {
-        bootstrap.bind(address).addListener((ChannelFuture bound) -> loop.execute(() -> onBindComplete(address, bound)));
+        bootstrap
+                .bind(address)
+                .addListener((ChannelFuture bound) -> loop.execute(() -> onBindComplete(address, bound)));
     }
 
     /**
      * Whether the bound socket must be closed first. A wildcard address conflicts with any address on the same port.
      */
     private static boolean conflicts(InetSocketAddress boundAddress, InetSocketAddress address) {
-        return boundAddress.getPort() == address.getPort() && address.getAddress().isAnyLocalAddress();
+        return boundAddress.getPort() == address.getPort()
+                && address.getAddress().isAnyLocalAddress();
     }
 
     @SuppressWarnings("FutureReturnValueIgnored") // nothing waits for the close to complete
@@ -128,15 +133,21 @@ public final class ListeningPort {
                 bound.channel().close();
             }
         } else {
-            LOG.warn("Cannot listen for {} on the configured address {}, retrying: {}", audience,
-                    address, bound.cause().getMessage());
-            bootstrap.config().group().schedule(() -> loop.execute(() -> rebind(address)), RETRY_MS,
-                    TimeUnit.MILLISECONDS);
+            LOG.warn(
+                    "Cannot listen for {} on the configured address {}, retrying: {}",
+                    audience,
+                    address,
+                    bound.cause().getMessage());
+            bootstrap
+                    .config()
+                    .group()
+                    .schedule(() -> loop.execute(() -> rebind(address)), RETRY_MS, TimeUnit.MILLISECONDS);
         }
     }
 
     private static boolean covers(InetSocketAddress boundAddress, InetSocketAddress address) {
         return boundAddress.equals(address)
-                || (boundAddress.getPort() == address.getPort() && boundAddress.getAddress().isAnyLocalAddress());
+                || (boundAddress.getPort() == address.getPort()
+                        && boundAddress.getAddress().isAnyLocalAddress());
     }
 }

@@ -28,7 +28,13 @@ public final class Setting<T> {
     private final String description;
     private final Set<Trait> traits;
 
-    Setting(int index, String key, SettingType<T> type, String defaultText, T defaultValue, String description,
+    Setting(
+            int index,
+            String key,
+            SettingType<T> type,
+            String defaultText,
+            T defaultValue,
+            String description,
             Set<Trait> traits) {
         this.index = index;
         this.key = key;

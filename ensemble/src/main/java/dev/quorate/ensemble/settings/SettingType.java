@@ -19,18 +19,20 @@ import org.jspecify.annotations.Nullable;
  * @param parser returns null for text that is not accepted
  * @param substitute returns the value to use for text that only ZooKeeper accepts, and null for other text
  */
-record SettingType<T>(String accepted, Function<String, @Nullable T> parser,
-        Function<String, @Nullable T> substitute) {
+record SettingType<T>(String accepted, Function<String, @Nullable T> parser, Function<String, @Nullable T> substitute) {
     static final SettingType<Path> PATH = new SettingType<>("a path", SettingType::parsePath);
     static final SettingType<String> HOST = new SettingType<>("a host name or address", text -> text);
     static final SettingType<Integer> PORT = integer(0, 65_535, "port");
-    static final SettingType<Boolean> BOOLEAN = new SettingType<>("true or false",
+    static final SettingType<Boolean> BOOLEAN = new SettingType<>(
+            "true or false",
             text -> (text.equalsIgnoreCase("true") || text.equalsIgnoreCase("false")) ? Boolean.valueOf(text) : null);
     /** ZooKeeper turns such a setting on only for {@code yes}, so even {@code true} means no. */
     static final SettingType<Boolean> YES = new SettingType<>("yes; anything else means no", "yes"::equals);
+
     static final SettingType<String> DIGEST_ALGORITHM = new SettingType<>(
             "a digest algorithm of the JDK, such as SHA1, SHA-256 or SHA3-256", SettingType::parseDigestAlgorithm);
-    static final SettingType<Set<String>> NAMES = new SettingType<>("names separated by commas",
+    static final SettingType<Set<String>> NAMES = new SettingType<>(
+            "names separated by commas",
             text -> Arrays.stream(text.split(",")).map(String::strip).collect(Collectors.toUnmodifiableSet()));
     static final SettingType<Set<String>> FOUR_LETTER_WORDS = new SettingType<>(
             "four-letter words separated by commas, or *", SettingType::parseWords, SettingType::validWords);
@@ -70,10 +72,15 @@ record SettingType<T>(String accepted, Function<String, @Nullable T> parser,
     /** Accepts the names of the constants in any case. */
     static <E extends Enum<E>> SettingType<E> oneOf(Class<E> type) {
         E[] constants = type.getEnumConstants();
-        String names = Arrays.stream(constants).map(constant -> constant.name().toLowerCase(Locale.ROOT))
+        String names = Arrays.stream(constants)
+                .map(constant -> constant.name().toLowerCase(Locale.ROOT))
                 .collect(Collectors.joining(", "));
-        return new SettingType<>("one of " + names, text -> Arrays.stream(constants)
-                .filter(constant -> constant.name().equalsIgnoreCase(text)).findFirst().orElse(null));
+        return new SettingType<>(
+                "one of " + names,
+                text -> Arrays.stream(constants)
+                        .filter(constant -> constant.name().equalsIgnoreCase(text))
+                        .findFirst()
+                        .orElse(null));
     }
 
     private static @Nullable Path parsePath(String text) {

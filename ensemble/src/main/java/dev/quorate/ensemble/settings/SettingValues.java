@@ -2,8 +2,8 @@ package dev.quorate.ensemble.settings;
 
 /** An immutable value for every setting. A lookup is an array access, so it is cheap enough for every request. */
 public final class SettingValues {
-    public static final SettingValues DEFAULTS = new SettingValues(
-            Settings.all().stream().map(Setting::defaultValue).toArray());
+    public static final SettingValues DEFAULTS =
+            new SettingValues(Settings.all().stream().map(Setting::defaultValue).toArray());
 
     /** Invariant: the element at a setting's index has the type of that setting. */
     private final Object[] values;

@@ -34,198 +34,344 @@ public final class Settings {
     private static final List<Setting<?>> ALL = new ArrayList<>();
 
     // Reported by conf, in the order that ZooKeeper uses.
-    public static final Setting<Integer> CLIENT_PORT = optional("clientPort", PORT, 0,
-            "The client port. Required, unless this member's `server.N` line has one.", IN_CONF);
-    public static final Setting<Path> DATA_DIR = optional("dataDir", PATH, Path.of("."),
-            "Directory for snapshots, the epoch file and `myid`. Required.", IN_CONF);
-    public static final Setting<Path> DATA_LOG_DIR = optional("dataLogDir", PATH, Path.of(""),
-            "Directory for the transaction log; `dataDir` if unset. A dedicated disk speeds up writes.", IN_CONF);
-    public static final Setting<Integer> TICK_TIME_MS = define("tickTime", integer(1, 100_000_000, "ms"), "3000",
-            "Only sets the default session timeout bounds.", IN_CONF);
-    public static final Setting<Integer> MAX_CLIENT_CNXNS = define("maxClientCnxns",
-            clamped(0, 10_000_000, "connections"), "60",
-            "Connection limit per client address; 0 for no limit.", IN_CONF, LIVE);
-    public static final Setting<Integer> MIN_SESSION_TIMEOUT_MS = define("minSessionTimeout",
-            clamped(-1, Integer.MAX_VALUE, "ms"), "-1",
-            "Shortest session timeout granted; -1 for 2 × `tickTime`.", IN_CONF);
-    public static final Setting<Integer> MAX_SESSION_TIMEOUT_MS = define("maxSessionTimeout",
-            clamped(-1, Integer.MAX_VALUE, "ms"), "-1",
-            "Longest session timeout granted; -1 for 20 × `tickTime`.", IN_CONF);
-    public static final Setting<Integer> MAX_CNXNS = define("maxCnxns", clamped(0, 10_000_000, "connections"), "10000",
-            "Limit on all client connections; 0 for no limit.", IN_CONF);
-    public static final Setting<Integer> SNAP_COUNT = define("snapCount",
-            clamped(2, 1_000_000_000, "transactions"), "100000",
+    public static final Setting<Integer> CLIENT_PORT = optional(
+            "clientPort", PORT, 0, "The client port. Required, unless this member's `server.N` line has one.", IN_CONF);
+    public static final Setting<Path> DATA_DIR = optional(
+            "dataDir", PATH, Path.of("."), "Directory for snapshots, the epoch file and `myid`. Required.", IN_CONF);
+    public static final Setting<Path> DATA_LOG_DIR = optional(
+            "dataLogDir",
+            PATH,
+            Path.of(""),
+            "Directory for the transaction log; `dataDir` if unset. A dedicated disk speeds up writes.",
+            IN_CONF);
+    public static final Setting<Integer> TICK_TIME_MS = define(
+            "tickTime",
+            integer(1, 100_000_000, "ms"),
+            "3000",
+            "Only sets the default session timeout bounds.",
+            IN_CONF);
+    public static final Setting<Integer> MAX_CLIENT_CNXNS = define(
+            "maxClientCnxns",
+            clamped(0, 10_000_000, "connections"),
+            "60",
+            "Connection limit per client address; 0 for no limit.",
+            IN_CONF,
+            LIVE);
+    public static final Setting<Integer> MIN_SESSION_TIMEOUT_MS = define(
+            "minSessionTimeout",
+            clamped(-1, Integer.MAX_VALUE, "ms"),
+            "-1",
+            "Shortest session timeout granted; -1 for 2 × `tickTime`.",
+            IN_CONF);
+    public static final Setting<Integer> MAX_SESSION_TIMEOUT_MS = define(
+            "maxSessionTimeout",
+            clamped(-1, Integer.MAX_VALUE, "ms"),
+            "-1",
+            "Longest session timeout granted; -1 for 20 × `tickTime`.",
+            IN_CONF);
+    public static final Setting<Integer> MAX_CNXNS = define(
+            "maxCnxns",
+            clamped(0, 10_000_000, "connections"),
+            "10000",
+            "Limit on all client connections; 0 for no limit.",
+            IN_CONF);
+    public static final Setting<Integer> SNAP_COUNT = define(
+            "snapCount",
+            clamped(2, 1_000_000_000, "transactions"),
+            "100000",
             "Snapshot interval, raised to half the znode count. A log that reaches 1/16 of the free space "
-                    + "triggers one sooner.", IN_CONF, LIVE);
-    public static final Setting<Integer> JUTE_MAXBUFFER = define("jute.maxbuffer",
-            clamped(64, 64 << 20, "bytes"), "1048575",
-            "Largest request; a larger one closes the connection. Must be equal on all members.", IN_CONF);
+                    + "triggers one sooner.",
+            IN_CONF,
+            LIVE);
+    public static final Setting<Integer> JUTE_MAXBUFFER = define(
+            "jute.maxbuffer",
+            clamped(64, 64 << 20, "bytes"),
+            "1048575",
+            "Largest request; a larger one closes the connection. Must be equal on all members.",
+            IN_CONF);
 
     // Clients.
-    public static final Setting<String> CLIENT_PORT_ADDRESS = optional("clientPortAddress", HOST, "",
-            "Listen address of the client port; all addresses if unset.");
-    public static final Setting<Integer> GLOBAL_OUTSTANDING_LIMIT = define("globalOutstandingLimit",
-            clamped(1, 10_000_000, "requests"), "10000",
+    public static final Setting<String> CLIENT_PORT_ADDRESS =
+            optional("clientPortAddress", HOST, "", "Listen address of the client port; all addresses if unset.");
+    public static final Setting<Integer> GLOBAL_OUTSTANDING_LIMIT = define(
+            "globalOutstandingLimit",
+            clamped(1, 10_000_000, "requests"),
+            "10000",
             "Unanswered requests of all clients. At the limit, clients that have any are paused; at twice the "
                     + "limit, all are.");
-    public static final Setting<Long> OUTSTANDING_BYTES = define("quorate.outstandingBytesLimit",
-            number(1 << 20, 1L << 40, "bytes"), "67108864",
+    public static final Setting<Long> OUTSTANDING_BYTES = define(
+            "quorate.outstandingBytesLimit",
+            number(1 << 20, 1L << 40, "bytes"),
+            "67108864",
             "Like `globalOutstandingLimit`, by size. The default is capped at 1/16 of the heap.");
-    public static final Setting<Integer> CONNECTION_OUTSTANDING_LIMIT = define("quorate.connectionOutstandingLimit",
-            integer(1, 1_000_000, "requests"), "1000",
+    public static final Setting<Integer> CONNECTION_OUTSTANDING_LIMIT = define(
+            "quorate.connectionOutstandingLimit",
+            integer(1, 1_000_000, "requests"),
+            "1000",
             "Unanswered requests of one connection. At the limit, its socket is not read.");
-    public static final Setting<Integer> UNAPPLIED_LIMIT = define("quorate.unappliedLimit",
-            integer(100, 10_000_000, "writes"), "20000",
+    public static final Setting<Integer> UNAPPLIED_LIMIT = define(
+            "quorate.unappliedLimit",
+            integer(100, 10_000_000, "writes"),
+            "20000",
             "This member's writes that wait for the quorum. Above the limit, new sessions are refused.");
-    public static final Setting<Integer> HANDSHAKE_TIMEOUT_MS = define("quorate.handshakeTimeoutMs",
-            integer(100, 600_000, "ms"), "5000",
+    public static final Setting<Integer> HANDSHAKE_TIMEOUT_MS = define(
+            "quorate.handshakeTimeoutMs",
+            integer(100, 600_000, "ms"),
+            "5000",
             "Time for a new connection to send its connect request.");
-    public static final Setting<Integer> SLOW_CLIENT_TIMEOUT_MS = define("quorate.slowClientTimeoutMs",
-            integer(100, 3_600_000, "ms"), "15000",
+    public static final Setting<Integer> SLOW_CLIENT_TIMEOUT_MS = define(
+            "quorate.slowClientTimeoutMs",
+            integer(100, 3_600_000, "ms"),
+            "15000",
             "A client that reads none of its pending data for this long is disconnected.");
-    public static final Setting<Integer> CLIENT_QUEUE_LIMIT = define("quorate.clientQueueLimit",
-            integer(1000, 10_000_000, "messages"), "100000",
+    public static final Setting<Integer> CLIENT_QUEUE_LIMIT = define(
+            "quorate.clientQueueLimit",
+            integer(1000, 10_000_000, "messages"),
+            "100000",
             "Replies and events queued for one client. Above the limit, it is disconnected.");
-    public static final Setting<Long> CLIENT_QUEUE_BYTES = define("quorate.clientQueueBytesLimit",
-            number(1 << 10, 1L << 40, "bytes"), "4194304",
+    public static final Setting<Long> CLIENT_QUEUE_BYTES = define(
+            "quorate.clientQueueBytesLimit",
+            number(1 << 10, 1L << 40, "bytes"),
+            "4194304",
             "Replies queued for one client. Above the limit, its reads wait.");
-    public static final Setting<Long> UNREAD_BYTES = define("quorate.unreadBytesLimit",
-            number(1 << 20, 1L << 40, "bytes"), "134217728",
+    public static final Setting<Long> UNREAD_BYTES = define(
+            "quorate.unreadBytesLimit",
+            number(1 << 20, 1L << 40, "bytes"),
+            "134217728",
             "Data queued for all clients. Above the limit, reads of clients with a queue wait; above twice "
                     + "the limit, the client with the largest queue is disconnected.");
-    public static final Setting<Integer> REPLY_BYTES = define("quorate.replyBytesLimit",
-            integer(1 << 16, 1 << 30, "bytes"), "33554432",
+    public static final Setting<Integer> REPLY_BYTES = define(
+            "quorate.replyBytesLimit",
+            integer(1 << 16, 1 << 30, "bytes"),
+            "33554432",
             "Largest child list, or reply to a `multiRead` of several operations. A larger one fails with "
                     + "`MarshallingError`.");
-    public static final Setting<Long> WATCH_BYTES = define("quorate.sessionWatchBytesLimit",
-            number(1 << 10, 1L << 40, "bytes"), "16777216",
+    public static final Setting<Long> WATCH_BYTES = define(
+            "quorate.sessionWatchBytesLimit",
+            number(1 << 10, 1L << 40, "bytes"),
+            "16777216",
             "Watches of one session, each counted as its path plus 100 bytes. Further watches fail with "
                     + "`SystemError`.");
-    public static final Setting<Integer> NO_QUORUM_LIMIT_MS = define("quorate.noQuorumLimitMs",
-            integer(100, 3_600_000, "ms"), "5000",
+    public static final Setting<Integer> NO_QUORUM_LIMIT_MS = define(
+            "quorate.noQuorumLimitMs",
+            integer(100, 3_600_000, "ms"),
+            "5000",
             "How long clients stay connected while this member has no quorum.");
-    public static final Setting<Integer> DRAIN_MS = define("quorate.drainMs", integer(0, 600_000, "ms"), "500",
+    public static final Setting<Integer> DRAIN_MS = define(
+            "quorate.drainMs",
+            integer(0, 600_000, "ms"),
+            "500",
             "How long a member keeps serving its clients after SIGTERM.");
-    public static final Setting<Integer> CONTAINER_CHECK_INTERVAL_MS = define("znode.container.checkIntervalMs",
-            integer(1, Integer.MAX_VALUE, "ms"), "60000",
+    public static final Setting<Integer> CONTAINER_CHECK_INTERVAL_MS = define(
+            "znode.container.checkIntervalMs",
+            integer(1, Integer.MAX_VALUE, "ms"),
+            "60000",
             "Interval at which the leader deletes empty containers and expired TTL znodes.");
-    public static final Setting<Integer> CONTAINER_CHECK_MS = optional("quorate.containerCheckMs",
-            integer(100, 86_400_000, "ms"), 0, "Overrides `znode.container.checkIntervalMs`.");
-    public static final Setting<Integer> CONTAINER_MAX_PER_MINUTE = define("znode.container.maxPerMinute",
-            integer(1, Integer.MAX_VALUE, "znodes"), "10000",
+    public static final Setting<Integer> CONTAINER_CHECK_MS = optional(
+            "quorate.containerCheckMs",
+            integer(100, 86_400_000, "ms"),
+            0,
+            "Overrides `znode.container.checkIntervalMs`.");
+    public static final Setting<Integer> CONTAINER_MAX_PER_MINUTE = define(
+            "znode.container.maxPerMinute",
+            integer(1, Integer.MAX_VALUE, "znodes"),
+            "10000",
             "Maximum rate at which the leader deletes empty containers and expired TTL znodes.");
-    public static final Setting<Long> CONTAINER_MAX_NEVER_USED_MS = define("znode.container.maxNeverUsedIntervalMs",
-            number(0, Long.MAX_VALUE, "ms"), "0",
+    public static final Setting<Long> CONTAINER_MAX_NEVER_USED_MS = define(
+            "znode.container.maxNeverUsedIntervalMs",
+            number(0, Long.MAX_VALUE, "ms"),
+            "0",
             "Time after which a container that never had a child is deleted. 0 keeps it.");
-    public static final Setting<Boolean> EXTENDED_TYPES_ENABLED = define("extendedTypesEnabled", BOOLEAN, "false",
+    public static final Setting<Boolean> EXTENDED_TYPES_ENABLED = define(
+            "extendedTypesEnabled",
+            BOOLEAN,
+            "false",
             "Allows clients of this member to create TTL znodes. Needs feature level 2.");
-    public static final Setting<Boolean> ENFORCE_QUOTA = define("enforceQuota", BOOLEAN, "false",
+    public static final Setting<Boolean> ENFORCE_QUOTA = define(
+            "enforceQuota",
+            BOOLEAN,
+            "false",
             "Refuses writes of this member's clients that exceed a hard quota. Needs feature level 2.");
-    public static final Setting<Boolean> SKIP_ACL = define("skipACL", SettingType.YES, "no",
-            "Gives every client of this member all permissions.");
-    public static final Setting<Set<String>> ENSEMBLE_AUTH_NAMES = optional("ensembleAuthName", SettingType.NAMES,
-            Set.of(), "Disconnects a client that sends another name with the `ensemble` auth scheme.");
-    public static final Setting<Boolean> DIGEST_ENABLED = define("DigestAuthenticationProvider.enabled", BOOLEAN,
-            "true", "Allows `digest` authentication. If false, new `digest` ACLs are also invalid from feature level 2.");
-    public static final Setting<String> DIGEST_ALGORITHM = define("DigestAuthenticationProvider.digestAlg",
-            SettingType.DIGEST_ALGORITHM, "SHA1",
+    public static final Setting<Boolean> SKIP_ACL =
+            define("skipACL", SettingType.YES, "no", "Gives every client of this member all permissions.");
+    public static final Setting<Set<String>> ENSEMBLE_AUTH_NAMES = optional(
+            "ensembleAuthName",
+            SettingType.NAMES,
+            Set.of(),
+            "Disconnects a client that sends another name with the `ensemble` auth scheme.");
+    public static final Setting<Boolean> DIGEST_ENABLED = define(
+            "DigestAuthenticationProvider.enabled",
+            BOOLEAN,
+            "true",
+            "Allows `digest` authentication. If false, new `digest` ACLs are also invalid from feature level 2.");
+    public static final Setting<String> DIGEST_ALGORITHM = define(
+            "DigestAuthenticationProvider.digestAlg",
+            SettingType.DIGEST_ALGORITHM,
+            "SHA1",
             "The hash of `digest` identities. Existing ACLs do not match after a change.");
-    public static final Setting<String> SUPER_DIGEST = optional("DigestAuthenticationProvider.superDigest",
-            new SettingType<>("user:hash", text -> text.indexOf(':') > 0 ? text : null), "",
-            "The digest user that bypasses all ACLs. The hash is base64(digestAlg(user:password)).", SECRET);
-    public static final Setting<Boolean> RECONFIG_ENABLED = define("reconfigEnabled", BOOLEAN, "false",
+    public static final Setting<String> SUPER_DIGEST = optional(
+            "DigestAuthenticationProvider.superDigest",
+            new SettingType<>("user:hash", text -> text.indexOf(':') > 0 ? text : null),
+            "",
+            "The digest user that bypasses all ACLs. The hash is base64(digestAlg(user:password)).",
+            SECRET);
+    public static final Setting<Boolean> RECONFIG_ENABLED = define(
+            "reconfigEnabled",
+            BOOLEAN,
+            "false",
             "Allows `reconfig` by clients that may write `/zookeeper/config`, initially only the superuser. "
                     + "Does not affect the admin port.");
 
     // Memory.
 
-    public static final Setting<Long> TREE_BYTES = optional("quorate.treeBytesLimit",
-            number(0, 1L << 40, "bytes"), 0L,
+    public static final Setting<Long> TREE_BYTES = optional(
+            "quorate.treeBytesLimit",
+            number(0, 1L << 40, "bytes"),
+            0L,
             "Largest tree that this member holds; 1/4 of the heap if unset, 0 for no limit. Above the smallest value "
                     + "among the voters, writes that grow the tree fail with `QuotaExceeded`.");
-    public static final Setting<Long> MEMBER_WATCH_BYTES = define("quorate.watchBytesLimit",
-            number(1 << 10, 1L << 40, "bytes"), "1099511627776",
+    public static final Setting<Long> MEMBER_WATCH_BYTES = define(
+            "quorate.watchBytesLimit",
+            number(1 << 10, 1L << 40, "bytes"),
+            "1099511627776",
             "Watches of all sessions on this member, each counted as its path plus 250 bytes. Further watches fail "
                     + "with `SystemError`. The default is capped at 1/4 of the heap.");
-    public static final Setting<Boolean> READ_ONLY_MODE = define("readonlymode.enabled", BOOLEAN, "false",
+    public static final Setting<Boolean> READ_ONLY_MODE = define(
+            "readonlymode.enabled",
+            BOOLEAN,
+            "false",
             "After `quorate.noQuorumLimitMs` without a quorum, serves possibly stale reads to clients that ask "
                     + "for read-only mode.");
 
     // Storage.
-    public static final Setting<Boolean> CREATE_DATA_DIR = define("datadir.autocreate", BOOLEAN, "true",
+    public static final Setting<Boolean> CREATE_DATA_DIR = define(
+            "datadir.autocreate",
+            BOOLEAN,
+            "true",
             "Creates `dataDir` and `dataLogDir` if they are missing. If false, the member exits instead.");
-    public static final Setting<Integer> SNAP_RETAIN_COUNT = define("autopurge.snapRetainCount",
-            clamped(1, 1000, "snapshots", 3), "3",
+    public static final Setting<Integer> SNAP_RETAIN_COUNT = define(
+            "autopurge.snapRetainCount",
+            clamped(1, 1000, "snapshots", 3),
+            "3",
             "Snapshots to keep, with the log that follows them.");
-    public static final Setting<Long> DISK_RESERVE_BYTES = define("quorate.diskReserveBytes",
-            number(0, 1L << 50, "bytes"), "67108864",
+    public static final Setting<Long> DISK_RESERVE_BYTES = define(
+            "quorate.diskReserveBytes",
+            number(0, 1L << 50, "bytes"),
+            "67108864",
             "A leader with less free space hands over. Unless a quorum has this much, writes that add data "
                     + "fail with `SystemError`. 0 for no reserve.");
 
     // Peers.
-    public static final Setting<Path> DYNAMIC_CONFIG_FILE = optional("dynamicConfigFile", PATH, Path.of(""),
+    public static final Setting<Path> DYNAMIC_CONFIG_FILE = optional(
+            "dynamicConfigFile",
+            PATH,
+            Path.of(""),
             "File with the `server.N` lines. It is read at start-up and never rewritten.");
-    public static final Setting<Boolean> STANDALONE_ENABLED = define("standaloneEnabled", BOOLEAN, "true",
+    public static final Setting<Boolean> STANDALONE_ENABLED = define(
+            "standaloneEnabled",
+            BOOLEAN,
+            "true",
             "If false, a single `server.N` line bootstraps an ensemble instead of a standalone server.");
-    public static final Setting<Boolean> MULTI_ADDRESS = define("multiAddress.enabled", BOOLEAN, "false",
+    public static final Setting<Boolean> MULTI_ADDRESS = define(
+            "multiAddress.enabled",
+            BOOLEAN,
+            "false",
             "Accepts `server.N` lines with several addresses. Only the first address is used.");
-    public static final Setting<Integer> PEER_TIMEOUT_MS = define("quorate.peerTimeoutMs",
-            integer(50, 600_000, "ms"), "1000",
+    public static final Setting<Integer> PEER_TIMEOUT_MS = define(
+            "quorate.peerTimeoutMs",
+            integer(50, 600_000, "ms"),
+            "1000",
             "Silence after which a peer is considered down. A broken connection counts at once.");
-    public static final Setting<Path> PEER_KEY_FILE = optional("quorate.peerKeyFile", PATH, Path.of(""),
+    public static final Setting<Path> PEER_KEY_FILE = optional(
+            "quorate.peerKeyFile",
+            PATH,
+            Path.of(""),
             "File with the shared secret that authenticates members; at least 16 bytes.");
-    public static final Setting<String> PEER_AUTH = optional("quorate.peerAuth",
-            new SettingType<>("none", text -> text.equals("none") ? text : null), "",
+    public static final Setting<String> PEER_AUTH = optional(
+            "quorate.peerAuth",
+            new SettingType<>("none", text -> text.equals("none") ? text : null),
+            "",
             "Turns peer authentication off. Implied if every `server.N` is a loopback address.");
-    public static final Setting<Long> PEER_QUEUE_BYTES = define("quorate.peerQueueBytesLimit",
-            number(1 << 20, 1L << 40, "bytes"), "268435456",
+    public static final Setting<Long> PEER_QUEUE_BYTES = define(
+            "quorate.peerQueueBytesLimit",
+            number(1 << 20, 1L << 40, "bytes"),
+            "268435456",
             "Data queued for one peer. Above the limit, it is disconnected and resynchronized. The default is "
                     + "capped at 1/4 of the heap.");
 
     // Administration and the process.
-    public static final Setting<Set<String>> WORDS = define("4lw.commands.whitelist",
-            FOUR_LETTER_WORDS, "srvr, stat, mntr, conf, isro, ruok",
-            "The four-letter words that are answered. `srvr` always is.", LIVE);
-    public static final Setting<Boolean> ADMIN_ENABLED = define("admin.enableServer", BOOLEAN, "true",
-            "Enables the admin HTTP port.");
-    public static final Setting<Integer> ADMIN_PORT = define("admin.serverPort", PORT, "8080",
-            "The admin HTTP port.");
-    public static final Setting<String> ADMIN_ADDRESS = optional("admin.serverAddress", HOST, "",
-            "Listen address of the admin port; all addresses if unset.");
-    public static final Setting<Boolean> ADMIN_DETAILS = define("quorate.adminDetails", BOOLEAN, "false",
+    public static final Setting<Set<String>> WORDS = define(
+            "4lw.commands.whitelist",
+            FOUR_LETTER_WORDS,
+            "srvr, stat, mntr, conf, isro, ruok",
+            "The four-letter words that are answered. `srvr` always is.",
+            LIVE);
+    public static final Setting<Boolean> ADMIN_ENABLED =
+            define("admin.enableServer", BOOLEAN, "true", "Enables the admin HTTP port.");
+    public static final Setting<Integer> ADMIN_PORT = define("admin.serverPort", PORT, "8080", "The admin HTTP port.");
+    public static final Setting<String> ADMIN_ADDRESS =
+            optional("admin.serverAddress", HOST, "", "Listen address of the admin port; all addresses if unset.");
+    public static final Setting<Boolean> ADMIN_DETAILS = define(
+            "quorate.adminDetails",
+            BOOLEAN,
+            "false",
             "Serves the `/commands` pages that reveal znode paths, session ids, client addresses and the environment.");
-    public static final Setting<String> METRICS_PROVIDER = optional("metricsProvider.className",
-            new SettingType<String>("a class name", text -> text), "",
+    public static final Setting<String> METRICS_PROVIDER = optional(
+            "metricsProvider.className",
+            new SettingType<String>("a class name", text -> text),
+            "",
             "A name that ends in `PrometheusMetricsProvider` opens the metrics port. No class is loaded.");
-    public static final Setting<Integer> METRICS_PORT = define("metricsProvider.httpPort", integer(0, 65_535, "port"),
-            "7000", "The metrics port, which serves only `/metrics`.");
-    public static final Setting<String> METRICS_ADDRESS = optional("metricsProvider.httpHost", HOST, "",
-            "Listen address of the metrics port; all addresses if unset.");
-    public static final Setting<Path> ADMIN_TOKEN_FILE = optional("quorate.adminTokenFile", PATH, Path.of(""),
+    public static final Setting<Integer> METRICS_PORT = define(
+            "metricsProvider.httpPort",
+            integer(0, 65_535, "port"),
+            "7000",
+            "The metrics port, which serves only `/metrics`.");
+    public static final Setting<String> METRICS_ADDRESS = optional(
+            "metricsProvider.httpHost", HOST, "", "Listen address of the metrics port; all addresses if unset.");
+    public static final Setting<Path> ADMIN_TOKEN_FILE = optional(
+            "quorate.adminTokenFile",
+            PATH,
+            Path.of(""),
             "File with the bearer token for admin commands that change state.");
-    public static final Setting<Integer> NETWORK_THREADS = define("quorate.networkThreads",
-            integer(0, 256, "threads"), "0",
+    public static final Setting<Integer> NETWORK_THREADS = define(
+            "quorate.networkThreads",
+            integer(0, 256, "threads"),
+            "0",
             "I/O threads. The first serves the loop and peers; clients use the others, if any. 0 for half the "
                     + "processors, from 1 to 8.");
-    public static final Setting<Logging.Level> LOG_LEVEL = define("quorate.logLevel",
-            oneOf(Logging.Level.class), "info",
+    public static final Setting<Logging.Level> LOG_LEVEL = define(
+            "quorate.logLevel",
+            oneOf(Logging.Level.class),
+            "info",
             "Lowest severity that is logged. `QUORATE_LOG_LEVEL` overrides it.");
-    public static final Setting<Logging.Format> LOG_FORMAT = define("quorate.logFormat",
-            oneOf(Logging.Format.class), "text",
+    public static final Setting<Logging.Format> LOG_FORMAT = define(
+            "quorate.logFormat",
+            oneOf(Logging.Format.class),
+            "text",
             "Format of log lines. `QUORATE_LOG_FORMAT` overrides it.");
 
     // Accepted for compatibility with ZooKeeper.
-    public static final Setting<Integer> INIT_LIMIT = define("initLimit", clamped(0, 1_000_000, "ticks"), "10",
-            "Catch-up has no time limit while it makes progress.", IGNORED);
-    public static final Setting<Integer> SYNC_LIMIT = define("syncLimit", clamped(0, 1_000_000, "ticks"), "5",
-            "Use `quorate.peerTimeoutMs`.", IGNORED);
-    public static final Setting<String> PEER_TYPE = optional("peerType",
-            new SettingType<>("participant or observer",
-                    text -> text.matches("(?i)participant|observer") ? text : null),
-            "", "The member's `server.N` line decides its role, as in ZooKeeper.", IGNORED);
-    public static final Setting<Integer> PURGE_INTERVAL = define("autopurge.purgeInterval",
-            clamped(0, 1_000_000, "hours"), "0",
-            "Old files are purged after each snapshot.", IGNORED);
+    public static final Setting<Integer> INIT_LIMIT = define(
+            "initLimit",
+            clamped(0, 1_000_000, "ticks"),
+            "10",
+            "Catch-up has no time limit while it makes progress.",
+            IGNORED);
+    public static final Setting<Integer> SYNC_LIMIT =
+            define("syncLimit", clamped(0, 1_000_000, "ticks"), "5", "Use `quorate.peerTimeoutMs`.", IGNORED);
+    public static final Setting<String> PEER_TYPE = optional(
+            "peerType",
+            new SettingType<>(
+                    "participant or observer", text -> text.matches("(?i)participant|observer") ? text : null),
+            "",
+            "The member's `server.N` line decides its role, as in ZooKeeper.",
+            IGNORED);
+    public static final Setting<Integer> PURGE_INTERVAL = define(
+            "autopurge.purgeInterval",
+            clamped(0, 1_000_000, "hours"),
+            "0",
+            "Old files are purged after each snapshot.",
+            IGNORED);
 
     private Settings() {}
 
@@ -243,15 +389,15 @@ public final class Settings {
         return ALL.stream().anyMatch(setting -> setting.key().equals(key));
     }
 
-    private static <T> Setting<T> define(String key, SettingType<T> type, String defaultText, String description,
-            Setting.Trait... traits) {
+    private static <T> Setting<T> define(
+            String key, SettingType<T> type, String defaultText, String description, Setting.Trait... traits) {
         T defaultValue = Objects.requireNonNull(type.parser().apply(defaultText), key);
         return add(new Setting<>(ALL.size(), key, type, defaultText, defaultValue, description, Set.of(traits)));
     }
 
     /** Declares a setting without a default. Its value is {@code whenUnset} if the key is absent. */
-    private static <T> Setting<T> optional(String key, SettingType<T> type, T whenUnset, String description,
-            Setting.Trait... traits) {
+    private static <T> Setting<T> optional(
+            String key, SettingType<T> type, T whenUnset, String description, Setting.Trait... traits) {
         return add(new Setting<>(ALL.size(), key, type, "", whenUnset, description, Set.of(traits)));
     }
 

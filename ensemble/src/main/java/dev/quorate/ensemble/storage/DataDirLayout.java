@@ -32,6 +32,7 @@ record DataDirLayout(Disk disk, String dataDir, String dataLogDir) {
     private static final String PREFIX = "history-";
     /** An empty marker file in the snapshot directory of a history whose log is in a separate {@code dataLogDir}. */
     static final String SEPARATE_LOG_MARKER = "log-is-in-dataLogDir";
+
     private static final Pattern NAME = Pattern.compile(PREFIX + "[0-9]{1,18}");
 
     DataDirLayout(Disk disk, StorageSettings settings) {
@@ -74,7 +75,8 @@ record DataDirLayout(Disk disk, String dataDir, String dataLogDir) {
     /** Returns true if {@code dataLogDir} holds a stale log, and the newest segment is in {@code dataDir}. */
     boolean hasStaleLog(long history, long newestSegment) throws IOException {
         String newest = Segment.name(newestSegment);
-        return !disk.list(logDir(history)).contains(newest) && disk.list(snapshotDir(history)).contains(newest);
+        return !disk.list(logDir(history)).contains(newest)
+                && disk.list(snapshotDir(history)).contains(newest);
     }
 
     private boolean isSingleRoot() {

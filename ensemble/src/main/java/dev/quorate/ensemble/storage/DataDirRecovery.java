@@ -45,7 +45,8 @@ final class DataDirRecovery {
     private final EpochFile epochFile;
     private final ReadWindow window;
 
-    DataDirRecovery(Disk disk, StorageSettings settings, ReadWindow window, DataDirLayout layout, List<Closeable> locks) {
+    DataDirRecovery(
+            Disk disk, StorageSettings settings, ReadWindow window, DataDirLayout layout, List<Closeable> locks) {
         this.window = window;
         this.disk = disk;
         this.settings = settings;
@@ -57,14 +58,17 @@ final class DataDirRecovery {
     RecoveredDataDir run() throws IOException {
         return switch (epochFile.read()) {
             case EpochFile.ReadResult.State result -> recoverExisting(result.state());
-            case EpochFile.ReadResult.Nothing nothing -> layout.histories().isEmpty() ? initialize() : resetAfterEpochFileLoss();
+            case EpochFile.ReadResult.Nothing nothing ->
+                layout.histories().isEmpty() ? initialize() : resetAfterEpochFileLoss();
             case EpochFile.ReadResult.Lost lost -> resetAfterEpochFileLoss();
         };
     }
 
     /** Quarantines the data, however intact it is, because other members have seen a later state of this disk. */
     RecoveredDataDir quarantineOutdated(String reason) throws IOException {
-        return epochFile.read() instanceof EpochFile.ReadResult.State result ? quarantine(result.state(), reason) : run();
+        return epochFile.read() instanceof EpochFile.ReadResult.State result
+                ? quarantine(result.state(), reason)
+                : run();
     }
 
     private RecoveredDataDir quarantine(DiskState state, String reason) throws IOException {
@@ -85,8 +89,9 @@ final class DataDirRecovery {
 
     /** Init scripts and images create {@code version-2} in advance, so only a snapshot or a log counts as data. */
     private void checkNoZooKeeperData(String key, String root) throws IOException {
-        if (disk.list(root).contains("version-2") && disk.list(root + "/version-2").stream()
-                .anyMatch(name -> name.startsWith("snapshot.") || name.startsWith("log."))) {
+        if (disk.list(root).contains("version-2")
+                && disk.list(root + "/version-2").stream()
+                        .anyMatch(name -> name.startsWith("snapshot.") || name.startsWith("log."))) {
             throw new UnusableDataDirException(root + " holds the data of an Apache ZooKeeper server in version-2,"
                     + " which cannot be read. Set " + key + " to an empty directory.");
         }
@@ -121,13 +126,15 @@ final class DataDirRecovery {
                             + ". Correct the member id (myid, QUORATE_ID) or dataDir.");
         }
         String clusterId = settings.clusterId();
-        if (!clusterId.isEmpty() && !owner.clusterId().isEmpty() && !owner.clusterId().equals(clusterId)
+        if (!clusterId.isEmpty()
+                && !owner.clusterId().isEmpty()
+                && !owner.clusterId().equals(clusterId)
                 && !state.isUnused()) {
-            throw new UnusableDataDirException(
-                    settings.dataDir() + " belongs to the ensemble " + owner.clusterId() + ", but this is ensemble "
-                            + clusterId + ". Correct clusterId (QUORATE_CLUSTER_ID) or dataDir.");
+            throw new UnusableDataDirException(settings.dataDir() + " belongs to the ensemble " + owner.clusterId()
+                    + ", but this is ensemble " + clusterId + ". Correct clusterId (QUORATE_CLUSTER_ID) or dataDir.");
         }
-        boolean otherPvc = !owner.pvcUid().isEmpty() && !settings.pvcUid().isEmpty()
+        boolean otherPvc = !owner.pvcUid().isEmpty()
+                && !settings.pvcUid().isEmpty()
                 && !owner.pvcUid().equals(settings.pvcUid());
         if (otherPvc) {
             return quarantine(state, DataLoss.VOLUME_COPIED.encode(owner.pvcUid(), settings.pvcUid()));
@@ -161,8 +168,8 @@ final class DataDirRecovery {
     private RecoveredDataDir recover(DiskState state) throws IOException {
         SnapshotStore snapshots = new SnapshotStore(disk, layout.snapshotDir(state.history()));
         String logDir = layout.logDir(state.history());
-        LogRecovery.Result result = new LogRecovery(disk, logDir, window, state.newest(), state.mark(),
-                snapshots.highestZxid()).run();
+        LogRecovery.Result result =
+                new LogRecovery(disk, logDir, window, state.newest(), state.mark(), snapshots.highestZxid()).run();
         if (result.endIsLost()) {
             return reset(state, DataLoss.LOG_END_LOST.encode(logDir));
         }
@@ -185,20 +192,28 @@ final class DataDirRecovery {
         String lost = owner.lossReason();
         return new RecoveredDataDir(
                 new Storage.DiskIdentity(owner.clusterId(), owner.incarnation(), opened.boot(), store.recovered()),
-                store, locks, lost == null ? null : new QuarantinedHistory(disk, layout).describe(lost, store));
+                store,
+                locks,
+                lost == null ? null : new QuarantinedHistory(disk, layout).describe(lost, store));
     }
 
     private static void logFindings(String logDir, LogRecovery.Result result, RecoveredLog recoveredLog) {
         if (result.hasTornTail()) {
-            LOG.info("Discarding a torn write at the end of the log in {}, after zxid {}", logDir,
+            LOG.info(
+                    "Discarding a torn write at the end of the log in {}, after zxid {}",
+                    logDir,
                     Zxid.text(result.runs().getLast().end().zxid()));
         }
         if (!recoveredLog.isComplete()) {
-            LOG.warn("The log in {} is damaged; missing transactions must be fetched from other members: {}", logDir,
+            LOG.warn(
+                    "The log in {} is damaged; missing transactions must be fetched from other members: {}",
+                    logDir,
                     recoveredLog.holes());
         } else if (!recoveredLog.earlier().isEmpty()) {
-            LOG.warn("The log in {} is damaged at or before zxid {}; a snapshot covers the missing transactions",
-                    logDir, Zxid.text(recoveredLog.intact().base().zxid()));
+            LOG.warn(
+                    "The log in {} is damaged at or before zxid {}; a snapshot covers the missing transactions",
+                    logDir,
+                    Zxid.text(recoveredLog.intact().base().zxid()));
         }
     }
 
@@ -244,7 +259,9 @@ final class DataDirRecovery {
         long highest = log.highestNumber();
         log.deleteOthers(recoveredLog.earlier());
         LogPoint lastBatch = result.lastBatch();
-        if (lastBatch != null && !log.segments().isEmpty() && mark.zxid() < log.end().zxid()) {
+        if (lastBatch != null
+                && !log.segments().isEmpty()
+                && mark.zxid() < log.end().zxid()) {
             log.rewriteTail(lastBatch, highest, window);
         } else if (!result.newestIsUnused() || log.segments().isEmpty()) {
             log.beginSegment(highest);
@@ -256,8 +273,7 @@ final class DataDirRecovery {
      *
      * @param header the header to restore; null if the file's header is valid
      */
-    private void makeDurable(String path, LogFormat.@Nullable SegmentHeader header)
-            throws IOException {
+    private void makeDurable(String path, LogFormat.@Nullable SegmentHeader header) throws IOException {
         try (DiskFile file = disk.open(path)) {
             if (header != null) {
                 file.write(LogFormat.encode(new LogFormat.FirstSector(header, null), new Checksum()), 0);

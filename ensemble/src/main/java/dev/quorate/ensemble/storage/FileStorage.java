@@ -39,10 +39,14 @@ public final class FileStorage implements Storage {
     private int ticks;
     /** Set by the loop and cleared by the log thread. */
     private volatile boolean markIsDue;
+
     private @Nullable QuarantinedData quarantined;
 
     private FileStorage(
-            LogExecutor executor, Consumer<Runnable> loop, StorageSettings settings, RecoveredDataDir dataDir,
+            LogExecutor executor,
+            Consumer<Runnable> loop,
+            StorageSettings settings,
+            RecoveredDataDir dataDir,
             HistoryReader reader) {
         this.executor = executor;
         this.loop = loop;
@@ -118,17 +122,18 @@ public final class FileStorage implements Storage {
     /** Reads the next piece only after the loop has consumed the previous one, which bounds memory use. */
     private void loadNextPiece() throws IOException {
         switch (reader.nextPiece()) {
-            case HistoryReader.Piece.OfSnapshot piece -> notifyListener(to -> {
-                to.onSnapshotChunkLoaded(piece.bytes());
-                submit("load", this::loadNextPiece);
-            });
-            case HistoryReader.Piece.OfLog piece -> notifyListener(to -> {
-                to.onEntriesLoaded(piece.entries());
-                submit("load", this::loadNextPiece);
-            });
+            case HistoryReader.Piece.OfSnapshot piece ->
+                notifyListener(to -> {
+                    to.onSnapshotChunkLoaded(piece.bytes());
+                    submit("load", this::loadNextPiece);
+                });
+            case HistoryReader.Piece.OfLog piece ->
+                notifyListener(to -> {
+                    to.onEntriesLoaded(piece.entries());
+                    submit("load", this::loadNextPiece);
+                });
             case HistoryReader.Piece.End end -> notifyListener(to -> to.onLoaded(end.lastZxid()));
-            case null -> {
-            }
+            case null -> {}
         }
     }
 
@@ -145,9 +150,9 @@ public final class FileStorage implements Storage {
     private void appendBatch(WorkQueue.Work.Append first) throws IOException {
         TxnLog log = store().log();
         log.beginBatch();
-        for (WorkQueue.Work.Append next = first; next != null; next = log.batchBytes() < batchBytes
-                ? work.pollAppend(first.generation())
-                : null) {
+        for (WorkQueue.Work.Append next = first;
+                next != null;
+                next = log.batchBytes() < batchBytes ? work.pollAppend(first.generation()) : null) {
             log.add(next.entries());
         }
         log.commitBatch();

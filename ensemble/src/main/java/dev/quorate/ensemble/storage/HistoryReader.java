@@ -84,7 +84,8 @@ final class HistoryReader implements Closeable {
         List<LogRun> runs = store.readableRuns();
         // Entries of one epoch are the same everywhere. Only a log that includes an epoch shows which entries precede
         // it.
-        boolean sameBranch = Zxid.epoch(afterZxid) == Zxid.epoch(toZxid) || contains(runs, toZxid)
+        boolean sameBranch = Zxid.epoch(afterZxid) == Zxid.epoch(toZxid)
+                || contains(runs, toZxid)
                 || contains(runs, Zxid.of(Zxid.epoch(toZxid), 1));
         for (LogRun run : runs) {
             if (sameBranch && run.end().zxid() > afterZxid && contains(List.of(run), afterZxid)) {
@@ -99,7 +100,8 @@ final class HistoryReader implements Closeable {
             if (run.segments().isEmpty() || !run.covers(zxid, zxid)) {
                 continue;
             }
-            try (LogCursor cursor = new LogCursor(disk, run.segments(), run.end().zxid(), zxid, window)) {
+            try (LogCursor cursor =
+                    new LogCursor(disk, run.segments(), run.end().zxid(), zxid, window)) {
                 if (cursor.pointAt(zxid) != null) {
                     return true;
                 }
@@ -111,7 +113,8 @@ final class HistoryReader implements Closeable {
     SnapshotPiece readSnapshot(StoredHistory history, long token, long offset, int maxBytes) throws IOException {
         SnapshotStore snapshots = history.snapshots();
         while (true) {
-            SnapshotStore.OpenRead reading = snapshots.openRead(token, history.log().floor().zxid());
+            SnapshotStore.OpenRead reading =
+                    snapshots.openRead(token, history.log().floor().zxid());
             if (reading == null) {
                 return new SnapshotPiece(Zxid.NONE, new Payload(new byte[0]), true);
             }
@@ -169,8 +172,8 @@ final class HistoryReader implements Closeable {
             return new Piece.OfSnapshot(bytes);
         }
         if (loading.afterZxid < loading.endZxid) {
-            List<Entry> entries = entries(loading.history.log(), loading.afterZxid, loading.endZxid, LOAD_BYTES,
-                    LOAD_ENTRIES);
+            List<Entry> entries =
+                    entries(loading.history.log(), loading.afterZxid, loading.endZxid, LOAD_BYTES, LOAD_ENTRIES);
             if (entries.isEmpty()) {
                 throw new IOException("The " + loading.history.log() + " was truncated while it was loaded");
             }
@@ -186,8 +189,9 @@ final class HistoryReader implements Closeable {
         return entries(log.segments(), log.end().zxid(), afterZxid, toZxid, maxBytes, maxEntries);
     }
 
-    private List<Entry> entries(List<Segment> segments, long endZxid, long afterZxid, long toZxid, int maxBytes,
-            int maxEntries) throws IOException {
+    private List<Entry> entries(
+            List<Segment> segments, long endZxid, long afterZxid, long toZxid, int maxBytes, int maxEntries)
+            throws IOException {
         List<Entry> entries = new ArrayList<>();
         long bytes = 0;
         try (LogCursor cursor = new LogCursor(disk, segments, endZxid, afterZxid, window)) {

@@ -45,6 +45,7 @@ final class HistoryStore implements Closeable {
     private @Nullable LogResync resync;
     /** Receives the missing entries from other members. It replaces the damaged log as soon as it has no holes. */
     private @Nullable LogResync repair;
+
     private @Nullable SnapshotWriter snapshot;
     private long snapshotTimeMs;
     private boolean snapshotDidNotFit;
@@ -53,6 +54,7 @@ final class HistoryStore implements Closeable {
     private static final class Staged {
         final long number;
         final SnapshotWriter snapshot;
+
         @Nullable
         StoredHistory history;
 
@@ -62,8 +64,14 @@ final class HistoryStore implements Closeable {
         }
     }
 
-    HistoryStore(Disk disk, StorageSettings settings, ReadWindow window, EpochFile epochFile, DiskState state,
-            StoredHistory current, RecoveredLog recoveredLog) {
+    HistoryStore(
+            Disk disk,
+            StorageSettings settings,
+            ReadWindow window,
+            EpochFile epochFile,
+            DiskState state,
+            StoredHistory current,
+            RecoveredLog recoveredLog) {
         this.window = window;
         this.disk = disk;
         this.settings = settings;
@@ -80,10 +88,16 @@ final class HistoryStore implements Closeable {
     RecoveredState recovered() {
         LogPoint end = current.log().end();
         List<Hole> holes = recoveredLog.holesAfter(end.zxid());
-        return new RecoveredState(state.acceptedEpoch(), state.currentEpoch(), holes.isEmpty()
-                ? end.zxid()
-                : recoveredLog.reachedZxid(), current.log().floor().zxid(), List.copyOf(recoveredLog.intact().epochEnds()),
-                end.timeMs(), state.owner().initialMembers(), holes, state.owner().lossReason());
+        return new RecoveredState(
+                state.acceptedEpoch(),
+                state.currentEpoch(),
+                holes.isEmpty() ? end.zxid() : recoveredLog.reachedZxid(),
+                current.log().floor().zxid(),
+                List.copyOf(recoveredLog.intact().epochEnds()),
+                end.timeMs(),
+                state.owner().initialMembers(),
+                holes,
+                state.owner().lossReason());
     }
 
     FreeSpace freeSpace() {
@@ -132,8 +146,13 @@ final class HistoryStore implements Closeable {
 
     void saveInitialMembers(String clusterId, List<InitialMember> initialMembers) throws IOException {
         DiskState.Owner owner = state.owner();
-        save(state.withOwner(new DiskState.Owner(clusterId, List.copyOf(initialMembers), owner.memberId(),
-                owner.incarnation(), owner.pvcUid(), owner.lossReason())));
+        save(state.withOwner(new DiskState.Owner(
+                clusterId,
+                List.copyOf(initialMembers),
+                owner.memberId(),
+                owner.incarnation(),
+                owner.pvcUid(),
+                owner.lossReason())));
     }
 
     /** Saves the epochs. The same write atomically commits a staged history or a resynchronized log. */
@@ -145,7 +164,10 @@ final class HistoryStore implements Closeable {
         } else if (staged != null && staged.history != null) {
             commitStaged(saved, staged.history);
         } else if (recoveredLog.isComplete()) {
-            save(saved.withLog(current.number(), current.log().newestHeader(), current.log().end()));
+            save(saved.withLog(
+                    current.number(),
+                    current.log().newestHeader(),
+                    current.log().end()));
         } else {
             save(saved);
         }
@@ -173,7 +195,8 @@ final class HistoryStore implements Closeable {
         current.log().close();
         current.snapshots().deleteAfter(recoveredLog.intact().end().zxid());
         current = new StoredHistory(current.number(), log, current.snapshots());
-        recoveredLog = RecoveredLog.complete(new LogRun(log.segments(), log.end(), done.epochEnds())).withEarlier(recoveredLog.earlier());
+        recoveredLog = RecoveredLog.complete(new LogRun(log.segments(), log.end(), done.epochEnds()))
+                .withEarlier(recoveredLog.earlier());
         resync = null;
         repair = null;
         log.setSegmentListener(this::onSegmentCreated);
@@ -303,7 +326,8 @@ final class HistoryStore implements Closeable {
         LogPoint start = new LogPoint(writer.zxid(), lastTimeMs, 0);
         TxnLog log = new TxnLog(disk, layout.logDir(staged.number), settings, List.of(), start);
         log.beginSegment(0);
-        staged.history = new StoredHistory(staged.number, log, new SnapshotStore(disk, layout.snapshotDir(staged.number)));
+        staged.history =
+                new StoredHistory(staged.number, log, new SnapshotStore(disk, layout.snapshotDir(staged.number)));
     }
 
     /** Starts a snapshot. Nothing is durable before {@link #endSnapshot}. */
@@ -348,8 +372,8 @@ final class HistoryStore implements Closeable {
             return Zxid.NONE;
         }
         if (finished.zxid() > current.log().end().zxid()) {
-            throw new IllegalStateException("The snapshot at " + Zxid.text(finished.zxid()) + " is beyond the durable "
-                    + current.log());
+            throw new IllegalStateException(
+                    "The snapshot at " + Zxid.text(finished.zxid()) + " is beyond the durable " + current.log());
         }
         snapshot = null;
         finished.finish(snapshotTimeMs);

@@ -33,7 +33,13 @@ final class LogResync implements Closeable {
      * @param point where the replacement branches off
      * @param durableMark a point of the damaged log that is known to be correct
      */
-    LogResync(Disk disk, ReadWindow window, int batchBytes, RecoveredLog recoveredLog, TxnLog damaged, LogPoint point,
+    LogResync(
+            Disk disk,
+            ReadWindow window,
+            int batchBytes,
+            RecoveredLog recoveredLog,
+            TxnLog damaged,
+            LogPoint point,
             LogPoint durableMark)
             throws IOException {
         this.disk = disk;
@@ -85,7 +91,9 @@ final class LogResync implements Closeable {
     }
 
     private boolean matches(LogPoint known) {
-        return !recoveredLog.isChained() || log.end().zxid() != known.zxid() || log.end().crc() == known.crc();
+        return !recoveredLog.isChained()
+                || log.end().zxid() != known.zxid()
+                || log.end().crc() == known.crc();
     }
 
     private void append(List<Entry> entries) throws IOException {

@@ -28,8 +28,11 @@ final class PurgeSummary {
     /** Completes the purge. Logs nothing if nothing was removed. */
     void logAndReset(StoredHistory history) {
         if (snapshots > 0 || segments > 0) {
-            LOG.info("Purged {} snapshot(s) and {} log segment(s) in {} ms; the log now starts after zxid {}",
-                    snapshots, segments, TimeUnit.NANOSECONDS.toMillis(durationNs),
+            LOG.info(
+                    "Purged {} snapshot(s) and {} log segment(s) in {} ms; the log now starts after zxid {}",
+                    snapshots,
+                    segments,
+                    TimeUnit.NANOSECONDS.toMillis(durationNs),
                     Zxid.text(history.log().floor().zxid()));
         }
         snapshots = 0;

@@ -71,20 +71,34 @@ final class QuarantinedHistory {
             return null;
         }
         if (saved.history() == store.current().number()) {
-            return describe(reason, saved, store.recovered().lastZxid(), store.recovered().holes().isEmpty());
+            return describe(
+                    reason,
+                    saved,
+                    store.recovered().lastZxid(),
+                    store.recovered().holes().isEmpty());
         }
         SnapshotStore snapshots = new SnapshotStore(disk, layout.snapshotDir(saved.history()));
-        LogRecovery.Result found = new LogRecovery(disk, layout.logDir(saved.history()), new ReadWindow(), saved.newest(),
-                saved.mark(), snapshots.highestZxid()).run();
+        LogRecovery.Result found = new LogRecovery(
+                        disk,
+                        layout.logDir(saved.history()),
+                        new ReadWindow(),
+                        saved.newest(),
+                        saved.mark(),
+                        snapshots.highestZxid())
+                .run();
         RecoveredLog recoveredLog = RecoveredLog.of(found, snapshots, saved.mark());
         return describe(reason, saved, recoveredLog.reachedZxid(), !found.endIsLost() && recoveredLog.isComplete());
     }
 
     private static QuarantinedData describe(String reason, DiskState saved, long lastZxid, boolean complete) {
-        return new QuarantinedData(reason, saved.currentEpoch(), lastZxid, complete
-                ? null
-                : "The quarantined data is damaged and lacks log entries: recover from another member, or restore"
-                        + " another backup");
+        return new QuarantinedData(
+                reason,
+                saved.currentEpoch(),
+                lastZxid,
+                complete
+                        ? null
+                        : "The quarantined data is damaged and lacks log entries: recover from another member, or restore"
+                                + " another backup");
     }
 
     /**
@@ -93,7 +107,9 @@ final class QuarantinedHistory {
      */
     void restore(EpochFile epochFile) throws IOException {
         DiskState saved = saved();
-        if (saved != null && epochFile.read() instanceof EpochFile.ReadResult.State now && now.state().currentEpoch() == 0) {
+        if (saved != null
+                && epochFile.read() instanceof EpochFile.ReadResult.State now
+                && now.state().currentEpoch() == 0) {
             epochFile.write(now.state().restoredFrom(saved));
         }
     }

@@ -20,13 +20,15 @@ import org.jspecify.annotations.Nullable;
  * @param identity the disk's identity and recovered state
  * @param quarantined describes the quarantined data; null if there is none
  */
-record RecoveredDataDir(Storage.DiskIdentity identity, HistoryStore store, List<Closeable> locks,
-        @Nullable QuarantinedData quarantined)
-        implements
-            Closeable {
+record RecoveredDataDir(
+        Storage.DiskIdentity identity,
+        HistoryStore store,
+        List<Closeable> locks,
+        @Nullable QuarantinedData quarantined) implements Closeable {
 
     /** @param quarantineReason why the existing data must be quarantined; null for a normal start */
-    static RecoveredDataDir open(Disk disk, StorageSettings settings, ReadWindow window, @Nullable String quarantineReason)
+    static RecoveredDataDir open(
+            Disk disk, StorageSettings settings, ReadWindow window, @Nullable String quarantineReason)
             throws IOException {
         DataDirLayout layout = new DataDirLayout(disk, settings);
         List<Closeable> locks = new ArrayList<>();
@@ -37,7 +39,8 @@ record RecoveredDataDir(Storage.DiskIdentity identity, HistoryStore store, List<
                 locks.add(lock(disk, root));
             }
             DataDirRecovery recovery = new DataDirRecovery(disk, settings, window, layout, locks);
-            RecoveredDataDir opened = quarantineReason == null ? recovery.run() : recovery.quarantineOutdated(quarantineReason);
+            RecoveredDataDir opened =
+                    quarantineReason == null ? recovery.run() : recovery.quarantineOutdated(quarantineReason);
             done = true;
             return opened;
         } catch (FileSystemException failure) {

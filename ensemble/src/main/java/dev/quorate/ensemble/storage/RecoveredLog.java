@@ -22,9 +22,11 @@ import java.util.List;
 record RecoveredLog(List<LogRun> earlier, LogRun intact, List<LogRun> later, long reachedZxid) {
 
     /** Combines a log scan with the snapshots. The log is known to have been durable up to {@code durableMark}. */
-    static RecoveredLog of(LogRecovery.Result result, SnapshotStore snapshots, LogPoint durableMark) throws IOException {
+    static RecoveredLog of(LogRecovery.Result result, SnapshotStore snapshots, LogPoint durableMark)
+            throws IOException {
         List<LogRun> runs = result.runs();
-        long reachedZxid = Math.max(runs.isEmpty() ? Zxid.NONE : runs.getLast().end().zxid(), durableMark.zxid());
+        long reachedZxid =
+                Math.max(runs.isEmpty() ? Zxid.NONE : runs.getLast().end().zxid(), durableMark.zxid());
         reachedZxid = Math.max(reachedZxid, snapshots.highestZxid());
         SnapshotStore.Intact snapshot = snapshots.newestIntact();
         LogPoint start = snapshot == null

@@ -37,9 +37,8 @@ final class AccessControl {
                 return Acl.ALL;
             }
         }
-        Collection<AuthIdentity> known = acl.size() * identities.size() > MAX_LINEAR_SEARCH_PAIRS
-                ? new HashSet<>(identities)
-                : identities;
+        Collection<AuthIdentity> known =
+                acl.size() * identities.size() > MAX_LINEAR_SEARCH_PAIRS ? new HashSet<>(identities) : identities;
         int granted = 0;
         for (int i = 0; i < acl.size(); i++) {
             Acl entry = acl.get(i);
@@ -57,8 +56,8 @@ final class AccessControl {
      *
      * @param ignoreTrailingColons true from feature level 2: as in ZooKeeper, the digest id {@code user:} has no hash
      */
-    static @Nullable List<Acl> resolve(List<Acl> requested, List<AuthIdentity> identities,
-            boolean ignoreTrailingColons) {
+    static @Nullable List<Acl> resolve(
+            List<Acl> requested, List<AuthIdentity> identities, boolean ignoreTrailingColons) {
         if (requested.size() == 1 && requested.getFirst().equals(Acl.OPEN.getFirst())) {
             return Acl.OPEN;
         }
@@ -94,9 +93,12 @@ final class AccessControl {
         for (Acl entry : acl) {
             AuthIdentity identity = entry.identity();
             int colon = identity.id().indexOf(':');
-            masked.add(identity.scheme().equals(DIGEST) && colon >= 0
-                    ? new Acl(entry.perms(), new AuthIdentity(DIGEST, identity.id().substring(0, colon) + ":x"))
-                    : entry);
+            masked.add(
+                    identity.scheme().equals(DIGEST) && colon >= 0
+                            ? new Acl(
+                                    entry.perms(),
+                                    new AuthIdentity(DIGEST, identity.id().substring(0, colon) + ":x"))
+                            : entry);
         }
         return masked;
     }

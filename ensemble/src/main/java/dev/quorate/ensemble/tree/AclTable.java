@@ -20,15 +20,18 @@ final class AclTable {
     static final int OPEN = 0;
 
     private static final Comparator<Acl> BY_CONTENT = Comparator.comparingInt(Acl::perms)
-            .thenComparing(aclEntry -> aclEntry.identity().scheme()).thenComparing(aclEntry -> aclEntry.identity().id());
+            .thenComparing(aclEntry -> aclEntry.identity().scheme())
+            .thenComparing(aclEntry -> aclEntry.identity().id());
 
     /** Sorted rather than hashed, because clients could choose thousands of ACLs with the same hash code. */
     private final Map<List<Acl>, Integer> numbers = new TreeMap<>(AclTable::compare);
+
     private final List<Entry> entries = new ArrayList<>();
     private final List<Integer> unused = new ArrayList<>();
     private final List<Integer> idle = new ArrayList<>();
     /** Fills the place of a dropped entry, so that its ACL can be collected. */
     private final Entry vacant = new Entry(List.of());
+
     private long sizeBytes;
 
     /** The identities of the last permission check. Entries do not hold them, because each would keep its own copy. */
@@ -47,13 +50,17 @@ final class AclTable {
         private Entry(List<Acl> acl) {
             this.acl = acl;
             this.hash = hash(acl);
-            this.bytes = acl.stream().mapToLong(aclEntry -> Response.STRING_BYTES + aclEntry.identity().id().length()).sum();
+            this.bytes = acl.stream()
+                    .mapToLong(aclEntry ->
+                            Response.STRING_BYTES + aclEntry.identity().id().length())
+                    .sum();
         }
 
         private static long hash(List<Acl> acl) {
             long hash = acl.size();
             for (Acl aclEntry : acl) {
-                hash = Hash.mix(hash + aclEntry.perms(), Hash.text(aclEntry.identity().scheme()));
+                hash = Hash.mix(
+                        hash + aclEntry.perms(), Hash.text(aclEntry.identity().scheme()));
                 hash = Hash.mix(hash, Hash.text(aclEntry.identity().id()));
             }
             return hash;

@@ -58,8 +58,8 @@ public final class DataTree {
      */
     public Outcome apply(long zxid, long timeMs, Txn txn) {
         if (zxid <= state.lastZxid) {
-            throw new IllegalStateException("Transaction 0x" + Long.toHexString(zxid) + " is not after the last applied 0x"
-                    + Long.toHexString(state.lastZxid));
+            throw new IllegalStateException("Transaction 0x" + Long.toHexString(zxid)
+                    + " is not after the last applied 0x" + Long.toHexString(state.lastZxid));
         }
         levels.check(txn.command());
         state.lastZxid = zxid;

@@ -17,6 +17,7 @@ final class HeapEstimate {
     private static final int INDEX_ENTRY_BYTES = 72;
     /** An ephemeral's entry in the set of its session, without the characters of its path. */
     private static final int EPHEMERAL_BYTES = 96;
+
     private static final int ACL_BYTES = 128;
     /** An ACL entry and its two strings, without the characters of its id. */
     private static final int ACL_ENTRY_BYTES = 128;
@@ -43,7 +44,8 @@ final class HeapEstimate {
     static long acl(List<Acl> acl) {
         long bytes = ACL_BYTES;
         for (Acl entry : acl) {
-            bytes += ACL_ENTRY_BYTES + (long) Character.BYTES * entry.identity().id().length();
+            bytes += ACL_ENTRY_BYTES
+                    + (long) Character.BYTES * entry.identity().id().length();
         }
         return bytes;
     }

@@ -86,7 +86,8 @@ final class MembershipRules {
     }
 
     Outcome joint(Command.Joint joint) {
-        state.membership = new Membership(joint.configuration(), joint.change(), current().pending());
+        state.membership =
+                new Membership(joint.configuration(), joint.change(), current().pending());
         return new Outcome.ChangeBegun();
     }
 
@@ -99,7 +100,8 @@ final class MembershipRules {
             return new Outcome.Configured();
         }
         byte[] node = state.znodes.node(configZnode());
-        Outcome result = new Outcome.Reconfigured(Bytes.utf8(ConfigText.of(current().configuration())), Znode.stat(node));
+        Outcome result =
+                new Outcome.Reconfigured(Bytes.utf8(ConfigText.of(current().configuration())), Znode.stat(node));
         return new Outcome.ChangeDone(change.origin(), change.seq(), result);
     }
 
@@ -135,8 +137,15 @@ final class MembershipRules {
         int id = configZnode();
         long pathHash = state.znodes.foundHash();
         byte[] node = state.znodes.node(id);
-        state.replace(id, Znode.withData(node, Bytes.utf8(ConfigText.of(configuration)), state.lastZxid,
-                state.lastTimeMs, Command.ANY_VERSION), pathHash);
+        state.replace(
+                id,
+                Znode.withData(
+                        node,
+                        Bytes.utf8(ConfigText.of(configuration)),
+                        state.lastZxid,
+                        state.lastTimeMs,
+                        Command.ANY_VERSION),
+                pathHash);
         if (watches.hasWatches()) {
             watches.onDataChanged(ZnodePaths.CONFIG, state.acls.acl(Znode.acl(node)));
         }

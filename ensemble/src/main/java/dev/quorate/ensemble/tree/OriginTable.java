@@ -54,7 +54,8 @@ final class OriginTable {
     }
 
     private static long hash(OriginSeq row) {
-        long start = Hash.mix(row.origin().id() ^ row.origin().incarnation(), row.origin().boot());
+        long start = Hash.mix(
+                row.origin().id() ^ row.origin().incarnation(), row.origin().boot());
         return Hash.mix(start, row.seq());
     }
 }

@@ -24,12 +24,14 @@ final class QuotaRules {
     private final TreeState state;
     /** The id of {@code /zookeeper/quota}, which is never deleted. It is resolved on first use. */
     private int rootId = ZnodeTable.NONE;
+
     private long rootHash;
     /**
      * The usage before the current transaction, by the path hash of the stats znode. As in ZooKeeper, each operation of
      * a multi is checked against this usage, so a multi as a whole can exceed a hard limit.
      */
     private @Nullable Map<Long, QuotaValues> usageBefore;
+
     private boolean enforced;
     private @Nullable QuotaViolation violation;
 
@@ -113,7 +115,7 @@ final class QuotaRules {
         Quota deepest = null;
         int id = rootId;
         long hash = rootHash;
-        for (int from = 1; from < bytes.length;) {
+        for (int from = 1; from < bytes.length; ) {
             int to = from;
             while (to < bytes.length && bytes[to] != '/') {
                 to++;
@@ -125,7 +127,10 @@ final class QuotaRules {
             hash = Hash.mix(hash, Hash.name(bytes, from, to));
             int limits = znodes.child(id, LIMITS, 0, LIMITS.length);
             if (limits != ZnodeTable.NONE) {
-                deepest = new Quota(to, limits, znodes.child(id, STATS, 0, STATS.length),
+                deepest = new Quota(
+                        to,
+                        limits,
+                        znodes.child(id, STATS, 0, STATS.length),
                         Hash.mix(hash, Hash.name(STATS, 0, STATS.length)));
             }
             from = to + 1;
@@ -143,7 +148,8 @@ final class QuotaRules {
 
     private void initializeStats(String statsPath) {
         ZnodeTable znodes = state.znodes;
-        byte[] subtree = statsPath.substring(ZnodePaths.QUOTA.length(), statsPath.length() - STATS_SUFFIX.length())
+        byte[] subtree = statsPath
+                .substring(ZnodePaths.QUOTA.length(), statsPath.length() - STATS_SUFFIX.length())
                 .getBytes(StandardCharsets.UTF_8);
         int top = znodes.find(subtree, subtree.length);
         long count = 0;

@@ -21,7 +21,7 @@ record QuotaValues(long count, long bytes, long countHardLimit, long byteHardLim
         long countHardLimit = UNSET;
         long byteHardLimit = UNSET;
         String text = data == null || data.length() > MAX_TEXT_BYTES ? "" : data.text();
-        for (StringTokenizer pairs = new StringTokenizer(text, ",;"); pairs.hasMoreTokens();) {
+        for (StringTokenizer pairs = new StringTokenizer(text, ",;"); pairs.hasMoreTokens(); ) {
             String[] pair = pairs.nextToken().split("=", 3);
             long value = pair.length < 2 ? UNSET : number(pair[1]);
             switch (pair[0]) {

@@ -166,7 +166,9 @@ final class ReadProcessor {
         byte[] packed = new byte[(int) Math.min(count * 20L, maxBytes)];
         int at = 0;
         int included = 0;
-        for (int child = state.znodes.firstChild(id); child != ZnodeTable.NONE; child = state.znodes.nextSibling(child)) {
+        for (int child = state.znodes.firstChild(id);
+                child != ZnodeTable.NONE;
+                child = state.znodes.nextSibling(child)) {
             byte[] node = state.znodes.node(child);
             if (filter != ChildFilter.ALL && !filter.includes(Znode.owner(node) != 0)) {
                 continue;
@@ -210,7 +212,8 @@ final class ReadProcessor {
                 yield Response.FIXED_BYTES + bytes;
             }
             case Request.GetEphemerals unused ->
-                Response.FIXED_BYTES + (long) state.sessions.ephemerals(caller.sessionId()).size() * PATH_BYTES;
+                Response.FIXED_BYTES
+                        + (long) state.sessions.ephemerals(caller.sessionId()).size() * PATH_BYTES;
             default -> Response.FIXED_BYTES;
         };
     }
@@ -324,8 +327,11 @@ final class ReadProcessor {
         return switch (response) {
             case Response.Data read -> read.data() == null ? 0 : read.data().length();
             case Response.Children children -> children.names().packed().length();
-            case Response.ChildrenWithStat children -> children.names().packed().length()
-                    + (long) SKIPPED_CHILD_BYTES * (children.stat().numChildren() - children.names().count());
+            case Response.ChildrenWithStat children ->
+                children.names().packed().length()
+                        + (long) SKIPPED_CHILD_BYTES
+                                * (children.stat().numChildren()
+                                        - children.names().count());
             default -> 0;
         };
     }

@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 final class SessionTable {
     /** The limit per session. */
     static final int MAX_EPHEMERALS = 100_000;
+
     private static final int PASSWORD_BYTES = 16;
 
     private final TreeMap<Long, Session> sessions = new TreeMap<>();
@@ -74,7 +75,8 @@ final class SessionTable {
 
     List<Session> after(long id, int limit) {
         List<Session> slice = new ArrayList<>();
-        for (var next = sessions.higherEntry(id); next != null && slice.size() < limit;
+        for (var next = sessions.higherEntry(id);
+                next != null && slice.size() < limit;
                 next = sessions.higherEntry(next.getKey())) {
             slice.add(next.getValue());
         }
@@ -131,7 +133,8 @@ final class SessionTable {
     void removeEphemeral(long id, String path) {
         TreeSet<String> paths = ephemerals.get(id);
         if (paths == null || !paths.remove(path)) {
-            throw new IllegalStateException("Znode " + path + " is not an ephemeral of session 0x" + Long.toHexString(id));
+            throw new IllegalStateException(
+                    "Znode " + path + " is not an ephemeral of session 0x" + Long.toHexString(id));
         }
         ephemeralCount--;
         ephemeralBytes -= HeapEstimate.ephemeral(path);

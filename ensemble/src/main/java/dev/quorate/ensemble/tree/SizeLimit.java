@@ -29,10 +29,12 @@ public final class SizeLimit {
     private final TreeState state;
     /** The announced sizes by member id. None of them is {@link #NONE}. */
     private final TreeMap<Integer, Long> announced = new TreeMap<>();
+
     private long digest;
 
     /** The configuration for which {@link #limitBytes} was computed; null if it must be computed again. */
     private @Nullable Configuration computedFor;
+
     private long limitBytes = NONE;
     /** Not replicated. */
     private long lastRefusedZxid = -1;

@@ -41,10 +41,12 @@ public final class SnapshotLoader {
             case SnapshotRecord.SizeLimitRow row -> state.sizeLimit.put(row.memberId(), row.bytes());
             case SnapshotRecord.Znode row -> place(row);
             case SnapshotRecord.End end -> {
-                require(end.znodes() == state.znodes.count(), "the snapshot has " + state.znodes.count()
-                        + " znodes but declares " + end.znodes());
-                require(end.sessions() == state.sessions.size(), "the snapshot has " + state.sessions.size()
-                        + " sessions but declares " + end.sessions());
+                require(
+                        end.znodes() == state.znodes.count(),
+                        "the snapshot has " + state.znodes.count() + " znodes but declares " + end.znodes());
+                require(
+                        end.sessions() == state.sessions.size(),
+                        "the snapshot has " + state.sessions.size() + " sessions but declares " + end.sessions());
                 ended = true;
             }
         }
@@ -66,12 +68,15 @@ public final class SnapshotLoader {
     public DataTree finish() {
         link(Integer.MAX_VALUE);
         SnapshotRecord.Header first = Objects.requireNonNull(header);
-        require(linker.linked == state.znodes.count(),
+        require(
+                linker.linked == state.znodes.count(),
                 (state.znodes.count() - linker.linked) + " znodes have no parent");
         state.znodes.releaseUnused();
         state.commit();
-        require(state.digest() == first.digest(), "the digest of the snapshot is 0x" + Long.toHexString(first.digest())
-                + " but its records have 0x" + Long.toHexString(state.digest()));
+        require(
+                state.digest() == first.digest(),
+                "the digest of the snapshot is 0x" + Long.toHexString(first.digest()) + " but its records have 0x"
+                        + Long.toHexString(state.digest()));
         return new DataTree(state, watchSink, levels);
     }
 
@@ -89,9 +94,12 @@ public final class SnapshotLoader {
 
     private void place(SnapshotRecord.Znode row) {
         ZnodeTable znodes = state.znodes;
-        require(row.id() >= 0 && row.id() <= MAX_ID && !znodes.exists(row.id()), "znode " + row.id() + " is duplicated or has an invalid id");
+        require(
+                row.id() >= 0 && row.id() <= MAX_ID && !znodes.exists(row.id()),
+                "znode " + row.id() + " is duplicated or has an invalid id");
         boolean root = row.id() == ZnodeTable.ROOT;
-        require(root == (row.parent() == ZnodeTable.NONE) && row.parent() <= MAX_ID && row.parent() >= ZnodeTable.NONE,
+        require(
+                root == (row.parent() == ZnodeTable.NONE) && row.parent() <= MAX_ID && row.parent() >= ZnodeTable.NONE,
                 "znode " + row.id() + " has parent " + row.parent());
         int acl = state.acls.intern(row.acl());
         znodes.place(row.id(), row.parent(), Znode.load(row, acl));

@@ -30,9 +30,13 @@ final class SnapshotWalk {
         limit = state.znodes.limit();
         done = new long[(limit >>> 6) + 1];
         znodeCount = state.znodes.count();
-        sink.record(new SnapshotRecord.Header(state.lastZxid, state.lastTimeMs, state.digest(),
+        sink.record(new SnapshotRecord.Header(
+                state.lastZxid,
+                state.lastTimeMs,
+                state.digest(),
                 state.clusterId,
-                state.sessions.clusterKey(), state.membership));
+                state.sessions.clusterKey(),
+                state.membership));
         state.sizeLimit.rows().forEach(sink::record);
     }
 
@@ -75,10 +79,23 @@ final class SnapshotWalk {
 
     private void emit(int id) {
         byte[] node = state.znodes.node(id);
-        sink.record(new SnapshotRecord.Znode(id, state.znodes.parent(id), Znode.name(node), Znode.czxid(node),
-                Znode.mzxid(node), Znode.pzxid(node), Znode.ctimeMs(node), Znode.mtimeMs(node), Znode.version(node),
-                Znode.createdChildren(node), Znode.aversion(node), Znode.owner(node), Znode.isContainer(node),
-                state.acls.acl(Znode.acl(node)), Znode.data(node), Znode.ttlMs(node)));
+        sink.record(new SnapshotRecord.Znode(
+                id,
+                state.znodes.parent(id),
+                Znode.name(node),
+                Znode.czxid(node),
+                Znode.mzxid(node),
+                Znode.pzxid(node),
+                Znode.ctimeMs(node),
+                Znode.mtimeMs(node),
+                Znode.version(node),
+                Znode.createdChildren(node),
+                Znode.aversion(node),
+                Znode.owner(node),
+                Znode.isContainer(node),
+                state.acls.acl(Znode.acl(node)),
+                Znode.data(node),
+                Znode.ttlMs(node)));
     }
 
     private boolean isDone(int id) {

@@ -66,6 +66,9 @@ final class SubtreeCollector {
 
     /** Returns the paths in descending order, which puts each znode before its parent. */
     List<String> pathsInDeletionOrder(List<Integer> ids) {
-        return ids.stream().map(state.znodes::path).sorted(Comparator.reverseOrder()).toList();
+        return ids.stream()
+                .map(state.znodes::path)
+                .sorted(Comparator.reverseOrder())
+                .toList();
     }
 }

@@ -41,8 +41,8 @@ public final class TreeListings {
         return dataWatches.summary();
     }
 
-    static <T> List<SessionPath> slice(NavigableMap<Long, T> bySession, Function<T, NavigableSet<String>> pathsOf,
-            SessionPath last, int limit) {
+    static <T> List<SessionPath> slice(
+            NavigableMap<Long, T> bySession, Function<T, NavigableSet<String>> pathsOf, SessionPath last, int limit) {
         List<SessionPath> slice = new ArrayList<>();
         for (var session : bySession.tailMap(last.sessionId(), true).entrySet()) {
             long id = session.getKey();

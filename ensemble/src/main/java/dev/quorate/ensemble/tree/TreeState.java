@@ -26,8 +26,10 @@ final class TreeState {
     /** Null before bootstrap. */
     @Nullable
     Membership membership;
+
     long lastZxid;
     long lastTimeMs;
+
     @Nullable
     SnapshotWalk snapshot;
 
@@ -101,8 +103,8 @@ final class TreeState {
                     place(removed.id(), removed.parent(), removed.node(), removed.pathHash());
                 }
                 case Undo.Replaced replaced -> replace(replaced.id(), replaced.before(), replaced.pathHash());
-                case Undo.ChildrenCounted counted -> setChildren(counted.id(), counted.created(), counted.count(),
-                        counted.pzxid(), counted.pathHash());
+                case Undo.ChildrenCounted counted ->
+                    setChildren(counted.id(), counted.created(), counted.count(), counted.pzxid(), counted.pathHash());
             }
         }
         commit();
@@ -179,8 +181,8 @@ final class TreeState {
     void setChildren(int id, int created, int count, long pzxid, long pathHash) {
         beforeChange(id);
         byte[] node = znodes.node(id);
-        journal.add(new Undo.ChildrenCounted(id, Znode.createdChildren(node), Znode.children(node),
-                Znode.pzxid(node), pathHash));
+        journal.add(new Undo.ChildrenCounted(
+                id, Znode.createdChildren(node), Znode.children(node), Znode.pzxid(node), pathHash));
         znodeDigest -= Znode.childrenHash(node, pathHash);
         if (!Znode.hasChildrenBlock(node)) {
             node = Znode.withChildren(node);

@@ -81,14 +81,13 @@ final class TxnApplier {
                 ErrorCode error = sessionError(txn.origin());
                 yield error != null ? fail(error) : membership.reconfig(reconfig, txn);
             }
-            case Command.AnnounceCapacity capacity -> state.sizeLimit.announce(txn.origin().id(), capacity.bytes());
+            case Command.AnnounceCapacity capacity ->
+                state.sizeLimit.announce(txn.origin().id(), capacity.bytes());
             case Command.RaiseLevel raise -> membership.raiseLevel(raise, txn);
             case Command.Joint joint -> isLeader(txn) ? membership.joint(joint) : fail(ErrorCode.BAD_ARGUMENTS);
             case Command.Final done -> isLeader(txn) ? membership.finish(done) : fail(ErrorCode.BAD_ARGUMENTS);
-            case Command.Abandon abandon ->
-                isLeader(txn) ? membership.abandon(abandon) : fail(ErrorCode.BAD_ARGUMENTS);
-            case Command.Recover recover ->
-                isLeader(txn) ? membership.recover(recover) : fail(ErrorCode.BAD_ARGUMENTS);
+            case Command.Abandon abandon -> isLeader(txn) ? membership.abandon(abandon) : fail(ErrorCode.BAD_ARGUMENTS);
+            case Command.Recover recover -> isLeader(txn) ? membership.recover(recover) : fail(ErrorCode.BAD_ARGUMENTS);
             case Command.Check check -> fail(ErrorCode.UNIMPLEMENTED);
             case Command.Create create -> {
                 // ZooKeeper checks the TTL before the session.
@@ -264,15 +263,24 @@ final class TxnApplier {
         if (!quotas.allows(path, 1, length(create.data()))) {
             return fail(ErrorCode.QUOTA_EXCEEDED);
         }
-        byte[] node = Znode.create(state.lastZxid, state.lastTimeMs, new Bytes(bytes, nameAt, bytes.length - nameAt),
-                create.data(), state.acls.intern(acl), mode.isEphemeral() ? caller.sessionId() : 0,
+        byte[] node = Znode.create(
+                state.lastZxid,
+                state.lastTimeMs,
+                new Bytes(bytes, nameAt, bytes.length - nameAt),
+                create.data(),
+                state.acls.intern(acl),
+                mode.isEphemeral() ? caller.sessionId() : 0,
                 mode == CreateMode.CONTAINER);
         if (mode.hasTtl()) {
             node = Znode.withTtl(node, create.ttlMs());
         }
         state.add(parent, node, Hash.mix(parentHash, nameHash));
-        state.setChildren(parent, Znode.createdChildren(parentNode) + 1, Znode.children(parentNode) + 1,
-                state.lastZxid, parentHash);
+        state.setChildren(
+                parent,
+                Znode.createdChildren(parentNode) + 1,
+                Znode.children(parentNode) + 1,
+                state.lastZxid,
+                parentHash);
         quotas.onCreated(path, length(create.data()));
         if (watches.hasWatches()) {
             watches.onCreated(path, acl, ZnodePaths.parent(path, slash), state.acls.acl(Znode.acl(parentNode)));
@@ -457,11 +465,18 @@ final class TxnApplier {
         byte[] parent = state.znodes.node(target.parent());
         byte[] node = state.znodes.node(target.id());
         if (watches.hasWatches()) {
-            watches.onDeleted(path, state.acls.acl(Znode.acl(node)), ZnodePaths.parent(path, slash),
+            watches.onDeleted(
+                    path,
+                    state.acls.acl(Znode.acl(node)),
+                    ZnodePaths.parent(path, slash),
                     state.acls.acl(Znode.acl(parent)));
         }
         state.remove(target.id(), target.pathHash());
-        state.setChildren(target.parent(), Znode.createdChildren(parent), Znode.children(parent) - 1, state.lastZxid,
+        state.setChildren(
+                target.parent(),
+                Znode.createdChildren(parent),
+                Znode.children(parent) - 1,
+                state.lastZxid,
                 target.parentHash());
         quotas.onChanged(path, -1, -Znode.dataLength(node));
     }

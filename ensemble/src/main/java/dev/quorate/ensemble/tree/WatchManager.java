@@ -73,7 +73,12 @@ final class WatchManager {
                 deliver(child.fire(change.path()), seen, EventType.DELETED, change.path(), zxid, change.acl());
             }
             if (change.type() != EventType.DATA_CHANGED) {
-                deliver(child.fire(change.parent()), Set.of(), EventType.CHILDREN_CHANGED, change.parent(), zxid,
+                deliver(
+                        child.fire(change.parent()),
+                        Set.of(),
+                        EventType.CHILDREN_CHANGED,
+                        change.parent(),
+                        zxid,
                         change.parentAcl());
             }
         }
@@ -176,8 +181,7 @@ final class WatchManager {
         table.add(caller.sessionId(), path, mode);
     }
 
-    private void deliver(Set<Long> sessions, Set<Long> except, EventType type, String path, long zxid,
-            List<Acl> acl) {
+    private void deliver(Set<Long> sessions, Set<Long> except, EventType type, String path, long zxid, List<Acl> acl) {
         for (long session : sessions) {
             if (!except.contains(session) && mayRead(session, acl)) {
                 sink.onEvent(new WatchEvent(session, type, path, zxid));

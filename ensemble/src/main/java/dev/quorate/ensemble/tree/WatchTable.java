@@ -19,6 +19,7 @@ import java.util.TreeMap;
 final class WatchTable {
     /** Removed when it fires. */
     static final int ONE_SHOT = 1;
+
     static final int PERSISTENT = 2;
     static final int RECURSIVE = 4;
     static final int ANY = 7;
@@ -31,6 +32,7 @@ final class WatchTable {
     private final ArrayDeque<Watcher> removed = new ArrayDeque<>();
     /** The number of recursive watches for each path hash code. */
     private final Map<Integer, Integer> recursive = new HashMap<>();
+
     private int size;
     /** The sum of {@link Watcher#bytes} over the sessions that are not removed. */
     private long bytes;
@@ -64,7 +66,8 @@ final class WatchTable {
 
     /** The number of paths includes those whose inactive watches are not freed yet. */
     TreeListings.WatchSummary summary() {
-        return new TreeListings.WatchSummary(bySession.size(), byPath.stream().mapToInt(Map::size).sum(), size);
+        return new TreeListings.WatchSummary(
+                bySession.size(), byPath.stream().mapToInt(Map::size).sum(), size);
     }
 
     void add(long session, String path, int mode) {

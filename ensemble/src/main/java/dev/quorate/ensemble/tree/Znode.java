@@ -52,8 +52,8 @@ final class Znode {
     private Znode() {}
 
     /** Encodes a newly created znode. */
-    static byte[] create(long zxid, long timeMs, Bytes name, @Nullable Bytes data, int acl, long owner,
-            boolean container) {
+    static byte[] create(
+            long zxid, long timeMs, Bytes name, @Nullable Bytes data, int acl, long owner, boolean container) {
         int flags = (acl == AclTable.OPEN ? 0 : ACCESS) | (owner == 0 ? 0 : EPHEMERAL) | (container ? CONTAINER : 0);
         byte[] node = allocate(flags, name, data);
         LONG.set(node, CZXID_AT, zxid);
@@ -79,8 +79,11 @@ final class Znode {
         boolean children = row.createdChildren() != 0 || row.pzxid() != row.czxid();
         boolean changed = row.mzxid() != row.czxid() || row.mtimeMs() != row.ctimeMs() || row.version() != 0;
         boolean access = acl != AclTable.OPEN || row.aversion() != 0;
-        int flags = (children ? CHILDREN : 0) | (changed ? CHANGED : 0) | (access ? ACCESS : 0)
-                | (row.ephemeralOwner() != 0 ? EPHEMERAL : 0) | (row.container() ? CONTAINER : 0);
+        int flags = (children ? CHILDREN : 0)
+                | (changed ? CHANGED : 0)
+                | (access ? ACCESS : 0)
+                | (row.ephemeralOwner() != 0 ? EPHEMERAL : 0)
+                | (row.container() ? CONTAINER : 0);
         byte[] node = allocate(flags, row.name(), row.data());
         LONG.set(node, CZXID_AT, row.czxid());
         LONG.set(node, CTIME_AT, row.ctimeMs());
@@ -263,8 +266,17 @@ final class Znode {
 
     static Stat stat(byte[] node) {
         int children = children(node);
-        return new Stat(czxid(node), mzxid(node), ctimeMs(node), mtimeMs(node), version(node),
-                2 * createdChildren(node) - children, aversion(node), owner(node), dataLength(node), children,
+        return new Stat(
+                czxid(node),
+                mzxid(node),
+                ctimeMs(node),
+                mtimeMs(node),
+                version(node),
+                2 * createdChildren(node) - children,
+                aversion(node),
+                owner(node),
+                dataLength(node),
+                children,
                 pzxid(node));
     }
 
@@ -338,9 +350,12 @@ final class Znode {
 
     private static int blocksEnd(int flags) {
         int blocks = flags & BLOCK_FLAGS;
-        return BLOCKS_AT + ((blocks & CHILDREN) != 0 ? CHILDREN_BYTES : 0)
-                + ((blocks & CHANGED) != 0 ? CHANGED_BYTES : 0) + ((blocks & ACCESS) != 0 ? ACCESS_BYTES : 0)
-                + ((blocks & EPHEMERAL) != 0 ? EPHEMERAL_BYTES : 0) + ((blocks & TTL) != 0 ? TTL_BYTES : 0);
+        return BLOCKS_AT
+                + ((blocks & CHILDREN) != 0 ? CHILDREN_BYTES : 0)
+                + ((blocks & CHANGED) != 0 ? CHANGED_BYTES : 0)
+                + ((blocks & ACCESS) != 0 ? ACCESS_BYTES : 0)
+                + ((blocks & EPHEMERAL) != 0 ? EPHEMERAL_BYTES : 0)
+                + ((blocks & TTL) != 0 ? TTL_BYTES : 0);
     }
 
     private static int varintBytes(byte[] node, int at) {

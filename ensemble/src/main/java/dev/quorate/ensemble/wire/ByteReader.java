@@ -109,7 +109,8 @@ final class ByteReader {
     int readCount(int minElementBytes) throws MalformedPacketException {
         int count = readInt();
         if (count < 0 || count > remaining() / minElementBytes) {
-            throw new MalformedPacketException("A list of " + count + " elements does not fit into the remaining " + remaining() + " bytes");
+            throw new MalformedPacketException(
+                    "A list of " + count + " elements does not fit into the remaining " + remaining() + " bytes");
         }
         return count;
     }
@@ -141,7 +142,8 @@ final class ByteReader {
 
     private void require(int length, String what) throws MalformedPacketException {
         if (length < 0 || length > end - at) {
-            throw new MalformedPacketException("Cannot read " + what + " of " + length + " bytes at byte " + at + " of " + end);
+            throw new MalformedPacketException(
+                    "Cannot read " + what + " of " + length + " bytes at byte " + at + " of " + end);
         }
     }
 }

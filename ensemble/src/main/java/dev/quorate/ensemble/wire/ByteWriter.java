@@ -1,8 +1,8 @@
 package dev.quorate.ensemble.wire;
 
 import dev.quorate.ensemble.tree.model.Acl;
-import dev.quorate.ensemble.tree.model.Bytes;
 import dev.quorate.ensemble.tree.model.AuthIdentity;
+import dev.quorate.ensemble.tree.model.Bytes;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;

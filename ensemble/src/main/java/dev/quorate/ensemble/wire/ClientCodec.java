@@ -14,6 +14,7 @@ import io.netty.buffer.ByteBuf;
 public final class ClientCodec {
     /** The xid of watch events, which answer no request. */
     public static final int EVENT_XID = -1;
+
     public static final int PING_XID = -2;
     public static final int AUTH_XID = -4;
     public static final int SET_WATCHES_XID = -8;
@@ -39,8 +40,14 @@ public final class ClientCodec {
         Bytes password = in.readNullableBytes();
         boolean hasReadOnly = in.remaining() > 0;
         boolean readOnly = hasReadOnly && in.readBoolean();
-        return new ConnectRequest(protocolVersion, lastZxidSeen, timeoutMs, sessionId,
-                password == null ? Bytes.EMPTY : password, readOnly, hasReadOnly);
+        return new ConnectRequest(
+                protocolVersion,
+                lastZxidSeen,
+                timeoutMs,
+                sessionId,
+                password == null ? Bytes.EMPTY : password,
+                readOnly,
+                hasReadOnly);
     }
 
     public static void encodeConnect(ConnectResponse response, ByteBuf out) {

@@ -11,5 +11,11 @@ import dev.quorate.ensemble.tree.model.Bytes;
  * @param readOnly true if the client accepts a read-only server
  * @param hasReadOnly true if the client sent the read-only byte; old clients omit it and get a reply without it
  */
-public record ConnectRequest(int protocolVersion, long lastZxidSeen, int timeoutMs, long sessionId, Bytes password,
-        boolean readOnly, boolean hasReadOnly) {}
+public record ConnectRequest(
+        int protocolVersion,
+        long lastZxidSeen,
+        int timeoutMs,
+        long sessionId,
+        Bytes password,
+        boolean readOnly,
+        boolean hasReadOnly) {}

@@ -1,8 +1,8 @@
 package dev.quorate.ensemble.wire;
 
-import dev.quorate.ensemble.tree.model.ChildNames;
 import dev.quorate.ensemble.tree.model.Acl;
 import dev.quorate.ensemble.tree.model.Bytes;
+import dev.quorate.ensemble.tree.model.ChildNames;
 import dev.quorate.ensemble.tree.model.Stat;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;

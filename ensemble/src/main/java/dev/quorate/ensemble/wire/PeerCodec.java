@@ -115,8 +115,10 @@ public final class PeerCodec {
     /** Returns an upper bound on the encoded size, so that the buffer is allocated only once. */
     public static int sizeHint(Message message) {
         return switch (message) {
-            case Message.Propose m -> 16 + sum(m.entries(), e -> ENTRY_HEADER_BYTES + e.payload().size());
-            case Message.Records m -> 16 + sum(m.entries(), e -> ENTRY_HEADER_BYTES + e.payload().size());
+            case Message.Propose m ->
+                16 + sum(m.entries(), e -> ENTRY_HEADER_BYTES + e.payload().size());
+            case Message.Records m ->
+                16 + sum(m.entries(), e -> ENTRY_HEADER_BYTES + e.payload().size());
             case MemberMessage.Forward m -> 16 + sum(m.payloads(), p -> Integer.BYTES + p.size());
             case MemberMessage.Touch m -> 16 + m.sessions().length * Long.BYTES;
             case MemberMessage.SnapshotChunk m -> 32 + m.bytes().size();
@@ -141,16 +143,24 @@ public final class PeerCodec {
             case Message.BootstrapProposal m -> writeMembers(Kind.BOOTSTRAP_PROPOSAL, m.members(), out);
             case Message.InitialMembers m -> writeMembers(Kind.INITIAL_MEMBERS, m.members(), out);
             case Message.Ballot m -> writeBallot(m, out);
-            case Message.HasLeader m -> begin(Kind.HAS_LEADER, out).writeInt(m.leader()).writeLong(m.epoch());
+            case Message.HasLeader m ->
+                begin(Kind.HAS_LEADER, out).writeInt(m.leader()).writeLong(m.epoch());
             case Message.Lead m ->
-                begin(Kind.LEAD, out).writeLong(m.epoch()).writeBoolean(m.active()).writeLong(m.currentEpoch())
+                begin(Kind.LEAD, out)
+                        .writeLong(m.epoch())
+                        .writeBoolean(m.active())
+                        .writeLong(m.currentEpoch())
                         .writeLong(m.lastZxid());
             case Message.Resigned unused -> begin(Kind.RESIGNED, out);
             case Message.LearnerInfo m -> begin(Kind.LEARNER_INFO, out).writeLong(m.acceptedEpoch());
             case Message.NewEpoch m -> begin(Kind.NEW_EPOCH, out).writeLong(m.epoch());
             case Message.AckEpoch m ->
-                begin(Kind.ACK_EPOCH, out).writeLong(m.epoch()).writeBoolean(m.promised()).writeLong(m.currentEpoch())
-                        .writeLong(m.lastZxid()).writeLong(m.intactZxid());
+                begin(Kind.ACK_EPOCH, out)
+                        .writeLong(m.epoch())
+                        .writeBoolean(m.promised())
+                        .writeLong(m.currentEpoch())
+                        .writeLong(m.lastZxid())
+                        .writeLong(m.intactZxid());
             case Message.Diff m -> writeLongs(Kind.DIFF, m.epoch(), m.afterZxid(), out);
             case Message.Trunc m -> writeLongs(Kind.TRUNC, m.epoch(), m.zxid(), out);
             case Message.Snap m -> begin(Kind.SNAP, out).writeLong(m.epoch());
@@ -162,7 +172,8 @@ public final class PeerCodec {
             case Message.UpToDate m -> writeLongs(Kind.UP_TO_DATE, m.epoch(), m.committedZxid(), out);
             case Message.Ack m -> writeLongs(Kind.ACK, m.epoch(), m.zxid(), out);
             case Message.Commit m -> writeLongs(Kind.COMMIT, m.epoch(), m.zxid(), out);
-            case Message.HandOver m -> begin(Kind.HAND_OVER, out).writeLong(m.epoch()).writeInt(m.successor());
+            case Message.HandOver m ->
+                begin(Kind.HAND_OVER, out).writeLong(m.epoch()).writeInt(m.successor());
             case Message.Heartbeat m -> writeLongs(Kind.HEARTBEAT, m.epoch(), m.round(), out);
             case Message.Fetch m -> writeLongs(Kind.FETCH, m.afterZxid(), m.toZxid(), out);
             case Message.Records m -> writeEntries(Kind.RECORDS, m.afterZxid(), m.entries(), out);
@@ -174,18 +185,24 @@ public final class PeerCodec {
     private static void encodeShell(MemberMessage message, ByteBuf out) {
         switch (message) {
             case MemberMessage.Forward m -> {
-                begin(Kind.FORWARD, out).writeLong(m.firstSeq()).writeInt(m.payloads().size());
+                begin(Kind.FORWARD, out)
+                        .writeLong(m.firstSeq())
+                        .writeInt(m.payloads().size());
                 for (Payload payload : m.payloads()) {
                     writePayload(payload, out);
                 }
             }
             case MemberMessage.Touch m -> {
-                begin(Kind.TOUCH, out).writeLong(m.round()).writeBoolean(m.lowOnDiskSpace()).writeInt(m.sessions().length);
+                begin(Kind.TOUCH, out)
+                        .writeLong(m.round())
+                        .writeBoolean(m.lowOnDiskSpace())
+                        .writeInt(m.sessions().length);
                 for (long session : m.sessions()) {
                     out.writeLong(session);
                 }
             }
-            case MemberMessage.TouchAck m -> begin(Kind.TOUCH_ACK, out).writeLong(m.round()).writeBoolean(m.refusing());
+            case MemberMessage.TouchAck m ->
+                begin(Kind.TOUCH_ACK, out).writeLong(m.round()).writeBoolean(m.refusing());
             case MemberMessage.Capacity m -> begin(Kind.CAPACITY, out).writeLong(m.bytes());
             case MemberMessage.SyncRequest m -> begin(Kind.SYNC_REQUEST, out).writeLong(m.token());
             case MemberMessage.SyncReply m -> writeLongs(Kind.SYNC_REPLY, m.token(), m.zxid(), out);
@@ -216,7 +233,9 @@ public final class PeerCodec {
     }
 
     private static void writeBallot(Message.Ballot m, ByteBuf out) {
-        writeLongs(Kind.BALLOT, m.currentEpoch(), m.lastZxid(), out).writeBoolean(m.viable()).writeInt(m.vote())
+        writeLongs(Kind.BALLOT, m.currentEpoch(), m.lastZxid(), out)
+                .writeBoolean(m.viable())
+                .writeInt(m.vote())
                 .writeInt(m.heard().size());
         for (int id : m.heard()) {
             out.writeInt(id);

@@ -75,8 +75,8 @@ final class PeerReader {
     private int count(int minElementBytes) throws MalformedPacketException {
         int count = i32();
         if (count < 0 || count > in.readableBytes() / minElementBytes) {
-            throw new MalformedPacketException("A peer message declares " + count + " elements, but only " + in.readableBytes()
-                    + " bytes are left");
+            throw new MalformedPacketException("A peer message declares " + count + " elements, but only "
+                    + in.readableBytes() + " bytes are left");
         }
         return count;
     }

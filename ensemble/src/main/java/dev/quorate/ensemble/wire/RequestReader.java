@@ -7,8 +7,8 @@ import dev.quorate.ensemble.tree.model.ChildFilter;
 import dev.quorate.ensemble.tree.model.Command;
 import dev.quorate.ensemble.tree.model.CreateMode;
 import dev.quorate.ensemble.tree.model.ErrorCode;
-import dev.quorate.ensemble.tree.model.Request.ReplyShape;
 import dev.quorate.ensemble.tree.model.Request;
+import dev.quorate.ensemble.tree.model.Request.ReplyShape;
 import dev.quorate.ensemble.tree.model.WatcherType;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,13 +34,22 @@ final class RequestReader {
                         ? new Request.Malformed(ErrorCode.BAD_ARGUMENTS, "Unknown create mode")
                         : new Request.Write(containerOnlyByOpcode(opcode, create), shape(opcode));
             }
-            case OpCode.DELETE, OpCode.SET_DATA, OpCode.CHECK_NOT_EXISTS, OpCode.CREATE_IF_NOT_EXISTS,
-                    OpCode.REMOVE_RECURSIVE ->
-                new Request.Write(op(opcode, in), ReplyShape.PLAIN);
-            case OpCode.SET_ACL -> new Request.Write(new Command.SetAcl(in.readString(), in.readNullableAcl(),
-                    in.readInt()), ReplyShape.PLAIN);
-            case OpCode.RECONFIG -> new Request.Write(new Command.Reconfig(in.readNullableString(),
-                    in.readNullableString(), text(in.readNullableBytes()), in.readLong()), ReplyShape.PLAIN);
+            case OpCode.DELETE,
+                    OpCode.SET_DATA,
+                    OpCode.CHECK_NOT_EXISTS,
+                    OpCode.CREATE_IF_NOT_EXISTS,
+                    OpCode.REMOVE_RECURSIVE -> new Request.Write(op(opcode, in), ReplyShape.PLAIN);
+            case OpCode.SET_ACL ->
+                new Request.Write(
+                        new Command.SetAcl(in.readString(), in.readNullableAcl(), in.readInt()), ReplyShape.PLAIN);
+            case OpCode.RECONFIG ->
+                new Request.Write(
+                        new Command.Reconfig(
+                                in.readNullableString(),
+                                in.readNullableString(),
+                                text(in.readNullableBytes()),
+                                in.readLong()),
+                        ReplyShape.PLAIN);
             case OpCode.MULTI -> multi(in);
             case OpCode.EXISTS -> new Request.Exists(in.readString(), in.readBoolean());
             case OpCode.GET_DATA -> new Request.GetData(in.readString(), in.readBoolean());
@@ -56,10 +65,17 @@ final class RequestReader {
             case OpCode.GET_EPHEMERALS -> new Request.GetEphemerals(in.readNullableString());
             case OpCode.GET_ALL_CHILDREN_NUMBER -> new Request.GetAllChildrenNumber(in.readString());
             case OpCode.MULTI_READ -> multiRead(in);
-            case OpCode.SET_WATCHES -> new Request.SetWatches(in.readLong(), in.readStrings(), in.readStrings(),
-                    in.readStrings(), List.of(), List.of());
-            case OpCode.SET_WATCHES2 -> new Request.SetWatches(in.readLong(), in.readStrings(), in.readStrings(),
-                    in.readStrings(), in.readStrings(), in.readStrings());
+            case OpCode.SET_WATCHES ->
+                new Request.SetWatches(
+                        in.readLong(), in.readStrings(), in.readStrings(), in.readStrings(), List.of(), List.of());
+            case OpCode.SET_WATCHES2 ->
+                new Request.SetWatches(
+                        in.readLong(),
+                        in.readStrings(),
+                        in.readStrings(),
+                        in.readStrings(),
+                        in.readStrings(),
+                        in.readStrings());
             case OpCode.ADD_WATCH -> new Request.AddWatch(in.readString(), addWatchMode(in));
             case OpCode.REMOVE_WATCHES -> new Request.RemoveWatches(in.readString(), watcherType(in));
             case OpCode.CHECK_WATCHES -> new Request.CheckWatches(in.readString(), watcherType(in));
@@ -86,13 +102,15 @@ final class RequestReader {
         boolean keeperDialect = false;
         for (int opcode = multiHeader(in); opcode != OpCode.ERROR; opcode = multiHeader(in)) {
             keeperDialect |= opcode == OpCode.EXISTS || opcode == OpCode.FILTERED_LIST;
-            ops.add(switch (opcode) {
-                case OpCode.GET_DATA -> new Request.GetData(in.readString(), in.readBoolean());
-                case OpCode.GET_CHILDREN -> new Request.GetChildren(in.readString(), in.readBoolean(), false);
-                case OpCode.EXISTS -> new Request.Exists(in.readString(), in.readBoolean());
-                case OpCode.FILTERED_LIST -> filteredList(in);
-                default -> throw new MalformedPacketException("Opcode " + opcode + " is not allowed in a multiRead");
-            });
+            ops.add(
+                    switch (opcode) {
+                        case OpCode.GET_DATA -> new Request.GetData(in.readString(), in.readBoolean());
+                        case OpCode.GET_CHILDREN -> new Request.GetChildren(in.readString(), in.readBoolean(), false);
+                        case OpCode.EXISTS -> new Request.Exists(in.readString(), in.readBoolean());
+                        case OpCode.FILTERED_LIST -> filteredList(in);
+                        default ->
+                            throw new MalformedPacketException("Opcode " + opcode + " is not allowed in a multiRead");
+                    });
         }
         return new Request.MultiRead(ops, keeperDialect);
     }
@@ -123,7 +141,10 @@ final class RequestReader {
 
     private static Command.Op op(int opcode, ByteReader in) throws MalformedPacketException {
         return switch (opcode) {
-            case OpCode.CREATE, OpCode.CREATE2, OpCode.CREATE_CONTAINER, OpCode.CREATE_TTL,
+            case OpCode.CREATE,
+                    OpCode.CREATE2,
+                    OpCode.CREATE_CONTAINER,
+                    OpCode.CREATE_TTL,
                     OpCode.CREATE_IF_NOT_EXISTS -> {
                 Command.Create create = create(opcode, in);
                 if (create == null) {

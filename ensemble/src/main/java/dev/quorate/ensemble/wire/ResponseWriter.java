@@ -46,7 +46,9 @@ final class ResponseWriter {
 
     private static void multi(Response.Multi multi, ByteBuf out) {
         for (Response.Part part : multi.parts()) {
-            int error = part.response() instanceof Response.Failed failed ? failed.error().code() : 0;
+            int error = part.response() instanceof Response.Failed failed
+                    ? failed.error().code()
+                    : 0;
             multiHeader(opcode(part.kind()), false, error, out);
             if (part.kind() == Response.Kind.ERROR) {
                 out.writeInt(error);

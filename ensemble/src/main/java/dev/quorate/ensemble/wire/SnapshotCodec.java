@@ -223,14 +223,20 @@ public final class SnapshotCodec {
             case HEADER -> {
                 int format = in.readInt();
                 if (format != FORMAT) {
-                    throw new MalformedPacketException("Unsupported snapshot format " + format + "; this build supports " + FORMAT);
+                    throw new MalformedPacketException(
+                            "Unsupported snapshot format " + format + "; this build supports " + FORMAT);
                 }
-                yield new SnapshotRecord.Header(in.readLong(), in.readLong(), in.readLong(),
-                        in.readString(), new Bytes(in.readBytes().toArray()),
+                yield new SnapshotRecord.Header(
+                        in.readLong(),
+                        in.readLong(),
+                        in.readLong(),
+                        in.readString(),
+                        new Bytes(in.readBytes().toArray()),
                         ConfigurationCodec.readNullable(in));
             }
-            case ORIGIN -> new SnapshotRecord.OriginRow(
-                    new OriginSeq(new Origin(in.readInt(), in.readLong(), in.readLong()), in.readLong()));
+            case ORIGIN ->
+                new SnapshotRecord.OriginRow(
+                        new OriginSeq(new Origin(in.readInt(), in.readLong(), in.readLong()), in.readLong()));
             case SESSION -> new SnapshotRecord.SessionRow(new Session(in.readLong(), in.readInt(), in.readInt()));
             case SIZE_LIMIT -> new SnapshotRecord.SizeLimitRow(in.readInt(), in.readLong());
             case ZNODE -> readZnode(0, in);
@@ -255,7 +261,22 @@ public final class SnapshotCodec {
         long ephemeralOwner = in.readLong();
         boolean container = in.readBoolean();
         List<Acl> acl = in.readBoolean() ? Acl.OPEN : in.readAcl();
-        return new SnapshotRecord.Znode(id, parent, name, czxid, mzxid, pzxid, ctimeMs, mtimeMs, version,
-                createdChildren, aversion, ephemeralOwner, container, acl, in.readNullableBytes(), ttlMs);
+        return new SnapshotRecord.Znode(
+                id,
+                parent,
+                name,
+                czxid,
+                mzxid,
+                pzxid,
+                ctimeMs,
+                mtimeMs,
+                version,
+                createdChildren,
+                aversion,
+                ephemeralOwner,
+                container,
+                acl,
+                in.readNullableBytes(),
+                ttlMs);
     }
 }

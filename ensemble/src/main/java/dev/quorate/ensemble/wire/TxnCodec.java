@@ -135,7 +135,8 @@ public final class TxnCodec {
         ByteReader in = new ByteReader(payload.bytes(), 0, payload.size());
         byte format = in.readByte();
         if (format != FORMAT) {
-            throw new MalformedPacketException("Unsupported transaction format " + format + "; this build supports " + FORMAT);
+            throw new MalformedPacketException(
+                    "Unsupported transaction format " + format + "; this build supports " + FORMAT);
         }
         Origin origin = new Origin(decodeOriginId(in.readInt()), in.readLong(), in.readLong());
         long seq = in.readLong();
@@ -387,20 +388,21 @@ public final class TxnCodec {
 
     private static Command readCommand(int type, ByteReader in) throws MalformedPacketException {
         return switch (type) {
-            case BOOTSTRAP -> new Command.Bootstrap(in.readInt(), in.readString(), in.readBytes(),
-                    ConfigurationCodec.readMembers(in));
+            case BOOTSTRAP ->
+                new Command.Bootstrap(
+                        in.readInt(), in.readString(), in.readBytes(), ConfigurationCodec.readMembers(in));
             case SET_ACL -> new Command.SetAcl(in.readString(), in.readAcl(), in.readInt());
             case CREATE_SESSION -> new Command.CreateSession(in.readInt());
             case ATTACH_SESSION -> new Command.AttachSession(in.readLong(), in.readBytes());
             case CLOSE_SESSION -> new Command.CloseSession(in.readLong(), in.readBoolean());
             case DELETE_CONTAINER -> new Command.DeleteContainer(in.readString());
-            case RECONFIG -> reconfig(in.readString(), in.readString(), in.readBoolean(), in.readString(),
-                    in.readLong());
+            case RECONFIG ->
+                reconfig(in.readString(), in.readString(), in.readBoolean(), in.readString(), in.readLong());
             case ANNOUNCE_CAPACITY -> new Command.AnnounceCapacity(in.readLong());
             case RAISE_LEVEL -> new Command.RaiseLevel(in.readInt());
             case JOINT -> new Command.Joint(in.readLong(), ConfigurationCodec.read(in));
-            case FINAL -> new Command.Final(in.readLong(), in.readInt(), in.readInt(),
-                    ConfigurationCodec.readMembers(in));
+            case FINAL ->
+                new Command.Final(in.readLong(), in.readInt(), in.readInt(), ConfigurationCodec.readMembers(in));
             case ABANDON -> new Command.Abandon(in.readLong(), error(in.readInt()));
             case RECOVER -> new Command.Recover(in.readInt(), in.readInt(), ConfigurationCodec.readMembers(in));
             case MULTI -> {
@@ -438,8 +440,8 @@ public final class TxnCodec {
                 if (mode == null) {
                     throw new MalformedPacketException("Unknown create mode " + flag);
                 }
-                yield new Command.Create(path, data, acl, mode,
-                        type == CREATE_TTL ? in.readLong() : Command.Create.NO_TTL);
+                yield new Command.Create(
+                        path, data, acl, mode, type == CREATE_TTL ? in.readLong() : Command.Create.NO_TTL);
             }
             case DELETE -> new Command.Delete(in.readString(), in.readInt());
             case SET_DATA -> new Command.SetData(in.readString(), in.readNullableBytes(), in.readInt());

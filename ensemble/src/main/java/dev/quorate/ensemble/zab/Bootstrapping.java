@@ -19,6 +19,7 @@ final class Bootstrapping implements Role {
     private final long startedMs;
     /** The proposal of each other voter on its current link. */
     private final TreeMap<Integer, List<InitialMember>> proposals = new TreeMap<>();
+
     private @Nullable List<InitialMember> proposed;
     private @Nullable List<InitialMember> saving;
 
@@ -60,8 +61,11 @@ final class Bootstrapping implements Role {
     /** A bootstrapped peer would send the initial members and end this role. Without one, no peer has data. */
     @Override
     public ForcedRecoveryResult evaluateRestore() {
-        boolean waitedLongEnough = context.nowMs() - startedMs > 2 * context.settings().peerTimeoutMs();
-        return waitedLongEnough && context.links().all().stream().noneMatch(link -> link.info().bootstrapped())
+        boolean waitedLongEnough =
+                context.nowMs() - startedMs > 2 * context.settings().peerTimeoutMs();
+        return waitedLongEnough
+                        && context.links().all().stream()
+                                .noneMatch(link -> link.info().bootstrapped())
                 ? new ForcedRecoveryResult.Restorable()
                 : new ForcedRecoveryResult.Undecided();
     }

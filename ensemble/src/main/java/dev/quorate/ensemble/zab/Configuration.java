@@ -51,12 +51,14 @@ public record Configuration(
     }
 
     private static List<ConfigMember> sorted(List<ConfigMember> members, int highestId) {
-        List<ConfigMember> sorted = members.stream().sorted(Comparator.comparingInt(ConfigMember::id)).toList();
+        List<ConfigMember> sorted = members.stream()
+                .sorted(Comparator.comparingInt(ConfigMember::id))
+                .toList();
         long last = Long.MIN_VALUE;
         for (ConfigMember member : sorted) {
             if (!MemberIds.isValid(member.id()) || member.id() <= last || member.id() > highestId) {
-                throw new IllegalArgumentException("Invalid member id " + member.id()
-                        + ": ids must be positive, unique and at most " + highestId);
+                throw new IllegalArgumentException(
+                        "Invalid member id " + member.id() + ": ids must be positive, unique and at most " + highestId);
             }
             last = member.id();
         }
@@ -141,17 +143,25 @@ public record Configuration(
             return members;
         }
         Stream<ConfigMember> leaving = members.stream().filter(member -> find(next, member.id()) == null);
-        return Stream.concat(leaving, next.stream()).sorted(Comparator.comparingInt(ConfigMember::id)).toList();
+        return Stream.concat(leaving, next.stream())
+                .sorted(Comparator.comparingInt(ConfigMember::id))
+                .toList();
     }
 
     /** Returns the ids of the voters, ascending. While joint, these are the old voters. */
     public List<Integer> voters() {
-        return members.stream().filter(ConfigMember::voter).map(ConfigMember::id).toList();
+        return members.stream()
+                .filter(ConfigMember::voter)
+                .map(ConfigMember::id)
+                .toList();
     }
 
     /** Returns the ids of the observers, ascending. While joint, these are the old observers. */
     public List<Integer> observers() {
-        return members.stream().filter(member -> !member.voter()).map(ConfigMember::id).toList();
+        return members.stream()
+                .filter(member -> !member.voter())
+                .map(ConfigMember::id)
+                .toList();
     }
 
     /** Returns whether the voters that meet a condition are a majority: while joint, of both old and new. */

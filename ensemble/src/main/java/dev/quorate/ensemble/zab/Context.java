@@ -18,8 +18,12 @@ final class Context {
     private final MembershipState membership;
     private final Candidacy candidacy;
 
-    Context(PeerSettings settings, List<ConfigMember> configuredMembers, RecoveredState recovered,
-            List<ConfigurationAt> configurations, LongSupplier random) {
+    Context(
+            PeerSettings settings,
+            List<ConfigMember> configuredMembers,
+            RecoveredState recovered,
+            List<ConfigurationAt> configurations,
+            LongSupplier random) {
         this.settings = settings;
         this.random = random;
         this.log = new LogState(settings, effects, History.of(settings, recovered, configurations));

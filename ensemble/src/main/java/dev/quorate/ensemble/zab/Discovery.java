@@ -12,7 +12,8 @@ final class Discovery implements LeaderPhase {
         this.context = context;
         this.learners = learners;
         this.promises = new EpochQuorum(context.configuration());
-        promises.recordAcceptedEpoch(context.id(), context.settings().incarnation(), context.epochs().accepted());
+        promises.recordAcceptedEpoch(
+                context.id(), context.settings().incarnation(), context.epochs().accepted());
     }
 
     @Override

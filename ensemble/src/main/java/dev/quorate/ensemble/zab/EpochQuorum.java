@@ -65,9 +65,10 @@ final class EpochQuorum {
     }
 
     boolean isEstablished() {
-        return epoch > 0 && configuration.isQuorum((id, incarnation) -> {
-            VoterState state = voters.get(id);
-            return hasIncarnation(state, incarnation) && state != null && state.promised();
-        });
+        return epoch > 0
+                && configuration.isQuorum((id, incarnation) -> {
+                    VoterState state = voters.get(id);
+                    return hasIncarnation(state, incarnation) && state != null && state.promised();
+                });
     }
 }

@@ -14,6 +14,7 @@ final class EpochState {
     private long acceptedEpoch;
     /** The epoch whose history this member holds. */
     private long currentEpoch;
+
     private long heardEpoch;
     private long heardGeneration;
 
@@ -59,7 +60,8 @@ final class EpochState {
 
     /** Returns the highest epoch that this member has accepted, has heard of, or has log entries from. */
     long highestKnown() {
-        return Math.max(Math.max(heardEpoch, acceptedEpoch), Zxid.epoch(log.history().reportedZxid()));
+        return Math.max(
+                Math.max(heardEpoch, acceptedEpoch), Zxid.epoch(log.history().reportedZxid()));
     }
 
     /** Records a peer's epoch, which this member must exceed when it next proposes one. */

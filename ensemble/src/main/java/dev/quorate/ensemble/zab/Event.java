@@ -39,8 +39,7 @@ public sealed interface Event {
      *
      * @param configurations the configurations in the history, ascending, starting with the snapshot's if there is one
      */
-    record Repaired(long generation, RecoveredState whole,
-            List<ConfigurationAt> configurations) implements Event {}
+    record Repaired(long generation, RecoveredState whole, List<ConfigurationAt> configurations) implements Event {}
 
     /** Everything appended up to {@code zxid} is durable on this member's disk. Cumulative. */
     record Appended(long generation, long zxid) implements Event {}
@@ -72,7 +71,10 @@ public sealed interface Event {
      *
      * @param configuration the configuration at {@code zxid}; null for a snapshot of an empty tree
      */
-    record SnapshotStaged(long generation, long zxid, long lastTimeMs,
+    record SnapshotStaged(
+            long generation,
+            long zxid,
+            long lastTimeMs,
             @Nullable Configuration configuration) implements Event {}
 
     /** Old segments were purged, so the log is complete only after {@code floorZxid}. */

@@ -36,6 +36,7 @@ final class Following implements Role {
     private @Nullable History staged;
     /** The zxid last reported to the leader, after which its DIFF must start. */
     private long syncFromZxid;
+
     private long newLeaderZxid;
     private long commitTarget;
     private boolean upToDate;
@@ -109,10 +110,16 @@ final class Following implements Role {
 
     /** Returns whether this member could be elected by the looking voters that hear it. */
     private boolean isElectable() {
-        lookingPeers.values().removeIf(ballotMs -> context.nowMs() - ballotMs > context.settings().peerTimeoutMs());
-        return context.membership().isVoter() && context.candidacy().mayBeCandidate()
-                && context.configuration().isQuorum((id, incarnation) -> context.isSelf(id, incarnation)
-                        || (lookingPeers.containsKey(id) && context.links().get(id, incarnation) != null));
+        lookingPeers
+                .values()
+                .removeIf(ballotMs ->
+                        context.nowMs() - ballotMs > context.settings().peerTimeoutMs());
+        return context.membership().isVoter()
+                && context.candidacy().mayBeCandidate()
+                && context.configuration()
+                        .isQuorum((id, incarnation) -> context.isSelf(id, incarnation)
+                                || (lookingPeers.containsKey(id)
+                                        && context.links().get(id, incarnation) != null));
     }
 
     private Next disconnectLeader(String reason) {
@@ -166,17 +173,18 @@ final class Following implements Role {
             case Message.Diff m -> expectsSyncMessage(m.epoch()) ? onDiff(m.afterZxid()) : rejectUnexpected("Diff");
             case Message.Trunc m -> expectsSyncMessage(m.epoch()) ? onTrunc(m.zxid()) : rejectUnexpected("Trunc");
             case Message.Snap m -> expectsSyncMessage(m.epoch()) ? onSnap() : rejectUnexpected("Snap");
-            case Message.Propose m -> expectsBroadcastMessage(m.epoch())
-                ? onPropose(m.entries()) : rejectUnexpected("Propose");
-            case Message.NewLeader m -> expectsSyncMessage(m.epoch())
-                ? onNewLeader(m.zxid()) : rejectUnexpected("NewLeader");
-            case Message.UpToDate m -> expectsBroadcastMessage(m.epoch())
-                ? onUpToDate(m.committedZxid()) : rejectUnexpected("UpToDate");
+            case Message.Propose m ->
+                expectsBroadcastMessage(m.epoch()) ? onPropose(m.entries()) : rejectUnexpected("Propose");
+            case Message.NewLeader m ->
+                expectsSyncMessage(m.epoch()) ? onNewLeader(m.zxid()) : rejectUnexpected("NewLeader");
+            case Message.UpToDate m ->
+                expectsBroadcastMessage(m.epoch()) ? onUpToDate(m.committedZxid()) : rejectUnexpected("UpToDate");
             case Message.HandOver m ->
                 expectsBroadcastMessage(m.epoch())
-                        ? Next.Look.handedOverTo(m.successor()) : rejectUnexpected("HandOver");
-            case Message.Commit m -> expectsBroadcastMessage(m.epoch())
-                ? onCommit(m.zxid()) : rejectUnexpected("Commit");
+                        ? Next.Look.handedOverTo(m.successor())
+                        : rejectUnexpected("HandOver");
+            case Message.Commit m ->
+                expectsBroadcastMessage(m.epoch()) ? onCommit(m.zxid()) : rejectUnexpected("Commit");
         };
     }
 
@@ -194,7 +202,8 @@ final class Following implements Role {
     }
 
     private Next rejectUnexpected(String message) {
-        return disconnectLeader("leader " + MemberIds.number(leader.peer()) + " sent an unexpected " + message + " in phase " + phase);
+        return disconnectLeader(
+                "leader " + MemberIds.number(leader.peer()) + " sent an unexpected " + message + " in phase " + phase);
     }
 
     private Next onHeartbeat(Message.Heartbeat message) {
@@ -234,9 +243,10 @@ final class Following implements Role {
         epoch = newEpoch;
         History history = context.history();
         syncFromZxid = history.lastZxid();
-        context.send(leader, new Message.AckEpoch(newEpoch, promised, context.epochs()
-                .current(), history.reportedZxid(),
-                history.lastZxid()));
+        context.send(
+                leader,
+                new Message.AckEpoch(
+                        newEpoch, promised, context.epochs().current(), history.reportedZxid(), history.lastZxid()));
         return Next.STAY;
     }
 
@@ -293,8 +303,9 @@ final class Following implements Role {
             // Do not truncate yet. If this leader fails, the readable log entries after the damage are still needed.
             return requestSyncFrom(end);
         }
-        Invariants.check(end >= context.history()
-                .committedZxid(), "The leader requested the truncation of committed log entries");
+        Invariants.check(
+                end >= context.history().committedZxid(),
+                "The leader requested the truncation of committed log entries");
         phase = Phase.TRUNCATING;
         context.emit(new Effect.Truncate(context.generation(), end));
         return Next.STAY;
@@ -330,7 +341,10 @@ final class Following implements Role {
     public Next onSnapshotStaged(Event.SnapshotStaged snapshot) {
         if (phase == Phase.STAGING) {
             staged = History.ofSnapshot(
-                    context.settings(), snapshot.zxid(), snapshot.lastTimeMs(), snapshot.configuration(),
+                    context.settings(),
+                    snapshot.zxid(),
+                    snapshot.lastTimeMs(),
+                    snapshot.configuration(),
                     context.history().committedZxid());
             return requestSyncFrom(snapshot.zxid());
         }

@@ -34,16 +34,22 @@ final class ForcedRecovery {
     /** Returns a refusal if this member cannot recover regardless of which members are lost, otherwise null. */
     static @Nullable ForcedRecoveryResult checkEligibility(Context context) {
         if (context.configuration().member(context.id()) == null) {
-            return refused(Reason.NOT_A_MEMBER, "This server is not a member. Send the request to one of "
-                    + context.configuration().all().stream().map(ConfigMember::id).toList());
+            return refused(
+                    Reason.NOT_A_MEMBER,
+                    "This server is not a member. Send the request to one of "
+                            + context.configuration().all().stream()
+                                    .map(ConfigMember::id)
+                                    .toList());
         }
         // Log entries without a current epoch come from an interrupted resynchronization.
         if (context.history().lastZxid() == Zxid.NONE || context.epochs().current() == 0) {
             return refused(Reason.DAMAGED, "This member has no data to recover from. Try another member");
         }
         return context.history().isDamaged()
-                ? refused(Reason.DAMAGED, "The log of this member is damaged. Try another member, or restore an"
-                        + " intact copy of the data directory")
+                ? refused(
+                        Reason.DAMAGED,
+                        "The log of this member is damaged. Try another member, or restore an"
+                                + " intact copy of the data directory")
                 : null;
     }
 
@@ -57,9 +63,11 @@ final class ForcedRecovery {
         for (Link link : context.links().all()) {
             Message.Ballot ballot = ballots.get(link.peer());
             if (ballot != null && ballot.currentEpoch() > 0) {
-                return refused(Reason.MEMBER_NEWER,
-                        "Only quarantined data is available here, and member " + MemberIds.number(link.peer()) + " has data of its own."
-                        + " Send the request to that member. If it cannot recover, stop it and declare it lost");
+                return refused(
+                        Reason.MEMBER_NEWER,
+                        "Only quarantined data is available here, and member " + MemberIds.number(link.peer())
+                                + " has data of its own."
+                                + " Send the request to that member. If it cannot recover, stop it and declare it lost");
             }
             silent |= ballot == null;
         }
@@ -85,19 +93,29 @@ final class ForcedRecovery {
     ForcedRecoveryResult decide() {
         List<Integer> alive = lost.stream().filter(this::isAlive).toList();
         if (!alive.isEmpty()) {
-            return refused(Reason.MEMBER_ALIVE, "Members " + MemberIds.numbers(alive) + " are not lost: they are connected to this"
-                    + " member. Stop them first if their data is to be discarded");
+            return refused(
+                    Reason.MEMBER_ALIVE,
+                    "Members " + MemberIds.numbers(alive) + " are not lost: they are connected to this"
+                            + " member. Stop them first if their data is to be discarded");
         }
         if (context.configuration().isQuorum(this::mayCount)) {
-            return refused(Reason.QUORUM_LEFT, "Recovery is not needed while a quorum is left: start its members, and"
-                    + " they will elect a leader. If their data is permanently gone, declare them lost");
+            return refused(
+                    Reason.QUORUM_LEFT,
+                    "Recovery is not needed while a quorum is left: start its members, and"
+                            + " they will elect a leader. If their data is permanently gone, declare them lost");
         }
         List<ConfigMember> survivors = context.configuration().all().stream()
-                .filter(member -> member.id() != context.id() && !lost.contains(member.id())).toList();
-        List<Integer> missing = survivors.stream().map(ConfigMember::id).filter(id -> !heard.contains(id)).toList();
+                .filter(member -> member.id() != context.id() && !lost.contains(member.id()))
+                .toList();
+        List<Integer> missing = survivors.stream()
+                .map(ConfigMember::id)
+                .filter(id -> !heard.contains(id))
+                .toList();
         if (!missing.isEmpty()) {
-            return refused(Reason.MEMBER_MISSING, "Members " + MemberIds.numbers(missing) + " are not connected to this member and may"
-                    + " have newer data. Start them, or declare them lost");
+            return refused(
+                    Reason.MEMBER_MISSING,
+                    "Members " + MemberIds.numbers(missing) + " are not connected to this member and may"
+                            + " have newer data. Start them, or declare them lost");
         }
         return compareHistories(survivors);
     }
@@ -128,11 +146,13 @@ final class ForcedRecovery {
                 return new ForcedRecoveryResult.Undecided(); // That member may have a leader, or become one.
             }
             if (own.compareTo(new Vote(ballot.currentEpoch(), ballot.lastZxid(), member.id())) < 0) {
-                return refused(Reason.MEMBER_NEWER, "Member " + MemberIds.number(member.id()) + " has data up to "
-                        + Zxid.text(ballot.lastZxid()) + ", and this member up to "
-                        + Zxid.text(own.lastZxid()) + ". Recovery uses the newest data, and the highest"
-                        + " id breaks a tie. Send the request to that member. If it cannot recover, stop it and"
-                        + " declare it lost");
+                return refused(
+                        Reason.MEMBER_NEWER,
+                        "Member " + MemberIds.number(member.id()) + " has data up to "
+                                + Zxid.text(ballot.lastZxid()) + ", and this member up to "
+                                + Zxid.text(own.lastZxid()) + ". Recovery uses the newest data, and the highest"
+                                + " id breaks a tie. Send the request to that member. If it cannot recover, stop it and"
+                                + " declare it lost");
             }
         }
         return new ForcedRecoveryResult.Possible(recoveredConfiguration(survivors));

@@ -36,8 +36,11 @@ final class HandOver {
 
     /** Returns whether a learner is an eligible, in-sync voter that keeps its vote after any change in progress. */
     boolean isEligibleSuccessor(Learner learner) {
-        return !exceptTo.contains(learner.id()) && learner.isSynced() && learner.countsIn(epoch)
-                && context.configuration().remainsVoter(learner.id(), learner.link().info().incarnation());
+        return !exceptTo.contains(learner.id())
+                && learner.isSynced()
+                && learner.countsIn(epoch)
+                && context.configuration()
+                        .remainsVoter(learner.id(), learner.link().info().incarnation());
     }
 
     boolean isToItself() {

@@ -21,6 +21,7 @@ final class History {
     private long floorZxid;
     /** The last zxid of each epoch before that of {@link #lastZxid}, starting with the floor. */
     private final List<Long> closedEpochs;
+
     private final Tail tail;
     private long lastZxid;
     private long lastTimeMs;
@@ -30,6 +31,7 @@ final class History {
     private final PeerSettings.Configurations finder;
     /** The last committed configuration, followed by the uncommitted ones in log order. */
     private final List<ConfigurationAt> configurations = new ArrayList<>();
+
     private boolean beginsWithSnapshot;
     /** The ranges after {@link #lastZxid} that were lost to disk damage. */
     private List<Hole> holes = List.of();
@@ -92,7 +94,10 @@ final class History {
      * log entries that are not committed, because they are applied to the staged tree on arrival.
      */
     static History ofSnapshot(
-            PeerSettings settings, long zxid, long lastTimeMs, @Nullable Configuration configuration,
+            PeerSettings settings,
+            long zxid,
+            long lastTimeMs,
+            @Nullable Configuration configuration,
             long committedZxid) {
         History history = new History(settings, zxid, List.of(), zxid, lastTimeMs);
         if (configuration != null) {

@@ -21,13 +21,16 @@ final class IncarnationMismatch {
      */
     static @Nullable Exclusion detect(Context context, @Nullable String dataLoss, boolean inSync) {
         boolean hasOtherDisk = context.membership().isBootstrapped()
-                && context.configuration().hasOtherIncarnation(context.id(), context.settings().incarnation());
+                && context.configuration()
+                        .hasOtherIncarnation(context.id(), context.settings().incarnation());
         boolean resynchronized = context.history().lastZxid() != Zxid.NONE;
-        if (!hasOtherDisk && (dataLoss == null || resynchronized || context.membership().isVoter())) {
+        if (!hasOtherDisk
+                && (dataLoss == null || resynchronized || context.membership().isVoter())) {
             return null;
         }
         return inSync
                 ? new Exclusion.AwaitingReadmission(context.id(), dataLoss)
-                : new Exclusion.AwaitingResync(context.id(), dataLoss, context.configuration().voters());
+                : new Exclusion.AwaitingResync(
+                        context.id(), dataLoss, context.configuration().voters());
     }
 }

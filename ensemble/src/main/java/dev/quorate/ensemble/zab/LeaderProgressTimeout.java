@@ -7,6 +7,7 @@ package dev.quorate.ensemble.zab;
 final class LeaderProgressTimeout {
     /** Peer timeouts allowed for discovery, in which the leader and then its followers each write an epoch file. */
     private static final int SAVING_TIMEOUTS = 10;
+
     private static final int MAX_DOUBLINGS = 3;
 
     private final Context context;

@@ -88,7 +88,8 @@ final class Leading implements Role {
 
     @Override
     public Next onTick() {
-        learners.silent().forEach(learner -> disconnect(learner, "learner " + MemberIds.number(learner.id()) + " timed out"));
+        learners.silent()
+                .forEach(learner -> disconnect(learner, "learner " + MemberIds.number(learner.id()) + " timed out"));
         if (hasFailed()) {
             return new Next.Look(!isActivated());
         }
@@ -111,8 +112,9 @@ final class Leading implements Role {
     private boolean hasFailed() {
         return switch (phase) {
             case Discovery discovery -> progressTimeout.hasExpiredInDiscovery(discovery.epoch());
-            case Synchronization syncing -> hasLostQuorum()
-                    || progressTimeout.hasExpiredInSynchronization(syncing.epoch(), syncing.isOwnEpochSaved());
+            case Synchronization syncing ->
+                hasLostQuorum()
+                        || progressTimeout.hasExpiredInSynchronization(syncing.epoch(), syncing.isOwnEpochSaved());
             case Broadcast unused -> hasLostQuorum();
         };
     }
@@ -337,7 +339,9 @@ final class Leading implements Role {
         if (phase instanceof Synchronization syncing) {
             activateIfSynchronized(syncing);
         } else if (isActivated()) {
-            context.send(learner.link(), new Message.UpToDate(phase.epoch(), context.history().committedZxid()));
+            context.send(
+                    learner.link(),
+                    new Message.UpToDate(phase.epoch(), context.history().committedZxid()));
             advanceCommit();
         }
         return Next.STAY;

@@ -35,7 +35,8 @@ final class LearnerSync {
     }
 
     private boolean hasOtherDisk(Learner learner) {
-        return context.configuration().hasOtherIncarnation(learner.id(), learner.link().info().incarnation());
+        return context.configuration()
+                .hasOtherIncarnation(learner.id(), learner.link().info().incarnation());
     }
 
     /** Starts synchronizing a learner whose history, or staged snapshot, ends at {@code lastZxid}. */
@@ -72,11 +73,10 @@ final class LearnerSync {
         boolean fitsInMemory = history.tailCovers(sent)
                 && (history.tailBytesAfter(sent) <= memoryLimitBytes || history.durableZxid() <= sent);
         if (!fitsInMemory) {
-            Invariants.check(history.durableZxid() > sent,
-                    "Log entries were evicted from memory before they were durable");
+            Invariants.check(
+                    history.durableZxid() > sent, "Log entries were evicted from memory before they were durable");
             learner.beginDiskRound();
-            context.emit(
-                    new Effect.SendHistory(learner.id(), learner.link().id(), epoch, sent, history.durableZxid()));
+            context.emit(new Effect.SendHistory(learner.id(), learner.link().id(), epoch, sent, history.durableZxid()));
             return;
         }
         finish(learner);
@@ -96,7 +96,9 @@ final class LearnerSync {
     private void finish(Learner learner) {
         History history = context.history();
         while (learner.sentZxid() < history.lastZxid()) {
-            propose(learner, history.tailAfter(learner.sentZxid(), context.settings().batchBytes()));
+            propose(
+                    learner,
+                    history.tailAfter(learner.sentZxid(), context.settings().batchBytes()));
         }
         learner.state(Learner.State.STREAMING);
         context.send(learner.link(), new Message.NewLeader(epoch, history.lastZxid()));

@@ -63,8 +63,9 @@ final class Learners {
 
     /** Returns whether the leader and the learners that count in this epoch form a quorum. */
     boolean areQuorum(long epoch) {
-        return context.configuration().isQuorum((voter, incarnation) -> context.isSelf(voter, incarnation)
-                || counting(voter, incarnation, epoch) != null);
+        return context.configuration()
+                .isQuorum((voter, incarnation) ->
+                        context.isSelf(voter, incarnation) || counting(voter, incarnation, epoch) != null);
     }
 
     /** Returns whether the leader and the counting learners that were sent its whole history form a quorum. */
@@ -78,8 +79,10 @@ final class Learners {
     /** Returns whether a learner that has acknowledged uncommitted log entries could be elected by looking voters. */
     boolean haveSuccessor() {
         long sinceMs = context.nowMs() - context.settings().peerTimeoutMs();
-        return byId.values().stream().anyMatch(learner -> learner.isSynced() && learner.electableMs() >= sinceMs
-                && learner.ackedZxid() > context.history().committedZxid());
+        return byId.values().stream()
+                .anyMatch(learner -> learner.isSynced()
+                        && learner.electableMs() >= sinceMs
+                        && learner.ackedZxid() > context.history().committedZxid());
     }
 
     void send(Predicate<Learner> recipients, Message.Protocol message) {
@@ -104,8 +107,8 @@ final class Learners {
     /** Returns the learner with this disk if its acknowledgments count in this epoch, otherwise null. */
     private @Nullable Learner counting(int id, long incarnation, long epoch) {
         Learner learner = byId.get(id);
-        boolean counts = learner != null && learner.link().info().incarnation() == incarnation
-                && learner.countsIn(epoch);
+        boolean counts =
+                learner != null && learner.link().info().incarnation() == incarnation && learner.countsIn(epoch);
         return counts ? learner : null;
     }
 
@@ -130,11 +133,14 @@ final class Learners {
         List<PeerView.LearnerView> views = new ArrayList<>();
         for (Learner learner : byId.values()) {
             PeerInfo info = learner.link().info();
-            views.add(
-                    new PeerView.LearnerView(
-                            learner.id(), info.incarnation(), info.level(), context.membership()
-                                    .isVoter(learner.link()),
-                            learner.isSynced(), learner.countsIn(epoch), learner.ackedZxid()));
+            views.add(new PeerView.LearnerView(
+                    learner.id(),
+                    info.incarnation(),
+                    info.level(),
+                    context.membership().isVoter(learner.link()),
+                    learner.isSynced(),
+                    learner.countsIn(epoch),
+                    learner.ackedZxid()));
         }
         return views;
     }

@@ -19,6 +19,7 @@ final class LogRepair {
     private List<Hole> holes;
     /** The peers that could not supply the first hole. Once all have failed, they are retried after a delay. */
     private final TreeSet<Integer> exhaustedPeers = new TreeSet<>();
+
     private @Nullable Link asked;
     private long askedMs;
     private long askAgainMs = NEVER;

@@ -10,6 +10,7 @@ final class LogState {
     private History history;
     /** The staged history that a pending {@link Effect.SaveEpochs} installs on disk, even if its role ends first. */
     private @Nullable History installing;
+
     private long committedEpoch;
 
     LogState(PeerSettings settings, Effects effects, History history) {

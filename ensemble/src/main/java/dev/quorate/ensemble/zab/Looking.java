@@ -30,16 +30,19 @@ final class Looking implements Role {
     private final long viableFromMs;
     /** The member that the former leader handed over or yielded to; 0 if there is none or it does not lead. */
     private int successor;
+
     private final boolean handedOver;
     private final long successorUntilMs;
     /** Leader announcements that are deferred until the log is flushed or a repair write completes. */
     private final TreeMap<Integer, Message.Lead> deferredAnnouncements = new TreeMap<>();
     /** The latest ballot of each looking peer on its current link. */
     private final TreeMap<Integer, Message.Ballot> ballots = new TreeMap<>();
+
     private Message.@Nullable Ballot ownBallot;
     private boolean fenced;
     /** Non-null if this member's history is damaged and the log is flushed. */
     private @Nullable LogRepair repair;
+
     private long agreedSinceMs = NEVER;
     private long nextBallotMs;
 
@@ -79,7 +82,9 @@ final class Looking implements Role {
         if (context.history().isDamaged()) {
             repair = new LogRepair(context);
         }
-        if (successor == context.id() && context.membership().isVoter() && context.candidacy().acceptsHandOver()) {
+        if (successor == context.id()
+                && context.membership().isVoter()
+                && context.candidacy().acceptsHandOver()) {
             return new Next.Lead();
         }
         Next next = handleDeferredAnnouncements();
@@ -121,7 +126,9 @@ final class Looking implements Role {
 
     /** Returns whether the successor may still announce itself. The election is postponed until then. */
     private boolean awaitsSuccessor() {
-        return successor != 0 && successor != context.id() && context.links().get(successor) != null
+        return successor != 0
+                && successor != context.id()
+                && context.links().get(successor) != null
                 && context.nowMs() < successorUntilMs;
     }
 
@@ -138,8 +145,9 @@ final class Looking implements Role {
         if (repair != null) {
             return repair.exclusion();
         }
-        return context.epochs().isSuperseded() && context.history()
-                .lastZxid() != Zxid.NONE ? new Exclusion.Superseded() : null;
+        return context.epochs().isSuperseded() && context.history().lastZxid() != Zxid.NONE
+                ? new Exclusion.Superseded()
+                : null;
     }
 
     @Override
@@ -159,8 +167,9 @@ final class Looking implements Role {
 
     @Override
     public ForcedRecoveryResult evaluateRestore() {
-        return hasWaitedForLeader() ? ForcedRecovery.decideRestore(context,
-                ballots) : new ForcedRecoveryResult.Undecided();
+        return hasWaitedForLeader()
+                ? ForcedRecovery.decideRestore(context, ballots)
+                : new ForcedRecoveryResult.Undecided();
     }
 
     /** Appends the recovery log entry. The next fence makes it durable, and this member is then a quorum by itself. */
@@ -267,7 +276,8 @@ final class Looking implements Role {
             deferredAnnouncements.put(from.peer(), message);
             return Next.STAY;
         }
-        boolean outdated = message.epoch() > 0 && message.epoch() < context.epochs().established();
+        boolean outdated =
+                message.epoch() > 0 && message.epoch() < context.epochs().established();
         if (outdated && !context.membership().isVoter()) {
             return Next.STAY;
         }
@@ -309,8 +319,8 @@ final class Looking implements Role {
         NavigableMap<Integer, Message.Ballot> mutual = mutual(heard);
         int me = context.id();
         boolean quorum = context.membership().mayLead() && isQuorum(id -> mayFollow(mutual.get(id)));
-        ownBallot = updateBallot(heard, quorum && context.candidacy()
-                .mayBeCandidate() && context.nowMs() >= viableFromMs);
+        ownBallot =
+                updateBallot(heard, quorum && context.candidacy().mayBeCandidate() && context.nowMs() >= viableFromMs);
         IntPredicate supports = id -> votesFor(me, mutual.get(id));
         if (ownBallot.vote() != me || !isQuorum(supports)) {
             agreedSinceMs = NEVER;
@@ -326,8 +336,9 @@ final class Looking implements Role {
 
     /** Returns whether this member and the connected voters that meet a condition form a quorum. */
     private boolean isQuorum(IntPredicate holds) {
-        return context.configuration().isQuorum((id, incarnation) -> context.isSelf(id, incarnation)
-                || (context.links().get(id, incarnation) != null && holds.test(id)));
+        return context.configuration()
+                .isQuorum((id, incarnation) -> context.isSelf(id, incarnation)
+                        || (context.links().get(id, incarnation) != null && holds.test(id)));
     }
 
     private boolean isVoter(int id) {
@@ -349,8 +360,8 @@ final class Looking implements Role {
 
     /** A peer with a newer history never votes for this member. Counting on it would block other candidates. */
     private boolean mayFollow(Message.@Nullable Ballot ballot) {
-        return ballot != null && context.epochs().ownVote()
-                .compareRecency(ballot.currentEpoch(), ballot.lastZxid()) >= 0;
+        return ballot != null
+                && context.epochs().ownVote().compareRecency(ballot.currentEpoch(), ballot.lastZxid()) >= 0;
     }
 
     private static boolean votesFor(int candidate, Message.@Nullable Ballot ballot) {

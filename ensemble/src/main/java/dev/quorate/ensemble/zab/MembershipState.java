@@ -10,11 +10,15 @@ final class MembershipState {
     private final LogState log;
     /** The members from the static configuration. Their incarnations are ignored. */
     private final List<ConfigMember> configuredMembers;
+
     private List<InitialMember> initialMembers;
     /** Applies until the history contains a configuration. */
     private Configuration initialConfiguration;
 
-    MembershipState(PeerSettings settings, LogState log, List<ConfigMember> configuredMembers,
+    MembershipState(
+            PeerSettings settings,
+            LogState log,
+            List<ConfigMember> configuredMembers,
             List<InitialMember> initialMembers) {
         this.settings = settings;
         this.log = log;
@@ -35,8 +39,11 @@ final class MembershipState {
             }
         }
         for (InitialMember voter : initial) {
-            String address = configured.stream().filter(member -> member.id() == voter.id())
-                    .map(ConfigMember::address).findFirst().orElse("");
+            String address = configured.stream()
+                    .filter(member -> member.id() == voter.id())
+                    .map(ConfigMember::address)
+                    .findFirst()
+                    .orElse("");
             members.put(voter.id(), new ConfigMember(voter.id(), voter.incarnation(), true, address));
         }
         return Configuration.initial(List.copyOf(members.values()));
@@ -44,7 +51,11 @@ final class MembershipState {
 
     /** Returns the ids of the voters in the static configuration, ascending. Only they can bootstrap an ensemble. */
     List<Integer> configuredVoters() {
-        return configuredMembers.stream().filter(ConfigMember::voter).map(ConfigMember::id).sorted().toList();
+        return configuredMembers.stream()
+                .filter(ConfigMember::voter)
+                .map(ConfigMember::id)
+                .sorted()
+                .toList();
     }
 
     /** Returns the voters that bootstrapped the ensemble, or an empty list until they are durable on this disk. */

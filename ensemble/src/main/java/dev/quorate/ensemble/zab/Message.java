@@ -33,8 +33,8 @@ public sealed interface Message permits Message.Protocol, MemberMessage {
      * @param vote the id of the best viable candidate that it hears, or 0 if there is none
      * @param heard ids of the members that it hears, ascending
      */
-    record Ballot(long currentEpoch, long lastZxid, boolean viable, int vote,
-            List<Integer> heard) implements Electing {}
+    record Ballot(long currentEpoch, long lastZxid, boolean viable, int vote, List<Integer> heard)
+            implements Electing {}
 
     /** A learner's answer to a ballot: it has a live leader and does not take part in the election. */
     record HasLeader(int leader, long epoch) implements Electing {}
@@ -63,8 +63,8 @@ public sealed interface Message permits Message.Protocol, MemberMessage {
      * @param lastZxid the end of its history
      * @param intactZxid the last log entry before the first hole; equal to {@code lastZxid} if there is no damage
      */
-    record AckEpoch(long epoch, boolean promised, long currentEpoch, long lastZxid,
-            long intactZxid) implements ToLeader {
+    record AckEpoch(long epoch, boolean promised, long currentEpoch, long lastZxid, long intactZxid)
+            implements ToLeader {
 
         /** Creates the acknowledgment of a member with an undamaged history. */
         public AckEpoch(long epoch, boolean promised, long currentEpoch, long lastZxid) {

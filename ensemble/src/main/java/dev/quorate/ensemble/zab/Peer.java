@@ -24,7 +24,12 @@ public final class Peer {
     private @Nullable PeerView cachedView;
 
     /** The state whose changes cause an {@link Effect.RoleChanged}. */
-    private record Announced(PeerView.RoleName role, int leader, long leaderLink, boolean inSync, long epoch,
+    private record Announced(
+            PeerView.RoleName role,
+            int leader,
+            long leaderLink,
+            boolean inSync,
+            long epoch,
             @Nullable Exclusion exclusion) {}
 
     /**
@@ -37,8 +42,12 @@ public final class Peer {
      *     there is one
      * @param random the source of randomness, for election backoff and for the first epoch after a forced recovery
      */
-    public Peer(PeerSettings settings, List<ConfigMember> configuredMembers, RecoveredState recovered,
-            List<ConfigurationAt> configurations, LongSupplier random) {
+    public Peer(
+            PeerSettings settings,
+            List<ConfigMember> configuredMembers,
+            RecoveredState recovered,
+            List<ConfigurationAt> configurations,
+            LongSupplier random) {
         this.context = new Context(settings, configuredMembers, recovered, configurations, random);
         this.dataLoss = recovered.dataLoss();
         this.role = new Stopped(context, new Exclusion.NotStarted());
@@ -84,7 +93,12 @@ public final class Peer {
         }
         Exclusion exclusion = exclusion();
         Announced now = new Announced(
-                role.name(), role.leader(), role.leaderLink(), isServing(), context.epochs().current(), exclusion);
+                role.name(),
+                role.leader(),
+                role.leaderLink(),
+                isServing(),
+                context.epochs().current(),
+                exclusion);
         if (!now.equals(announced)) {
             announced = now;
             context.emit(new Effect.RoleChanged(view()));
@@ -102,10 +116,18 @@ public final class Peer {
         PeerView view = cachedView;
         if (view == null) {
             view = new PeerView(
-                    role.name(), context.epochs().current(), role.leader(), role.leaderLink(), isServing(),
-                    context.history().reportedZxid(), context.history().committedZxid(), context.history()
-                    .durableZxid(),
-                    role.learners(), elections, context.configuration(), exclusion());
+                    role.name(),
+                    context.epochs().current(),
+                    role.leader(),
+                    role.leaderLink(),
+                    isServing(),
+                    context.history().reportedZxid(),
+                    context.history().committedZxid(),
+                    context.history().durableZxid(),
+                    role.learners(),
+                    elections,
+                    context.configuration(),
+                    exclusion());
             cachedView = view;
         }
         return view;
@@ -146,14 +168,15 @@ public final class Peer {
         Configuration present = context.configuration();
         if (!role.isInSync()) {
             return role.name() == PeerView.RoleName.STOPPED || role.name() == PeerView.RoleName.BOOTSTRAPPING
-                    ? new ForcedRecoveryResult.Refused(ForcedRecoveryResult.Reason.DAMAGED,
-                            "This member has no data to recover from")
+                    ? new ForcedRecoveryResult.Refused(
+                            ForcedRecoveryResult.Reason.DAMAGED, "This member has no data to recover from")
                     : role.evaluateForcedRecovery(lost);
         }
         return !isServing() || lost.stream().anyMatch(id -> present.member(id) != null)
-                ? new ForcedRecoveryResult.Refused(ForcedRecoveryResult.Reason.QUORUM_LEFT,
+                ? new ForcedRecoveryResult.Refused(
+                        ForcedRecoveryResult.Reason.QUORUM_LEFT,
                         "Recovery is not needed: a quorum is left, and member " + MemberIds.number(role.leader())
-                        + " leads it. Use /v1/reconfig to change the members")
+                                + " leads it. Use /v1/reconfig to change the members")
                 : new ForcedRecoveryResult.Done(present);
     }
 
@@ -175,12 +198,16 @@ public final class Peer {
             return evaluateRestore();
         }
         ForcedRecoveryResult result = evaluateForcedRecovery(lost);
-        List<Integer> voters = context.links().all().stream().filter(context.membership()::isVoter).map(Link::peer)
+        List<Integer> voters = context.links().all().stream()
+                .filter(context.membership()::isVoter)
+                .map(Link::peer)
                 .toList();
         return result instanceof ForcedRecoveryResult.Possible && !voters.isEmpty()
-                ? new ForcedRecoveryResult.Refused(ForcedRecoveryResult.Reason.MEMBER_ALIVE, "Members " + MemberIds.numbers(voters)
-                        + " have their own data, and this member has only quarantined data. Send the request to one"
-                        + " of them, or stop them and declare them lost")
+                ? new ForcedRecoveryResult.Refused(
+                        ForcedRecoveryResult.Reason.MEMBER_ALIVE,
+                        "Members " + MemberIds.numbers(voters)
+                                + " have their own data, and this member has only quarantined data. Send the request to one"
+                                + " of them, or stop them and declare them lost")
                 : result;
     }
 
@@ -227,8 +254,7 @@ public final class Peer {
             case Event.Filled e -> isCurrent(e.generation()) ? role.onFilled(e.holes()) : Next.STAY;
             case Event.Repaired e -> onRepaired(e);
             case Event.Fenced e -> isCurrent(e.generation()) ? role.onFenced(e.zxid()) : Next.STAY;
-            case Event.SnapshotStaged e ->
-                isCurrent(e.generation()) ? role.onSnapshotStaged(e) : Next.STAY;
+            case Event.SnapshotStaged e -> isCurrent(e.generation()) ? role.onSnapshotStaged(e) : Next.STAY;
             case Event.InitialMembersSaved unused -> onInitialMembersSaved();
             case Event.HistorySent e -> {
                 Link link = currentLink(e.peer(), e.link());
@@ -363,8 +389,9 @@ public final class Peer {
     }
 
     private Next onElectionMessage(Link link, Message.Electing message) {
-        if (message instanceof Message.Lead && RecoveryGeneration.of(latestEpoch(message)) < context.epochs()
-                .latestGeneration()) {
+        if (message instanceof Message.Lead
+                && RecoveryGeneration.of(latestEpoch(message))
+                        < context.epochs().latestGeneration()) {
             return Next.STAY; // That leader will learn of the current recovery generation and step down.
         }
         return switch (message) {

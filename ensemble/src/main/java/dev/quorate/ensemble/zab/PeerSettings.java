@@ -40,32 +40,77 @@ public record PeerSettings(
 
     public static PeerSettings defaults(int id, long incarnation) {
         return new PeerSettings(
-                id, incarnation, 100, 1000, 50, 1000, 100_000, 32L << 20, 1 << 20, Zxid.MAX_COUNTER - 1_000_000,
+                id,
+                incarnation,
+                100,
+                1000,
+                50,
+                1000,
+                100_000,
+                32L << 20,
+                1 << 20,
+                Zxid.MAX_COUNTER - 1_000_000,
                 entry -> null);
     }
 
     /** Returns a copy with this peer timeout, and a heartbeat interval of one tenth of it. */
     public PeerSettings withPeerTimeoutMs(long timeoutMs) {
         return new PeerSettings(
-                id, incarnation, Math.max(1, timeoutMs / 10), timeoutMs, electionWaitMs, maxBackoffMs, tailEntries,
-                tailBytes, batchBytes, maxCounter, configurations);
+                id,
+                incarnation,
+                Math.max(1, timeoutMs / 10),
+                timeoutMs,
+                electionWaitMs,
+                maxBackoffMs,
+                tailEntries,
+                tailBytes,
+                batchBytes,
+                maxCounter,
+                configurations);
     }
 
     public PeerSettings withTail(int entries, long bytes) {
         return new PeerSettings(
-                id, incarnation, heartbeatMs, peerTimeoutMs, electionWaitMs, maxBackoffMs, entries, bytes, batchBytes,
-                maxCounter, configurations);
+                id,
+                incarnation,
+                heartbeatMs,
+                peerTimeoutMs,
+                electionWaitMs,
+                maxBackoffMs,
+                entries,
+                bytes,
+                batchBytes,
+                maxCounter,
+                configurations);
     }
 
     public PeerSettings withMaxCounter(long counter) {
         return new PeerSettings(
-                id, incarnation, heartbeatMs, peerTimeoutMs, electionWaitMs, maxBackoffMs, tailEntries, tailBytes,
-                batchBytes, counter, configurations);
+                id,
+                incarnation,
+                heartbeatMs,
+                peerTimeoutMs,
+                electionWaitMs,
+                maxBackoffMs,
+                tailEntries,
+                tailBytes,
+                batchBytes,
+                counter,
+                configurations);
     }
 
     public PeerSettings withConfigurations(Configurations extractor) {
         return new PeerSettings(
-                id, incarnation, heartbeatMs, peerTimeoutMs, electionWaitMs, maxBackoffMs, tailEntries, tailBytes,
-                batchBytes, maxCounter, extractor);
+                id,
+                incarnation,
+                heartbeatMs,
+                peerTimeoutMs,
+                electionWaitMs,
+                maxBackoffMs,
+                tailEntries,
+                tailBytes,
+                batchBytes,
+                maxCounter,
+                extractor);
     }
 }

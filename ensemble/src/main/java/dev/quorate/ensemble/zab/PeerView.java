@@ -52,8 +52,8 @@ public record PeerView(
      * member's disk.
      */
     public boolean othersAreQuorum() {
-        return configuration.isQuorum((voter, disk) -> learners.stream().anyMatch(
-                each -> each.id() == voter && each.incarnation() == disk && each.inSync() && each.counts()));
+        return configuration.isQuorum((voter, disk) -> learners.stream()
+                .anyMatch(each -> each.id() == voter && each.incarnation() == disk && each.inSync() && each.counts()));
     }
 
     /** Returns whether this member is an in-sync follower or observer. */
@@ -81,6 +81,6 @@ public record PeerView(
      * @param counts whether its acknowledgments would count as a voter's; false if it has promised a later epoch
      * @param ackedZxid the last zxid that it has acknowledged
      */
-    public record LearnerView(int id, long incarnation, int level, boolean voter, boolean inSync, boolean counts,
-            long ackedZxid) {}
+    public record LearnerView(
+            int id, long incarnation, int level, boolean voter, boolean inSync, boolean counts, long ackedZxid) {}
 }

@@ -95,11 +95,13 @@ final class QuorumRounds {
 
     /** Returns whether a quorum has answered a round sent within the peer timeout and after the last pause. */
     boolean isFresh() {
-        return freshFromMs >= notBeforeMs && context.nowMs() - freshFromMs <= context.settings().peerTimeoutMs();
+        return freshFromMs >= notBeforeMs
+                && context.nowMs() - freshFromMs <= context.settings().peerTimeoutMs();
     }
 
     /** Returns whether no quorum has answered for two peer timeouts. */
     boolean isLost() {
-        return context.nowMs() - Math.max(sinceMs, freshFromMs) > 2 * context.settings().peerTimeoutMs();
+        return context.nowMs() - Math.max(sinceMs, freshFromMs)
+                > 2 * context.settings().peerTimeoutMs();
     }
 }

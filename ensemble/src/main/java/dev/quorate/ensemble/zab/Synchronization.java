@@ -41,8 +41,9 @@ final class Synchronization implements LeaderPhase.Established {
 
     /** Returns whether a quorum has the history and the epoch. That quorum need not include the leader. */
     boolean isComplete() {
-        return context.configuration().isQuorum((voter, incarnation) -> context.isSelf(voter, incarnation)
-                ? ownEpochSaved
-                : learners.isSynced(voter, incarnation, epoch));
+        return context.configuration()
+                .isQuorum((voter, incarnation) -> context.isSelf(voter, incarnation)
+                        ? ownEpochSaved
+                        : learners.isSynced(voter, incarnation, epoch));
     }
 }

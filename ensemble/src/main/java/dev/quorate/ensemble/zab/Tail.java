@@ -49,8 +49,7 @@ final class Tail {
     }
 
     private void grow() {
-        @Nullable
-        Entry[] larger = new Entry[ring.length * 2];
+        @Nullable Entry[] larger = new Entry[ring.length * 2];
         for (int i = 0; i < size; i++) {
             larger[i] = get(i);
         }

@@ -29,23 +29,40 @@ class AdminCommandsTest {
     private String post(PeerView peer, String token, String path, String bearer) throws Exception {
         var member = memberView(peer);
         var response = new CompletableFuture<String>();
-        new AdminCommands(new LoopGateway(Runnable::run, () -> member, 1000), token, 1000,
-                Map.of("/v1/handover", AdminCommands.handOver(handedOver::add)))
+        new AdminCommands(
+                        new LoopGateway(Runnable::run, () -> member, 1000),
+                        token,
+                        1000,
+                        Map.of("/v1/handover", AdminCommands.handOver(handedOver::add)))
                 .post(path, bearer, "", (code, type, text) -> response.complete(code + " " + text));
         return response.get(10, TimeUnit.SECONDS);
     }
 
     private static MemberView memberView(PeerView peer) {
-        var status = new Status(new Status.MemberInfo(1, "c", 1, 1, true, "h:2181", 5), peer,
-                new Status.MembershipInfo(peer.configuration(), null), new Status.Tree(1, 1, 1, 1, 1, 1, 1),
-                new Status.Work(1, 1, 1, 1, 1, 1), new Status.Disk(1, false, false, 1));
+        var status = new Status(
+                new Status.MemberInfo(1, "c", 1, 1, true, "h:2181", 5),
+                peer,
+                new Status.MembershipInfo(peer.configuration(), null),
+                new Status.Tree(1, 1, 1, 1, 1, 1, 1),
+                new Status.Work(1, 1, 1, 1, 1, 1),
+                new Status.Disk(1, false, false, 1));
         return new MemberView(status, new MemberView.Traffic(0, 0, 0, 0, 0, 0, 0, 0, new Histogram()), false);
     }
 
     private static PeerView view(RoleName role, int leader, boolean voterInSync) {
-        return new PeerView(role, 2, leader, 0, true, 1, 1, 1,
-                List.of(new LearnerView(2, 12, 1, true, voterInSync, true, 1)), 1,
-                Configuration.initial(List.of(new ConfigMember(1, 0, true, ""))), null);
+        return new PeerView(
+                role,
+                2,
+                leader,
+                0,
+                true,
+                1,
+                1,
+                1,
+                List.of(new LearnerView(2, 12, 1, true, voterInSync, true, 1)),
+                1,
+                Configuration.initial(List.of(new ConfigMember(1, 0, true, ""))),
+                null);
     }
 
     @Test
@@ -70,8 +87,11 @@ class AdminCommandsTest {
 
     private static String set(SettingsCommand.SettingsStore store, String body) {
         var response = new CompletableFuture<String>();
-        new AdminCommands(new LoopGateway(Runnable::run, () -> memberView(view(RoleName.FOLLOWING, 3, true)), 1000),
-                "secret", 1000, Map.of("/v1/settings", new SettingsCommand(store)::set))
+        new AdminCommands(
+                        new LoopGateway(Runnable::run, () -> memberView(view(RoleName.FOLLOWING, 3, true)), 1000),
+                        "secret",
+                        1000,
+                        Map.of("/v1/settings", new SettingsCommand(store)::set))
                 .post("/v1/settings", "secret", body, (code, type, text) -> response.complete(code + " " + text));
         return response.orTimeout(10, TimeUnit.SECONDS).join();
     }
@@ -103,7 +123,8 @@ class AdminCommandsTest {
     @Test
     void commandWithoutTheRightTokenIsRefused() throws Exception {
         for (var wrong : List.of("", "secre", "secrets", "Secret")) {
-            assertThat(post(view(RoleName.LEADING, 1, true), "secret", "/v1/handover", wrong)).startsWith("401 ");
+            assertThat(post(view(RoleName.LEADING, 1, true), "secret", "/v1/handover", wrong))
+                    .startsWith("401 ");
         }
         assertThat(post(view(RoleName.LEADING, 1, true), "", "/v1/handover", ""))
                 .isEqualTo("403 {\"error\":\"Admin commands are disabled: set quorate.adminTokenFile\"}\n");

@@ -42,20 +42,22 @@ class AdminPagesTest {
     void statusHasTheReleasedFormat() throws Exception {
         var page = get(Runnable::run, leader(), "/v1/status");
         assertThat(page).startsWith("200 application/json ");
-        assertThat(page.substring(page.indexOf('{'))).isEqualTo("{\"apiVersion\":\"v1\",\"version\":\"1.2.3\",\"id\":1,"
-                + "\"clusterId\":\"c\",\"incarnation\":\"ff\",\"boot\":3,\"level\":1,\"supportedLevel\":2,"
-                + "\"role\":\"leader\",\"epoch\":2,\"leader\":1,\"lastLoggedZxid\":\"0x200000009\",\"committedZxid\":\"0x200000008\","
-                + "\"appliedZxid\":\"0x200000007\",\"configVersion\":\"0x100000001\",\"highestId\":9,\"voters\":[1,2,3],"
-                + "\"observers\":[4],\"members\":[" + member(1, "voter", "b") + "," + member(2, "voter", "c") + ","
-                + member(3, "voter", "d") + "," + member(4, "observer", "0") + "],\"change\":["
-                + member(1, "voter", "b") + "],\"learners\":["
-                + "{\"id\":2,\"incarnation\":\"c\",\"inSync\":true,\"lag\":1},"
-                + "{\"id\":4,\"incarnation\":\"e\",\"inSync\":false,\"lag\":9}],\"founded\":true,\"inSync\":true,\"stayOutReason\":null,"
-                + "\"stayOutCode\":null,\"awaitsReadmission\":false,"
-                + "\"setAside\":null,\"clientAddress\":\"h:2181\",\"sessions\":6,\"connections\":5,\"znodes\":40,\"watches\":7,"
-                + "\"digest\":\"abc\",\"diskUsableBytes\":4096,\"diskShort\":false,\"writesRefused\":false,"
-                + "\"treeSize\":{\"bytes\":1000,\"limitBytes\":0,\"full\":false},"
-                + "\"settings\":{\"snapCount\":\"500\"}}\n");
+        assertThat(page.substring(page.indexOf('{')))
+                .isEqualTo("{\"apiVersion\":\"v1\",\"version\":\"1.2.3\",\"id\":1,"
+                        + "\"clusterId\":\"c\",\"incarnation\":\"ff\",\"boot\":3,\"level\":1,\"supportedLevel\":2,"
+                        + "\"role\":\"leader\",\"epoch\":2,\"leader\":1,\"lastLoggedZxid\":\"0x200000009\",\"committedZxid\":\"0x200000008\","
+                        + "\"appliedZxid\":\"0x200000007\",\"configVersion\":\"0x100000001\",\"highestId\":9,\"voters\":[1,2,3],"
+                        + "\"observers\":[4],\"members\":[" + member(1, "voter", "b") + "," + member(2, "voter", "c")
+                        + ","
+                        + member(3, "voter", "d") + "," + member(4, "observer", "0") + "],\"change\":["
+                        + member(1, "voter", "b") + "],\"learners\":["
+                        + "{\"id\":2,\"incarnation\":\"c\",\"inSync\":true,\"lag\":1},"
+                        + "{\"id\":4,\"incarnation\":\"e\",\"inSync\":false,\"lag\":9}],\"founded\":true,\"inSync\":true,\"stayOutReason\":null,"
+                        + "\"stayOutCode\":null,\"awaitsReadmission\":false,"
+                        + "\"setAside\":null,\"clientAddress\":\"h:2181\",\"sessions\":6,\"connections\":5,\"znodes\":40,\"watches\":7,"
+                        + "\"digest\":\"abc\",\"diskUsableBytes\":4096,\"diskShort\":false,\"writesRefused\":false,"
+                        + "\"treeSize\":{\"bytes\":1000,\"limitBytes\":0,\"full\":false},"
+                        + "\"settings\":{\"snapCount\":\"500\"}}\n");
         assertThat(fields(page.substring(page.indexOf('{')))).contains("stayOutReason", "digest");
     }
 
@@ -69,10 +71,18 @@ class AdminPagesTest {
     @Test
     void statusReportsQuarantinedData() throws Exception {
         var status = looking(null);
-        var quarantined = new Status(status.identity(), status.peer(), status.membership(), status.tree(), status.work(),
-                status.disk(), new QuarantinedData("it is a copy", 2, 0x200000003L, null), false);
-        assertThat(get(Runnable::run, quarantined, "/v1/status")).contains("\"setAside\":{\"reason\":\"it is a copy\","
-                + "\"epoch\":2,\"lastZxid\":\"0x200000003\",\"damage\":null},");
+        var quarantined = new Status(
+                status.identity(),
+                status.peer(),
+                status.membership(),
+                status.tree(),
+                status.work(),
+                status.disk(),
+                new QuarantinedData("it is a copy", 2, 0x200000003L, null),
+                false);
+        assertThat(get(Runnable::run, quarantined, "/v1/status"))
+                .contains("\"setAside\":{\"reason\":\"it is a copy\","
+                        + "\"epoch\":2,\"lastZxid\":\"0x200000003\",\"damage\":null},");
     }
 
     private static String member(int id, String role, String incarnation) {
@@ -100,7 +110,9 @@ class AdminPagesTest {
     @Test
     void liveMeansThatTheLoopResponds() throws Exception {
         assertThat(get(Runnable::run, looking(null), "/livez")).startsWith("200 ");
-        assertThat(get(HUNG, leader(), "/livez")).startsWith("503 ").endsWith("The member's event loop is not responding\n");
+        assertThat(get(HUNG, leader(), "/livez"))
+                .startsWith("503 ")
+                .endsWith("The member's event loop is not responding\n");
         assertThat(get(HUNG, leader(), "/v1/status")).startsWith("503 ");
     }
 
@@ -114,32 +126,66 @@ class AdminPagesTest {
         latencies.request.record(2_000_000);
         latencies.fsync.record(1000);
         var page = get(Runnable::run, leader(), "/metrics");
-        assertThat(page.lines()).contains("znode_count 40.0", "watch_count 7.0", "ephemerals_count 2.0",
-                "global_sessions 6.0", "num_alive_connections 5.0", "outstanding_requests 1.0",
-                "packets_received 11.0", "packets_sent 12.0", "learners 2.0", "synced_followers 1.0",
-                "synced_observers 0.0", "quorum_size 3.0", "role{role=\"leader\",} 1.0", "leader_id 1.0",
-                "learner_lag{id=\"2\",} 1.0", "learner_in_sync{id=\"4\",} 0.0", "fsynctime_count 1.0",
-                "request_latency_ms{quantile=\"0.99\",} 2.0", "max_latency 2.0", "elections 13.0",
-                "commit_count 102.0");
+        assertThat(page.lines())
+                .contains(
+                        "znode_count 40.0",
+                        "watch_count 7.0",
+                        "ephemerals_count 2.0",
+                        "global_sessions 6.0",
+                        "num_alive_connections 5.0",
+                        "outstanding_requests 1.0",
+                        "packets_received 11.0",
+                        "packets_sent 12.0",
+                        "learners 2.0",
+                        "synced_followers 1.0",
+                        "synced_observers 0.0",
+                        "quorum_size 3.0",
+                        "role{role=\"leader\",} 1.0",
+                        "leader_id 1.0",
+                        "learner_lag{id=\"2\",} 1.0",
+                        "learner_in_sync{id=\"4\",} 0.0",
+                        "fsynctime_count 1.0",
+                        "request_latency_ms{quantile=\"0.99\",} 2.0",
+                        "max_latency 2.0",
+                        "elections 13.0",
+                        "commit_count 102.0");
         assertThat(page).contains("jvm_memory_bytes_used", "process_cpu_seconds_total");
-        assertThat(page.lines().filter(line -> line.startsWith("# TYPE")).distinct().count())
-                .isEqualTo(page.lines().filter(line -> line.startsWith("# TYPE")).count());
+        assertThat(page.lines()
+                        .filter(line -> line.startsWith("# TYPE"))
+                        .distinct()
+                        .count())
+                .isEqualTo(
+                        page.lines().filter(line -> line.startsWith("# TYPE")).count());
     }
 
     @Test
     void latenciesAreExportedAsHistogramsInSeconds() throws Exception {
-        var histograms = Map.of("request", latencies.request, "fsync", latencies.fsync, "commit", latencies.commit,
-                "snapshot", latencies.snapshot, "election", latencies.election);
+        var histograms = Map.of(
+                "request",
+                latencies.request,
+                "fsync",
+                latencies.fsync,
+                "commit",
+                latencies.commit,
+                "snapshot",
+                latencies.snapshot,
+                "election",
+                latencies.election);
         for (var entry : histograms.entrySet()) {
             entry.getValue().record(1_000_000);
             entry.getValue().record(2_000_000);
             entry.getValue().record(100_000_000_000L);
             var name = "quorate_" + entry.getKey() + "_duration_seconds";
-            assertThat(get(Runnable::run, leader(), "/metrics").lines()).containsSubsequence(
-                    "# TYPE " + name + " histogram", name + "_bucket{le=\"0.0001\",} 0.0",
-                    name + "_bucket{le=\"0.001\",} 1.0", name + "_bucket{le=\"0.0025\",} 2.0",
-                    name + "_bucket{le=\"60\",} 2.0", name + "_bucket{le=\"+Inf\",} 3.0", name + "_count 3.0",
-                    name + "_sum 100.003");
+            assertThat(get(Runnable::run, leader(), "/metrics").lines())
+                    .containsSubsequence(
+                            "# TYPE " + name + " histogram",
+                            name + "_bucket{le=\"0.0001\",} 0.0",
+                            name + "_bucket{le=\"0.001\",} 1.0",
+                            name + "_bucket{le=\"0.0025\",} 2.0",
+                            name + "_bucket{le=\"60\",} 2.0",
+                            name + "_bucket{le=\"+Inf\",} 3.0",
+                            name + "_count 3.0",
+                            name + "_sum 100.003");
         }
     }
 
@@ -154,12 +200,18 @@ class AdminPagesTest {
         var types = new TreeMap<String, String>();
         var meanings = new TreeMap<String, String>();
         var response = get(Runnable::run, leader(), "/metrics");
-        response.substring(response.indexOf('#')).lines().map(line -> line.split(" ", 4))
+        response.substring(response.indexOf('#'))
+                .lines()
+                .map(line -> line.split(" ", 4))
                 .filter(words -> words[0].equals("#") && !words[2].matches("(jvm|process)_.*"))
                 .forEach(words -> (words[1].equals("TYPE") ? types : meanings).put(words[2], words[3]));
         var table = new StringBuilder("| metric | type | meaning |\n|---|---|---|\n");
-        types.forEach((name, type) -> table.append("| `").append(name).append("` | ")
-                .append(type.equals("untyped") ? "counter" : type).append(" | ").append(meanings.get(name))
+        types.forEach((name, type) -> table.append("| `")
+                .append(name)
+                .append("` | ")
+                .append(type.equals("untyped") ? "counter" : type)
+                .append(" | ")
+                .append(meanings.get(name))
                 .append(" |\n"));
         var page = Files.readString(path);
         int from = page.indexOf(begin) + begin.length();
@@ -167,47 +219,80 @@ class AdminPagesTest {
         if (Boolean.getBoolean("quorate.update")) {
             Files.writeString(path, page.substring(0, from) + table + page.substring(to));
         } else {
-            assertThat(page.substring(from, to)).as("stale: run with -Dtest.jvm.args=-Dquorate.update=true")
+            assertThat(page.substring(from, to))
+                    .as("stale: run with -Dtest.jvm.args=-Dquorate.update=true")
                     .isEqualTo(table.toString());
         }
     }
 
     private String get(Executor loop, Status status, String path) throws Exception {
-        var metrics = new MetricsPage(new ZooKeeperMetrics(latencies, new ClientMetrics(), new ReplicationMetrics(),
-                new SessionMetrics()));
-        metrics.addCounter("peer_messages_unwritable",
-                "Messages to other members that could not be encoded. Each one closed its connection.", () -> 3);
+        var metrics = new MetricsPage(
+                new ZooKeeperMetrics(latencies, new ClientMetrics(), new ReplicationMetrics(), new SessionMetrics()));
+        metrics.addCounter(
+                "peer_messages_unwritable",
+                "Messages to other members that could not be encoded. Each one closed its connection.",
+                () -> 3);
         var response = new CompletableFuture<String>();
-        new AdminPages(new LoopGateway(loop, () -> memberView(status), 50), metrics,
-                () -> new TreeMap<>(Map.of("snapCount", "500")), "1.2.3", 2).get(path,
-                        (code, type, body) -> response.complete(code + " " + type + " " + body));
+        new AdminPages(
+                        new LoopGateway(loop, () -> memberView(status), 50),
+                        metrics,
+                        () -> new TreeMap<>(Map.of("snapCount", "500")),
+                        "1.2.3",
+                        2)
+                .get(path, (code, type, body) -> response.complete(code + " " + type + " " + body));
         return response.get(10, TimeUnit.SECONDS);
     }
 
     private MemberView memberView(Status status) {
-        return new MemberView(status, new MemberView.Traffic(5, 1, 11, 12, 0, 0, 0, 0, latencies.request), shuttingDown);
+        return new MemberView(
+                status, new MemberView.Traffic(5, 1, 11, 12, 0, 0, 0, 0, latencies.request), shuttingDown);
     }
 
     private Status leader() {
-        return status(RoleName.LEADING, true, null,
-                List.of(new LearnerView(2, 12, 1, true, true, true, 0x200000008L),
+        return status(
+                RoleName.LEADING,
+                true,
+                null,
+                List.of(
+                        new LearnerView(2, 12, 1, true, true, true, 0x200000008L),
                         new LearnerView(4, 14, 1, false, false, true, 0x100000005L)),
-                List.of(1, 2, 3), List.of(4));
+                List.of(1, 2, 3),
+                List.of(4));
     }
 
     private Status looking(@Nullable Exclusion exclusion) {
         return status(RoleName.LOOKING, false, exclusion, List.of(), List.of(1, 2, 3), List.of(4));
     }
 
-    private Status status(RoleName role, boolean inSync, @Nullable Exclusion exclusion,
-            List<LearnerView> learners, List<Integer> voters, List<Integer> observers) {
-        return new Status(new Status.MemberInfo(1, "c", 0xff, 3, true, "h:2181", 5000),
-                new PeerView(role, 2, 1, 0, inSync, 0x200000009L, 0x200000008L, 0x200000008L, learners, 13,
+    private Status status(
+            RoleName role,
+            boolean inSync,
+            @Nullable Exclusion exclusion,
+            List<LearnerView> learners,
+            List<Integer> voters,
+            List<Integer> observers) {
+        return new Status(
+                new Status.MemberInfo(1, "c", 0xff, 3, true, "h:2181", 5000),
+                new PeerView(
+                        role,
+                        2,
+                        1,
+                        0,
+                        inSync,
+                        0x200000009L,
+                        0x200000008L,
+                        0x200000008L,
+                        learners,
+                        13,
                         Configuration.initial(List.of(new ConfigMember(1, votingIncarnation, true, ""))),
                         exclusion),
-                new Status.MembershipInfo(configuration(voters, observers),
-                        role == RoleName.LEADING ? configuration(List.of(1), List.of()).members() : null),
-                new Status.Tree(0x200000007L, 0xabc, 40, 2, 7, 1000, 6), new Status.Work(101, 102, 1, 0, 5000, 20),
+                new Status.MembershipInfo(
+                        configuration(voters, observers),
+                        role == RoleName.LEADING
+                                ? configuration(List.of(1), List.of()).members()
+                                : null),
+                new Status.Tree(0x200000007L, 0xabc, 40, 2, 7, 1000, 6),
+                new Status.Work(101, 102, 1, 0, 5000, 20),
                 disk);
     }
 

@@ -34,23 +34,31 @@ class MembershipCommandsTest {
 
     @Test
     void incrementalChangeIsAnsweredOnceApplied() throws Exception {
-        var response = post("/v1/reconfig",
+        var response = post(
+                "/v1/reconfig",
                 "{\"add\":[\"server.5=e:1:2;3\",\"server.6=f:1:2;3\"],\"remove\":[2,1],\"fromVersion\":\"0x100000001\"}");
-        assertThat(submitted).containsExactly(
-                new Command.Reconfig("server.5=e:1:2;3,server.6=f:1:2;3", "2,1", null, 0x100000001L));
+        assertThat(submitted)
+                .containsExactly(new Command.Reconfig("server.5=e:1:2;3,server.6=f:1:2;3", "2,1", null, 0x100000001L));
         assertThat(response).isNotDone();
-        callbacks.getFirst().onApplied(0x100000009L, new Outcome.Reconfigured(Bytes.utf8("server.5=e\nversion=1"),
-                new Stat(1, 0x100000009L, 0, 0, -1, 0, 0, 0, 0, 0, 0)));
-        assertThat(text(response)).isEqualTo("200 {\"config\":\"server.5=e\\nversion=1\","
-                + "\"configVersion\":\"0x100000009\",\"zxid\":\"0x100000009\"}\n");
+        callbacks
+                .getFirst()
+                .onApplied(
+                        0x100000009L,
+                        new Outcome.Reconfigured(
+                                Bytes.utf8("server.5=e\nversion=1"),
+                                new Stat(1, 0x100000009L, 0, 0, -1, 0, 0, 0, 0, 0, 0)));
+        assertThat(text(response))
+                .isEqualTo("200 {\"config\":\"server.5=e\\nversion=1\","
+                        + "\"configVersion\":\"0x100000009\",\"zxid\":\"0x100000009\"}\n");
     }
 
     @Test
     void fullMemberListAndFeatureLevelAreSubmitted() throws Exception {
-        assertThat(post("/v1/reconfig", "{\"members\":[\"server.1=a:1:2;3\"],\"fromVersion\":7}")).isNotDone();
+        assertThat(post("/v1/reconfig", "{\"members\":[\"server.1=a:1:2;3\"],\"fromVersion\":7}"))
+                .isNotDone();
         assertThat(post("/v1/level", "{\"level\":2}")).isNotDone();
-        assertThat(submitted).containsExactly(new Command.Reconfig("", "", "server.1=a:1:2;3", 7),
-                new Command.RaiseLevel(2));
+        assertThat(submitted)
+                .containsExactly(new Command.Reconfig("", "", "server.1=a:1:2;3", 7), new Command.RaiseLevel(2));
     }
 
     @ParameterizedTest
@@ -83,14 +91,17 @@ class MembershipCommandsTest {
             /v1/level => {} => Field level is required
             /v1/level => {"level":3} => The feature level is 1 and can only be raised by one""")
     void invalidRequestIsNotSubmitted(String path, String body, String expected) throws Exception {
-        assertThat(text(post(path, body))).startsWith("400 {\"code\":\"BadArguments\",\"error\":\"").contains(expected);
+        assertThat(text(post(path, body)))
+                .startsWith("400 {\"code\":\"BadArguments\",\"error\":\"")
+                .contains(expected);
         assertThat(submitted).isEmpty();
     }
 
     @Test
     void featureLevelIsNotRaisedIfItsSizeLimitWouldRefuseWrites() throws Exception {
         treeBytes = 900;
-        assertThat(text(post("/v1/level", "{\"level\":2}"))).startsWith("409 {\"code\":\"QuotaExceeded\"")
+        assertThat(text(post("/v1/level", "{\"level\":2}")))
+                .startsWith("409 {\"code\":\"QuotaExceeded\"")
                 .contains("to 1000 bytes, and it has 900", "quorate.treeBytesLimit");
         assertThat(submitted).isEmpty();
     }
@@ -112,21 +123,35 @@ class MembershipCommandsTest {
     }
 
     private CompletableFuture<String> post(String path, String body, int timeoutMs) {
-        var configuration = new Configuration(0x100000001L, 1, 4, List.of(new ConfigMember(1, 1, true, "a:1:2;3"),
-                new ConfigMember(2, 1, true, "b:1:2;3"), new ConfigMember(4, 1, false, "d:1:2:observer;3")), null);
+        var configuration = new Configuration(
+                0x100000001L,
+                1,
+                4,
+                List.of(
+                        new ConfigMember(1, 1, true, "a:1:2;3"),
+                        new ConfigMember(2, 1, true, "b:1:2;3"),
+                        new ConfigMember(4, 1, false, "d:1:2:observer;3")),
+                null);
         var view = new PeerView(RoleName.FOLLOWING, 2, 1, 5, inSync, 1, 1, 1, List.of(), 1, configuration, null);
-        var status = new Status(new Status.MemberInfo(1, "c", 1, 1, true, "h:2181", 5), view,
+        var status = new Status(
+                new Status.MemberInfo(1, "c", 1, 1, true, "h:2181", 5),
+                view,
                 new Status.MembershipInfo(configuration, null),
                 new Status.Tree(1, 1, 1, 1, 1, 1, 1, new Status.TreeSize(treeBytes, 1000, 0)),
-                new Status.Work(1, 1, 1, 1, 1, 1), new Status.Disk(1, false, false, 1));
+                new Status.Work(1, 1, 1, 1, 1, 1),
+                new Status.Disk(1, false, false, 1));
         var memberView = new MemberView(status, new MemberView.Traffic(0, 0, 0, 0, 0, 0, 0, 0, new Histogram()), false);
         var membership = new MembershipCommands((command, outcome) -> {
             submitted.add(command);
             callbacks.add(outcome);
         });
         var response = new CompletableFuture<String>();
-        new AdminCommands(new LoopGateway(Runnable::run, () -> memberView, 1000), "secret", timeoutMs,
-                Map.of("/v1/reconfig", membership::reconfig, "/v1/level", membership::raiseLevel), Runnable::run)
+        new AdminCommands(
+                        new LoopGateway(Runnable::run, () -> memberView, 1000),
+                        "secret",
+                        timeoutMs,
+                        Map.of("/v1/reconfig", membership::reconfig, "/v1/level", membership::raiseLevel),
+                        Runnable::run)
                 .post(path, "secret", body, (code, type, text) -> response.complete(code + " " + text));
         return response;
     }

@@ -22,8 +22,12 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests the validation and the responses of the recover command against a fake member. */
 class RecoverCommandTest {
-    private static final Configuration CURRENT = new Configuration(0x100000001L, 1, 4,
-            List.of(new ConfigMember(1, 1, true, "a:1:2;3"), new ConfigMember(2, 1, true, "b:1:2;3")), null);
+    private static final Configuration CURRENT = new Configuration(
+            0x100000001L,
+            1,
+            4,
+            List.of(new ConfigMember(1, 1, true, "a:1:2;3"), new ConfigMember(2, 1, true, "b:1:2;3")),
+            null);
 
     private final List<List<Integer>> requests = new ArrayList<>();
     private final List<CompletableFuture<ForcedRecoveryResult>> outcomes = new ArrayList<>();
@@ -40,8 +44,14 @@ class RecoverCommandTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"QUORUM_LEFT, QuorumLeft", "NOT_A_MEMBER, NotAMember", "DAMAGED, Damaged", "MEMBER_ALIVE, MemberAlive",
-            "MEMBER_MISSING, MemberMissing", "MEMBER_NEWER, MemberNewer"})
+    @CsvSource({
+        "QUORUM_LEFT, QuorumLeft",
+        "NOT_A_MEMBER, NotAMember",
+        "DAMAGED, Damaged",
+        "MEMBER_ALIVE, MemberAlive",
+        "MEMBER_MISSING, MemberMissing",
+        "MEMBER_NEWER, MemberNewer"
+    })
     void refusalHasACodeAndAMessage(Reason reason, String code) throws Exception {
         var response = post("{\"lost\":[]}", 60_000);
         outcomes.getFirst().complete(new ForcedRecoveryResult.Refused(reason, "do this"));
@@ -57,7 +67,8 @@ class RecoverCommandTest {
             {"lost":[1]} => Member 1 received this request
             {"loss":[2]} => Unknown field loss""")
     void invalidRequestDoesNotReachTheMember(String body, String expected) throws Exception {
-        assertThat(text(post(body, 60_000))).startsWith("400 {\"code\":\"BadArguments\",\"error\":\"")
+        assertThat(text(post(body, 60_000)))
+                .startsWith("400 {\"code\":\"BadArguments\",\"error\":\"")
                 .contains(expected);
         assertThat(requests).isEmpty();
     }
@@ -88,18 +99,26 @@ class RecoverCommandTest {
 
     private CompletableFuture<String> post(String body, int timeoutMs, long epoch) {
         var view = new PeerView(RoleName.LOOKING, epoch, 0, 0, false, 1, 1, 1, List.of(), 1, CURRENT, null);
-        var status = new Status(new Status.MemberInfo(1, "c", 1, 1, true, "h:2181", 5), view,
-                new Status.MembershipInfo(CURRENT, null), new Status.Tree(1, 1, 1, 1, 1, 1, 1),
-                new Status.Work(1, 1, 1, 1, 1, 1), new Status.Disk(1, false, false, 1));
+        var status = new Status(
+                new Status.MemberInfo(1, "c", 1, 1, true, "h:2181", 5),
+                view,
+                new Status.MembershipInfo(CURRENT, null),
+                new Status.Tree(1, 1, 1, 1, 1, 1, 1),
+                new Status.Work(1, 1, 1, 1, 1, 1),
+                new Status.Disk(1, false, false, 1));
         var memberView = new MemberView(status, new MemberView.Traffic(0, 0, 0, 0, 0, 0, 0, 0, new Histogram()), false);
         var command = new RecoverCommand((lost, response) -> {
             requests.add(lost);
             outcomes.add(response);
         });
         var response = new CompletableFuture<String>();
-        new AdminCommands(new LoopGateway(Runnable::run, () -> memberView, 1000), "secret", timeoutMs,
-                Map.of("/v1/recover", command::recover), Runnable::run).post("/v1/recover", "secret", body,
-                        (code, type, text) -> response.complete(code + " " + text));
+        new AdminCommands(
+                        new LoopGateway(Runnable::run, () -> memberView, 1000),
+                        "secret",
+                        timeoutMs,
+                        Map.of("/v1/recover", command::recover),
+                        Runnable::run)
+                .post("/v1/recover", "secret", body, (code, type, text) -> response.complete(code + " " + text));
         return response;
     }
 

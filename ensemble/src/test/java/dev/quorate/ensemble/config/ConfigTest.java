@@ -34,6 +34,7 @@ class ConfigTest {
 
     @TempDir
     private Path folder;
+
     private String basics = "";
 
     @BeforeEach
@@ -47,8 +48,8 @@ class ConfigTest {
         assertThat(config.identity()).isEqualTo(new Config.Identity(1, "", "", false));
         assertThat(config.servers()).isEmpty();
         assertThat(storageValues(config)).containsExactly(folder, folder, 3, 64L << 20);
-        assertThat(sessionValues(config)).containsExactly(3000, 6000, 60_000, 5000, 0, 20_000, 500, 32 << 20,
-                16L << 20);
+        assertThat(sessionValues(config))
+                .containsExactly(3000, 6000, 60_000, 5000, 0, 20_000, 500, 32 << 20, 16L << 20);
         assertThat(config.ports().client().getPort()).isEqualTo(2181);
         assertThat(config.ports().client().getAddress().isAnyLocalAddress()).isTrue();
         assertThat(config.ports().admin()).isNotNull().extracting("port").isEqualTo(8080);
@@ -58,7 +59,8 @@ class ConfigTest {
         assertThat(config.clients().requests().maxPacketBytes()).isEqualTo(1_048_575);
         assertThat(config.get(Settings.SNAP_COUNT)).isEqualTo(100_000);
         assertThat(config.live().given()).isEmpty();
-        assertThat(config.get(Settings.WORDS)).containsExactlyInAnyOrder("srvr", "stat", "mntr", "conf", "isro", "ruok");
+        assertThat(config.get(Settings.WORDS))
+                .containsExactlyInAnyOrder("srvr", "stat", "mntr", "conf", "isro", "ruok");
         assertThat(config.warnings()).isEmpty();
     }
 
@@ -104,9 +106,10 @@ class ConfigTest {
         assertThat(config.ports().client()).hasToString("/127.0.0.7:5");
         assertThat(config.ports().admin()).hasToString("/127.0.0.8:9");
         assertThat(sessionValues(config)).containsExactly(100, 150, 5000, 1100, 1200, 1300, 1700, 70_000, 80_000L);
-        assertThat(config.clients()).isEqualTo(new ClientLimits(
-                new ClientLimits.Connections(0, 7, 120, 130, 1400, 90_000, 9_000_000),
-                new ClientLimits.Requests(4096, 11, 8, 2_000_000)));
+        assertThat(config.clients())
+                .isEqualTo(new ClientLimits(
+                        new ClientLimits.Connections(0, 7, 120, 130, 1400, 90_000, 9_000_000),
+                        new ClientLimits.Requests(4096, 11, 8, 2_000_000)));
         assertThat(config.peers().timeoutMs()).isEqualTo(77);
         assertThat(config.peers().maxQueuedBytes()).isEqualTo(3_000_000);
         assertThat(config.get(Settings.NETWORK_THREADS)).isEqualTo(3);
@@ -119,14 +122,26 @@ class ConfigTest {
     }
 
     private static List<Object> storageValues(Config config) {
-        return values(config, Settings.DATA_DIR, Settings.DATA_LOG_DIR, Settings.SNAP_RETAIN_COUNT,
+        return values(
+                config,
+                Settings.DATA_DIR,
+                Settings.DATA_LOG_DIR,
+                Settings.SNAP_RETAIN_COUNT,
                 Settings.DISK_RESERVE_BYTES);
     }
 
     private static List<Object> sessionValues(Config config) {
-        return values(config, Settings.TICK_TIME_MS, Settings.MIN_SESSION_TIMEOUT_MS, Settings.MAX_SESSION_TIMEOUT_MS,
-                Settings.NO_QUORUM_LIMIT_MS, Settings.CONTAINER_CHECK_MS, Settings.UNAPPLIED_LIMIT, Settings.DRAIN_MS,
-                Settings.REPLY_BYTES, Settings.WATCH_BYTES);
+        return values(
+                config,
+                Settings.TICK_TIME_MS,
+                Settings.MIN_SESSION_TIMEOUT_MS,
+                Settings.MAX_SESSION_TIMEOUT_MS,
+                Settings.NO_QUORUM_LIMIT_MS,
+                Settings.CONTAINER_CHECK_MS,
+                Settings.UNAPPLIED_LIMIT,
+                Settings.DRAIN_MS,
+                Settings.REPLY_BYTES,
+                Settings.WATCH_BYTES);
     }
 
     private static List<Object> values(Config config, Setting<?>... settings) {
@@ -136,15 +151,19 @@ class ConfigTest {
     @Test
     void confReportsSettingsInZooKeepersOrder() throws Exception {
         var config = load("clientPort=2181\n");
-        assertThat(config.conf(config.live().effective(), 2182)).hasToString("{clientPort=2182, secureClientPort=-1, "
-                + "dataDir=" + folder + ", dataLogDir=" + folder + ", tickTime=3000, maxClientCnxns=60, "
-                + "minSessionTimeout=6000, maxSessionTimeout=60000, maxCnxns=10000, snapCount=100000, "
-                + "jute.maxbuffer=1048575, serverId=1}");
+        assertThat(config.conf(config.live().effective(), 2182))
+                .hasToString("{clientPort=2182, secureClientPort=-1, "
+                        + "dataDir=" + folder + ", dataLogDir=" + folder + ", tickTime=3000, maxClientCnxns=60, "
+                        + "minSessionTimeout=6000, maxSessionTimeout=60000, maxCnxns=10000, snapCount=100000, "
+                        + "jute.maxbuffer=1048575, serverId=1}");
     }
 
     @Test
     void portOfDisabledAdminServerIsNotValidated() throws Exception {
-        assertThat(load("clientPort=1\nadmin.enableServer=false\nadmin.serverPort=0\n").ports().admin()).isNull();
+        assertThat(load("clientPort=1\nadmin.enableServer=false\nadmin.serverPort=0\n")
+                        .ports()
+                        .admin())
+                .isNull();
     }
 
     @Test
@@ -196,8 +215,10 @@ class ConfigTest {
     @Test
     void networkedEnsembleNeedsPeerKey() throws Exception {
         var environment = Map.of("QUORATE_ID", "1");
-        assertThatThrownBy(() -> load(REMOTE, environment, null)).isInstanceOf(ConfigException.class)
-                .hasMessageContaining("quorate.peerKeyFile").hasMessageContaining("quorate.peerAuth=none");
+        assertThatThrownBy(() -> load(REMOTE, environment, null))
+                .isInstanceOf(ConfigException.class)
+                .hasMessageContaining("quorate.peerKeyFile")
+                .hasMessageContaining("quorate.peerAuth=none");
         var key = folder.resolve("peer.key");
         Files.writeString(key, "0123456789abcdef\n");
         var config = load(REMOTE + "quorate.peerKeyFile=" + key, environment, null);
@@ -217,7 +238,8 @@ class ConfigTest {
         assertThat(config.identity().id()).isEqualTo(4);
         assertThat(config.peers().listen()).isNull();
         assertThat(config.servers()).extracting(ServerLine::id).containsExactly(1, 2, 3);
-        assertThat(config.warnings()).anyMatch(line -> line.contains("Member 4 has no server.N line"))
+        assertThat(config.warnings())
+                .anyMatch(line -> line.contains("Member 4 has no server.N line"))
                 .anyMatch(line -> line.contains("DO NOT AUTHENTICATE"));
         assertThatThrownBy(() -> load(THREE, Map.of("QUORATE_ID", "4"), null))
                 .hasMessageContaining("clientPort is missing");
@@ -225,9 +247,17 @@ class ConfigTest {
 
     @Test
     void environmentSetsClusterIdAndPvcUid() throws Exception {
-        var config = load("clientPort=1\n",
-                Map.of("QUORATE_ID", "4", "QUORATE_CLUSTER_ID", "c", "QUORATE_CLAIM_UID", "u",
-                        "QUORATE_FOUNDED", "true"),
+        var config = load(
+                "clientPort=1\n",
+                Map.of(
+                        "QUORATE_ID",
+                        "4",
+                        "QUORATE_CLUSTER_ID",
+                        "c",
+                        "QUORATE_CLAIM_UID",
+                        "u",
+                        "QUORATE_FOUNDED",
+                        "true"),
                 null);
         assertThat(config.identity()).isEqualTo(new Config.Identity(4, "c", "u", true));
     }
@@ -274,16 +304,18 @@ class ConfigTest {
             clientPort=1\\nquorate.adminTokenFile=/no/such => Cannot read quorate.adminTokenFile
             clientPort=1\\nquorate.peerKeyFile=/no/such => Cannot read quorate.peerKeyFile""")
     void invalidLineIsReportedWithItsFix(String lines, String expected) {
-        assertThatThrownBy(
-                () -> load(lines.replace("\\n", "\n") + "\n", Map.of("QUORATE_ID", "1"), null))
-                .isInstanceOf(ConfigException.class).hasMessageContaining(expected);
+        assertThatThrownBy(() -> load(lines.replace("\\n", "\n") + "\n", Map.of("QUORATE_ID", "1"), null))
+                .isInstanceOf(ConfigException.class)
+                .hasMessageContaining(expected);
     }
 
     @Test
     void allProblemsAreReportedTogether() {
         assertThatThrownBy(() -> load("clientPort=x\ntickTime=y\n")).message().hasLineCount(2);
-        assertThatThrownBy(() -> load("clientPort=1\njute.maxbuffer=x\nmaxClientCnxns=y\n")).message()
-                .as("settings that several components use").hasLineCount(2);
+        assertThatThrownBy(() -> load("clientPort=1\njute.maxbuffer=x\nmaxClientCnxns=y\n"))
+                .message()
+                .as("settings that several components use")
+                .hasLineCount(2);
     }
 
     @Test
@@ -303,8 +335,10 @@ class ConfigTest {
 
     @Test
     void wildcardInOwnServerLineIsAccepted() throws Exception {
-        var config = load("clientPort=5\nquorate.peerAuth=none\nserver.1=0.0.0.0:1:2\nserver.2=zoo2:1:2\n",
-                Map.of("QUORATE_ID", "1"), null);
+        var config = load(
+                "clientPort=5\nquorate.peerAuth=none\nserver.1=0.0.0.0:1:2\nserver.2=zoo2:1:2\n",
+                Map.of("QUORATE_ID", "1"),
+                null);
         assertThat(config.peers().listen()).hasToString("0.0.0.0/0.0.0.0:1");
         assertThat(config.clientAddress()).isEqualTo("0.0.0.0:5");
     }
@@ -312,18 +346,30 @@ class ConfigTest {
     @Test
     void zooKeeperSystemPropertiesAreAppliedOrReported() throws Exception {
         var flags = new Properties();
-        flags.putAll(Map.of("jute.maxbuffer", "0xfffff0", "zookeeper.DigestAuthenticationProvider.superDigest",
+        flags.putAll(Map.of(
+                "jute.maxbuffer",
+                "0xfffff0",
+                "zookeeper.DigestAuthenticationProvider.superDigest",
                 "super:x",
-                "zookeeper.4lw.commands.whitelist", "ruok", "zookeeper.snapCount", "500", "zookeeper.forceSink", "no",
-                "java.version", "25"));
+                "zookeeper.4lw.commands.whitelist",
+                "ruok",
+                "zookeeper.snapCount",
+                "500",
+                "zookeeper.forceSink",
+                "no",
+                "java.version",
+                "25"));
         var config = load("clientPort=1\nsnapCount=600\n", flags);
         assertThat(config.clients().requests().maxPacketBytes()).isEqualTo(0xfffff0);
         assertThat(config.get(Settings.SUPER_DIGEST)).isEqualTo("super:x");
         assertThat(config.get(Settings.WORDS)).containsExactly("ruok");
-        assertThat(config.get(Settings.SNAP_COUNT)).as("the file takes precedence").isEqualTo(600);
-        assertThat(config.warnings()).containsExactlyInAnyOrder(
-                "The flag -Dzookeeper.forceSink is not known and has no effect",
-                "The flag -Dzookeeper.snapCount has no effect: the configuration file sets snapCount");
+        assertThat(config.get(Settings.SNAP_COUNT))
+                .as("the file takes precedence")
+                .isEqualTo(600);
+        assertThat(config.warnings())
+                .containsExactlyInAnyOrder(
+                        "The flag -Dzookeeper.forceSink is not known and has no effect",
+                        "The flag -Dzookeeper.snapCount has no effect: the configuration file sets snapCount");
         flags.setProperty("zookeeper.enforce.auth.enabled", "true");
         assertThatThrownBy(() -> load("clientPort=1\n", flags))
                 .hasMessageContaining("-Dzookeeper.enforce.auth.enabled: client authentication cannot be enforced");
@@ -333,7 +379,8 @@ class ConfigTest {
     void containerPropertiesHaveNoPrefix() throws Exception {
         var flags = new Properties();
         flags.setProperty("znode.container.checkIntervalMs", "50");
-        assertThat(load("clientPort=1\n", flags).get(Settings.CONTAINER_CHECK_INTERVAL_MS)).isEqualTo(50);
+        assertThat(load("clientPort=1\n", flags).get(Settings.CONTAINER_CHECK_INTERVAL_MS))
+                .isEqualTo(50);
     }
 
     @Test
@@ -356,15 +403,15 @@ class ConfigTest {
     @Test
     void missingFileIsReported() {
         assertThatThrownBy(() -> Config.load(folder.resolve("none.cfg"), Map.of(), null))
-                .isInstanceOf(ConfigException.class).hasMessageContaining("none.cfg");
+                .isInstanceOf(ConfigException.class)
+                .hasMessageContaining("none.cfg");
     }
 
     private Config load(String lines) throws Exception {
         return load(lines, Map.of(), null);
     }
 
-    private Config load(String lines, Map<String, String> environment, @Nullable String bind)
-            throws Exception {
+    private Config load(String lines, Map<String, String> environment, @Nullable String bind) throws Exception {
         var file = folder.resolve("zoo.cfg");
         Files.writeString(file, basics + lines);
         return Config.load(file, environment, bind);

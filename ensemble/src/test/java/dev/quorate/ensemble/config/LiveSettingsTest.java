@@ -3,6 +3,7 @@ package dev.quorate.ensemble.config;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+
 import dev.quorate.ensemble.TestClients;
 import dev.quorate.ensemble.TestEnsemble;
 import dev.quorate.ensemble.settings.SettingValues;
@@ -35,17 +36,21 @@ class LiveSettingsTest {
             var client = clients.connect(ensemble.address(1));
             assertThat(word(ensemble.socketAddress(1), "isro")).contains("not in the whitelist");
 
-            assertThat(settings.replace(Map.of("4lw.commands.whitelist", "isro, conf", "snapCount", "100"))).isEmpty();
+            assertThat(settings.replace(Map.of("4lw.commands.whitelist", "isro, conf", "snapCount", "100")))
+                    .isEmpty();
             assertThat(word(ensemble.socketAddress(1), "isro")).isEqualTo("rw");
             assertThat(word(ensemble.socketAddress(1), "ruok")).contains("not in the whitelist");
             assertThat(word(ensemble.socketAddress(1), "conf")).contains("snapCount=100\n", "maxClientCnxns=60\n");
             for (int i = 0; i < 150; i++) {
                 client.create("/n" + i, new byte[1], ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
             }
-            await().atMost(LIMIT).until(() -> ensemble.observe(1).status().work().snapshots() > 0);
+            await().atMost(LIMIT)
+                    .until(() -> ensemble.observe(1).status().work().snapshots() > 0);
 
             assertThat(settings.replace(Map.of("maxClientCnxns", "1"))).isEmpty();
-            assertThat(word(ensemble.socketAddress(1), "ruok")).as("the client holds the only allowed connection").isEmpty();
+            assertThat(word(ensemble.socketAddress(1), "ruok"))
+                    .as("the client holds the only allowed connection")
+                    .isEmpty();
             assertThat(settings.replace(Map.of())).isEmpty();
             assertThat(settings.overrides()).isEmpty();
             assertThat(word(ensemble.socketAddress(1), "ruok")).isEqualTo("imok");
@@ -55,13 +60,14 @@ class LiveSettingsTest {
 
     @Test
     void invalidValuesAreRejectedAndChangeNothing() {
-        var start = new Config.Live(SettingValues.DEFAULTS.with(Settings.SNAP_COUNT, 500),
-                new TreeMap<>(Map.of("snapCount", "500")));
+        var start = new Config.Live(
+                SettingValues.DEFAULTS.with(Settings.SNAP_COUNT, 500), new TreeMap<>(Map.of("snapCount", "500")));
         var settings = new LiveSettings(start, now -> {
             throw new IllegalStateException("changed");
         });
         assertThat(settings.replace(Map.of("snapCount", "1", "4lw.commands.whitelist", "all")))
-                .contains("snapCount=1: expected 2 to").contains("=all: expected four-letter words")
+                .contains("snapCount=1: expected 2 to")
+                .contains("=all: expected four-letter words")
                 .doesNotContain("\n");
         assertThat(settings.values()).isSameAs(start.effective());
         assertThat(settings.overrides()).isEqualTo(start.given());

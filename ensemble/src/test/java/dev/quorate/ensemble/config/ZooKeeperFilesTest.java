@@ -26,15 +26,26 @@ class ZooKeeperFilesTest {
     private Path folder;
 
     @ParameterizedTest
-    @CsvSource({"UTF-8, true", "UTF-16LE, true", "UTF-16BE, true", "UTF-32LE, true", "UTF-32BE, true",
-            "UTF-16LE, false", "UTF-16BE, false", "windows-1252, false", "GBK, false", "Shift_JIS, false"})
+    @CsvSource({
+        "UTF-8, true",
+        "UTF-16LE, true",
+        "UTF-16BE, true",
+        "UTF-32LE, true",
+        "UTF-32BE, true",
+        "UTF-16LE, false",
+        "UTF-16BE, false",
+        "windows-1252, false",
+        "GBK, false",
+        "Shift_JIS, false"
+    })
     void filesAreReadInAnyEncoding(String encoding, boolean byteOrderMark) throws Exception {
         var charset = Charset.forName(encoding);
         var start = byteOrderMark ? "\uFEFF" : "";
         var token = Files.write(folder.resolve("token"), (start + "secret\r\n").getBytes(charset));
         Files.write(folder.resolve("myid"), (start + "1\r\n").getBytes(charset));
         var text = start + "dataDir=" + folder + "\n# Größe 表\n" + TWO + "quorate.adminTokenFile=" + token + "\n\032";
-        var file = Files.write(folder.resolve("zoo.cfg"), text.replace("\n", "\r\n").getBytes(charset));
+        var file = Files.write(
+                folder.resolve("zoo.cfg"), text.replace("\n", "\r\n").getBytes(charset));
         var config = Config.load(file, Map.of(), null);
         assertThat(config.get(Settings.DATA_DIR)).isEqualTo(folder);
         assertThat(config.identity().id()).isEqualTo(1);
@@ -49,8 +60,7 @@ class ZooKeeperFilesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"%s\t ", "\"%s\"", "'%s' ", "“%s”", "%s  # checked", "'%s' # checked",
-            "\u00A0%s\u200B"})
+    @ValueSource(strings = {"%s\t ", "\"%s\"", "'%s' ", "“%s”", "%s  # checked", "'%s' # checked", "\u00A0%s\u200B"})
     void quotesCommentsAndInvisibleCharactersAreNotPartOfAValue(String form) throws Exception {
         var config = load("dataDir=" + form.formatted(folder) + "\nreconfigEnabled=" + form.formatted("True")
                 + "\nserver.1=" + form.formatted("zk:2888:3888;2181"));
@@ -62,7 +72,8 @@ class ZooKeeperFilesTest {
     @Test
     void existingDirectoryKeepsANameThatLooksLikeAComment() throws Exception {
         var directory = Files.createDirectory(folder.resolve("data # fast disk"));
-        assertThat(load("clientPort=1\ndataDir=" + directory).get(Settings.DATA_DIR)).isEqualTo(directory);
+        assertThat(load("clientPort=1\ndataDir=" + directory).get(Settings.DATA_DIR))
+                .isEqualTo(directory);
     }
 
     @Test
@@ -82,13 +93,25 @@ class ZooKeeperFilesTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"snapCount, 10, 10", "snapCount, 0, 2", "jute.maxbuffer, 100, 100",
-            "jute.maxbuffer, 104857600, 67108864", "autopurge.snapRetainCount, 0, 3", "autopurge.purgeInterval, -1, 0",
-            "maxSessionTimeout, 604800000, 604800000", "maxClientCnxns, -1, 0", "maxCnxns, 2147483647, 10000000",
-            "globalOutstandingLimit, 0, 1", "admin.serverPort, 0, 0"})
+    @CsvSource({
+        "snapCount, 10, 10",
+        "snapCount, 0, 2",
+        "jute.maxbuffer, 100, 100",
+        "jute.maxbuffer, 104857600, 67108864",
+        "autopurge.snapRetainCount, 0, 3",
+        "autopurge.purgeInterval, -1, 0",
+        "maxSessionTimeout, 604800000, 604800000",
+        "maxClientCnxns, -1, 0",
+        "maxCnxns, 2147483647, 10000000",
+        "globalOutstandingLimit, 0, 1",
+        "admin.serverPort, 0, 0"
+    })
     void numberIsUsedOrReplacedWithAWarning(String key, int given, int used) throws Exception {
         var config = load("clientPort=1\n" + key + "=" + given);
-        var setting = Settings.all().stream().filter(declared -> declared.key().equals(key)).findFirst().orElseThrow();
+        var setting = Settings.all().stream()
+                .filter(declared -> declared.key().equals(key))
+                .findFirst()
+                .orElseThrow();
         assertThat((Object) config.get(setting)).isEqualTo(used);
         assertThat(config.warnings()).hasSize(given == used ? 0 : 1).allMatch(line -> line.endsWith("using " + used));
     }
@@ -107,8 +130,10 @@ class ZooKeeperFilesTest {
     @Test
     void singleReplicaOfTheOperatorIsAnEnsemble() throws Exception {
         var key = Files.writeString(folder.resolve("peer.key"), "0123456789abcdef");
-        var config = load("quorate.peerKeyFile=" + key + "\nserver.1=zk-1.zk:2888:3888;2181",
-                Map.of("QUORATE_ID", "1", "QUORATE_CLUSTER_ID", "c"), new Properties());
+        var config = load(
+                "quorate.peerKeyFile=" + key + "\nserver.1=zk-1.zk:2888:3888;2181",
+                Map.of("QUORATE_ID", "1", "QUORATE_CLUSTER_ID", "c"),
+                new Properties());
         assertThat(config.servers()).extracting(ServerLine::host).containsExactly("zk-1.zk");
         assertThat(config.peers().listen()).isNotNull();
     }
@@ -145,17 +170,28 @@ class ZooKeeperFilesTest {
         var config = load(TWO + "server.2=127.0.0.2:1:2|127.0.0.3:1:2;2182\nserver.3=127.0.0.4:1:2;\n"
                 + "multiAddress.enabled=true\npeerType=Observer");
         assertThat(config.servers().get(2).text()).isEqualTo("127.0.0.2:1:2:participant;127.0.0.2:2182");
-        assertThat(config.warnings()).anyMatch(line -> line.startsWith("peerType=Observer contradicts"))
+        assertThat(config.warnings())
+                .anyMatch(line -> line.startsWith("peerType=Observer contradicts"))
                 .anyMatch(line -> line.contains("only the first is used"));
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"localSessionsEnabled", "localSessionsUpgradingEnabled", "forceSync", "leaderServes",
-            "quorumListenOnAllIPs", "snapshot.trust.empty", "ssl.keyStore.location", "metricsProvider.exportJvmInfo"})
+    @ValueSource(
+            strings = {
+                "localSessionsEnabled",
+                "localSessionsUpgradingEnabled",
+                "forceSync",
+                "leaderServes",
+                "quorumListenOnAllIPs",
+                "snapshot.trust.empty",
+                "ssl.keyStore.location",
+                "metricsProvider.exportJvmInfo"
+            })
     void keyWithoutEffectIsListedFromFileAndFlag(String key) throws Exception {
         var flags = new Properties();
         flags.setProperty("zookeeper." + key, "true");
-        for (var config : new Config[] {load("clientPort=1\n" + key + "=true"), load("clientPort=1", Map.of(), flags)}) {
+        for (var config :
+                new Config[] {load("clientPort=1\n" + key + "=true"), load("clientPort=1", Map.of(), flags)}) {
             assertThat(config.ignoredKeys()).containsExactly(key);
             assertThat(config.warnings()).isEmpty();
         }
@@ -169,7 +205,8 @@ class ZooKeeperFilesTest {
                 authProvider.1=org.apache.zookeeper.server.auth.SASLAuthenticationProvider
                 authProvider.2=org.apache.zookeeper.server.auth.EnsembleAuthenticationProvider
                 audit.enable=false
-                """).warnings()).satisfiesExactly(
+                """).warnings())
+                .satisfiesExactly(
                         warning -> assertThat(warning).startsWith("authProvider.1 has no effect: SASL"),
                         warning -> assertThat(warning).startsWith("client.portUnification has no effect: TLS"));
     }

@@ -24,33 +24,48 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Tests the two logback configurations of the server. */
 class LoggingTest {
     private static void logForgedLine(LoggerContext loggers) {
-        loggers.getLogger("a.b.Part").warn("Client sent {}", "x\r\n2026 FORGED\u001b[2J",
-                new IllegalStateException("line\nend"));
+        loggers.getLogger("a.b.Part")
+                .warn("Client sent {}", "x\r\n2026 FORGED\u001b[2J", new IllegalStateException("line\nend"));
         loggers.getLogger("io.netty.Part").info("Not shown");
     }
 
     @Test
     void textEventIsOneLineWhateverItContains() throws JoranException {
         var before = Instant.now().truncatedTo(ChronoUnit.MILLIS);
-        assertThat(capture(Level.INFO, Format.TEXT, LoggingTest::logForgedLine)).singleElement().asString()
-                .contains(" WARN  [").contains("] Part: Client sent x 2026 FORGED [2J")
-                .contains("[2J java.lang.IllegalStateException: line | end | at dev.quorate").endsWith(")")
-                .satisfies(line -> assertThat(OffsetDateTime.parse(line.substring(0, line.indexOf(" "))).toInstant())
+        assertThat(capture(Level.INFO, Format.TEXT, LoggingTest::logForgedLine))
+                .singleElement()
+                .asString()
+                .contains(" WARN  [")
+                .contains("] Part: Client sent x 2026 FORGED [2J")
+                .contains("[2J java.lang.IllegalStateException: line | end | at dev.quorate")
+                .endsWith(")")
+                .satisfies(line -> assertThat(OffsetDateTime.parse(line.substring(0, line.indexOf(" ")))
+                                .toInstant())
                         .isBetween(before, Instant.now()));
     }
 
     @Test
     void textEventWithoutExceptionEndsWithItsMessage() throws JoranException {
-        assertThat(capture(Level.INFO, Format.TEXT, loggers -> loggers.getLogger("a.Part").info("Hello")))
-                .singleElement().asString()
+        assertThat(capture(
+                        Level.INFO,
+                        Format.TEXT,
+                        loggers -> loggers.getLogger("a.Part").info("Hello")))
+                .singleElement()
+                .asString()
                 .matches("\\d{4}-\\d\\d-\\d\\dT[\\d:]{8}\\.\\d{3}(Z|[+-][\\d:]{5}) INFO  \\[.+] Part: Hello");
     }
 
     @Test
     void jsonEventIsOneLineWhateverItContains() throws JoranException {
-        assertThat(capture(Level.INFO, Format.JSON, LoggingTest::logForgedLine)).singleElement().asString()
-                .startsWith("{").endsWith("}").contains("\"level\":\"WARN\"")
-                .contains("Client sent x\\r\\n2026 FORGED").contains("line\\nend").doesNotContain("\u001b");
+        assertThat(capture(Level.INFO, Format.JSON, LoggingTest::logForgedLine))
+                .singleElement()
+                .asString()
+                .startsWith("{")
+                .endsWith("}")
+                .contains("\"level\":\"WARN\"")
+                .contains("Client sent x\\r\\n2026 FORGED")
+                .contains("line\\nend")
+                .doesNotContain("\u001b");
     }
 
     @ParameterizedTest

@@ -8,8 +8,13 @@ import org.junit.jupiter.api.Test;
 
 /** Tests the choice of a new ensemble's feature level. */
 class BootstrapLevelTest {
-    private final BootstrapLevel level = new BootstrapLevel(1, 2, List.of(new ConfigMember(1, 0, true, ""),
-            new ConfigMember(2, 0, true, ""), new ConfigMember(3, 0, false, "")));
+    private final BootstrapLevel level = new BootstrapLevel(
+            1,
+            2,
+            List.of(
+                    new ConfigMember(1, 0, true, ""),
+                    new ConfigMember(2, 0, true, ""),
+                    new ConfigMember(3, 0, false, "")));
 
     @Test
     void voterCountsAsLevelOneUntilItReportsMore() {

@@ -24,9 +24,10 @@ class BootstrapLogTest {
         tick(RoleName.BOOTSTRAPPING, 0, 10_000);
         bootstrap.onLinkDown(2, 1);
         tick(RoleName.BOOTSTRAPPING, 10_010, 60_000);
-        assertThat(log.lines()).containsExactly(
-                "WARN Bootstrap has waited 5 s for members [3]: all initial voters [1, 2, 3] must be connected",
-                "WARN Bootstrap has waited 35 s for members [2, 3]: all initial voters [1, 2, 3] must be connected");
+        assertThat(log.lines())
+                .containsExactly(
+                        "WARN Bootstrap has waited 5 s for members [3]: all initial voters [1, 2, 3] must be connected",
+                        "WARN Bootstrap has waited 35 s for members [2, 3]: all initial voters [1, 2, 3] must be connected");
     }
 
     @Test

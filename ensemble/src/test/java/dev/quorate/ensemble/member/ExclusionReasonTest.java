@@ -31,9 +31,12 @@ class ExclusionReasonTest {
     void protocolCausesHaveStableCodes() {
         assertThat(codeOf(new Exclusion.NotStarted())).isEqualTo("NotStarted");
         assertThat(codeOf(new Exclusion.DiskFailed("fsync"))).isEqualTo("DiskFailed");
-        assertThat(codeOf(new Exclusion.LogDamaged(HOLES, List.of(2), List.of()))).isEqualTo("LogDamaged");
-        assertThat(codeOf(new Exclusion.LogDamaged(HOLES, List.of(), List.of(2)))).isEqualTo("LogDamaged");
-        assertThat(codeOf(new Exclusion.LogDamaged(HOLES, List.of(), List.of()))).isEqualTo("LogUnrepairable");
+        assertThat(codeOf(new Exclusion.LogDamaged(HOLES, List.of(2), List.of())))
+                .isEqualTo("LogDamaged");
+        assertThat(codeOf(new Exclusion.LogDamaged(HOLES, List.of(), List.of(2))))
+                .isEqualTo("LogDamaged");
+        assertThat(codeOf(new Exclusion.LogDamaged(HOLES, List.of(), List.of())))
+                .isEqualTo("LogUnrepairable");
         assertThat(codeOf(new Exclusion.Removed(1, 7, 3))).isEqualTo("Removed");
         assertThat(codeOf(new Exclusion.Superseded())).isEqualTo("Superseded");
         assertDataLoss(null, "DiskReplaced", "another disk for member 1");
@@ -43,20 +46,25 @@ class ExclusionReasonTest {
     void sentencesStoredByReleasedBuildsHaveStableCodes() {
         assertDataLoss(
                 "both copies of the epoch file in /data are missing or damaged, and so are the promises that they held",
-                "EpochFileLost", "epoch file in /data");
+                "EpochFileLost",
+                "epoch file in /data");
         assertDataLoss(
                 "the data was written under the claim a, and this is the claim b: it is a copy, or an older state",
-                "VolumeCopied", "PVC a but is now on PVC b");
+                "VolumeCopied",
+                "PVC a but is now on PVC b");
         assertDataLoss(
                 "the data is an older state than member 3 has seen (boot 2 (of 5))",
-                "DiskRolledBack", "member 3 has seen a newer state of it (boot 2 (of 5))");
+                "DiskRolledBack",
+                "member 3 has seen a newer state of it (boot 2 (of 5))");
         assertDataLoss(
                 "the disk is empty although the ensemble was founded before: what this member promised and logged is"
                         + " lost",
-                "DiskEmptied", "already bootstrapped");
+                "DiskEmptied",
+                "already bootstrapped");
         assertDataLoss(
                 "the log in /data/1 ends before what was acknowledged, and how much that was is not known",
-                "LogEndLost", "log in /data/1");
+                "LogEndLost",
+                "log in /data/1");
     }
 
     @Test

@@ -19,13 +19,13 @@ import org.junit.jupiter.api.Test;
 class LogWriterTest {
     private static final int GENERATION = 7;
 
-    private final Storage storage = (Storage) Proxy.newProxyInstance(Storage.class.getClassLoader(),
-            new Class<?>[]{Storage.class}, (proxy, method, arguments) -> null);
+    private final Storage storage = (Storage) Proxy.newProxyInstance(
+            Storage.class.getClassLoader(), new Class<?>[] {Storage.class}, (proxy, method, arguments) -> null);
     private final Replica replica = new Replica(event -> {}, FeatureLevels.SUPPORTED);
     private final ManualClock clock = new ManualClock();
     private final RecordingLogger log = new RecordingLogger();
-    private final LogWriter writer = new LogWriter(storage, replica, new SnapshotReceiver(storage, replica),
-            new SlowDiskDetector(), clock, log);
+    private final LogWriter writer =
+            new LogWriter(storage, replica, new SnapshotReceiver(storage, replica), new SlowDiskDetector(), clock, log);
 
     private void append(long generation, long zxid) {
         writer.append(new Effect.Append(generation, List.of(new Entry(zxid, 0, new Payload(new byte[1])))));
@@ -54,10 +54,11 @@ class LogWriterTest {
             append(GENERATION, zxid);
             completeAfter(2000, GENERATION, zxid);
         }
-        assertThat(log.lines()).containsExactly(
-                "WARN Slow fsync: writing the transaction log up to zxid 0x1 took 2000 ms",
-                "WARN Slow fsync: writing the transaction log up to zxid 0x6 took 2000 ms"
-                        + " (similar messages suppressed: 4)");
+        assertThat(log.lines())
+                .containsExactly(
+                        "WARN Slow fsync: writing the transaction log up to zxid 0x1 took 2000 ms",
+                        "WARN Slow fsync: writing the transaction log up to zxid 0x6 took 2000 ms"
+                                + " (similar messages suppressed: 4)");
     }
 
     @Test

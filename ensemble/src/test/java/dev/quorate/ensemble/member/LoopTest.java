@@ -23,18 +23,21 @@ class LoopTest {
     private int batches;
     private int handledAtFirstTick = -1;
 
-    private final Loop loop = new Loop(new Loop.Handler() {
-        @Override
-        public void tick() {
-            handledAtFirstTick = handledAtFirstTick < 0 ? handled.size() : handledAtFirstTick;
-            ticked.countDown();
-        }
+    private final Loop loop = new Loop(
+            new Loop.Handler() {
+                @Override
+                public void tick() {
+                    handledAtFirstTick = handledAtFirstTick < 0 ? handled.size() : handledAtFirstTick;
+                    ticked.countDown();
+                }
 
-        @Override
-        public void endBatch() {
-            batches++;
-        }
-    }, thread, error::complete);
+                @Override
+                public void endBatch() {
+                    batches++;
+                }
+            },
+            thread,
+            error::complete);
 
     @AfterEach
     void shutDown() {
@@ -57,7 +60,8 @@ class LoopTest {
             IntStream.range(0, 100).forEach(i -> loop.post(() -> handled.add(i)));
             return 0;
         });
-        assertThat(onThread(() -> List.copyOf(handled))).isEqualTo(IntStream.range(0, 100).boxed().toList());
+        assertThat(onThread(() -> List.copyOf(handled)))
+                .isEqualTo(IntStream.range(0, 100).boxed().toList());
         assertThat(onThread(() -> batches)).isEqualTo(1);
     }
 

@@ -1,6 +1,7 @@
 package dev.quorate.ensemble.member;
 
 import dev.quorate.ensemble.member.port.Clock;
+
 /** A clock that the test advances. */
 public final class ManualClock implements Clock {
     public long nowMs = 1_000_000;

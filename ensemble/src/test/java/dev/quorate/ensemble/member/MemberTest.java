@@ -71,7 +71,10 @@ class MemberTest {
     @BeforeEach
     void start() throws IOException {
         String dir = folder.toString();
-        storage = FileStorage.open(new NioDisk(), log, loop::add,
+        storage = FileStorage.open(
+                new NioDisk(),
+                log,
+                loop::add,
                 new StorageSettings(dir, dir, ID, "", "", false, StorageSettings.Limits.DEFAULT, () -> INCARNATION));
         SettingValues values = SettingValues.DEFAULTS
                 .with(Settings.MIN_SESSION_TIMEOUT_MS, 4000)
@@ -79,12 +82,24 @@ class MemberTest {
                 .with(Settings.UNAPPLIED_LIMIT, 10_000)
                 .with(Settings.REPLY_BYTES, 1 << 20)
                 .with(Settings.WATCH_BYTES, 1L << 20);
-        MemberSettings settings = MemberSettings.builder(ID, "127.0.0.1:2181",
-                () -> values.with(Settings.SNAP_COUNT, snapCount)).servers(seeds()).maxUnappliedBytes(1 << 30).build();
+        MemberSettings settings = MemberSettings.builder(
+                        ID, "127.0.0.1:2181", () -> values.with(Settings.SNAP_COUNT, snapCount))
+                .servers(seeds())
+                .maxUnappliedBytes(1 << 30)
+                .build();
         PeerSettings peers = PeerSettings.defaults(ID, INCARNATION).withConfigurations(TxnCodec::configuration);
-        member = new Member(settings, peers, storage, transport, clock, new ZeroRandom(), (what, cause) -> {
-            throw new IllegalStateException(what, cause);
-        }, latencies, logger);
+        member = new Member(
+                settings,
+                peers,
+                storage,
+                transport,
+                clock,
+                new ZeroRandom(),
+                (what, cause) -> {
+                    throw new IllegalStateException(what, cause);
+                },
+                latencies,
+                logger);
         storage.setListener(member.disk());
         member.start();
         settle();
@@ -117,7 +132,9 @@ class MemberTest {
     }
 
     private static List<MemberSettings.ServerLine> seeds() {
-        return Stream.of(2, 3).map(id -> new MemberSettings.ServerLine(id, true, address(id), "")).toList();
+        return Stream.of(2, 3)
+                .map(id -> new MemberSettings.ServerLine(id, true, address(id), ""))
+                .toList();
     }
 
     private static String address(int id) {
@@ -126,14 +143,19 @@ class MemberTest {
 
     /** Returns the bootstrap transaction for these voters. */
     private static Payload bootstrap(Integer... voters) {
-        List<ConfigMember> members = Stream.of(voters).map(id -> new ConfigMember(id, 100 + id, true, address(id)))
+        List<ConfigMember> members = Stream.of(voters)
+                .map(id -> new ConfigMember(id, 100 + id, true, address(id)))
                 .toList();
-        return TxnCodec.encode(new Txn(new Origin(0, 0, 0), 0, Caller.ENSEMBLE,
+        return TxnCodec.encode(new Txn(
+                new Origin(0, 0, 0),
+                0,
+                Caller.ENSEMBLE,
                 new Command.Bootstrap(1, "test", new Bytes(new byte[32]), members)));
     }
 
     private static Message initialMembers(Integer... voters) {
-        return new Message.InitialMembers(Stream.of(voters).map(id -> new InitialMember(id, 100 + id)).toList());
+        return new Message.InitialMembers(
+                Stream.of(voters).map(id -> new InitialMember(id, 100 + id)).toList());
     }
 
     private static Message propose(long epoch, long zxid, Payload payload) {
@@ -143,7 +165,12 @@ class MemberTest {
     /** Connects the member to member 2, the leader of epoch 1, which has committed these transactions. */
     private void follow(Message initialMembers, Payload... history) {
         link(2, 1);
-        receive(2, 1, initialMembers, new Message.Lead(1, true, 1, FIRST), new Message.NewEpoch(1),
+        receive(
+                2,
+                1,
+                initialMembers,
+                new Message.Lead(1, true, 1, FIRST),
+                new Message.NewEpoch(1),
                 new Message.Diff(1, Zxid.NONE));
         long last = Zxid.of(1, 0);
         for (Payload payload : history) {
@@ -170,14 +197,25 @@ class MemberTest {
 
     /** Returns the sequence numbers of the writes that were forwarded on a link. */
     private List<Long> forwarded(long link) {
-        return transport.sent.stream().filter(sent -> sent.link == link).map(Sent::message)
-                .filter(MemberMessage.Forward.class::isInstance).map(MemberMessage.Forward.class::cast)
-                .flatMap(forward -> forward.payloads().stream()).map(TxnCodec::seq).toList();
+        return transport.sent.stream()
+                .filter(sent -> sent.link == link)
+                .map(Sent::message)
+                .filter(MemberMessage.Forward.class::isInstance)
+                .map(MemberMessage.Forward.class::cast)
+                .flatMap(forward -> forward.payloads().stream())
+                .map(TxnCodec::seq)
+                .toList();
     }
 
     private Payload lastForwarded() {
-        return transport.sent.stream().map(Sent::message).filter(MemberMessage.Forward.class::isInstance)
-                .map(MemberMessage.Forward.class::cast).toList().getLast().payloads().getLast();
+        return transport.sent.stream()
+                .map(Sent::message)
+                .filter(MemberMessage.Forward.class::isInstance)
+                .map(MemberMessage.Forward.class::cast)
+                .toList()
+                .getLast()
+                .payloads()
+                .getLast();
     }
 
     private RecordedConnection connect() {
@@ -198,19 +236,36 @@ class MemberTest {
         // The leader has ordered the write. The link breaks, and the leader purges the log that the member needs.
         unlink(2, 1);
         link(2, 2);
-        receive(2, 2, new Message.Lead(1, true, 1, SECOND), new Message.NewEpoch(1), new Message.Snap(1),
-                new MemberMessage.SnapshotChunk(FIRST, 0, snapshotOf(bootstrap), true), new Message.Diff(1, FIRST),
-                propose(1, SECOND, write), new Message.NewLeader(1, SECOND), new Message.UpToDate(1, FIRST));
+        receive(
+                2,
+                2,
+                new Message.Lead(1, true, 1, SECOND),
+                new Message.NewEpoch(1),
+                new Message.Snap(1),
+                new MemberMessage.SnapshotChunk(FIRST, 0, snapshotOf(bootstrap), true),
+                new Message.Diff(1, FIRST),
+                propose(1, SECOND, write),
+                new Message.NewLeader(1, SECOND),
+                new Message.UpToDate(1, FIRST));
         assertThat(member.status().tree().appliedZxid()).isEqualTo(SECOND);
         assertThat(first.closed).as("the outcome of its request is unknown").isTrue();
 
         // That leader was partitioned from the voters. The next leader does not have the write.
         unlink(2, 2);
         link(3, 3);
-        receive(3, 3, new Message.Lead(2, true, 2, FIRST), new Message.NewEpoch(2), new Message.Trunc(2, FIRST),
-                new Message.Diff(2, FIRST), new Message.NewLeader(2, FIRST), new Message.UpToDate(2, FIRST));
+        receive(
+                3,
+                3,
+                new Message.Lead(2, true, 2, FIRST),
+                new Message.NewEpoch(2),
+                new Message.Trunc(2, FIRST),
+                new Message.Diff(2, FIRST),
+                new Message.NewLeader(2, FIRST),
+                new Message.UpToDate(2, FIRST));
         RecordedConnection second = connect();
-        assertThat(forwarded(3)).as("a leader accepts only the next sequence number").containsExactly(1L, 2L);
+        assertThat(forwarded(3))
+                .as("a leader accepts only the next sequence number")
+                .containsExactly(1L, 2L);
         long zxid = Zxid.of(2, 2);
         receive(3, 3, propose(2, Zxid.of(2, 1), write), propose(2, zxid, lastForwarded()), new Message.Commit(2, zxid));
         assertThat(second.sessionId).isEqualTo(zxid);
@@ -225,20 +280,24 @@ class MemberTest {
         link(3, 3);
         receive(2, 2, new Message.Lead(1, true, 1, SECOND), new Message.NewEpoch(1), new Message.Snap(1));
         // Member 3 is a former leader with a slow disk, so its chunk arrives late.
-        receive(3, 3, new MemberMessage.SnapshotChunk(FIRST, 0, new Payload(new byte[]{0, 0}), false));
+        receive(3, 3, new MemberMessage.SnapshotChunk(FIRST, 0, new Payload(new byte[] {0, 0}), false));
         receive(2, 2, new MemberMessage.SnapshotChunk(FIRST, 0, snapshotOf(bootstrap), true));
         assertThat(transport.sent.getLast().message()).isEqualTo(new Message.SyncFrom(1, FIRST, false));
     }
 
     @Test
     void leaderThatResignsBeforeActivationStopsItsTransfers() throws IOException {
-        Payload large = TxnCodec.encode(new Txn(new Origin(2, 102, 1), 1, Caller.ENSEMBLE,
-                new Command.Delete("/" + "x".repeat(4_300_000), -1)));
+        Payload large = TxnCodec.encode(new Txn(
+                new Origin(2, 102, 1), 1, Caller.ENSEMBLE, new Command.Delete("/" + "x".repeat(4_300_000), -1)));
         follow(initialMembers(2, ID), bootstrap(2, ID), large, large);
         stop();
         start();
         link(2, 1);
-        receive(2, 1, new Message.Ballot(0, 0, false, 0, List.of(ID)), new Message.Ballot(0, 0, false, ID, List.of(ID)));
+        receive(
+                2,
+                1,
+                new Message.Ballot(0, 0, false, 0, List.of(ID)),
+                new Message.Ballot(0, 0, false, ID, List.of(ID)));
         transport.queuedBytes = 16 << 20;
         receive(2, 1, new Message.LearnerInfo(0), new Message.AckEpoch(2, true, 0, 0));
         assertThat(transport.sent.getLast().message()).isInstanceOf(Message.Propose.class);
@@ -248,7 +307,8 @@ class MemberTest {
         transport.queuedBytes = 0;
         transport.listener().onDrained(2, 1);
         settle();
-        assertThat(transport.sent.subList(before, transport.sent.size())).extracting(Sent::message)
+        assertThat(transport.sent.subList(before, transport.sent.size()))
+                .extracting(Sent::message)
                 .noneMatch(Message.Propose.class::isInstance);
     }
 
@@ -284,8 +344,12 @@ class MemberTest {
         clock.nowMs += 100;
         member.tick();
         settle();
-        long round = transport.sent.stream().map(Sent::message).filter(Message.Heartbeat.class::isInstance)
-                .mapToLong(message -> ((Message.Heartbeat) message).round()).max().orElseThrow();
+        long round = transport.sent.stream()
+                .map(Sent::message)
+                .filter(Message.Heartbeat.class::isInstance)
+                .mapToLong(message -> ((Message.Heartbeat) message).round())
+                .max()
+                .orElseThrow();
         for (int peer : List.of(2, 3)) {
             receive(peer, 1, new Message.HeartbeatAck(2, round));
         }
@@ -318,12 +382,15 @@ class MemberTest {
         transport.queuedBytes = 16 << 20;
         int before = transport.sent.size();
         connect();
-        assertThat(transport.sent.subList(before, transport.sent.size())).extracting(Sent::message)
+        assertThat(transport.sent.subList(before, transport.sent.size()))
+                .extracting(Sent::message)
                 .noneMatch(Message.Propose.class::isInstance);
         transport.queuedBytes = 0;
         settle();
-        assertThat(transport.sent.subList(before, transport.sent.size())).extracting(Sent::message)
-                .filteredOn(Message.Propose.class::isInstance).hasSize(2);
+        assertThat(transport.sent.subList(before, transport.sent.size()))
+                .extracting(Sent::message)
+                .filteredOn(Message.Propose.class::isInstance)
+                .hasSize(2);
     }
 
     /** Nothing can be committed in this state, and more proposals would delay the answers further. */
@@ -335,11 +402,14 @@ class MemberTest {
         member.tick();
         int before = transport.sent.size();
         connect();
-        assertThat(transport.sent.subList(before, transport.sent.size())).extracting(Sent::message)
+        assertThat(transport.sent.subList(before, transport.sent.size()))
+                .extracting(Sent::message)
                 .noneMatch(Message.Propose.class::isInstance);
         advanceWithHeartbeats();
-        assertThat(transport.sent.subList(before, transport.sent.size())).extracting(Sent::message)
-                .filteredOn(Message.Propose.class::isInstance).hasSize(2);
+        assertThat(transport.sent.subList(before, transport.sent.size()))
+                .extracting(Sent::message)
+                .filteredOn(Message.Propose.class::isInstance)
+                .hasSize(2);
     }
 
     @Test
@@ -355,12 +425,15 @@ class MemberTest {
 
     @Test
     void recoveryFromDiskIsLogged() throws IOException {
-        assertThat(logger.lines()).anyMatch(line -> line.startsWith("INFO Recovered from disk in 0 ms: no snapshot, 0 "));
+        assertThat(logger.lines())
+                .anyMatch(line -> line.startsWith("INFO Recovered from disk in 0 ms: no snapshot, 0 "));
         follow(initialMembers(2, 3), bootstrap(2, 3));
         stop();
         start();
-        assertThat(logger.lines()).anyMatch(line -> line.startsWith(
-                "INFO Recovered from disk in 0 ms: no snapshot, 1 transactions replayed, last zxid 0x100000001, "));
+        assertThat(logger.lines())
+                .anyMatch(
+                        line -> line.startsWith(
+                                "INFO Recovered from disk in 0 ms: no snapshot, 1 transactions replayed, last zxid 0x100000001, "));
     }
 
     @Test
@@ -368,14 +441,23 @@ class MemberTest {
         follow(initialMembers(2, 3), bootstrap(2, 3));
         snapCount = 1;
         for (int i = 1; i <= 3; i++) {
-            receive(2, 1, propose(1, FIRST + i, TxnCodec.encode(
-                    new Txn(new Origin(2, 102, 1), i, Caller.ENSEMBLE, new Command.Delete("/a", -1)))));
+            receive(
+                    2,
+                    1,
+                    propose(
+                            1,
+                            FIRST + i,
+                            TxnCodec.encode(
+                                    new Txn(new Origin(2, 102, 1), i, Caller.ENSEMBLE, new Command.Delete("/a", -1)))));
         }
         receive(2, 1, new Message.Commit(1, FIRST + 3));
         clock.nowMs += 40;
         settle();
         settle();
-        assertThat(logger.lines()).filteredOn(line -> line.contains("Snapshot taken")).singleElement().asString()
+        assertThat(logger.lines())
+                .filteredOn(line -> line.contains("Snapshot taken"))
+                .singleElement()
+                .asString()
                 .matches("INFO Snapshot taken at zxid 0x100000004 in 40 ms: [1-9]\\d* znodes, [1-9]\\d* bytes");
         assertThat(latencies.snapshot.sum()).isEqualTo(40_000_000);
         stop();
@@ -391,29 +473,48 @@ class MemberTest {
         link(2, 2);
         receive(2, 2, new Message.Lead(1, true, 1, SECOND), new Message.NewEpoch(1), new Message.Snap(1));
         clock.nowMs += 70;
-        Payload write = TxnCodec.encode(new Txn(new Origin(2, 102, 1), 1, Caller.ENSEMBLE, new Command.Delete("/a", -1)));
-        receive(2, 2, new MemberMessage.SnapshotChunk(FIRST, 0, snapshotOf(bootstrap), true), new Message.Diff(1, FIRST),
-                propose(1, SECOND, write), new Message.NewLeader(1, SECOND), new Message.UpToDate(1, FIRST));
+        Payload write =
+                TxnCodec.encode(new Txn(new Origin(2, 102, 1), 1, Caller.ENSEMBLE, new Command.Delete("/a", -1)));
+        receive(
+                2,
+                2,
+                new MemberMessage.SnapshotChunk(FIRST, 0, snapshotOf(bootstrap), true),
+                new Message.Diff(1, FIRST),
+                propose(1, SECOND, write),
+                new Message.NewLeader(1, SECOND),
+                new Message.UpToDate(1, FIRST));
         unlink(2, 2);
         link(3, 3);
-        receive(3, 3, new Message.Lead(2, true, 2, FIRST), new Message.NewEpoch(2), new Message.Trunc(2, FIRST),
-                new Message.Diff(2, FIRST), new Message.NewLeader(2, FIRST));
-        assertThat(logger.lines()).containsSubsequence(
-                "INFO Synchronized with leader 2 up to zxid 0x100000001 in epoch 1 in 0 ms: DIFF after zxid 0x0",
-                "INFO Receiving a snapshot from leader 2 in epoch 1 (SNAP)",
-                "INFO Synchronized with leader 2 up to zxid 0x100000002 in epoch 1 in 70 ms: SNAP, then DIFF after zxid"
-                        + " 0x100000001",
-                "INFO Synchronized with leader 3 up to zxid 0x100000001 in epoch 2 in 0 ms: TRUNC to zxid 0x100000001,"
-                        + " then DIFF after zxid 0x100000001");
+        receive(
+                3,
+                3,
+                new Message.Lead(2, true, 2, FIRST),
+                new Message.NewEpoch(2),
+                new Message.Trunc(2, FIRST),
+                new Message.Diff(2, FIRST),
+                new Message.NewLeader(2, FIRST));
+        assertThat(logger.lines())
+                .containsSubsequence(
+                        "INFO Synchronized with leader 2 up to zxid 0x100000001 in epoch 1 in 0 ms: DIFF after zxid 0x0",
+                        "INFO Receiving a snapshot from leader 2 in epoch 1 (SNAP)",
+                        "INFO Synchronized with leader 2 up to zxid 0x100000002 in epoch 1 in 70 ms: SNAP, then DIFF after zxid"
+                                + " 0x100000001",
+                        "INFO Synchronized with leader 3 up to zxid 0x100000001 in epoch 2 in 0 ms: TRUNC to zxid 0x100000001,"
+                                + " then DIFF after zxid 0x100000001");
     }
 
     @Test
     void leaderLogsItsElectionAndEachSynchronizedLearner() {
         lead();
-        assertThat(logger.lines()).containsOnlyOnce(
-                "INFO Synchronized learner 2 up to zxid 0x100000001 in epoch 2 in 0 ms: DIFF after zxid 0x100000001",
-                "INFO Synchronized learner 3 up to zxid 0x100000001 in epoch 2 in 0 ms: DIFF after zxid 0x100000001");
-        assertThat(logger.lines()).filteredOn(line -> line.contains("Election finished")).hasSize(2).last().asString()
+        assertThat(logger.lines())
+                .containsOnlyOnce(
+                        "INFO Synchronized learner 2 up to zxid 0x100000001 in epoch 2 in 0 ms: DIFF after zxid 0x100000001",
+                        "INFO Synchronized learner 3 up to zxid 0x100000001 in epoch 2 in 0 ms: DIFF after zxid 0x100000001");
+        assertThat(logger.lines())
+                .filteredOn(line -> line.contains("Election finished"))
+                .hasSize(2)
+                .last()
+                .asString()
                 .endsWith("member 9 is the leader, this member is in sync in epoch 2 at zxid 0x100000001");
         assertThat(latencies.election.count()).isEqualTo(2);
     }
@@ -429,14 +530,17 @@ class MemberTest {
         clock.nowMs += 30;
         receive(3, 3, new Message.NewLeader(2, FIRST), new Message.UpToDate(2, FIRST));
         assertThat(latencies.election.max()).isEqualTo(230_000_000);
-        assertThat(logger.lines()).contains("INFO Election finished in 230 ms: member 3 is the leader, this member is"
-                + " in sync in epoch 2 at zxid 0x100000001");
+        assertThat(logger.lines())
+                .contains("INFO Election finished in 230 ms: member 3 is the leader, this member is"
+                        + " in sync in epoch 2 at zxid 0x100000001");
     }
 
     @Test
     void onlyTheLeaderRecordsCommitLatencyOncePerTransaction() {
         lead();
-        assertThat(latencies.commit.count()).as("it committed a transaction as a follower").isZero();
+        assertThat(latencies.commit.count())
+                .as("it committed a transaction as a follower")
+                .isZero();
         member.submit(new Command.Delete("/a", -1), (zxid, outcome) -> {});
         member.submit(new Command.Delete("/b", -1), (zxid, outcome) -> {});
         settle();
@@ -471,8 +575,9 @@ class MemberTest {
         transport.listener().onLinkUp(2, 1, new PeerInfo(102, 1, false, 1), "");
         clock.nowMs += BootstrapLog.GRACE_MS;
         member.tick();
-        assertThat(logger.lines()).contains(
-                "WARN Waiting for 5 s to join the ensemble: no bootstrapped member is connected, unreachable voters [3]");
+        assertThat(logger.lines())
+                .contains(
+                        "WARN Waiting for 5 s to join the ensemble: no bootstrapped member is connected, unreachable voters [3]");
     }
 
     private record Sent(int peer, long link, Message message) {}

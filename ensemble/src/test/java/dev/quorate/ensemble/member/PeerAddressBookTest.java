@@ -37,7 +37,9 @@ class PeerAddressBookTest {
         book.inForce(new Directory(5, List.of(MEMBER)));
         book.onDirectory(new Directory(7, List.of(MOVED, NEW)));
         assertThat(dialed).containsExactly(MEMBER, MOVED, NEW, SEED);
-        assertThat(advertised.version()).as("a peer's directory is not passed on").isEqualTo(5);
+        assertThat(advertised.version())
+                .as("a peer's directory is not passed on")
+                .isEqualTo(5);
         book.onDirectory(new Directory(6, List.of(NEW)));
         assertThat(dialed).as("an older directory is ignored").containsExactly(MEMBER, MOVED, NEW, SEED);
         book.inForce(new Directory(7, List.of(NEW)));
@@ -55,10 +57,12 @@ class PeerAddressBookTest {
     /** Config files for containers often have a wildcard in the member's own line. */
     @Test
     void wildcardHostIsReplacedByTheHostThatPeersReport() {
-        List<ConfigMember> written = List.of(new ConfigMember(1, 5, true, "zoo1:1:2:participant;zoo1:3"),
+        List<ConfigMember> written = List.of(
+                new ConfigMember(1, 5, true, "zoo1:1:2:participant;zoo1:3"),
                 new ConfigMember(9, 5, true, "0.0.0.0:1:2:participant;0.0.0.0:3"));
         book.onDirectory(new Directory(0, List.of(new PeerAddress(9, "zoo9", 1), new PeerAddress(1, "0.0.0.0", 1))));
-        assertThat(book.initialMembers(written)).extracting(ConfigMember::address)
+        assertThat(book.initialMembers(written))
+                .extracting(ConfigMember::address)
                 .containsExactly("zoo1:1:2:participant;zoo1:3", "zoo9:1:2:participant;zoo9:3");
     }
 

@@ -25,10 +25,14 @@ class ReconfigLogTest {
     private final ReconfigLog reconfigs = new ReconfigLog(log);
 
     private void apply(long zxid, long timeMs, Outcome outcome, long configVersion) {
-        var configuration = new Configuration(configVersion, 1, 2,
-                List.of(new ConfigMember(1, 11, true, ""), new ConfigMember(2, 0, false, "")), null);
-        reconfigs.onApplied(new Entry(zxid, timeMs, new Payload(new byte[1])), outcome,
-                new Membership(configuration, 0, null));
+        var configuration = new Configuration(
+                configVersion,
+                1,
+                2,
+                List.of(new ConfigMember(1, 11, true, ""), new ConfigMember(2, 0, false, "")),
+                null);
+        reconfigs.onApplied(
+                new Entry(zxid, timeMs, new Payload(new byte[1])), outcome, new Membership(configuration, 0, null));
     }
 
     @Test
@@ -38,18 +42,20 @@ class ReconfigLogTest {
         apply(0x12, 1030, new Outcome.Deleted(), 0x11);
         apply(0x13, 1045, new Outcome.ChangeDone(ORIGIN, 1, new Outcome.Configured()), 0x13);
         apply(0x14, 9000, new Outcome.Configured(), 0x14);
-        assertThat(log.lines()).containsExactly(
-                "INFO Reconfig committed at zxid 0x13 after 45 ms: voters [1], observers [2], feature level 1",
-                "INFO Reconfig committed at zxid 0x14: voters [1], observers [2], feature level 1");
+        assertThat(log.lines())
+                .containsExactly(
+                        "INFO Reconfig committed at zxid 0x13 after 45 ms: voters [1], observers [2], feature level 1",
+                        "INFO Reconfig committed at zxid 0x14: voters [1], observers [2], feature level 1");
     }
 
     @Test
     void abandonedReconfigIsLoggedWithItsError() {
         apply(0x10, 1000, new Outcome.ChangeAccepted(), 1);
         apply(0x11, 3000, new Outcome.ChangeDone(ORIGIN, 1, new Outcome.Failed(ErrorCode.NEW_CONFIG_NO_QUORUM)), 1);
-        assertThat(log.lines()).containsExactly("INFO Reconfig abandoned at zxid 0x11 after 2000 ms:"
-                + " NEW_CONFIG_NO_QUORUM. A new voter, or a quorum of the new voters, was not in sync with the leader"
-                + " in time; or a member does not support the requested feature level");
+        assertThat(log.lines())
+                .containsExactly("INFO Reconfig abandoned at zxid 0x11 after 2000 ms:"
+                        + " NEW_CONFIG_NO_QUORUM. A new voter, or a quorum of the new voters, was not in sync with the leader"
+                        + " in time; or a member does not support the requested feature level");
     }
 
     @ParameterizedTest
@@ -64,7 +70,10 @@ class ReconfigLogTest {
     void refusedReconfigIsLoggedWithItsReason(ErrorCode error, String joining, String reason) {
         var configuration = new Configuration(8, 2, 5, List.of(new ConfigMember(1, 11, true, "a:1:2;3")), null);
         reconfigs.onRefused(0x10, new Command.Reconfig(joining, "", null, 7), error, configuration);
-        assertThat(log.lines()).singleElement().asString()
-                .startsWith("WARN Reconfig refused at zxid 0x10 with " + error).contains(reason);
+        assertThat(log.lines())
+                .singleElement()
+                .asString()
+                .startsWith("WARN Reconfig refused at zxid 0x10 with " + error)
+                .contains(reason);
     }
 }

@@ -25,7 +25,7 @@ class HistogramTest {
         assertThat(histogram.sum()).isEqualTo(100_000L * 100_001 / 2);
         assertThat(histogram.min()).isEqualTo(1);
         assertThat(histogram.max()).isEqualTo(100_000);
-        for (double fraction : new double[]{0.001, 0.1, 0.5, 0.9, 0.99}) {
+        for (double fraction : new double[] {0.001, 0.1, 0.5, 0.9, 0.99}) {
             assertThat((double) histogram.quantile(fraction)).isBetween(fraction * 100_000, fraction * 100_000 * 1.26);
         }
         assertThat(histogram.quantile(1)).isEqualTo(100_000);

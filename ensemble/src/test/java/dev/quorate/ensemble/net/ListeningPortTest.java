@@ -25,11 +25,16 @@ class ListeningPortTest {
 
     @BeforeEach
     void listenOnOneAddress() throws IOException {
-        port = new ListeningPort("members", new ServerBootstrap().group(network.peers())
-                .channel(network.serverChannel()).childHandler(new ChannelInitializer<>() {
-                    @Override
-                    protected void initChannel(Channel channel) {}
-                }), loop);
+        port = new ListeningPort(
+                "members",
+                new ServerBootstrap()
+                        .group(network.peers())
+                        .channel(network.serverChannel())
+                        .childHandler(new ChannelInitializer<>() {
+                            @Override
+                            protected void initChannel(Channel channel) {}
+                        }),
+                loop);
         var address = TestPeer.addresses(1).getFirst();
         number = address.getPort();
         port.listen(address);

@@ -3,6 +3,7 @@ package dev.quorate.ensemble.storage;
 import static dev.quorate.ensemble.storage.StorageRig.entries;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import dev.quorate.ensemble.storage.io.StorageSettings;
 import dev.quorate.ensemble.zab.Entry;
 import dev.quorate.ensemble.zab.Zxid;
@@ -15,8 +16,8 @@ class BadSectorTest {
     private static final String LARGE = "x".repeat(10_000);
 
     /** Settings with segments that span several pages. */
-    private static final StorageSettings SETTINGS = StorageRig.settings("cluster", "", false,
-            new StorageSettings.Limits(16_384, 2048, 512, 64 << 10, 2, 0, 0));
+    private static final StorageSettings SETTINGS =
+            StorageRig.settings("cluster", "", false, new StorageSettings.Limits(16_384, 2048, 512, 64 << 10, 2, 0, 0));
 
     private final FakeDisk disk = new FakeDisk();
 
@@ -69,8 +70,8 @@ class BadSectorTest {
 
     @Test
     void badSectorInPreallocatedSpaceIsIgnored() {
-        var largeSegments = StorageRig.settings("cluster", "", false,
-                new StorageSettings.Limits(1 << 20, 1 << 18, 4096, 64 << 10, 3, 0, 0));
+        var largeSegments = StorageRig.settings(
+                "cluster", "", false, new StorageSettings.Limits(1 << 20, 1 << 18, 4096, 64 << 10, 3, 0, 0));
         new StorageRig(disk, largeSegments).appendEach(WRITTEN).idle();
         disk.makeUnreadable(files("/log-0").getLast(), (1 << 18) - 1);
         StorageRig again = new StorageRig(disk, largeSegments).load();
@@ -80,7 +81,10 @@ class BadSectorTest {
 
     @Test
     void olderSnapshotReplacesACompletelyUnreadableOne() {
-        open(disk).appendEach(WRITTEN).takeSnapshot(Zxid.of(1, 10), "first").takeSnapshot(Zxid.of(1, 30), "second")
+        open(disk)
+                .appendEach(WRITTEN)
+                .takeSnapshot(Zxid.of(1, 10), "first")
+                .takeSnapshot(Zxid.of(1, 30), "second")
                 .idle();
         List<String> snapshots = files("/snapshot-");
         disk.makeUnreadable(snapshots.getLast(), 0);
@@ -89,14 +93,18 @@ class BadSectorTest {
         assertThat(again.loadedZxid).isEqualTo(Zxid.of(1, 60));
         disk.restart();
         disk.makeUnreadable(snapshots.getFirst(), 0);
-        assertThatThrownBy(() -> open(disk)).as("the disk failure may be temporary")
+        assertThatThrownBy(() -> open(disk))
+                .as("the disk failure may be temporary")
                 .hasMessageContaining("Input/output error");
     }
 
     @Test
     void olderSnapshotReplacesOneWithABadSector() {
-        open(disk).appendEach(WRITTEN).takeSnapshot(Zxid.of(1, 10), "first" + LARGE)
-                .takeSnapshot(Zxid.of(1, 30), "second" + LARGE).idle();
+        open(disk)
+                .appendEach(WRITTEN)
+                .takeSnapshot(Zxid.of(1, 10), "first" + LARGE)
+                .takeSnapshot(Zxid.of(1, 30), "second" + LARGE)
+                .idle();
         disk.makeUnreadable(files("/snapshot-").getLast(), 5000);
         StorageRig again = open(disk).load();
         assertThat(again.snapshot()).startsWith("first");
@@ -115,7 +123,8 @@ class BadSectorTest {
                 bad.restart();
             }
             files("data/epoch").forEach(each -> bad.makeUnreadable(each, 0));
-            assertThatThrownBy(() -> open(bad)).as("the disk failure may be temporary")
+            assertThatThrownBy(() -> open(bad))
+                    .as("the disk failure may be temporary")
                     .hasMessageContaining("Input/output error");
         }
     }

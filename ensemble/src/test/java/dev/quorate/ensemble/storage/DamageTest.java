@@ -2,6 +2,7 @@ package dev.quorate.ensemble.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import dev.quorate.ensemble.zab.Entry;
 import dev.quorate.ensemble.zab.Hole;
 import dev.quorate.ensemble.zab.RecoveredState;
@@ -25,7 +26,7 @@ class DamageTest {
         FakeDisk disk = new FakeDisk();
         StorageRig rig = StorageRig.open(disk);
         List<Entry> entries = StorageRig.entries(1, 1, ENTRIES);
-        for (int i = 0; i < ENTRIES;) {
+        for (int i = 0; i < ENTRIES; ) {
             int count = Math.min(i % 4 == 3 ? 2 : 1, ENTRIES - i);
             rig.append(entries.subList(i, i + count));
             i += count;
@@ -37,7 +38,9 @@ class DamageTest {
     }
 
     static List<String> segments(FakeDisk disk) {
-        return disk.files().stream().filter(each -> each.startsWith("log/history-1/log-")).toList();
+        return disk.files().stream()
+                .filter(each -> each.startsWith("log/history-1/log-"))
+                .toList();
     }
 
     /** The result of recovering a damaged disk. */
@@ -69,7 +72,9 @@ class DamageTest {
         List<Hole> holes = rig.holes();
         while (!holes.isEmpty()) {
             Hole hole = holes.getFirst();
-            assertThat(rig.fill(between(hole.afterZxid(), hole.toZxid())).failures).as(what).isEmpty();
+            assertThat(rig.fill(between(hole.afterZxid(), hole.toZxid())).failures)
+                    .as(what)
+                    .isEmpty();
             assertThat(rig.holes).as(what).hasSizeLessThan(holes.size());
             holes = rig.holes;
         }
@@ -90,7 +95,9 @@ class DamageTest {
     }
 
     static List<Entry> between(List<Entry> written, Hole hole) {
-        return written.stream().filter(each -> each.zxid() > hole.afterZxid() && each.zxid() <= hole.toZxid()).toList();
+        return written.stream()
+                .filter(each -> each.zxid() > hole.afterZxid() && each.zxid() <= hole.toZxid())
+                .toList();
     }
 
     @Test
@@ -121,13 +128,15 @@ class DamageTest {
             boolean newest = path.equals(segments(disk).getLast());
             byte[] bytes = disk.bytes(path);
             for (int length = 0; length < bytes.length; length += bytes[length] == 0 ? 7 : FULL ? 1 : 3) {
-                for (boolean zeros : new boolean[]{true, false}) {
+                for (boolean zeros : new boolean[] {true, false}) {
                     FakeDisk damaged = disk.copy();
                     byte[] cut = Arrays.copyOf(bytes, length);
                     damaged.damage(path, zeros ? Arrays.copyOf(cut, bytes.length) : cut);
                     Outcome outcome = recovered(damaged, path + " cut at " + length);
                     // A tail that is lost together with its marks leaves no proof in its segment.
-                    assertThat(newest || outcome != Outcome.LOST).as(path + " cut at " + length).isTrue();
+                    assertThat(newest || outcome != Outcome.LOST)
+                            .as(path + " cut at " + length)
+                            .isTrue();
                 }
             }
         }
@@ -175,8 +184,8 @@ class DamageTest {
                 FakeDisk damaged = disk.copy();
                 damaged.damage(path, disk.bytes(other));
                 boolean newest = path.equals(segments.getLast());
-                assertThat(recovered(damaged, other + " instead of " + path)).isEqualTo(
-                        path.equals(other) ? Outcome.INTACT : newest ? Outcome.LOST : Outcome.REPAIRED);
+                assertThat(recovered(damaged, other + " instead of " + path))
+                        .isEqualTo(path.equals(other) ? Outcome.INTACT : newest ? Outcome.LOST : Outcome.REPAIRED);
             }
         }
     }
@@ -196,7 +205,9 @@ class DamageTest {
         assertThat(rig.readRecords(2, hole.toZxid(), Zxid.of(1, ENTRIES)))
                 .isEqualTo(between(hole.toZxid(), Zxid.of(1, ENTRIES)));
         assertThat(rig.readRecords(3, hole.afterZxid(), hole.toZxid())).isEmpty();
-        assertThat(rig.readRecords(4, Zxid.of(1, 7), Zxid.of(2, 1))).as("maybe another branch").isEmpty();
+        assertThat(rig.readRecords(4, Zxid.of(1, 7), Zxid.of(2, 1)))
+                .as("maybe another branch")
+                .isEmpty();
         // The damaged log is not modified until it is repaired.
         disk.restart();
         assertThat(disk.files()).isEqualTo(before);
@@ -223,7 +234,7 @@ class DamageTest {
 
     @Test
     void resyncTakesEffectOnlyWhenTheEpochsAreSaved() {
-        for (boolean saved : new boolean[]{true, false}) {
+        for (boolean saved : new boolean[] {true, false}) {
             FakeDisk disk = written();
             String path = segments(disk).get(1);
             byte[] flipped = disk.bytes(path).clone();
@@ -338,7 +349,8 @@ class DamageTest {
             assertThat(again.snapshot()).isEqualTo("five");
             assertThat(again.loaded).isEqualTo(WRITTEN.subList(5, ENTRIES));
             assertThat(again.recovered().floorZxid()).isEqualTo(Zxid.of(1, 2));
-            assertThat(again.readHistory(1, Zxid.of(1, 3), Zxid.of(1, 9), 1 << 20)).isEqualTo(WRITTEN.subList(3, 9));
+            assertThat(again.readHistory(1, Zxid.of(1, 3), Zxid.of(1, 9), 1 << 20))
+                    .isEqualTo(WRITTEN.subList(3, 9));
             below.restart();
         }
         StorageRig above = StorageRig.open(disk).load();
@@ -366,7 +378,8 @@ class DamageTest {
         disk.restart();
         StorageRig last = StorageRig.open(disk).load();
         assertThat(last.snapshot()).isEqualTo("five");
-        assertThat(last.append(StorageRig.entries(1, ENTRIES + 1, ENTRIES + 1)).failures).isEmpty();
+        assertThat(last.append(StorageRig.entries(1, ENTRIES + 1, ENTRIES + 1)).failures)
+                .isEmpty();
     }
 
     @Test

@@ -2,6 +2,7 @@ package dev.quorate.ensemble.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import dev.quorate.ensemble.storage.io.StorageSettings;
 import dev.quorate.ensemble.storage.log.Segment;
 import dev.quorate.ensemble.zab.InitialMember;
@@ -13,7 +14,8 @@ import org.junit.jupiter.api.Test;
 /** The two copies of the epoch file survive crashes and damage. */
 class EpochFileTest {
     private static final List<String> COPIES = List.of("data/epoch.0", "data/epoch.1");
-    private static final List<InitialMember> INITIAL_MEMBERS = List.of(new InitialMember(1, 11), new InitialMember(2, 22));
+    private static final List<InitialMember> INITIAL_MEMBERS =
+            List.of(new InitialMember(1, 11), new InitialMember(2, 22));
 
     private static FakeDisk written() {
         FakeDisk disk = new FakeDisk();
@@ -86,13 +88,15 @@ class EpochFileTest {
     }
 
     private static StorageSettings otherRandom(String pvcUid) {
-        return new StorageSettings("data", "log", 1, "cluster", pvcUid, false, StorageRig.SMALL,
-                new Random(99)::nextLong);
+        return new StorageSettings(
+                "data", "log", 1, "cluster", pvcUid, false, StorageRig.SMALL, new Random(99)::nextLong);
     }
 
     /** Asserts a new incarnation with an empty history. The old files must stay until a leader's history arrives. */
     private static void assertIsReset(FakeDisk disk, StorageSettings settings, long incarnation, String reason) {
-        List<String> old = disk.files().stream().filter(each -> each.contains("/history-1/")).toList();
+        List<String> old = disk.files().stream()
+                .filter(each -> each.contains("/history-1/"))
+                .toList();
         assertThat(old).isNotEmpty();
         long another = 0;
         for (int start = 1; start <= 2; start++) {
@@ -147,9 +151,10 @@ class EpochFileTest {
                     StorageRig rig = StorageRig.open(disk);
                     disk.crashAfter(killAt);
                     assertThatThrownBy(() -> {
-                        rig.storage.saveEpochs(1, 9, 8);
-                        rig.run();
-                    }).isInstanceOf(FakeDisk.Crash.class);
+                                rig.storage.saveEpochs(1, 9, 8);
+                                rig.run();
+                            })
+                            .isInstanceOf(FakeDisk.Crash.class);
                     disk.restart();
                     disk.crashAfter(powerLostAt);
                     try {
@@ -159,7 +164,9 @@ class EpochFileTest {
                     }
                     disk.loseVolatile(new Random(seed));
                     StorageRig after = StorageRig.open(disk);
-                    assertThat(after.lost()).as("killed at %d, power lost at %d", killAt, powerLostAt).isNull();
+                    assertThat(after.lost())
+                            .as("killed at %d, power lost at %d", killAt, powerLostAt)
+                            .isNull();
                     assertThat(after.recovered().acceptedEpoch()).isIn(6L, 9L);
                 }
             }
@@ -223,7 +230,8 @@ class EpochFileTest {
                         FakeDisk after = disk.copy();
                         after.loseVolatile(random);
                         assertThat(StorageRig.open(after).lost())
-                                .as("killed at %d and %d, power lost at %d", first, second, powerLostAt).isNull();
+                                .as("killed at %d and %d, power lost at %d", first, second, powerLostAt)
+                                .isNull();
                     }
                 }
             }
@@ -245,9 +253,12 @@ class EpochFileTest {
     void directoryOfAnotherEnsembleOrMemberIsRejected() {
         FakeDisk disk = written();
         assertThatThrownBy(() -> new StorageRig(disk, StorageRig.settings("other", "", false, StorageRig.SMALL)))
-                .isInstanceOf(UnusableDataDirException.class).hasMessageContaining("cluster").hasMessageContaining("other");
+                .isInstanceOf(UnusableDataDirException.class)
+                .hasMessageContaining("cluster")
+                .hasMessageContaining("other");
         StorageSettings second = new StorageSettings("data", "log", 2, "cluster", "", false, StorageRig.SMALL, () -> 1);
-        assertThatThrownBy(() -> new StorageRig(disk, second)).isInstanceOf(UnusableDataDirException.class)
+        assertThatThrownBy(() -> new StorageRig(disk, second))
+                .isInstanceOf(UnusableDataDirException.class)
                 .hasMessageContaining("member 1");
         assertIntact(StorageRig.open(disk), "reopened by its owner");
     }
@@ -257,8 +268,10 @@ class EpochFileTest {
         FakeDisk disk = written();
         FakeDisk unmounted = disk.copy();
         unmounted.files().stream().filter(path -> path.startsWith("log")).forEach(unmounted::lose);
-        assertThatThrownBy(() -> StorageRig.open(unmounted)).isInstanceOf(UnusableDataDirException.class)
-                .hasMessageContaining("log/history-1 does not exist").hasMessageContaining("Mount the disk of log");
+        assertThatThrownBy(() -> StorageRig.open(unmounted))
+                .isInstanceOf(UnusableDataDirException.class)
+                .hasMessageContaining("log/history-1 does not exist")
+                .hasMessageContaining("Mount the disk of log");
         for (String path : disk.files()) {
             if (path.startsWith("data")) {
                 assertThat(unmounted.bytes(path)).as(path).isEqualTo(disk.bytes(path));
@@ -269,9 +282,10 @@ class EpochFileTest {
     @Test
     void removedDataLogDirSettingIsRejectedWithoutChangingData() {
         FakeDisk disk = written();
-        StorageSettings without = new StorageSettings("data", "data", 1, "cluster", "", false, StorageRig.SMALL,
-                () -> 1);
-        assertThatThrownBy(() -> new StorageRig(disk, without)).isInstanceOf(UnusableDataDirException.class)
+        StorageSettings without =
+                new StorageSettings("data", "data", 1, "cluster", "", false, StorageRig.SMALL, () -> 1);
+        assertThatThrownBy(() -> new StorageRig(disk, without))
+                .isInstanceOf(UnusableDataDirException.class)
                 .hasMessageContaining("in the former dataLogDir");
         assertIntact(StorageRig.open(disk), "configured again");
     }
@@ -280,14 +294,15 @@ class EpochFileTest {
     @Test
     void staleLogIsNotMistakenForOneThatLostItsTail() throws IOException {
         FakeDisk disk = new FakeDisk();
-        StorageSettings beside = new StorageSettings("data", "data", 1, "cluster", "", false, StorageRig.SMALL,
-                () -> 1);
+        StorageSettings beside =
+                new StorageSettings("data", "data", 1, "cluster", "", false, StorageRig.SMALL, () -> 1);
         new StorageRig(disk, beside).append(StorageRig.entries(1, 1, 2));
         disk.restart();
         disk.createDirs("log/history-1");
         disk.create("log/history-1/" + Segment.name(999)).close();
         disk.restart();
-        assertThatThrownBy(() -> StorageRig.open(disk)).isInstanceOf(UnusableDataDirException.class)
+        assertThatThrownBy(() -> StorageRig.open(disk))
+                .isInstanceOf(UnusableDataDirException.class)
                 .hasMessageContaining("log/history-1 is stale: the current log is in data/history-1");
         assertThat(new StorageRig(disk, beside).load().loaded).isEqualTo(StorageRig.entries(1, 1, 2));
     }
@@ -296,7 +311,8 @@ class EpochFileTest {
     void directoryInUseIsRejected() {
         FakeDisk disk = written();
         StorageRig rig = StorageRig.open(disk);
-        assertThatThrownBy(() -> StorageRig.open(disk)).isInstanceOf(UnusableDataDirException.class)
+        assertThatThrownBy(() -> StorageRig.open(disk))
+                .isInstanceOf(UnusableDataDirException.class)
                 .hasMessageContaining("Another process");
         rig.close();
         assertIntact(StorageRig.open(disk), "after the first process exited");
@@ -321,13 +337,17 @@ class EpochFileTest {
             assertThat(rig.lost()).contains("empty");
             disk.restart();
         }
-        assertThat(StorageRig.open(disk).lost()).as("the loss is remembered without the setting").contains("empty");
+        assertThat(StorageRig.open(disk).lost())
+                .as("the loss is remembered without the setting")
+                .contains("empty");
         FakeDisk unused = new FakeDisk();
         StorageRig.open(unused);
         unused.restart();
         assertThat(new StorageRig(unused, StorageRig.settings("cluster", "", true, StorageRig.SMALL)).lost())
                 .contains("empty");
         FakeDisk bootstrapped = written();
-        assertIntact(new StorageRig(bootstrapped, StorageRig.settings("cluster", "", true, StorageRig.SMALL)), "bootstrapped");
+        assertIntact(
+                new StorageRig(bootstrapped, StorageRig.settings("cluster", "", true, StorageRig.SMALL)),
+                "bootstrapped");
     }
 }

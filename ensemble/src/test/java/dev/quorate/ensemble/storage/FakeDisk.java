@@ -123,8 +123,7 @@ final class FakeDisk implements Disk {
                 continue;
             }
             switch (random.nextInt(4)) {
-                case 0 -> {
-                }
+                case 0 -> {}
                 case 1 -> System.arraycopy(written, 0, result, at, end - at);
                 case 2 -> Arrays.fill(result, at, end, (byte) 0);
                 default -> {
@@ -287,8 +286,9 @@ final class FakeDisk implements Disk {
         public void write(ByteBuffer source, long position) throws IOException {
             step();
             int end = (int) position + source.remaining();
-            content.bad.clear(((int) position + PAGE_BYTES - 1) / PAGE_BYTES, Math.max(
-                    ((int) position + PAGE_BYTES - 1) / PAGE_BYTES, end / PAGE_BYTES));
+            content.bad.clear(
+                    ((int) position + PAGE_BYTES - 1) / PAGE_BYTES,
+                    Math.max(((int) position + PAGE_BYTES - 1) / PAGE_BYTES, end / PAGE_BYTES));
             checkReadable(position, end);
             grow(end);
             content.written.set((int) position / SECTOR_BYTES, (end + SECTOR_BYTES - 1) / SECTOR_BYTES);

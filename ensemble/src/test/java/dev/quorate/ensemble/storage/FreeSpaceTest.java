@@ -2,6 +2,7 @@ package dev.quorate.ensemble.storage;
 
 import static dev.quorate.ensemble.storage.StorageRig.entries;
 import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.quorate.ensemble.storage.io.StorageSettings;
 import dev.quorate.ensemble.zab.Zxid;
 import org.junit.jupiter.api.Test;
@@ -9,8 +10,8 @@ import org.junit.jupiter.api.Test;
 /** Tests storage on a disk that is low on free space. */
 class FreeSpaceTest {
     private static final long RESERVE_BYTES = 64 << 10;
-    private static final StorageSettings.Limits LIMITS = new StorageSettings.Limits(4096, 2048, 512, 64 << 10, 2,
-            1 << 20, RESERVE_BYTES);
+    private static final StorageSettings.Limits LIMITS =
+            new StorageSettings.Limits(4096, 2048, 512, 64 << 10, 2, 1 << 20, RESERVE_BYTES);
 
     private final FakeDisk disk = new FakeDisk();
     private final StorageRig rig = new StorageRig(disk, StorageRig.settings("cluster", "", false, LIMITS));
@@ -92,7 +93,10 @@ class FreeSpaceTest {
         rig.appendEach(entries(1, 1, 30)).takeSnapshot(Zxid.of(1, 10), "first").takeSnapshot(Zxid.of(1, 25), "second");
         rig.idle();
         disk.restart();
-        String newest = disk.files().stream().filter(name -> name.contains("/snapshot")).toList().getLast();
+        String newest = disk.files().stream()
+                .filter(name -> name.contains("/snapshot"))
+                .toList()
+                .getLast();
         byte[] bytes = disk.bytes(newest).clone();
         bytes[bytes.length / 2] ^= 1;
         disk.damage(newest, bytes);

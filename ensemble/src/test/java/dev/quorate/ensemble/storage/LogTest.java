@@ -1,8 +1,8 @@
 package dev.quorate.ensemble.storage;
 
-import dev.quorate.ensemble.storage.io.StorageSettings;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.ensemble.storage.io.StorageSettings;
 import dev.quorate.ensemble.zab.Entry;
 import dev.quorate.ensemble.zab.Zxid;
 import java.util.ArrayList;
@@ -14,7 +14,9 @@ import org.junit.jupiter.api.Test;
 /** Appending to, truncating and recovering the transaction log. */
 class LogTest {
     private static List<String> segments(FakeDisk disk) {
-        return disk.files().stream().filter(each -> each.startsWith("log/history-1/log-")).toList();
+        return disk.files().stream()
+                .filter(each -> each.startsWith("log/history-1/log-"))
+                .toList();
     }
 
     private static StorageRig reopen(StorageRig rig) {
@@ -85,7 +87,10 @@ class LogTest {
         rig.appendEach(StorageRig.entries(1, 1, 30)).appendEach(StorageRig.entries(4, 1, 20));
         assertThat(segments(rig.disk)).hasSizeGreaterThan(3);
         StorageRig again = reopen(rig);
-        assertThat(again.loaded).startsWith(StorageRig.entry(1, 1)).endsWith(StorageRig.entry(4, 20)).hasSize(50);
+        assertThat(again.loaded)
+                .startsWith(StorageRig.entry(1, 1))
+                .endsWith(StorageRig.entry(4, 20))
+                .hasSize(50);
         assertThat(again.recovered().epochEnds()).containsExactly(Zxid.of(1, 30), Zxid.of(4, 20));
         assertThat(again.recovered().lastTimeMs()).isEqualTo(1020);
         assertThat(again.storage.identity().boot()).isEqualTo(2);
@@ -143,7 +148,9 @@ class LogTest {
             assertThat(rig.load().loaded).isEqualTo(StorageRig.entries(1, 1, last));
             rig.append(StorageRig.entries(2, 1, 2)).idle();
             StorageRig again = reopen(rig);
-            assertThat(again.loaded).hasSize(last + 2).startsWith(StorageRig.entry(1, 1))
+            assertThat(again.loaded)
+                    .hasSize(last + 2)
+                    .startsWith(StorageRig.entry(1, 1))
                     .endsWith(StorageRig.entry(2, 1), StorageRig.entry(2, 2));
             assertThat(again.recovered().epochEnds()).containsExactly(Zxid.of(1, last), Zxid.of(2, 2));
             assertThat(again.lost()).isNull();
@@ -159,7 +166,9 @@ class LogTest {
         assertThat(rig.append(StorageRig.entries(2, 1, 1)).load().loaded).containsExactly(StorageRig.entry(2, 1));
         StorageRig again = reopen(rig);
         assertThat(again.loaded).containsExactly(StorageRig.entry(2, 1));
-        assertThat(segments(again.disk)).as("what was written is in one segment").hasSize(1);
+        assertThat(segments(again.disk))
+                .as("what was written is in one segment")
+                .hasSize(1);
     }
 
     @Test
@@ -179,7 +188,9 @@ class LogTest {
         Random random = new Random(3);
         boolean crashed = true;
         for (long crashAt = 0; crashed; crashAt++) {
-            StorageRig rig = StorageRig.open(new FakeDisk()).appendEach(StorageRig.entries(1, 1, 30)).idle();
+            StorageRig rig = StorageRig.open(new FakeDisk())
+                    .appendEach(StorageRig.entries(1, 1, 30))
+                    .idle();
             rig.disk.crashAfter(crashAt);
             try {
                 rig.storage.truncate(1, Zxid.of(1, 7));
@@ -258,7 +269,9 @@ class LogTest {
         long before = rig.disk.steps();
         rig.storage.endRead(1);
         rig.idle();
-        assertThat(rig.disk.steps() - before).as("write and force both copies of the epoch file").isEqualTo(4);
+        assertThat(rig.disk.steps() - before)
+                .as("write and force both copies of the epoch file")
+                .isEqualTo(4);
     }
 
     @Test
@@ -267,7 +280,9 @@ class LogTest {
         long before = rig.disk.steps();
         rig.idle();
         long marked = rig.disk.steps();
-        assertThat(marked - before).as("write and force both copies of the epoch file").isEqualTo(4);
+        assertThat(marked - before)
+                .as("write and force both copies of the epoch file")
+                .isEqualTo(4);
         rig.idle().idle();
         assertThat(rig.disk.steps()).isEqualTo(marked);
     }

@@ -1,15 +1,15 @@
 package dev.quorate.ensemble.storage;
 
-import dev.quorate.ensemble.storage.io.StorageSettings;
-import dev.quorate.ensemble.storage.io.NioDisk;
-import dev.quorate.ensemble.storage.io.LogThread;
-import dev.quorate.ensemble.storage.io.DiskFile;
-import dev.quorate.ensemble.storage.io.Disk;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.quorate.ensemble.member.port.Storage;
+import dev.quorate.ensemble.storage.io.Disk;
+import dev.quorate.ensemble.storage.io.DiskFile;
+import dev.quorate.ensemble.storage.io.LogThread;
+import dev.quorate.ensemble.storage.io.NioDisk;
+import dev.quorate.ensemble.storage.io.StorageSettings;
 import dev.quorate.ensemble.zab.Entry;
 import dev.quorate.ensemble.zab.Hole;
 import dev.quorate.ensemble.zab.Payload;
@@ -51,7 +51,8 @@ class NioDiskTest {
         await().untilAsserted(() -> {
             try (Stream<Path> open = Files.list(Path.of("/proc/self/fd"))) {
                 assertThat(open.map(NioDiskTest::target).filter(target -> target.startsWith(file.toString())))
-                        .as("open descriptors of the file").isEmpty();
+                        .as("open descriptors of the file")
+                        .isEmpty();
             }
         });
     }
@@ -70,6 +71,7 @@ class NioDiskTest {
         int batches;
         int loaded;
         boolean done;
+
         @Nullable
         Exception failure;
 
@@ -136,8 +138,8 @@ class NioDiskTest {
 
     private FileStorage open(Counter counter) throws IOException {
         String data = dir + "/data";
-        StorageSettings settings = new StorageSettings(data, data, 1, "", "", false,
-                StorageSettings.Limits.DEFAULT, new Random(1)::nextLong);
+        StorageSettings settings = new StorageSettings(
+                data, data, 1, "", "", false, StorageSettings.Limits.DEFAULT, new Random(1)::nextLong);
         FileStorage storage = FileStorage.open(new NioDisk(), new LogThread("log"), loop::add, settings);
         storage.setListener(counter);
         return storage;
@@ -207,7 +209,7 @@ class NioDiskTest {
         assertThat(disk.usableBytes(deep)).isPositive();
         disk.createDirs(deep);
         try (DiskFile file = disk.create(deep + "/one")) {
-            file.write(java.nio.ByteBuffer.wrap(new byte[]{1, 2, 3}), 5);
+            file.write(java.nio.ByteBuffer.wrap(new byte[] {1, 2, 3}), 5);
             file.preallocate(100);
             file.preallocate(50);
             file.force();
@@ -224,7 +226,8 @@ class NioDiskTest {
         disk.syncDir(deep);
         assertThat(disk.list(deep)).containsExactly("two");
         assertThat(disk.list(deep + "/none")).isEmpty();
-        assertThatThrownBy(() -> disk.list(deep + "/" + "n".repeat(300))).as("an error is not an empty directory")
+        assertThatThrownBy(() -> disk.list(deep + "/" + "n".repeat(300)))
+                .as("an error is not an empty directory")
                 .isInstanceOf(IOException.class);
         disk.delete(deep + "/two");
         disk.delete(deep + "/two");

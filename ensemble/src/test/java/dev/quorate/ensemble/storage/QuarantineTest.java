@@ -2,6 +2,7 @@ package dev.quorate.ensemble.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import dev.quorate.ensemble.member.port.QuarantinedData;
 import dev.quorate.ensemble.member.rollback.DiskWatermark;
 import dev.quorate.ensemble.storage.io.StorageSettings;
@@ -17,7 +18,8 @@ import org.junit.jupiter.api.Test;
 
 /** Tests that data from another PVC is quarantined at startup, and that an administrator can restore it. */
 class QuarantineTest {
-    private static final List<InitialMember> INITIAL_MEMBERS = List.of(new InitialMember(1, 11), new InitialMember(2, 22));
+    private static final List<InitialMember> INITIAL_MEMBERS =
+            List.of(new InitialMember(1, 11), new InitialMember(2, 22));
     private static final long LAST = Zxid.of(3, 4);
 
     @Test
@@ -38,7 +40,9 @@ class QuarantineTest {
         assertComplete(restored);
         assertThat(restored.storage.identity().incarnation()).isNotEqualTo(voted);
         assertThat(restored.lost()).contains("pvc-1");
-        assertThat(quarantined(restored).lastZxid()).as("still reported after the restore").isEqualTo(LAST);
+        assertThat(quarantined(restored).lastZxid())
+                .as("still reported after the restore")
+                .isEqualTo(LAST);
         restored.append(StorageRig.entries(4, 1, 1)).storage.saveEpochs(1, 4, 4);
         assertThat(restored.run().storage.quarantinedData()).isNull();
         disk.restart();
@@ -63,7 +67,8 @@ class QuarantineTest {
             }
             disk.loseVolatile(random);
             StorageRig next = open(disk, "pvc-2");
-            assertThat(quarantined(next)).as("crash at step " + crashAt)
+            assertThat(quarantined(next))
+                    .as("crash at step " + crashAt)
                     .isEqualTo(new QuarantinedData(quarantined(next).reason(), 3, LAST, null));
             disk.restart();
             restore(disk);
@@ -180,7 +185,14 @@ class QuarantineTest {
 
     /** Each PVC gets its own random seed. Only the first PVC bootstraps the ensemble. */
     private static StorageSettings settings(String pvcUid) {
-        return new StorageSettings("data", "log", 1, "cluster", pvcUid, !pvcUid.equals("pvc-1"), StorageRig.SMALL,
+        return new StorageSettings(
+                "data",
+                "log",
+                1,
+                "cluster",
+                pvcUid,
+                !pvcUid.equals("pvc-1"),
+                StorageRig.SMALL,
                 new Random(pvcUid.hashCode())::nextLong);
     }
 
@@ -193,8 +205,7 @@ class QuarantineTest {
     }
 
     private static QuarantinedData quarantined(StorageRig rig) {
-        @Nullable
-        QuarantinedData reported = rig.storage.quarantinedData();
+        @Nullable QuarantinedData reported = rig.storage.quarantinedData();
         assertThat(reported).isNotNull();
         return reported;
     }

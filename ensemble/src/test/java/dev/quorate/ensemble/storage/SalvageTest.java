@@ -1,11 +1,11 @@
 package dev.quorate.ensemble.storage;
 
-import dev.quorate.ensemble.storage.log.Segment;
-import dev.quorate.ensemble.storage.log.LogPoint;
-import dev.quorate.ensemble.storage.log.LogFormat;
-import dev.quorate.ensemble.storage.log.BatchEncoder;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.ensemble.storage.log.BatchEncoder;
+import dev.quorate.ensemble.storage.log.LogFormat;
+import dev.quorate.ensemble.storage.log.LogPoint;
+import dev.quorate.ensemble.storage.log.Segment;
 import dev.quorate.ensemble.zab.Entry;
 import dev.quorate.ensemble.zab.Hole;
 import dev.quorate.ensemble.zab.Payload;
@@ -20,8 +20,10 @@ class SalvageTest {
     /** Writes all entries in one batch, then another batch that proves the first one durable. */
     private static FakeDisk writtenAtOnce() {
         FakeDisk disk = new FakeDisk();
-        StorageRig.open(disk).append(DamageTest.WRITTEN)
-                .append(StorageRig.entries(1, DamageTest.ENTRIES + 1, DamageTest.ENTRIES + 1)).idle();
+        StorageRig.open(disk)
+                .append(DamageTest.WRITTEN)
+                .append(StorageRig.entries(1, DamageTest.ENTRIES + 1, DamageTest.ENTRIES + 1))
+                .idle();
         disk.restart();
         return disk;
     }
@@ -34,10 +36,10 @@ class SalvageTest {
     void onlyTheDamagedRecordsOfABatchAreMissing() {
         FakeDisk one = writtenAtOnce();
         FakeDisk two = one.copy();
-        for (int each : new int[]{1, 9, 20}) {
+        for (int each : new int[] {1, 9, 20}) {
             DamageTest.flip(one, DamageTest.WRITTEN.get(each - 1));
         }
-        for (int each : new int[]{2, 8, 10}) {
+        for (int each : new int[] {2, 8, 10}) {
             DamageTest.flip(two, DamageTest.WRITTEN.get(each - 1));
         }
         StorageRig first = StorageRig.open(one);
@@ -52,7 +54,8 @@ class SalvageTest {
         assertThat(first.holes).isEmpty();
         assertThat(first.load().loaded.subList(0, DamageTest.ENTRIES)).isEqualTo(DamageTest.WRITTEN);
         one.restart();
-        assertThat(StorageRig.open(one).load().loaded.subList(0, DamageTest.ENTRIES)).isEqualTo(DamageTest.WRITTEN);
+        assertThat(StorageRig.open(one).load().loaded.subList(0, DamageTest.ENTRIES))
+                .isEqualTo(DamageTest.WRITTEN);
     }
 
     @Test
@@ -82,7 +85,8 @@ class SalvageTest {
         Hole hole = rig.holes().getFirst();
         assertThat(Zxid.counter(hole.afterZxid())).isBetween(5L, 12L);
         assertThat(hole.toZxid() - hole.afterZxid()).isBetween(3L, 8L);
-        assertThat(rig.fill(DamageTest.between(hole.afterZxid(), hole.toZxid())).holes).isEmpty();
+        assertThat(rig.fill(DamageTest.between(hole.afterZxid(), hole.toZxid())).holes)
+                .isEmpty();
         assertThat(rig.load().loaded.subList(0, DamageTest.ENTRIES)).isEqualTo(DamageTest.WRITTEN);
     }
 
@@ -90,15 +94,15 @@ class SalvageTest {
     @Test
     void recordsBetweenDamagedHeadersAndPayloadsAreRead() {
         FakeDisk disk = writtenAtOnce();
-        for (int each : new int[]{3, 4, 7, 9, 10, 11, 15}) {
+        for (int each : new int[] {3, 4, 7, 9, 10, 11, 15}) {
             DamageTest.flip(disk, DamageTest.WRITTEN.get(each - 1));
         }
-        for (int each : new int[]{5, 13, 20}) {
+        for (int each : new int[] {5, 13, 20}) {
             DamageTest.flip(disk, DamageTest.WRITTEN.get(each - 1), -LogFormat.RECORD_HEADER_BYTES + 7);
         }
         StorageRig rig = StorageRig.open(disk);
-        assertThat(rig.holes()).containsExactly(hole(3, 5), hole(7, 7), hole(9, 11), hole(13, 13), hole(15, 15),
-                hole(20, 20));
+        assertThat(rig.holes())
+                .containsExactly(hole(3, 5), hole(7, 7), hole(9, 11), hole(13, 13), hole(15, 15), hole(20, 20));
         for (Hole hole : rig.holes()) {
             rig.fill(DamageTest.between(hole.afterZxid(), hole.toZxid()));
         }
@@ -131,12 +135,17 @@ class SalvageTest {
         encoder.finish().position(LogFormat.BATCH_HEADER_BYTES).get(forged);
         List<Entry> entries = new ArrayList<>(StorageRig.entries(1, 1, 5));
         entries.set(1, new Entry(Zxid.of(1, 2), 1002, new Payload(forged)));
-        StorageRig.open(disk).append(entries).append(StorageRig.entries(1, 6, 6)).idle();
+        StorageRig.open(disk)
+                .append(entries)
+                .append(StorageRig.entries(1, 6, 6))
+                .idle();
         disk.restart();
         String path = DamageTest.segments(disk).getFirst();
         byte[] bytes = disk.bytes(path).clone();
         // Damage the second record's header, so that the position of the third is unknown.
-        int second = 512 + LogFormat.BATCH_HEADER_BYTES + LogFormat.RECORD_HEADER_BYTES
+        int second = 512
+                + LogFormat.BATCH_HEADER_BYTES
+                + LogFormat.RECORD_HEADER_BYTES
                 + entries.getFirst().payload().size();
         bytes[second] ^= 1;
         disk.damage(path, bytes);
@@ -171,7 +180,9 @@ class SalvageTest {
     @Test
     void runBeforeASnapshotIsNotServedAfterATruncation() {
         FakeDisk disk = new FakeDisk();
-        StorageRig rig = StorageRig.open(disk).appendEach(DamageTest.WRITTEN.subList(0, 6)).idle();
+        StorageRig rig = StorageRig.open(disk)
+                .appendEach(DamageTest.WRITTEN.subList(0, 6))
+                .idle();
         rig.takeSnapshot(Zxid.of(1, 5), "five");
         disk.restart();
         DamageTest.flip(disk, DamageTest.WRITTEN.get(4));

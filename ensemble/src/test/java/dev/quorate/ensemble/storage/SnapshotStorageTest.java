@@ -1,8 +1,8 @@
 package dev.quorate.ensemble.storage;
 
-import dev.quorate.ensemble.storage.io.StorageSettings;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.ensemble.storage.io.StorageSettings;
 import dev.quorate.ensemble.zab.Payload;
 import dev.quorate.ensemble.zab.Zxid;
 import java.util.ArrayList;
@@ -62,8 +62,8 @@ class SnapshotStorageTest {
         assertThat(floor).isBetween(Zxid.of(1, 150), Zxid.of(1, 180));
         assertThat(again.recovered().epochEnds()).containsExactly(Zxid.of(1, 200));
         assertThat(again.readHistory(1, floor - 1, Zxid.of(1, 200), 1000)).isEmpty();
-        assertThat(again.readHistory(2, floor, Zxid.of(1, 200), 1000)).startsWith(
-                StorageRig.entry(1, Zxid.counter(floor) + 1));
+        assertThat(again.readHistory(2, floor, Zxid.of(1, 200), 1000))
+                .startsWith(StorageRig.entry(1, Zxid.counter(floor) + 1));
     }
 
     @Test
@@ -94,8 +94,10 @@ class SnapshotStorageTest {
         rig.storage.writeSnapshot(StorageRig.payload("two hundred"));
         rig.storage.endSnapshot();
         rig.append(StorageRig.entries(1, 201, 201));
-        assertThat(left).singleElement().satisfies(
-                files -> assertThat(files).isGreaterThan(files(rig.disk, "log-").size()));
+        assertThat(left)
+                .singleElement()
+                .satisfies(files ->
+                        assertThat(files).isGreaterThan(files(rig.disk, "log-").size()));
         assertThat(reopen(rig).snapshot()).isEqualTo("two hundred");
     }
 
@@ -108,8 +110,7 @@ class SnapshotStorageTest {
         for (int i = 21; i <= 200; i += 20) {
             rig.appendEach(StorageRig.entries(1, i, i + 19)).takeSnapshot(Zxid.of(1, i + 19), "at " + (i + 19));
         }
-        assertThat(rig.readHistory(1, Zxid.of(1, 5), Zxid.of(1, 20), 1 << 20))
-                .isEqualTo(StorageRig.entries(1, 6, 20));
+        assertThat(rig.readHistory(1, Zxid.of(1, 5), Zxid.of(1, 20), 1 << 20)).isEqualTo(StorageRig.entries(1, 6, 20));
         assertThat(rig.readSnapshot(2, 100)).isEqualTo("twenty");
         assertThat(rig.snapshotReadZxid).isEqualTo(Zxid.of(1, 20));
         rig.storage.endRead(1);

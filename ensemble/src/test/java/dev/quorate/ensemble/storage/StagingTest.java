@@ -16,7 +16,8 @@ class StagingTest {
     }
 
     private static StorageRig stage(StorageRig rig) {
-        return rig.stage(Zxid.of(3, 40), "new").append(StorageRig.entries(3, 41, 60))
+        return rig.stage(Zxid.of(3, 40), "new")
+                .append(StorageRig.entries(3, 41, 60))
                 .appendEach(StorageRig.entries(4, 1, 5));
     }
 
@@ -33,7 +34,10 @@ class StagingTest {
         assertThat(rig.recovered().floorZxid()).as(what).isEqualTo(Zxid.of(3, 40));
         assertThat(rig.recovered().epochEnds()).containsExactly(Zxid.of(3, 60), Zxid.of(4, 5));
         assertThat(rig.snapshot()).as(what).isEqualTo("new");
-        assertThat(rig.loaded).as(what).startsWith(StorageRig.entry(3, 41)).endsWith(StorageRig.entry(4, 5))
+        assertThat(rig.loaded)
+                .as(what)
+                .startsWith(StorageRig.entry(3, 41))
+                .endsWith(StorageRig.entry(4, 5))
                 .hasSize(25);
     }
 
@@ -50,7 +54,8 @@ class StagingTest {
         rig.disk.restart();
         StorageRig again = StorageRig.open(rig.disk).load();
         assertNew(again, "reopened");
-        assertThat(again.append(StorageRig.entries(4, 6, 7)).takeSnapshot(Zxid.of(4, 7), "newer").failures).isEmpty();
+        assertThat(again.append(StorageRig.entries(4, 6, 7)).takeSnapshot(Zxid.of(4, 7), "newer").failures)
+                .isEmpty();
         again.disk.restart();
         assertThat(StorageRig.open(again.disk).load().snapshot()).isEqualTo("newer");
     }
@@ -136,8 +141,11 @@ class StagingTest {
             } else {
                 assertNew(again, "crash at step " + crashAt);
             }
-            assertThat(again.disk.files().stream().map(each -> each.replaceAll(".*(history-[0-9]+).*", "$1"))
-                    .filter(each -> each.startsWith("history")).distinct()).hasSize(1);
+            assertThat(again.disk.files().stream()
+                            .map(each -> each.replaceAll(".*(history-[0-9]+).*", "$1"))
+                            .filter(each -> each.startsWith("history"))
+                            .distinct())
+                    .hasSize(1);
         }
         assertThat(saved).isTrue();
         assertThat(old).isGreaterThan(10);

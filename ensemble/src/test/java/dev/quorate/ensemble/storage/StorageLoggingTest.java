@@ -53,8 +53,11 @@ class StorageLoggingTest {
         int purged = segmentsBefore - DamageTest.segments(disk).size();
         assertThat(purged).as("more than one task deletes").isGreaterThan(8);
         String floor = Zxid.text(restart().recovered().floorZxid());
-        assertThat(lines()).singleElement().asString().matches("INFO Purged 1 snapshot\\(s\\) and " + purged
-                + " log segment\\(s\\) in \\d+ ms; the log now starts after zxid " + floor);
+        assertThat(lines())
+                .singleElement()
+                .asString()
+                .matches("INFO Purged 1 snapshot\\(s\\) and " + purged
+                        + " log segment\\(s\\) in \\d+ ms; the log now starts after zxid " + floor);
     }
 
     @Test
@@ -63,8 +66,9 @@ class StorageLoggingTest {
         DamageTest.flip(disk, StorageRig.entry(1, 3));
         restart();
         restart();
-        assertThat(lines()).containsExactly(
-                "INFO Discarding a torn write at the end of the log in log/history-1, after zxid 0x100000002");
+        assertThat(lines())
+                .containsExactly(
+                        "INFO Discarding a torn write at the end of the log in log/history-1, after zxid 0x100000002");
     }
 
     @Test
@@ -72,7 +76,10 @@ class StorageLoggingTest {
         StorageRig.open(disk).appendEach(entries(1, 1, 3)).idle();
         DamageTest.flip(disk, StorageRig.entry(1, 2));
         restart();
-        assertThat(lines()).singleElement().asString().startsWith("WARN The log in log/history-1 is damaged;")
+        assertThat(lines())
+                .singleElement()
+                .asString()
+                .startsWith("WARN The log in log/history-1 is damaged;")
                 .contains("0x100000002");
     }
 
@@ -81,8 +88,9 @@ class StorageLoggingTest {
         StorageRig.open(disk).appendEach(entries(1, 1, 5)).idle().takeSnapshot(Zxid.of(1, 4), "four");
         DamageTest.flip(disk, StorageRig.entry(1, 2));
         restart();
-        assertThat(lines()).containsExactly("WARN The log in log/history-1 is damaged at or before zxid 0x100000002;"
-                + " a snapshot covers the missing transactions");
+        assertThat(lines())
+                .containsExactly("WARN The log in log/history-1 is damaged at or before zxid 0x100000002;"
+                        + " a snapshot covers the missing transactions");
     }
 
     @Test
@@ -91,8 +99,9 @@ class StorageLoggingTest {
         String path = "data/history-1/snapshot-0000000100000002";
         disk.damage(path, new byte[disk.bytes(path).length]);
         restart();
-        assertThat(lines()).containsExactly(
-                "WARN Skipping the snapshot at zxid 0x100000002: Snapshot " + path + " is damaged at byte 0");
+        assertThat(lines())
+                .containsExactly(
+                        "WARN Skipping the snapshot at zxid 0x100000002: Snapshot " + path + " is damaged at byte 0");
     }
 
     @Test
@@ -109,6 +118,8 @@ class StorageLoggingTest {
     }
 
     private List<String> lines() {
-        return appender.list.stream().map(event -> event.getLevel() + " " + event.getFormattedMessage()).toList();
+        return appender.list.stream()
+                .map(event -> event.getLevel() + " " + event.getFormattedMessage())
+                .toList();
     }
 }

@@ -1,6 +1,7 @@
 package dev.quorate.ensemble.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.quorate.ensemble.member.port.Storage;
 import dev.quorate.ensemble.storage.io.LogExecutor;
 import dev.quorate.ensemble.storage.io.StorageSettings;
@@ -35,16 +36,20 @@ final class StorageRig implements Storage.Listener {
     final List<String> failures = new ArrayList<>();
     final List<String> callbacks = new ArrayList<>();
     List<Hole> holes = List.of();
+
     @Nullable
     RecoveredState whole;
+
     long loadedZxid = -1;
     long appendedZxid;
     long fencedZxid = -1;
     private final ByteArrayOutputStream snapshot = new ByteArrayOutputStream();
     private final Map<Long, ByteArrayOutputStream> snapshotsRead = new HashMap<>();
     private final ArrayDeque<Runnable> tasks = new ArrayDeque<>();
+
     @Nullable
     Boolean lastPiece;
+
     long snapshotReadZxid = -1;
 
     Runnable onAppended = () -> {};
@@ -65,8 +70,8 @@ final class StorageRig implements Storage.Listener {
 
     static StorageSettings settings(
             String clusterId, String pvcUid, boolean ensembleBootstrapped, StorageSettings.Limits limits) {
-        return new StorageSettings("data", "log", 1, clusterId, pvcUid, ensembleBootstrapped, limits,
-                new Random(7)::nextLong);
+        return new StorageSettings(
+                "data", "log", 1, clusterId, pvcUid, ensembleBootstrapped, limits, new Random(7)::nextLong);
     }
 
     static Entry entry(long epoch, long counter) {

@@ -2,6 +2,7 @@ package dev.quorate.ensemble.tree;
 
 import static dev.quorate.ensemble.tree.TestTree.assertFailed;
 import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.quorate.ensemble.tree.model.Acl;
 import dev.quorate.ensemble.tree.model.AuthIdentity;
 import dev.quorate.ensemble.tree.model.Caller;
@@ -56,17 +57,27 @@ class AccessRulesTest {
         List<Acl> auth = List.of(new Acl(Acl.ALL, new AuthIdentity("auth", "")));
         assertFailed(tree.create(tree.caller, "/p", "", CreateMode.PERSISTENT, auth), ErrorCode.INVALID_ACL);
         tree.create(owner, "/p", "", CreateMode.PERSISTENT, auth);
-        assertThat(tree.read(new Request.GetAcl("/p"), owner)).isInstanceOfSatisfying(Response.AclResult.class,
-                result -> assertThat(result.acl()).containsExactly(new Acl(Acl.ALL, ME)));
+        assertThat(tree.read(new Request.GetAcl("/p"), owner))
+                .isInstanceOfSatisfying(
+                        Response.AclResult.class,
+                        result -> assertThat(result.acl()).containsExactly(new Acl(Acl.ALL, ME)));
     }
 
     @Test
     void digestHashesAreHiddenWithoutAdminPermission() {
-        tree.create(owner, "/p", "", CreateMode.PERSISTENT,
+        tree.create(
+                owner,
+                "/p",
+                "",
+                CreateMode.PERSISTENT,
                 List.of(new Acl(Acl.ALL, ME), new Acl(Acl.READ, AuthIdentity.ANYONE)));
-        assertThat(tree.read(new Request.GetAcl("/p"))).isInstanceOfSatisfying(Response.AclResult.class,
-                result -> assertThat(result.acl()).containsExactly(new Acl(Acl.ALL, new AuthIdentity("digest", "me:x")),
-                        new Acl(Acl.READ, AuthIdentity.ANYONE)));
+        assertThat(tree.read(new Request.GetAcl("/p")))
+                .isInstanceOfSatisfying(
+                        Response.AclResult.class,
+                        result -> assertThat(result.acl())
+                                .containsExactly(
+                                        new Acl(Acl.ALL, new AuthIdentity("digest", "me:x")),
+                                        new Acl(Acl.READ, AuthIdentity.ANYONE)));
     }
 
     @Test
@@ -79,20 +90,33 @@ class AccessRulesTest {
                     assertThat(r.stat().aversion()).isOne();
                     assertThat(r.stat().version()).isZero();
                 });
-        assertThat(tree.read(new Request.GetAcl("/p"))).isInstanceOfSatisfying(Response.AclResult.class,
-                result -> assertThat(result.acl()).containsExactly(entry, other));
+        assertThat(tree.read(new Request.GetAcl("/p")))
+                .isInstanceOfSatisfying(
+                        Response.AclResult.class,
+                        result -> assertThat(result.acl()).containsExactly(entry, other));
         assertFailed(tree.apply(new Command.SetAcl("/p", Acl.OPEN, 0)), ErrorCode.BAD_VERSION);
         assertFailed(tree.apply(new Command.SetAcl("/p", List.of(), -1)), ErrorCode.INVALID_ACL);
     }
 
     @ParameterizedTest
-    @CsvSource({"10.1.2.3, true", "10.0.0.0/8, true", "10.1.2.0/24, true", "10.1.3.0/24, false", "0.0.0.0/0, true",
-            "10.1.2.2/31, true", "10.1.2.4/30, false", "::1, false"})
+    @CsvSource({
+        "10.1.2.3, true",
+        "10.0.0.0/8, true",
+        "10.1.2.0/24, true",
+        "10.1.3.0/24, false",
+        "0.0.0.0/0, true",
+        "10.1.2.2/31, true",
+        "10.1.2.4/30, false",
+        "::1, false"
+    })
     void ipSchemeMatchesIpv4AddressesAndNetworks(String expression, boolean allowed) {
         assertThat(IpScheme.isValid(expression)).isTrue();
         assertThat(IpScheme.matches("10.1.2.3", expression)).isEqualTo(allowed);
-        assertThat(AccessControl.isAllowed(List.of(new Acl(Acl.READ, new AuthIdentity("ip", expression))), Acl.READ,
-                List.of(new AuthIdentity("ip", "10.1.2.3")))).isEqualTo(allowed);
+        assertThat(AccessControl.isAllowed(
+                        List.of(new Acl(Acl.READ, new AuthIdentity("ip", expression))),
+                        Acl.READ,
+                        List.of(new AuthIdentity("ip", "10.1.2.3"))))
+                .isEqualTo(allowed);
     }
 
     @ParameterizedTest
@@ -102,12 +126,32 @@ class AccessRulesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"", "10", "10.0.0", "10.0.0.256", "10.0.0.1/33", "10.0.0.1/x", "1.2.3.4.5", "a.b.c.d",
-            "1:2:3", "1::2::3", "12345::", ":::", "1:2:3:4:5:6:7:8:9"})
+    @ValueSource(
+            strings = {
+                "",
+                "10",
+                "10.0.0",
+                "10.0.0.256",
+                "10.0.0.1/33",
+                "10.0.0.1/x",
+                "1.2.3.4.5",
+                "a.b.c.d",
+                "1:2:3",
+                "1::2::3",
+                "12345::",
+                ":::",
+                "1:2:3:4:5:6:7:8:9"
+            })
     void malformedAddressIsAnInvalidAcl(String expression) {
         assertThat(IpScheme.isValid(expression)).isFalse();
-        assertFailed(tree.create(tree.caller, "/p", "", CreateMode.PERSISTENT,
-                List.of(new Acl(Acl.READ, new AuthIdentity("ip", expression)))), ErrorCode.INVALID_ACL);
+        assertFailed(
+                tree.create(
+                        tree.caller,
+                        "/p",
+                        "",
+                        CreateMode.PERSISTENT,
+                        List.of(new Acl(Acl.READ, new AuthIdentity("ip", expression)))),
+                ErrorCode.INVALID_ACL);
     }
 
     @ParameterizedTest
@@ -122,7 +166,11 @@ class AccessRulesTest {
         List<Acl> longest = entries(AccessControl.MAX_ENTRIES, "digest", "u:h");
         assertThat(tree.create(owner, "/p", "", CreateMode.PERSISTENT, longest)).isInstanceOf(Outcome.Created.class);
         assertFailed(
-                tree.create(owner, "/q", "", CreateMode.PERSISTENT,
+                tree.create(
+                        owner,
+                        "/q",
+                        "",
+                        CreateMode.PERSISTENT,
                         entries(AccessControl.MAX_ENTRIES + 1, "digest", "u:h")),
                 ErrorCode.INVALID_ACL);
         Caller many = owner;
@@ -135,12 +183,16 @@ class AccessRulesTest {
     }
 
     private static List<Acl> entries(int count, String scheme, String id) {
-        return IntStream.range(0, count).mapToObj(i -> new Acl(Acl.ALL | (i << 5), new AuthIdentity(scheme, id))).toList();
+        return IntStream.range(0, count)
+                .mapToObj(i -> new Acl(Acl.ALL | (i << 5), new AuthIdentity(scheme, id)))
+                .toList();
     }
 
     @Test
     void callerWithManyIdentitiesIsMatchedInALongAcl() {
-        List<AuthIdentity> many = IntStream.range(0, 100).mapToObj(i -> new AuthIdentity("digest", i + ":h")).toList();
+        List<AuthIdentity> many = IntStream.range(0, 100)
+                .mapToObj(i -> new AuthIdentity("digest", i + ":h"))
+                .toList();
         List<Acl> list = new ArrayList<>(entries(AccessControl.MAX_ENTRIES - 1, "digest", "u:h"));
         assertThat(AccessControl.isAllowed(list, Acl.READ, many)).isFalse();
         list.add(new Acl(Acl.READ, new AuthIdentity("digest", "99:h")));
@@ -153,7 +205,8 @@ class AccessRulesTest {
     void resultOfALongAclIsCachedPerCaller() {
         AclTable acls = new AclTable();
         List<Acl> entries = IntStream.range(0, AccessControl.MAX_ENTRIES)
-                .mapToObj(i -> new Acl(Acl.READ, new AuthIdentity("ip", "10.0." + i + ".0/24"))).toList();
+                .mapToObj(i -> new Acl(Acl.READ, new AuthIdentity("ip", "10.0." + i + ".0/24")))
+                .toList();
         int number = acls.intern(entries);
         List<AuthIdentity> within = List.of(new AuthIdentity("ip", "10.0.249.7"));
         List<AuthIdentity> outside = List.of(new AuthIdentity("ip", "10.1.0.7"));

@@ -2,6 +2,7 @@ package dev.quorate.ensemble.tree;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.quorate.ensemble.tree.model.Acl;
 import dev.quorate.ensemble.tree.model.AuthIdentity;
 import java.util.List;
@@ -29,7 +30,8 @@ class CollisionTest {
     void aclsWithEqualHashCodesAreDistinguished() {
         var acls = new AclTable();
         List<List<Acl>> lists = texts("Aa", "BB", 15)
-                .map(id -> List.of(new Acl(Acl.ALL, new AuthIdentity("digest", id)))).toList();
+                .map(id -> List.of(new Acl(Acl.ALL, new AuthIdentity("digest", id))))
+                .toList();
         assertThat(lists.stream().map(List::hashCode).distinct()).hasSize(1);
         assertThat(lists.stream().map(acls::intern).distinct()).hasSize(1 << 15);
         assertThat(lists).allMatch(list -> acls.acl(acls.intern(list)).equals(list));
@@ -37,14 +39,21 @@ class CollisionTest {
 
     @Test
     void namesThatCollideInTheDigestHashDoNotCollideInTheIndex() {
-        List<byte[]> names = texts("0DCvgZo52f", "Ck8TpB6zig", 10).map(name -> name.getBytes(UTF_8)).toList();
-        assertThat(names.stream().map(name -> NameIndex.key(7, name, 0, name.length)).distinct()).hasSize(1 << 10);
+        List<byte[]> names = texts("0DCvgZo52f", "Ck8TpB6zig", 10)
+                .map(name -> name.getBytes(UTF_8))
+                .toList();
+        assertThat(names.stream()
+                        .map(name -> NameIndex.key(7, name, 0, name.length))
+                        .distinct())
+                .hasSize(1 << 10);
     }
 
     @Test
     void indexKeyDependsOnEveryByteAndTheLength() {
-        var keys = IntStream.range(0, 20).mapToObj(length -> new byte[length])
-                .flatMap(name -> Stream.concat(Stream.of(NameIndex.key(1, name, 0, name.length)),
+        var keys = IntStream.range(0, 20)
+                .mapToObj(length -> new byte[length])
+                .flatMap(name -> Stream.concat(
+                        Stream.of(NameIndex.key(1, name, 0, name.length)),
                         IntStream.range(0, name.length).mapToObj(at -> {
                             byte[] other = name.clone();
                             other[at] = 1;

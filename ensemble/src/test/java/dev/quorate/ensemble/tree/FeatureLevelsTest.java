@@ -2,6 +2,7 @@ package dev.quorate.ensemble.tree;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import dev.quorate.ensemble.tree.model.Acl;
 import dev.quorate.ensemble.tree.model.Bytes;
 import dev.quorate.ensemble.tree.model.Caller;
@@ -50,8 +51,10 @@ class FeatureLevelsTest {
         assertThat(both(TestTree.ORIGIN, new Command.Delete("/a", -1))).isEqualTo(new Outcome.Deleted());
         Txn raised = new Txn(LEADER, ++zxid, Caller.ENSEMBLE, new Command.Final(0, 2, 1, MEMBERS));
         newer.apply(zxid, zxid, raised);
-        assertThatThrownBy(() -> older.apply(zxid, zxid, raised)).isInstanceOf(UnknownFeatureLevelException.class)
-                .hasMessageContaining("level 2").hasMessageContaining("install");
+        assertThatThrownBy(() -> older.apply(zxid, zxid, raised))
+                .isInstanceOf(UnknownFeatureLevelException.class)
+                .hasMessageContaining("level 2")
+                .hasMessageContaining("install");
         assertThat(applyFlaggedDelete()).isEqualTo(new Outcome.Deleted());
     }
 
@@ -63,8 +66,12 @@ class FeatureLevelsTest {
     }
 
     private Outcome applyFlaggedDelete() {
-        Txn delete = new Txn(TestTree.ORIGIN, ++zxid, new Caller(2, TestTree.LOCALHOST),
-                new Command.Delete("/b", -1), TxnFlags.ENFORCE_QUOTA);
+        Txn delete = new Txn(
+                TestTree.ORIGIN,
+                ++zxid,
+                new Caller(2, TestTree.LOCALHOST),
+                new Command.Delete("/b", -1),
+                TxnFlags.ENFORCE_QUOTA);
         return newer.apply(zxid, zxid, delete);
     }
 

@@ -56,7 +56,9 @@ class KeeperRulesTest {
     @Test
     void writesNeedFeatureLevelTwo() {
         TestTree levelOne = new TestTree(1);
-        for (Command.Op op : List.of(new Command.CheckNotExists("/a", -1), new Command.RemoveRecursive("/a", 1),
+        for (Command.Op op : List.of(
+                new Command.CheckNotExists("/a", -1),
+                new Command.RemoveRecursive("/a", 1),
                 createIfNotExists("/a", CreateMode.PERSISTENT))) {
             assertFailed(levelOne.apply(op), ErrorCode.UNIMPLEMENTED);
             assertFailed(levelOne.apply(new Command.Multi(List.of(op))), ErrorCode.UNIMPLEMENTED);
@@ -140,8 +142,10 @@ class KeeperRulesTest {
         tree.create("/a/b/e", "", CreateMode.EPHEMERAL);
         Stat before = tree.stat("/a/b");
         tree.read(new Request.Exists("/a/b/e", true));
-        assertThat(tree.apply(new Command.Multi(List.of(new Command.RemoveRecursive("/a", 3),
-                createIfNotExists("/a", CreateMode.PERSISTENT), new Command.CheckNotExists("/a", -1)))))
+        assertThat(tree.apply(new Command.Multi(List.of(
+                        new Command.RemoveRecursive("/a", 3),
+                        createIfNotExists("/a", CreateMode.PERSISTENT),
+                        new Command.CheckNotExists("/a", -1)))))
                 .isEqualTo(new Outcome.MultiFailed(List.of(ErrorCode.OK, ErrorCode.OK, ErrorCode.NODE_EXISTS)));
         assertThat(tree.stat("/a/b")).isEqualTo(before);
         assertThat(tree.tree.ephemeralCount()).isOne();
@@ -152,8 +156,8 @@ class KeeperRulesTest {
     void oneTransactionRemovesALimitedNumberOfZnodes() {
         createChildren("/a", Command.RemoveRecursive.MAX_ZNODES - 1);
         create("/b");
-        assertThat(tree.apply(new Command.Multi(
-                List.of(new Command.RemoveRecursive("/b", NO_LIMIT), new Command.RemoveRecursive("/a", NO_LIMIT)))))
+        assertThat(tree.apply(new Command.Multi(List.of(
+                        new Command.RemoveRecursive("/b", NO_LIMIT), new Command.RemoveRecursive("/a", NO_LIMIT)))))
                 .isEqualTo(new Outcome.MultiFailed(List.of(ErrorCode.OK, ErrorCode.NOT_EMPTY)));
         assertThat(removeRecursive("/a", NO_LIMIT)).isEqualTo(DELETED);
     }
@@ -174,7 +178,7 @@ class KeeperRulesTest {
         assertThat(tree.children("/a")).hasSize(2001);
         Request.ReadOp list = new Request.GetChildren("/a", false, true, ChildFilter.EPHEMERAL);
         assertThat(((Response.ChildrenWithStat) tree.read(list)).names().list()).containsExactly("e");
-        assertFailed(tree.read(new Request.MultiRead(Collections.nCopies(10_000, list), true)),
-                ErrorCode.MARSHALLING_ERROR);
+        assertFailed(
+                tree.read(new Request.MultiRead(Collections.nCopies(10_000, list), true)), ErrorCode.MARSHALLING_ERROR);
     }
 }

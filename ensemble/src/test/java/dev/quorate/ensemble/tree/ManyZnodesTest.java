@@ -72,8 +72,8 @@ class ManyZnodesTest {
         for (int i = 0; i < SessionTable.MAX_EPHEMERALS; i++) {
             tree.create(other, "/e" + i, null, CreateMode.EPHEMERAL, Acl.OPEN);
         }
-        TestTree.assertFailed(tree.create(other, "/more", null, CreateMode.EPHEMERAL, Acl.OPEN),
-                ErrorCode.QUOTA_EXCEEDED);
+        TestTree.assertFailed(
+                tree.create(other, "/more", null, CreateMode.EPHEMERAL, Acl.OPEN), ErrorCode.QUOTA_EXCEEDED);
         assertThat(tree.create(other, "/more", null, CreateMode.PERSISTENT, Acl.OPEN))
                 .isInstanceOf(Outcome.Created.class);
         assertThat(tree.create("/mine", null, CreateMode.EPHEMERAL)).isInstanceOf(Outcome.Created.class);
@@ -99,8 +99,8 @@ class ManyZnodesTest {
         tree.create("/heap");
         long before = usedHeap();
         for (int i = 0; i < count; i++) {
-            tree.apply(new Command.Create("/heap/n" + (10_000_000 + i), new Bytes(data), Acl.OPEN,
-                    CreateMode.PERSISTENT));
+            tree.apply(
+                    new Command.Create("/heap/n" + (10_000_000 + i), new Bytes(data), Acl.OPEN, CreateMode.PERSISTENT));
         }
         assertThat((usedHeap() - before) / count).isLessThan(200);
         assertThat(tree.exists("/heap/n10000000")).isTrue();

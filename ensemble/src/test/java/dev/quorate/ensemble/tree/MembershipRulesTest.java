@@ -3,10 +3,10 @@ package dev.quorate.ensemble.tree;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.quorate.ensemble.tree.model.AuthIdentity;
 import dev.quorate.ensemble.tree.model.Caller;
 import dev.quorate.ensemble.tree.model.Command;
 import dev.quorate.ensemble.tree.model.ErrorCode;
-import dev.quorate.ensemble.tree.model.AuthIdentity;
 import dev.quorate.ensemble.tree.model.Membership;
 import dev.quorate.ensemble.tree.model.Origin;
 import dev.quorate.ensemble.tree.model.Outcome;
@@ -49,8 +49,8 @@ class MembershipRulesTest {
     }
 
     private List<ConfigMember> twoMembers() {
-        return List.of(membership().configuration().members().getFirst(),
-                voter(2, 22, "b:2888:3888:participant;b:2181"));
+        return List.of(
+                membership().configuration().members().getFirst(), voter(2, 22, "b:2888:3888:participant;b:2181"));
     }
 
     private String configText() {
@@ -115,8 +115,8 @@ class MembershipRulesTest {
     @Test
     void memberIdIsNeverReused() {
         reconfig("server.5=e:2888:3888;2181", "", -1);
-        finish(List.of(membership().configuration().members().getFirst(),
-                voter(5, 55, "e:2888:3888:participant;e:2181")));
+        finish(List.of(
+                membership().configuration().members().getFirst(), voter(5, 55, "e:2888:3888:participant;e:2181")));
         reconfig("", "5", -1);
         finish(List.of(membership().configuration().members().getFirst()));
         assertFailed(reconfig("server.5=f:2888:3888;2181", "", -1), ErrorCode.BAD_ARGUMENTS);
@@ -154,12 +154,16 @@ class MembershipRulesTest {
         assertThat(done).isInstanceOfSatisfying(Outcome.ChangeDone.class, change -> {
             assertThat(change.origin()).isEqualTo(TestTree.ORIGIN);
             assertThat(change.seq()).isEqualTo(seq);
-            assertThat(change.result()).isInstanceOfSatisfying(Outcome.Reconfigured.class,
-                    reconfigured -> assertThat(reconfigured.text().text()).isEqualTo(configText()));
+            assertThat(change.result())
+                    .isInstanceOfSatisfying(
+                            Outcome.Reconfigured.class,
+                            reconfigured ->
+                                    assertThat(reconfigured.text().text()).isEqualTo(configText()));
         });
         assertThat(membership().pending()).isNull();
-        assertThat(configText()).isEqualTo("server.1=a:2888:3888:participant;0.0.0.0:2181\n"
-                + "server.2=b:2888:3888:participant;b:2181\nversion=" + Long.toHexString(tree.zxid));
+        assertThat(configText())
+                .isEqualTo("server.1=a:2888:3888:participant;0.0.0.0:2181\n"
+                        + "server.2=b:2888:3888:participant;b:2181\nversion=" + Long.toHexString(tree.zxid));
         assertThat(tree.tree.configVersion()).isEqualTo(tree.zxid);
     }
 
@@ -178,8 +182,10 @@ class MembershipRulesTest {
         String before = configText();
         reconfig(NEW, "", -1);
         Outcome done = leader(new Command.Abandon(pending().zxid(), ErrorCode.NEW_CONFIG_NO_QUORUM));
-        assertThat(done).isInstanceOfSatisfying(Outcome.ChangeDone.class,
-                change -> assertFailed(change.result(), ErrorCode.NEW_CONFIG_NO_QUORUM));
+        assertThat(done)
+                .isInstanceOfSatisfying(
+                        Outcome.ChangeDone.class,
+                        change -> assertFailed(change.result(), ErrorCode.NEW_CONFIG_NO_QUORUM));
         assertThat(membership().isChanging()).isFalse();
         assertThat(configText()).isEqualTo(before);
     }
@@ -187,10 +193,12 @@ class MembershipRulesTest {
     @Test
     void diskIsReadmittedWhileAChangeIsPending() {
         reconfig(NEW, "", -1);
-        List<ConfigMember> next = List.of(membership().configuration().members().getFirst().withIncarnation(99));
+        List<ConfigMember> next =
+                List.of(membership().configuration().members().getFirst().withIncarnation(99));
         leader(new Command.Joint(0, membership().configuration().joint(next)));
         assertThat(leader(new Command.Final(0, 1, 2, next))).isEqualTo(new Outcome.Configured());
-        assertThat(membership().configuration().members().getFirst().incarnation()).isEqualTo(99);
+        assertThat(membership().configuration().members().getFirst().incarnation())
+                .isEqualTo(99);
         assertThat(pending().members()).hasSize(2);
     }
 
@@ -201,10 +209,11 @@ class MembershipRulesTest {
         tree.read(new Request.GetData("/zookeeper/config", true));
         List<ConfigMember> left = membership().configuration().members();
         Outcome done = leader(new Command.Recover(1, 2, left));
-        assertThat(done).isInstanceOfSatisfying(Outcome.ChangeDone.class,
-                change -> assertFailed(change.result(), ErrorCode.NEW_CONFIG_NO_QUORUM));
-        assertThat(membership()).isEqualTo(
-                new Membership(new Configuration(tree.zxid, 1, 2, left, null), 0, null));
+        assertThat(done)
+                .isInstanceOfSatisfying(
+                        Outcome.ChangeDone.class,
+                        change -> assertFailed(change.result(), ErrorCode.NEW_CONFIG_NO_QUORUM));
+        assertThat(membership()).isEqualTo(new Membership(new Configuration(tree.zxid, 1, 2, left, null), 0, null));
         assertThat(configText()).doesNotContain("server.2").endsWith("version=" + Long.toHexString(tree.zxid));
         assertThat(tree.events).extracting(WatchEvent::path).containsExactly("/zookeeper/config");
         assertThat(leader(new Command.Recover(1, 2, left))).isEqualTo(new Outcome.Configured());
@@ -213,8 +222,11 @@ class MembershipRulesTest {
     @Test
     void onlyTheLeaderProposesConfigurations() {
         Configuration joint = membership().configuration().joint(twoMembers());
-        for (Command command : List.of(new Command.Joint(0, joint), new Command.Final(0, 1, 2, twoMembers()),
-                new Command.Abandon(0, ErrorCode.OK), new Command.Recover(1, 2, twoMembers()))) {
+        for (Command command : List.of(
+                new Command.Joint(0, joint),
+                new Command.Final(0, 1, 2, twoMembers()),
+                new Command.Abandon(0, ErrorCode.OK),
+                new Command.Recover(1, 2, twoMembers()))) {
             assertFailed(tree.apply(root, command), ErrorCode.BAD_ARGUMENTS);
         }
         assertThat(membership().isChanging()).isFalse();
@@ -226,7 +238,8 @@ class MembershipRulesTest {
         assertFailed(tree.apply(root, new Command.RaiseLevel(3)), ErrorCode.BAD_ARGUMENTS);
         assertFailed(tree.apply(root, new Command.RaiseLevel(1)), ErrorCode.BAD_ARGUMENTS);
         assertThat(tree.apply(root, new Command.RaiseLevel(2))).isInstanceOf(Outcome.ChangeAccepted.class);
-        Command.Final raised = new Command.Final(pending().zxid(), 2, 1, pending().members());
+        Command.Final raised =
+                new Command.Final(pending().zxid(), 2, 1, pending().members());
         leader(raised);
         assertThat(tree.tree.level()).isEqualTo(2);
         Command.Final unsupported = new Command.Final(0, 3, 1, raised.members());
@@ -238,7 +251,8 @@ class MembershipRulesTest {
         TestTree other = new TestTree();
         assertThat(other.tree.digest()).isEqualTo(tree.tree.digest());
         reconfig(NEW, "", -1);
-        other.apply(TestTree.with(other.caller, AuthIdentity.SUPER),
+        other.apply(
+                TestTree.with(other.caller, AuthIdentity.SUPER),
                 new Command.Reconfig("server.2=c:2888:3888;2181", "", null, -1));
         assertThat(other.tree.digest()).isNotEqualTo(tree.tree.digest());
     }

@@ -22,7 +22,8 @@ class MultiReadTest {
     void manyReadsOfOneLargeZnodeAreRefused() {
         tree.create("/large", "x".repeat(4000), CreateMode.PERSISTENT);
         assertThat(read(Collections.nCopies(2, new Request.GetData("/large", false))))
-                .isInstanceOfSatisfying(Response.Multi.class, multi -> assertThat(multi.parts()).hasSize(2));
+                .isInstanceOfSatisfying(
+                        Response.Multi.class, multi -> assertThat(multi.parts()).hasSize(2));
         assertFailed(read(Collections.nCopies(3, new Request.GetData("/large", false))), ErrorCode.MARSHALLING_ERROR);
     }
 
@@ -32,15 +33,17 @@ class MultiReadTest {
         for (int i = 0; i < 100; i++) {
             tree.create("/parent/child-" + "x".repeat(40) + i);
         }
-        assertThat(read(List.of(new Request.GetChildren("/parent", false, false)))).isInstanceOf(Response.Multi.class);
-        assertFailed(read(Collections.nCopies(2, new Request.GetChildren("/parent", false, false))),
+        assertThat(read(List.of(new Request.GetChildren("/parent", false, false))))
+                .isInstanceOf(Response.Multi.class);
+        assertFailed(
+                read(Collections.nCopies(2, new Request.GetChildren("/parent", false, false))),
                 ErrorCode.MARSHALLING_ERROR);
     }
 
     @Test
     void manyShortAnswersAreRefused() {
-        assertFailed(read(Collections.nCopies(1000, new Request.GetData("/missing", false))),
-                ErrorCode.MARSHALLING_ERROR);
+        assertFailed(
+                read(Collections.nCopies(1000, new Request.GetData("/missing", false))), ErrorCode.MARSHALLING_ERROR);
     }
 
     @Test

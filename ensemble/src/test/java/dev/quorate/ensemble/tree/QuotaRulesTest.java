@@ -52,7 +52,9 @@ class QuotaRulesTest {
     }
 
     private Outcome enforce(Command command) {
-        return tree.tree.apply(++tree.zxid, ++tree.timeMs,
+        return tree.tree.apply(
+                ++tree.zxid,
+                ++tree.timeMs,
                 new Txn(TestTree.ORIGIN, ++tree.seq, tree.caller, command, TxnFlags.ENFORCE_QUOTA));
     }
 
@@ -77,8 +79,8 @@ class QuotaRulesTest {
         setQuota("/a", "count=10,bytes=-1");
         Caller other = tree.session(TestTree.ORIGIN);
         tree.create(other, "/a/e", "12345", CreateMode.EPHEMERAL, Acl.OPEN);
-        tree.apply(new Command.Multi(List.of(create("/a/x"), create("/a/y"), new Command.Delete(STATS, -1),
-                new Command.Check("/missing", -1))));
+        tree.apply(new Command.Multi(List.of(
+                create("/a/x"), create("/a/y"), new Command.Delete(STATS, -1), new Command.Check("/missing", -1))));
         assertThat(usage("/a")).isEqualTo("count=4,bytes=17");
 
         tree.reloadFromSnapshot();
@@ -115,9 +117,9 @@ class QuotaRulesTest {
         assertThat(enforce(new Command.Multi(List.of(create("/a/x"), create("/a/y")))))
                 .isInstanceOf(Outcome.MultiDone.class);
         assertThat(usage("/a")).isEqualTo("count=5,bytes=20");
-        assertThat(enforce(new Command.Multi(List.of(new Command.Delete("/a/x", -1), new Command.Delete("/a/y", -1),
-                create("/a/z"))))).isEqualTo(
-                        new Outcome.MultiFailed(List.of(ErrorCode.OK, ErrorCode.OK, ErrorCode.QUOTA_EXCEEDED)));
+        assertThat(enforce(new Command.Multi(
+                        List.of(new Command.Delete("/a/x", -1), new Command.Delete("/a/y", -1), create("/a/z")))))
+                .isEqualTo(new Outcome.MultiFailed(List.of(ErrorCode.OK, ErrorCode.OK, ErrorCode.QUOTA_EXCEEDED)));
     }
 
     @Test

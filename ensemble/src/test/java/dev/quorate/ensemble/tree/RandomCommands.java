@@ -1,11 +1,11 @@
 package dev.quorate.ensemble.tree;
 
 import dev.quorate.ensemble.tree.model.Acl;
+import dev.quorate.ensemble.tree.model.AuthIdentity;
 import dev.quorate.ensemble.tree.model.Bytes;
 import dev.quorate.ensemble.tree.model.Caller;
 import dev.quorate.ensemble.tree.model.Command;
 import dev.quorate.ensemble.tree.model.CreateMode;
-import dev.quorate.ensemble.tree.model.AuthIdentity;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -13,8 +13,12 @@ import org.jspecify.annotations.Nullable;
 
 /** Generates seeded random commands and sessions, over few paths so that the commands conflict. */
 final class RandomCommands {
-    private static final List<CreateMode> MODES = List.of(CreateMode.PERSISTENT, CreateMode.EPHEMERAL,
-            CreateMode.PERSISTENT_SEQUENTIAL, CreateMode.EPHEMERAL_SEQUENTIAL, CreateMode.CONTAINER);
+    private static final List<CreateMode> MODES = List.of(
+            CreateMode.PERSISTENT,
+            CreateMode.EPHEMERAL,
+            CreateMode.PERSISTENT_SEQUENTIAL,
+            CreateMode.EPHEMERAL_SEQUENTIAL,
+            CreateMode.CONTAINER);
 
     private final Random random;
     private final TestTree tree;
@@ -58,8 +62,12 @@ final class RandomCommands {
 
     private static Command.Op op(Random dice, int kind) {
         return switch (kind) {
-            case 0 -> new Command.Create(path(dice), data(dice), dice.nextInt(4) == 0 ? someAcl(dice) : Acl.OPEN,
-                    MODES.get(dice.nextInt(MODES.size())));
+            case 0 ->
+                new Command.Create(
+                        path(dice),
+                        data(dice),
+                        dice.nextInt(4) == 0 ? someAcl(dice) : Acl.OPEN,
+                        MODES.get(dice.nextInt(MODES.size())));
             case 1 -> new Command.Delete(path(dice), -1);
             case 2 -> new Command.SetData(path(dice), data(dice), dice.nextInt(4) - 1);
             default -> new Command.Check(path(dice), -1);
@@ -67,7 +75,8 @@ final class RandomCommands {
     }
 
     private static List<Acl> someAcl(Random dice) {
-        return List.of(new Acl(Acl.ALL, AuthIdentity.ANYONE), new Acl(dice.nextInt(4), new AuthIdentity("digest", "u:p")));
+        return List.of(
+                new Acl(Acl.ALL, AuthIdentity.ANYONE), new Acl(dice.nextInt(4), new AuthIdentity("digest", "u:p")));
     }
 
     private static @Nullable Bytes data(Random dice) {

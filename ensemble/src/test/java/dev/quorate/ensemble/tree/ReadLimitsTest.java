@@ -1,14 +1,14 @@
 package dev.quorate.ensemble.tree;
 
-import dev.quorate.ensemble.tree.model.ChildNames;
 import static dev.quorate.ensemble.tree.TestTree.assertFailed;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.ensemble.tree.model.Acl;
 import dev.quorate.ensemble.tree.model.AddWatchMode;
-import dev.quorate.ensemble.tree.model.Caller;
-import dev.quorate.ensemble.tree.model.ErrorCode;
 import dev.quorate.ensemble.tree.model.AuthIdentity;
+import dev.quorate.ensemble.tree.model.Caller;
+import dev.quorate.ensemble.tree.model.ChildNames;
+import dev.quorate.ensemble.tree.model.ErrorCode;
 import dev.quorate.ensemble.tree.model.ReadLimits;
 import dev.quorate.ensemble.tree.model.Request;
 import dev.quorate.ensemble.tree.model.Response;
@@ -22,8 +22,8 @@ class ReadLimitsTest {
     private static final int WATCHES = 10;
 
     private final TestTree tree = new TestTree();
-    private final ReadLimits limits = new ReadLimits(2000,
-            (long) WATCHES * (ReadLimits.BYTES_PER_WATCH + "/0".length()));
+    private final ReadLimits limits =
+            new ReadLimits(2000, (long) WATCHES * (ReadLimits.BYTES_PER_WATCH + "/0".length()));
 
     private Response read(Request.Read request) {
         return tree.tree.read(request, tree.caller, limits);
@@ -84,7 +84,8 @@ class ReadLimitsTest {
 
     @Test
     void restoringTooManyWatchesFails() {
-        List<String> paths = IntStream.rangeClosed(0, 2 * WATCHES).mapToObj(i -> "/" + i).toList();
+        List<String> paths =
+                IntStream.rangeClosed(0, 2 * WATCHES).mapToObj(i -> "/" + i).toList();
         assertThat(read(new Request.SetWatches(0, List.of(), paths, List.of(), List.of(), List.of())))
                 .isEqualTo(new Response.Failed(ErrorCode.SYSTEM_ERROR));
     }
@@ -106,7 +107,8 @@ class ReadLimitsTest {
     @Test
     void replySizeIncludesLongIdentitiesAndPaths() {
         String id = "x".repeat(100_000);
-        Response acl = new Response.AclResult(List.of(new Acl(Acl.READ, new AuthIdentity("digest", id))), tree.stat("/"));
+        Response acl =
+                new Response.AclResult(List.of(new Acl(Acl.READ, new AuthIdentity("digest", id))), tree.stat("/"));
         assertThat(acl.bytes()).isGreaterThan(id.length());
         assertThat(new Response.Synced("/" + id).bytes()).isGreaterThan(id.length());
         assertThat(new Response.Ephemerals(List.of("/" + id)).bytes()).isGreaterThan(id.length());

@@ -2,6 +2,7 @@ package dev.quorate.ensemble.tree;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import dev.quorate.ensemble.tree.model.InvalidServerLineException;
 import dev.quorate.ensemble.tree.model.ServerLine;
 import dev.quorate.ensemble.tree.model.ServerLines;
@@ -49,21 +50,25 @@ class ServerLinesTest {
             a:1:2:boss => neither participant nor observer
             a:1:2|b:1:2 => several addresses for one member""")
     void invalidLineIsRejectedWithAHint(String value, String expected) {
-        assertThatThrownBy(() -> ServerLine.parse("server.7", value)).isInstanceOf(InvalidServerLineException.class)
+        assertThatThrownBy(() -> ServerLine.parse("server.7", value))
+                .isInstanceOf(InvalidServerLineException.class)
                 .hasMessageContaining(expected);
     }
 
     @ParameterizedTest
     @CsvSource({"server.x", "server.", "server.-1", "server.2147483648", "server.99999999999999999999"})
     void memberIdMustBeAPositiveInt(String key) {
-        assertThatThrownBy(() -> ServerLine.parse(key, "a:1:2")).isInstanceOf(InvalidServerLineException.class)
+        assertThatThrownBy(() -> ServerLine.parse(key, "a:1:2"))
+                .isInstanceOf(InvalidServerLineException.class)
                 .hasMessageContaining("is not a member's number");
     }
 
     @Test
     void allMembersAreSeparatedByCommasOrLines() throws Exception {
-        assertThat(ServerLines.parseAll(THREE + "version=100000001")).isEqualTo(ServerLines.parseAll(THREE.replace('\n', ',')))
-                .extracting(ServerLine::id).containsExactly(1, 2, 3);
+        assertThat(ServerLines.parseAll(THREE + "version=100000001"))
+                .isEqualTo(ServerLines.parseAll(THREE.replace('\n', ',')))
+                .extracting(ServerLine::id)
+                .containsExactly(1, 2, 3);
         assertThat(ServerLines.text(ServerLines.parseAll("server.2=b:1:2;3\r\nserver.1 = a:1:2;3")))
                 .isEqualTo("server.1=a:1:2:participant;a:3\nserver.2=b:1:2:participant;b:3\n");
     }
@@ -80,7 +85,8 @@ class ServerLinesTest {
             server.1=[::]:1:2 => other members cannot connect to ::
             version=5 => no participant would be left""")
     void invalidListIsRejectedWithAHint(String members, String expected) {
-        assertThatThrownBy(() -> ServerLines.parseAll(members)).isInstanceOf(InvalidServerLineException.class)
+        assertThatThrownBy(() -> ServerLines.parseAll(members))
+                .isInstanceOf(InvalidServerLineException.class)
                 .hasMessageContaining(expected);
     }
 
@@ -105,8 +111,10 @@ class ServerLinesTest {
             - => 2,x => "x" is not a member's number
             - => 1,2 => no participant would be left
             server.1=a:1:2:observer;3 => 2 => no participant would be left""")
-    void invalidIncrementalChangeIsRejectedWithAHint(@Nullable String joining, @Nullable String leaving, String expected) {
-        assertThatThrownBy(() -> changed(joining, leaving)).isInstanceOf(InvalidServerLineException.class)
+    void invalidIncrementalChangeIsRejectedWithAHint(
+            @Nullable String joining, @Nullable String leaving, String expected) {
+        assertThatThrownBy(() -> changed(joining, leaving))
+                .isInstanceOf(InvalidServerLineException.class)
                 .hasMessageContaining(expected);
     }
 
@@ -117,7 +125,8 @@ class ServerLinesTest {
             members.append("server.").append(id).append("=h").append(id).append(":1:2\n");
         }
         assertThat(ServerLines.parseAll(members.toString())).hasSize(ServerLines.MAX_MEMBERS);
-        assertThatThrownBy(() -> ServerLines.parseAll(members + "server.9999=a:1:2")).hasMessageContaining("too many");
+        assertThatThrownBy(() -> ServerLines.parseAll(members + "server.9999=a:1:2"))
+                .hasMessageContaining("too many");
     }
 
     private static List<ServerLine> changed(@Nullable String joining, @Nullable String leaving) throws Exception {

@@ -53,8 +53,8 @@ class SessionRulesTest {
     @Test
     void attachingMovesASessionAndTheOldOwnerMayNotWriteForIt() {
         Outcome attached = attach(OTHER, password());
-        assertThat(attached).isEqualTo(
-                new Outcome.SessionAttached(tree.caller.sessionId(), TestTree.TIMEOUT_MS, password()));
+        assertThat(attached)
+                .isEqualTo(new Outcome.SessionAttached(tree.caller.sessionId(), TestTree.TIMEOUT_MS, password()));
         assertFailed(tree.create("/a"), ErrorCode.SESSION_MOVED);
         assertFailed(tree.apply(new Command.CloseSession(tree.caller.sessionId(), false)), ErrorCode.SESSION_MOVED);
         assertThat(tree.apply(OTHER, tree.caller, create("/a"))).isInstanceOf(Outcome.Created.class);

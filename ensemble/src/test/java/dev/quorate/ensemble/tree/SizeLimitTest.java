@@ -58,8 +58,8 @@ class SizeLimitTest {
         tree.create("/a", KILOBYTE, CreateMode.PERSISTENT);
         announce(1, 1);
         assertThat(tree.apply(replace("/a", "/b", KILOBYTE))).isInstanceOf(Outcome.MultiDone.class);
-        assertThat(tree.apply(replace("/b", "/c", KILOBYTE + KILOBYTE))).isEqualTo(
-                new Outcome.MultiFailed(List.of(ErrorCode.QUOTA_EXCEEDED, ErrorCode.RUNTIME_INCONSISTENCY)));
+        assertThat(tree.apply(replace("/b", "/c", KILOBYTE + KILOBYTE)))
+                .isEqualTo(new Outcome.MultiFailed(List.of(ErrorCode.QUOTA_EXCEEDED, ErrorCode.RUNTIME_INCONSISTENCY)));
         assertThat(tree.children("/")).containsExactlyInAnyOrder("zookeeper", "b");
     }
 
@@ -165,7 +165,8 @@ class SizeLimitTest {
     }
 
     private static Command.Multi replace(String deleted, String created, String data) {
-        return new Command.Multi(List.of(new Command.Create(created, Bytes.utf8(data), Acl.OPEN, CreateMode.PERSISTENT),
+        return new Command.Multi(List.of(
+                new Command.Create(created, Bytes.utf8(data), Acl.OPEN, CreateMode.PERSISTENT),
                 new Command.Delete(deleted, -1)));
     }
 

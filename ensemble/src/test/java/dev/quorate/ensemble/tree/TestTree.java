@@ -3,12 +3,12 @@ package dev.quorate.ensemble.tree;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.ensemble.tree.model.Acl;
+import dev.quorate.ensemble.tree.model.AuthIdentity;
 import dev.quorate.ensemble.tree.model.Bytes;
 import dev.quorate.ensemble.tree.model.Caller;
 import dev.quorate.ensemble.tree.model.Command;
 import dev.quorate.ensemble.tree.model.CreateMode;
 import dev.quorate.ensemble.tree.model.ErrorCode;
-import dev.quorate.ensemble.tree.model.AuthIdentity;
 import dev.quorate.ensemble.tree.model.Origin;
 import dev.quorate.ensemble.tree.model.Outcome;
 import dev.quorate.ensemble.tree.model.ReadLimits;
@@ -43,8 +43,13 @@ final class TestTree {
     }
 
     TestTree(int level) {
-        apply(Caller.ENSEMBLE, new Command.Bootstrap(level, "cluster", Bytes.utf8("secret key of the cluster"),
-                List.of(new ConfigMember(1, 11, true, "a:2888:3888:participant;0.0.0.0:2181"))));
+        apply(
+                Caller.ENSEMBLE,
+                new Command.Bootstrap(
+                        level,
+                        "cluster",
+                        Bytes.utf8("secret key of the cluster"),
+                        List.of(new ConfigMember(1, 11, true, "a:2888:3888:participant;0.0.0.0:2181"))));
         caller = session(ORIGIN);
     }
 
@@ -118,7 +123,9 @@ final class TestTree {
     }
 
     List<String> children(String path) {
-        return ((Response.Children) read(new Request.GetChildren(path, false, false))).names().list();
+        return ((Response.Children) read(new Request.GetChildren(path, false, false)))
+                .names()
+                .list();
     }
 
     boolean exists(String path) {

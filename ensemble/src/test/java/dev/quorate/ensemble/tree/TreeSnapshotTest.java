@@ -2,6 +2,7 @@ package dev.quorate.ensemble.tree;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import dev.quorate.ensemble.tree.model.Acl;
 import dev.quorate.ensemble.tree.model.Bytes;
 import dev.quorate.ensemble.tree.model.Command;
@@ -92,7 +93,8 @@ class TreeSnapshotTest {
         tree.create("/a");
         Outcome failed = tree.apply(new Command.Multi(List.of(
                 new Command.Create("/a/b", null, Acl.READ_ONLY, CreateMode.EPHEMERAL),
-                new Command.SetData("/a", Bytes.EMPTY, -1), new Command.Check("/x", 0))));
+                new Command.SetData("/a", Bytes.EMPTY, -1),
+                new Command.Check("/x", 0))));
         assertThat(failed).isInstanceOf(Outcome.MultiFailed.class);
         long undone = tree.tree.digest();
         TestTree other = new TestTree();
@@ -144,6 +146,7 @@ class TreeSnapshotTest {
         Membership membership = new Membership(new Configuration(7, 3, 1, List.of(member), null), 0, null);
         SnapshotRecord.Header header = new SnapshotRecord.Header(9, 1, 0, "test", new Bytes(new byte[32]), membership);
         assertThatThrownBy(() -> new SnapshotLoader(event -> {}, FeatureLevels.SUPPORTED).load(header))
-                .isInstanceOf(IllegalStateException.class).hasMessageContaining("level 3");
+                .isInstanceOf(IllegalStateException.class)
+                .hasMessageContaining("level 3");
     }
 }

@@ -64,7 +64,8 @@ class TtlRulesTest {
     void ttlMustBeInRangeAndMatchTheMode() {
         assertFailed(tree.apply(create("/t", Command.Create.INVALID_TTL)), ErrorCode.BAD_ARGUMENTS);
         assertFailed(tree.apply(create("/t", Command.Create.MAX_TTL_MS + 1)), ErrorCode.BAD_ARGUMENTS);
-        assertFailed(tree.apply(new Command.Create("/t", null, Acl.OPEN, CreateMode.PERSISTENT, 5)),
+        assertFailed(
+                tree.apply(new Command.Create("/t", null, Acl.OPEN, CreateMode.PERSISTENT, 5)),
                 ErrorCode.BAD_ARGUMENTS);
         assertFailed(tree.apply(create("/t", Command.Create.NO_TTL)), ErrorCode.UNIMPLEMENTED);
         assertFailed(new TestTree(1).apply(create("/t", 5)), ErrorCode.UNIMPLEMENTED);
@@ -76,8 +77,11 @@ class TtlRulesTest {
         tree.apply(create("/set", 100));
         tree.apply(create("/deleted", 100));
         tree.timeMs += 200;
-        assertThat(tree.apply(new Command.Multi(List.of(new Command.SetData("/set", null, -1),
-                new Command.Delete("/deleted", -1), create("/new", 1), new Command.Check("/missing", -1)))))
+        assertThat(tree.apply(new Command.Multi(List.of(
+                        new Command.SetData("/set", null, -1),
+                        new Command.Delete("/deleted", -1),
+                        create("/new", 1),
+                        new Command.Check("/missing", -1)))))
                 .isInstanceOf(Outcome.MultiFailed.class);
         assertThat(expiredAt(tree.timeMs + 50)).containsExactly("/set", "/deleted");
     }

@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.ensemble.tree.model.Acl;
 import dev.quorate.ensemble.tree.model.AddWatchMode;
+import dev.quorate.ensemble.tree.model.AuthIdentity;
 import dev.quorate.ensemble.tree.model.Caller;
 import dev.quorate.ensemble.tree.model.Command;
 import dev.quorate.ensemble.tree.model.CreateMode;
 import dev.quorate.ensemble.tree.model.ErrorCode;
 import dev.quorate.ensemble.tree.model.EventType;
-import dev.quorate.ensemble.tree.model.AuthIdentity;
 import dev.quorate.ensemble.tree.model.Request;
 import dev.quorate.ensemble.tree.model.Response;
 import dev.quorate.ensemble.tree.model.WatchEvent;
@@ -76,8 +76,8 @@ class WatchRulesTest {
         tree.read(new Request.GetData("/a", true));
         tree.apply(new Command.Multi(List.of(new Command.SetData("/a", null, -1), new Command.Check("/x", 1))));
         assertEvents();
-        tree.apply(new Command.Multi(List.of(new Command.SetData("/a", null, -1),
-                new Command.Create("/z", null, Acl.OPEN, CreateMode.PERSISTENT))));
+        tree.apply(new Command.Multi(List.of(
+                new Command.SetData("/a", null, -1), new Command.Create("/z", null, Acl.OPEN, CreateMode.PERSISTENT))));
         assertEvents(event(EventType.DATA_CHANGED, "/a"), event(EventType.CHILDREN_CHANGED, "/"));
     }
 
@@ -89,8 +89,9 @@ class WatchRulesTest {
         tree.setData("/a", "2");
         tree.create("/a/c");
         tree.setData("/a/c", "not seen");
-        assertThat(tree.events).extracting(WatchEvent::type).containsExactly(EventType.DATA_CHANGED,
-                EventType.DATA_CHANGED, EventType.CHILDREN_CHANGED);
+        assertThat(tree.events)
+                .extracting(WatchEvent::type)
+                .containsExactly(EventType.DATA_CHANGED, EventType.DATA_CHANGED, EventType.CHILDREN_CHANGED);
     }
 
     @Test
@@ -130,19 +131,27 @@ class WatchRulesTest {
         long seen = tree.zxid;
         tree.setData("/a", "1");
         tree.create("/new");
-        tree.read(new Request.SetWatches(seen, List.of("/a", "/a/b", "/gone"), List.of("/new", "/never"),
-                List.of("/", "/a"), List.of(), List.of()));
-        assertThat(tree.events).extracting(WatchEvent::type, WatchEvent::path).containsExactly(
-                org.assertj.core.api.Assertions.tuple(EventType.DATA_CHANGED, "/a"),
-                org.assertj.core.api.Assertions.tuple(EventType.DELETED, "/gone"),
-                org.assertj.core.api.Assertions.tuple(EventType.CREATED, "/new"),
-                org.assertj.core.api.Assertions.tuple(EventType.CHILDREN_CHANGED, "/"));
+        tree.read(new Request.SetWatches(
+                seen,
+                List.of("/a", "/a/b", "/gone"),
+                List.of("/new", "/never"),
+                List.of("/", "/a"),
+                List.of(),
+                List.of()));
+        assertThat(tree.events)
+                .extracting(WatchEvent::type, WatchEvent::path)
+                .containsExactly(
+                        org.assertj.core.api.Assertions.tuple(EventType.DATA_CHANGED, "/a"),
+                        org.assertj.core.api.Assertions.tuple(EventType.DELETED, "/gone"),
+                        org.assertj.core.api.Assertions.tuple(EventType.CREATED, "/new"),
+                        org.assertj.core.api.Assertions.tuple(EventType.CHILDREN_CHANGED, "/"));
         tree.events.clear();
         tree.setData("/a/b", "1");
         tree.create("/never");
         tree.create("/a/c");
-        assertThat(tree.events).extracting(WatchEvent::type).containsExactly(EventType.DATA_CHANGED,
-                EventType.CREATED, EventType.CHILDREN_CHANGED);
+        assertThat(tree.events)
+                .extracting(WatchEvent::type)
+                .containsExactly(EventType.DATA_CHANGED, EventType.CREATED, EventType.CHILDREN_CHANGED);
     }
 
     @Test

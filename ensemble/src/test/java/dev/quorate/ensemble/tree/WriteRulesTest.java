@@ -3,6 +3,7 @@ package dev.quorate.ensemble.tree;
 import static dev.quorate.ensemble.tree.TestTree.assertFailed;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import dev.quorate.ensemble.tree.model.Acl;
 import dev.quorate.ensemble.tree.model.AuthIdentity;
 import dev.quorate.ensemble.tree.model.Bytes;
@@ -64,19 +65,23 @@ class WriteRulesTest {
         tree.create("/a/x");
         tree.delete("/a/x");
         assertThat(tree.create("/a/n-", "", CreateMode.PERSISTENT_SEQUENTIAL))
-                .isInstanceOfSatisfying(Outcome.Created.class, c -> assertThat(c.path()).isEqualTo("/a/n-0000000001"));
+                .isInstanceOfSatisfying(
+                        Outcome.Created.class, c -> assertThat(c.path()).isEqualTo("/a/n-0000000001"));
         assertThat(tree.create("/a/", "", CreateMode.EPHEMERAL_SEQUENTIAL))
-                .isInstanceOfSatisfying(Outcome.Created.class, c -> assertThat(c.path()).isEqualTo("/a/0000000002"));
+                .isInstanceOfSatisfying(
+                        Outcome.Created.class, c -> assertThat(c.path()).isEqualTo("/a/0000000002"));
     }
 
     @Test
     void nullDataStaysNull() {
         tree.create("/a", null, CreateMode.PERSISTENT);
         assertThat(tree.read(new Request.GetData("/a", false)))
-                .isInstanceOfSatisfying(Response.Data.class, d -> assertThat(d.data()).isNull());
+                .isInstanceOfSatisfying(
+                        Response.Data.class, d -> assertThat(d.data()).isNull());
         tree.apply(new Command.SetData("/a", Bytes.EMPTY, -1));
         assertThat(tree.read(new Request.GetData("/a", false)))
-                .isInstanceOfSatisfying(Response.Data.class, d -> assertThat(d.data()).isEqualTo(Bytes.EMPTY));
+                .isInstanceOfSatisfying(
+                        Response.Data.class, d -> assertThat(d.data()).isEqualTo(Bytes.EMPTY));
     }
 
     @Test
@@ -159,10 +164,13 @@ class WriteRulesTest {
         Outcome outcome = tree.apply(new Command.Multi(List.of(
                 new Command.Create("/a", Bytes.EMPTY, Acl.OPEN, CreateMode.PERSISTENT),
                 new Command.Create("/a/b", Bytes.EMPTY, Acl.OPEN, CreateMode.PERSISTENT),
-                new Command.SetData("/a", Bytes.utf8("x"), 0), new Command.Check("/a", 1),
+                new Command.SetData("/a", Bytes.utf8("x"), 0),
+                new Command.Check("/a", 1),
                 new Command.Delete("/a/b", 0))));
-        assertThat(outcome).isInstanceOfSatisfying(Outcome.MultiDone.class,
-                done -> assertThat(done.results()).hasSize(5));
+        assertThat(outcome)
+                .isInstanceOfSatisfying(
+                        Outcome.MultiDone.class,
+                        done -> assertThat(done.results()).hasSize(5));
         assertThat(tree.stat("/a").czxid()).isEqualTo(tree.zxid);
         assertThat(tree.stat("/a").version()).isEqualTo(1);
         assertThat(tree.exists("/a/b")).isFalse();
@@ -177,11 +185,20 @@ class WriteRulesTest {
         int count = tree.tree.znodeCount();
         long content = tree.tree.approximateDataSize();
         Outcome outcome = tree.apply(new Command.Multi(List.of(
-                new Command.SetData("/a", Bytes.utf8("much longer than before"), -1), new Command.Delete("/a/b", -1),
+                new Command.SetData("/a", Bytes.utf8("much longer than before"), -1),
+                new Command.Delete("/a/b", -1),
                 new Command.Create("/a/c", Bytes.EMPTY, Acl.READ_ONLY, CreateMode.EPHEMERAL),
-                new Command.Delete("/e", -1), new Command.Check("/nowhere", -1), new Command.Delete("/a", -1))));
-        assertThat(outcome).isEqualTo(new Outcome.MultiFailed(List.of(ErrorCode.OK, ErrorCode.OK, ErrorCode.OK,
-                ErrorCode.OK, ErrorCode.NO_NODE, ErrorCode.RUNTIME_INCONSISTENCY)));
+                new Command.Delete("/e", -1),
+                new Command.Check("/nowhere", -1),
+                new Command.Delete("/a", -1))));
+        assertThat(outcome)
+                .isEqualTo(new Outcome.MultiFailed(List.of(
+                        ErrorCode.OK,
+                        ErrorCode.OK,
+                        ErrorCode.OK,
+                        ErrorCode.OK,
+                        ErrorCode.NO_NODE,
+                        ErrorCode.RUNTIME_INCONSISTENCY)));
         assertThat(tree.stat("/a")).isEqualTo(before);
         assertThat(tree.children("/a")).containsExactly("b");
         assertThat(tree.exists("/e")).isTrue();
@@ -193,7 +210,8 @@ class WriteRulesTest {
     @Test
     void unexpectedExceptionRollsBackAndBecomesASystemError() {
         tree.create("/a");
-        List<Command.Op> ops = List.of(new Command.SetData("/a", Bytes.utf8("other"), -1),
+        List<Command.Op> ops = List.of(
+                new Command.SetData("/a", Bytes.utf8("other"), -1),
                 new Command.Create("/a/b", Bytes.EMPTY, Acl.READ_ONLY, CreateMode.EPHEMERAL),
                 new Command.Delete("/a/b", -1),
                 new Command.Create("/a/c", Bytes.EMPTY, Acl.OPEN, CreateMode.CONTAINER),
@@ -227,9 +245,11 @@ class WriteRulesTest {
     @Test
     void bootstrapMustBeFirstAndCannotBeRepeated() {
         DataTree empty = new DataTree(event -> {}, FeatureLevels.SUPPORTED);
-        assertFailed(empty.apply(1, 1, new Txn(TestTree.ORIGIN, 1, Caller.ENSEMBLE, new Command.CreateSession(1))),
+        assertFailed(
+                empty.apply(1, 1, new Txn(TestTree.ORIGIN, 1, Caller.ENSEMBLE, new Command.CreateSession(1))),
                 ErrorCode.SYSTEM_ERROR);
-        assertFailed(tree.apply(Caller.ENSEMBLE, new Command.Bootstrap(1, "other", Bytes.EMPTY, INITIAL_MEMBERS)),
+        assertFailed(
+                tree.apply(Caller.ENSEMBLE, new Command.Bootstrap(1, "other", Bytes.EMPTY, INITIAL_MEMBERS)),
                 ErrorCode.BAD_ARGUMENTS);
         assertThat(tree.tree.clusterId()).isEqualTo("cluster");
         assertThat(tree.tree.level()).isOne();
@@ -238,16 +258,21 @@ class WriteRulesTest {
     @Test
     void unsupportedFeatureLevelStopsTheMember() {
         DataTree empty = new DataTree(event -> {}, FeatureLevels.SUPPORTED);
-        Txn txn = new Txn(TestTree.ORIGIN, 1, Caller.ENSEMBLE, new Command.Bootstrap(3, "c", Bytes.EMPTY, INITIAL_MEMBERS));
-        assertThatThrownBy(() -> empty.apply(1, 1, txn)).isInstanceOf(IllegalStateException.class)
+        Txn txn = new Txn(
+                TestTree.ORIGIN, 1, Caller.ENSEMBLE, new Command.Bootstrap(3, "c", Bytes.EMPTY, INITIAL_MEMBERS));
+        assertThatThrownBy(() -> empty.apply(1, 1, txn))
+                .isInstanceOf(IllegalStateException.class)
                 .hasMessageContaining("level 3");
     }
 
     @Test
     void theConfigZnodeShowsMembersAndVersion() {
         assertThat(tree.read(new Request.GetData("/zookeeper/config", false)))
-                .isInstanceOfSatisfying(Response.Data.class, d -> assertThat(d.data()).isEqualTo(Bytes.utf8(
-                        "server.1=a:2888:3888:participant;0.0.0.0:2181\nversion=100000001")));
+                .isInstanceOfSatisfying(
+                        Response.Data.class,
+                        d -> assertThat(d.data())
+                                .isEqualTo(Bytes.utf8(
+                                        "server.1=a:2888:3888:participant;0.0.0.0:2181\nversion=100000001")));
         assertThat(tree.tree.configVersion()).isEqualTo(0x100000001L);
     }
 
@@ -259,8 +284,13 @@ class WriteRulesTest {
         assertThat(tree.stat("/zookeeper").cversion()).isEqualTo(-2);
         assertFailed(tree.create("/zookeeper/x"), ErrorCode.NO_AUTH);
         assertFailed(tree.setData("/zookeeper/config", ""), ErrorCode.NO_AUTH);
-        assertThat(tree.create(TestTree.with(tree.caller, AuthIdentity.SUPER), "/zookeeper/x", "", CreateMode.PERSISTENT,
-                Acl.OPEN)).isInstanceOf(Outcome.Created.class);
+        assertThat(tree.create(
+                        TestTree.with(tree.caller, AuthIdentity.SUPER),
+                        "/zookeeper/x",
+                        "",
+                        CreateMode.PERSISTENT,
+                        Acl.OPEN))
+                .isInstanceOf(Outcome.Created.class);
     }
 
     @Test

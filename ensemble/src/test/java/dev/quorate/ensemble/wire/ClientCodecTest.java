@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.ensemble.tree.model.Acl;
+import dev.quorate.ensemble.tree.model.AuthIdentity;
 import dev.quorate.ensemble.tree.model.Bytes;
 import dev.quorate.ensemble.tree.model.Command;
 import dev.quorate.ensemble.tree.model.CreateMode;
 import dev.quorate.ensemble.tree.model.ErrorCode;
 import dev.quorate.ensemble.tree.model.EventType;
-import dev.quorate.ensemble.tree.model.AuthIdentity;
 import dev.quorate.ensemble.tree.model.Request;
 import dev.quorate.ensemble.tree.model.Response;
 import dev.quorate.ensemble.tree.model.WatchEvent;
@@ -38,8 +38,8 @@ class ClientCodecTest {
 
     @Test
     void connectRequestIsReadWithAndWithoutTheByteOfReadOnly() throws Exception {
-        byte[] full = ReferenceServer.jute(
-                new org.apache.zookeeper.proto.ConnectRequest(0, 5, 30_000, 77, PASSWORD, true));
+        byte[] full =
+                ReferenceServer.jute(new org.apache.zookeeper.proto.ConnectRequest(0, 5, 30_000, 77, PASSWORD, true));
         assertThat(ClientCodec.decodeConnect(Unpooled.wrappedBuffer(full)))
                 .isEqualTo(new ConnectRequest(0, 5, 30_000, 77, new Bytes(PASSWORD), true, true));
         byte[] old = Arrays.copyOf(full, full.length - 1);
@@ -49,8 +49,8 @@ class ClientCodecTest {
 
     @Test
     void connectResponseMatchesZooKeeperAndOmitsReadOnlyForOldClients() throws IOException {
-        byte[] expected = ReferenceServer.jute(
-                new org.apache.zookeeper.proto.ConnectResponse(0, 4_000, 9, PASSWORD, false));
+        byte[] expected =
+                ReferenceServer.jute(new org.apache.zookeeper.proto.ConnectResponse(0, 4_000, 9, PASSWORD, false));
         ByteBuf out = Unpooled.buffer();
         ClientCodec.encodeConnect(new ConnectResponse(4_000, 9, new Bytes(PASSWORD), true, false), out);
         assertThat(unframed(out)).isEqualTo(expected);
@@ -63,8 +63,10 @@ class ClientCodecTest {
         ByteBuf out = Unpooled.buffer();
         ClientCodec.encodeEvent(new WatchEvent(1, EventType.CHILDREN_CHANGED, "/ä", 0x500000002L), out);
         byte[] header = ReferenceServer.jute(new ReplyHeader(-1, 0x500000002L, 0));
-        byte[] body = ReferenceServer.jute(new WatcherEvent(Watcher.Event.EventType.NodeChildrenChanged.getIntValue(),
-                Watcher.Event.KeeperState.SyncConnected.getIntValue(), "/ä"));
+        byte[] body = ReferenceServer.jute(new WatcherEvent(
+                Watcher.Event.EventType.NodeChildrenChanged.getIntValue(),
+                Watcher.Event.KeeperState.SyncConnected.getIntValue(),
+                "/ä"));
         byte[] expected = Arrays.copyOf(header, header.length + body.length);
         System.arraycopy(body, 0, expected, header.length, body.length);
         assertThat(unframed(out)).isEqualTo(expected);
@@ -80,26 +82,29 @@ class ClientCodecTest {
     @Test
     void containerModeNeedsTheContainerOpcode() throws Exception {
         CreateRequest container = new CreateRequest("/a", null, List.of(), CreateMode.CONTAINER.flag());
-        assertThat(decode(ReferenceServer.request(1, OpCode.createContainer, container))).extracting("command.mode")
+        assertThat(decode(ReferenceServer.request(1, OpCode.createContainer, container)))
+                .extracting("command.mode")
                 .isEqualTo(CreateMode.CONTAINER);
         for (int opcode : List.of(OpCode.create, OpCode.create2)) {
-            assertThat(decode(ReferenceServer.request(1, opcode, container))).extracting("command.mode")
+            assertThat(decode(ReferenceServer.request(1, opcode, container)))
+                    .extracting("command.mode")
                     .isEqualTo(CreateMode.PERSISTENT);
         }
     }
 
     @Test
     void theOlderSetWatchesHasNoPersistentOnes() throws Exception {
-        byte[] packet = ReferenceServer.request(-8, OpCode.setWatches,
-                new SetWatches(5, List.of("/a"), List.of(), List.of("/c")));
-        assertThat(decode(packet)).isEqualTo(new Request.SetWatches(5, List.of("/a"), List.of(), List.of("/c"),
-                List.of(), List.of()));
+        byte[] packet = ReferenceServer.request(
+                -8, OpCode.setWatches, new SetWatches(5, List.of("/a"), List.of(), List.of("/c")));
+        assertThat(decode(packet))
+                .isEqualTo(new Request.SetWatches(5, List.of("/a"), List.of(), List.of("/c"), List.of(), List.of()));
     }
 
     @Test
     void reconfigIsDecodedInIncrementalAndBulkForm() throws Exception {
-        assertThat(decode(ReferenceServer.request(1, OpCode.reconfig,
-                new ReconfigRequest("server.4=a:1:2;3", null, null, -1)))).isEqualTo(new Request.Write(
+        assertThat(decode(ReferenceServer.request(
+                        1, OpCode.reconfig, new ReconfigRequest("server.4=a:1:2;3", null, null, -1))))
+                .isEqualTo(new Request.Write(
                         new Command.Reconfig("server.4=a:1:2;3", "", null, -1), Request.ReplyShape.PLAIN));
         assertThat(decode(ReferenceServer.request(1, OpCode.reconfig, new ReconfigRequest(null, "4", "", 7))))
                 .isEqualTo(new Request.Write(new Command.Reconfig("", "4", "", 7), Request.ReplyShape.PLAIN));
@@ -109,9 +114,9 @@ class ClientCodecTest {
     void authSchemeAcceptsANullId() throws Exception {
         var auth = new org.apache.zookeeper.data.ACL(31, new org.apache.zookeeper.data.Id("auth", null));
         assertThat(decode(ReferenceServer.request(1, OpCode.setACL, new SetACLRequest("/a", List.of(auth), -1))))
-                .isEqualTo(
-                        new Request.Write(new Command.SetAcl("/a", List.of(new Acl(31, new AuthIdentity("auth", ""))), -1),
-                                Request.ReplyShape.PLAIN));
+                .isEqualTo(new Request.Write(
+                        new Command.SetAcl("/a", List.of(new Acl(31, new AuthIdentity("auth", ""))), -1),
+                        Request.ReplyShape.PLAIN));
     }
 
     @Test
@@ -125,8 +130,10 @@ class ClientCodecTest {
     void truncatedBodyIsMalformedAndTruncatedHeaderThrows() throws Exception {
         byte[] packet = ReferenceServer.request(1, OpCode.getData, new GetDataRequest("/a", true));
         for (int length = 8; length < packet.length; length++) {
-            assertThat(decode(Arrays.copyOf(packet, length))).isInstanceOfSatisfying(Request.Malformed.class,
-                    malformed -> assertThat(malformed.error()).isEqualTo(ErrorCode.MARSHALLING_ERROR));
+            assertThat(decode(Arrays.copyOf(packet, length)))
+                    .isInstanceOfSatisfying(
+                            Request.Malformed.class,
+                            malformed -> assertThat(malformed.error()).isEqualTo(ErrorCode.MARSHALLING_ERROR));
         }
         for (int length = 0; length < 8; length++) {
             byte[] cut = Arrays.copyOf(packet, length);
@@ -137,19 +144,25 @@ class ClientCodecTest {
     @Test
     void hugeCountAllocatesNothing() throws Exception {
         ByteBuf packet = Unpooled.buffer();
-        packet.writeInt(1).writeInt(OpCode.setWatches).writeLong(0).writeInt(Integer.MAX_VALUE).writeInt(1);
+        packet.writeInt(1)
+                .writeInt(OpCode.setWatches)
+                .writeLong(0)
+                .writeInt(Integer.MAX_VALUE)
+                .writeInt(1);
         byte[] bytes = new byte[packet.readableBytes()];
         packet.readBytes(bytes);
-        assertThat(decode(bytes)).isInstanceOfSatisfying(Request.Malformed.class,
-                malformed -> assertThat(malformed.reason()).contains("elements"));
+        assertThat(decode(bytes))
+                .isInstanceOfSatisfying(
+                        Request.Malformed.class,
+                        malformed -> assertThat(malformed.reason()).contains("elements"));
     }
 
     @Test
     void randomAndDamagedPacketsFailCleanly() throws Exception {
         Random random = new Random(1);
         RandomRequests requests = new RandomRequests(1);
-        byte[] multi = ReferenceServer.request(3, OpCode.multi,
-                new MultiOperationRecord(List.of(Op.delete("/a", 1), Op.check("/b", 2))));
+        byte[] multi = ReferenceServer.request(
+                3, OpCode.multi, new MultiOperationRecord(List.of(Op.delete("/a", 1), Op.check("/b", 2))));
         int decoded = 0;
         for (int i = 0; i < 100_000; i++) {
             byte[] packet = multi;
@@ -163,8 +176,8 @@ class ClientCodecTest {
     }
 
     private static byte[] damage(Random random, byte[] packet) {
-        byte[] damaged = Arrays.copyOf(packet,
-                random.nextInt(3) == 0 ? random.nextInt(packet.length + 8) : packet.length);
+        byte[] damaged =
+                Arrays.copyOf(packet, random.nextInt(3) == 0 ? random.nextInt(packet.length + 8) : packet.length);
         for (int i = random.nextInt(4); i > 0 && damaged.length > 0; i--) {
             damaged[random.nextInt(damaged.length)] = (byte) (random.nextBoolean() ? random.nextInt(256) : 0xFF);
         }
@@ -190,8 +203,12 @@ class ClientCodecTest {
 
     @Test
     void multiKeepsAReplyShapeForEachOperation() throws Exception {
-        byte[] packet = ReferenceServer.request(1, OpCode.multi, new MultiOperationRecord(List.of(
-                Op.create("/a", null, org.apache.zookeeper.ZooDefs.Ids.OPEN_ACL_UNSAFE, 4), Op.delete("/b", 3))));
+        byte[] packet = ReferenceServer.request(
+                1,
+                OpCode.multi,
+                new MultiOperationRecord(List.of(
+                        Op.create("/a", null, org.apache.zookeeper.ZooDefs.Ids.OPEN_ACL_UNSAFE, 4),
+                        Op.delete("/b", 3))));
         assertThat(decode(packet)).isInstanceOfSatisfying(Request.WriteMulti.class, multi -> {
             assertThat(multi.shapes()).hasSize(2);
             assertThat(multi.multi().ops().get(1)).isEqualTo(new Command.Delete("/b", 3));

@@ -1,6 +1,7 @@
 package dev.quorate.ensemble.wire;
 
 import static org.assertj.core.api.Assertions.fail;
+
 import dev.quorate.ensemble.TestEnsemble;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -47,8 +48,14 @@ class DifferentialTest {
     private static final String SEEDS = System.getProperty("quorate.differential.seeds", "1..200");
     /** The longest session timeout is 20 ticks. No session may expire, however slow the machine is. */
     private static final int TICK_MS = 10_000;
-    private static final Map<String, String> SETTINGS = Map.of("extendedTypesEnabled", "true", "enforceQuota", "true",
-            "DigestAuthenticationProvider.superDigest", RandomRequests.digest(RandomRequests.SUPERUSER));
+
+    private static final Map<String, String> SETTINGS = Map.of(
+            "extendedTypesEnabled",
+            "true",
+            "enforceQuota",
+            "true",
+            "DigestAuthenticationProvider.superDigest",
+            RandomRequests.digest(RandomRequests.SUPERUSER));
 
     /** Uses memory where possible, because Quorate flushes every write. */
     static final class InMemory implements TempDirFactory {
@@ -84,7 +91,8 @@ class DifferentialTest {
 
     /** The reference server runs no task that deletes containers and TTL znodes, so Quorate must not either. */
     private static String[] quorateSettings() {
-        List<String> lines = new ArrayList<>(List.of("tickTime=" + TICK_MS, "znode.container.checkIntervalMs=86400000"));
+        List<String> lines =
+                new ArrayList<>(List.of("tickTime=" + TICK_MS, "znode.container.checkIntervalMs=86400000"));
         SETTINGS.forEach((key, value) -> lines.add(key + "=" + value));
         return lines.toArray(String[]::new);
     }
@@ -92,7 +100,8 @@ class DifferentialTest {
     private static void compare(Program program, List<String> expected, List<String> actual) {
         for (int i = 0; i < Math.max(expected.size(), actual.size()); i++) {
             if (!line(expected, i).equals(line(actual, i))) {
-                fail("Seed %d differs.%nZooKeeper: %s%nQuorate:   %s%nThe program, after which the tree is read:%n%s",
+                fail(
+                        "Seed %d differs.%nZooKeeper: %s%nQuorate:   %s%nThe program, after which the tree is read:%n%s",
                         program.seed(), line(expected, i), line(actual, i), program);
             }
         }

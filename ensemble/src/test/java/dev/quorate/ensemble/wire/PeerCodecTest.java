@@ -2,6 +2,7 @@ package dev.quorate.ensemble.wire;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import dev.quorate.ensemble.zab.Entry;
 import dev.quorate.ensemble.zab.InitialMember;
 import dev.quorate.ensemble.zab.MemberMessage;
@@ -16,25 +17,41 @@ import org.junit.jupiter.api.Test;
 
 /** Peer messages survive encoding and decoding, and malformed bytes are rejected. */
 class PeerCodecTest {
-    private static final Payload PAYLOAD = new Payload(new byte[]{1, 2, 3});
-    private static final List<InitialMember> MEMBERS = List.of(new InitialMember(1, Long.MIN_VALUE),
-            new InitialMember(2, 77));
+    private static final Payload PAYLOAD = new Payload(new byte[] {1, 2, 3});
+    private static final List<InitialMember> MEMBERS =
+            List.of(new InitialMember(1, Long.MIN_VALUE), new InitialMember(2, 77));
 
     private static final List<Message> MESSAGES = List.of(
-            new Message.BootstrapProposal(MEMBERS), new Message.InitialMembers(MEMBERS),
-            new Message.Ballot(3, 4, true, 2, List.of(1, 3)), new Message.HasLeader(1, 9),
-            new Message.Lead(5, true, 4, 0x400000001L), new Message.Resigned(), new Message.LearnerInfo(7),
-            new Message.NewEpoch(8), new Message.AckEpoch(8, true, 7, 6, 3), new Message.Diff(8, 6),
-            new Message.Trunc(8, 5), new Message.Snap(8), new Message.SyncFrom(8, 5, true),
+            new Message.BootstrapProposal(MEMBERS),
+            new Message.InitialMembers(MEMBERS),
+            new Message.Ballot(3, 4, true, 2, List.of(1, 3)),
+            new Message.HasLeader(1, 9),
+            new Message.Lead(5, true, 4, 0x400000001L),
+            new Message.Resigned(),
+            new Message.LearnerInfo(7),
+            new Message.NewEpoch(8),
+            new Message.AckEpoch(8, true, 7, 6, 3),
+            new Message.Diff(8, 6),
+            new Message.Trunc(8, 5),
+            new Message.Snap(8),
+            new Message.SyncFrom(8, 5, true),
             new Message.Propose(8, List.of(new Entry(1, 2, PAYLOAD), new Entry(2, 2, new Payload(new byte[0])))),
-            new Message.NewLeader(8, 6), new Message.AckNewLeader(8, 6), new Message.UpToDate(8, 6),
-            new Message.Ack(8, 9), new Message.Commit(8, 9), new Message.Heartbeat(8, 1),
-            new Message.HeartbeatAck(8, 1), new Message.Electable(8), new Message.HandOver(8, 3),
+            new Message.NewLeader(8, 6),
+            new Message.AckNewLeader(8, 6),
+            new Message.UpToDate(8, 6),
+            new Message.Ack(8, 9),
+            new Message.Commit(8, 9),
+            new Message.Heartbeat(8, 1),
+            new Message.HeartbeatAck(8, 1),
+            new Message.Electable(8),
+            new Message.HandOver(8, 3),
             new Message.Fetch(5, 9),
             new Message.Records(5, List.of(new Entry(6, 2, PAYLOAD))),
             new MemberMessage.Forward(4, List.of(PAYLOAD, PAYLOAD)),
             new MemberMessage.Capacity(1L << 33),
-            new MemberMessage.TouchAck(3, true), new MemberMessage.SyncRequest(2), new MemberMessage.SyncReply(2, 11),
+            new MemberMessage.TouchAck(3, true),
+            new MemberMessage.SyncRequest(2),
+            new MemberMessage.SyncReply(2, 11),
             new MemberMessage.SnapshotChunk(6, 1 << 20, PAYLOAD, true));
 
     private static ByteBuf encoded(Message message) {
@@ -50,10 +67,10 @@ class PeerCodecTest {
             assertThat(bytes.readableBytes()).as("%s", message).isLessThanOrEqualTo(PeerCodec.sizeHint(message));
             assertThat(PeerCodec.decode(bytes)).isEqualTo(message);
         }
-        MemberMessage.Touch touch = new MemberMessage.Touch(5, true, new long[]{1, Long.MAX_VALUE});
-        assertThat(PeerCodec.decode(encoded(touch))).isInstanceOfSatisfying(
-                MemberMessage.Touch.class,
-                t -> assertThat(t.sessions()).isEqualTo(touch.sessions()));
+        MemberMessage.Touch touch = new MemberMessage.Touch(5, true, new long[] {1, Long.MAX_VALUE});
+        assertThat(PeerCodec.decode(encoded(touch)))
+                .isInstanceOfSatisfying(
+                        MemberMessage.Touch.class, t -> assertThat(t.sessions()).isEqualTo(touch.sessions()));
     }
 
     @Test
@@ -64,8 +81,11 @@ class PeerCodecTest {
         kinds.addAll(List.of(Message.Repairing.class.getPermittedSubclasses()));
         kinds.addAll(List.of(MemberMessage.class.getPermittedSubclasses()));
         kinds.remove(MemberMessage.Touch.class);
-        assertThat(MESSAGES).extracting(Message::getClass).containsExactlyInAnyOrderElementsOf(List.copyOf(kinds)
-                .stream().<Class<? extends Message>>map(c -> c.asSubclass(Message.class)).toList());
+        assertThat(MESSAGES)
+                .extracting(Message::getClass)
+                .containsExactlyInAnyOrderElementsOf(List.copyOf(kinds).stream()
+                        .<Class<? extends Message>>map(c -> c.asSubclass(Message.class))
+                        .toList());
     }
 
     @Test
@@ -74,7 +94,9 @@ class PeerCodecTest {
             ByteBuf bytes = encoded(message);
             for (int length = 0; length < bytes.readableBytes(); length++) {
                 ByteBuf part = bytes.slice(0, length);
-                assertThatThrownBy(() -> PeerCodec.decode(part)).as("%s", message).isInstanceOf(MalformedPacketException.class);
+                assertThatThrownBy(() -> PeerCodec.decode(part))
+                        .as("%s", message)
+                        .isInstanceOf(MalformedPacketException.class);
             }
         }
     }
@@ -82,16 +104,18 @@ class PeerCodecTest {
     @Test
     void trailingBytesAreRefused() {
         ByteBuf bytes = encoded(new Message.Ack(1, 2)).writeByte(0);
-        assertThatThrownBy(() -> PeerCodec.decode(bytes)).isInstanceOf(MalformedPacketException.class)
+        assertThatThrownBy(() -> PeerCodec.decode(bytes))
+                .isInstanceOf(MalformedPacketException.class)
                 .hasMessageContaining("too many");
     }
 
     @Test
     void hugeCountIsRefusedBeforeAnythingIsAllocated() {
-        for (int count : new int[]{-1, Integer.MIN_VALUE, Integer.MAX_VALUE, 1 << 28}) {
+        for (int count : new int[] {-1, Integer.MIN_VALUE, Integer.MAX_VALUE, 1 << 28}) {
             ByteBuf bytes = encoded(new Message.Propose(8, List.of()));
             bytes.setInt(bytes.writerIndex() - Integer.BYTES, count);
-            assertThatThrownBy(() -> PeerCodec.decode(bytes)).isInstanceOf(MalformedPacketException.class)
+            assertThatThrownBy(() -> PeerCodec.decode(bytes))
+                    .isInstanceOf(MalformedPacketException.class)
                     .hasMessageContaining("elements");
         }
     }

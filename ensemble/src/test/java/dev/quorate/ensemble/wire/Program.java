@@ -54,12 +54,13 @@ record Program(long seed, boolean hasQuotas, List<Step> steps) {
             }
             List<Sample> samples = hasQuotas && random.nextInt(12) == 0
                     ? requests.quotaCommand()
-                    : List.of(switch (random.nextInt(60)) {
-                        case 0 -> new Sample(DISCONNECT, null);
-                        case 1 -> new Sample(OpCode.closeSession, null);
-                        case 2, 3, 4 -> requests.auth();
-                        default -> restoresWatches ? requests.next(steps.size()) : requests.next();
-                    });
+                    : List.of(
+                            switch (random.nextInt(60)) {
+                                case 0 -> new Sample(DISCONNECT, null);
+                                case 1 -> new Sample(OpCode.closeSession, null);
+                                case 2, 3, 4 -> requests.auth();
+                                default -> restoresWatches ? requests.next(steps.size()) : requests.next();
+                            });
             for (Sample sample : samples) {
                 add(steps, new Step(session, sample.opcode(), sample.body()));
             }
@@ -74,7 +75,9 @@ record Program(long seed, boolean hasQuotas, List<Step> steps) {
     boolean isPipelined(int number) {
         Step previous = steps.get(number - 1);
         Step step = steps.get(number);
-        return previous.session() == step.session() && !isSentAlone(previous) && !isSentAlone(step)
+        return previous.session() == step.session()
+                && !isSentAlone(previous)
+                && !isSentAlone(step)
                 && !isIgnoredInFlight(previous);
     }
 
@@ -91,8 +94,13 @@ record Program(long seed, boolean hasQuotas, List<Step> steps) {
     private boolean isIgnoredInFlight(Step step) {
         return switch (step.opcode()) {
             case OpCode.setACL -> true;
-            case OpCode.create, OpCode.create2, OpCode.createContainer, OpCode.createTTL, OpCode.delete,
-                    OpCode.setData, OpCode.multi -> hasQuotas;
+            case OpCode.create,
+                    OpCode.create2,
+                    OpCode.createContainer,
+                    OpCode.createTTL,
+                    OpCode.delete,
+                    OpCode.setData,
+                    OpCode.multi -> hasQuotas;
             default -> false;
         };
     }

@@ -110,7 +110,8 @@ final class ProgramRunner implements AutoCloseable {
             String prefix = paths.get(i).equals("/") ? "/" : paths.get(i) + "/";
             Reply reply = replies.get(3 * i);
             if (reply.error() == 0) {
-                Transcript.decode(reply.body(), new GetChildrenResponse()).getChildren()
+                Transcript.decode(reply.body(), new GetChildrenResponse())
+                        .getChildren()
                         .forEach(name -> children.add(prefix + name));
             }
         }
@@ -171,8 +172,8 @@ final class ProgramRunner implements AutoCloseable {
         client.connection = connection;
         connection.send(ReferenceServer.jute(
                 new ConnectRequest(0, 0, SESSION_TIMEOUT_MS, client.sessionId, client.password, false)));
-        ConnectResponse response = Transcript.decode(Objects.requireNonNull(connection.receive()),
-                new ConnectResponse());
+        ConnectResponse response =
+                Transcript.decode(Objects.requireNonNull(connection.receive()), new ConnectResponse());
         connection.ping();
         long zxid = Objects.requireNonNull(connection.reply()).zxid();
         transcript.onConnected(nextStep, response, zxid);
@@ -183,12 +184,19 @@ final class ProgramRunner implements AutoCloseable {
 
     private @Nullable Record withZxids(@Nullable Record body) {
         if (body instanceof SetWatches set) {
-            return new SetWatches(transcript.zxidAt(set.getRelativeZxid()), set.getDataWatches(),
-                    set.getExistWatches(), set.getChildWatches());
+            return new SetWatches(
+                    transcript.zxidAt(set.getRelativeZxid()),
+                    set.getDataWatches(),
+                    set.getExistWatches(),
+                    set.getChildWatches());
         }
         if (body instanceof SetWatches2 set) {
-            return new SetWatches2(transcript.zxidAt(set.getRelativeZxid()), set.getDataWatches(),
-                    set.getExistWatches(), set.getChildWatches(), set.getPersistentWatches(),
+            return new SetWatches2(
+                    transcript.zxidAt(set.getRelativeZxid()),
+                    set.getDataWatches(),
+                    set.getExistWatches(),
+                    set.getChildWatches(),
+                    set.getPersistentWatches(),
                     set.getPersistentRecursiveWatches());
         }
         return body;

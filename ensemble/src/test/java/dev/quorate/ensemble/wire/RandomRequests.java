@@ -45,17 +45,49 @@ import org.jspecify.annotations.Nullable;
 final class RandomRequests {
     static final String SUPERUSER = "super:secret";
 
-    private static final List<String> ODD_PATHS = List.of("/a/", "//a", "a", "/a//b", "/a/./b", "/../a", "/ä",
-            "/a\u0001", "/a/.", "/a/..", "/a/...", "/a\0", "", "//", "/a/b/", "/a b");
+    private static final List<String> ODD_PATHS = List.of(
+            "/a/",
+            "//a",
+            "a",
+            "/a//b",
+            "/a/./b",
+            "/../a",
+            "/ä",
+            "/a\u0001",
+            "/a/.",
+            "/a/..",
+            "/a/...",
+            "/a\0",
+            "",
+            "//",
+            "/a/b/",
+            "/a b");
     private static final List<String> CREDENTIALS = List.of("ann:1", "ann:1", "ann:2", "bob:1", "nocolon", SUPERUSER);
     private static final Id ANN = new Id("digest", digest("ann:1"));
-    private static final List<Id> VALID_IDS = List.of(Ids.ANYONE_ID_UNSAFE, Ids.ANYONE_ID_UNSAFE, Ids.AUTH_IDS, ANN,
-            new Id("digest", digest("bob:1")), new Id("ip", "127.0.0.1"), new Id("ip", "127.0.0.0/8"),
+    private static final List<Id> VALID_IDS = List.of(
+            Ids.ANYONE_ID_UNSAFE,
+            Ids.ANYONE_ID_UNSAFE,
+            Ids.AUTH_IDS,
+            ANN,
+            new Id("digest", digest("bob:1")),
+            new Id("ip", "127.0.0.1"),
+            new Id("ip", "127.0.0.0/8"),
             new Id("ip", "10.0.0.0/8"));
-    private static final List<Id> ODD_IDS = List.of(new Id("nobody", "knows"), new Id("world", "ann"),
-            new Id("digest", "ann"), new Id("digest", "a:b:c"), new Id("digest", "ann:"), new Id("digest", ":x"),
-            new Id("digest", "ann:x:"), new Id("ip", "host"), new Id("ip", "127.0.0.1/33"), new Id("ip", "::1"),
-            new Id("ip", "0.0.0.0/0"), new Id("ip", "1.2.3"), new Id("super", ""), new Id("auth", "ignored"));
+    private static final List<Id> ODD_IDS = List.of(
+            new Id("nobody", "knows"),
+            new Id("world", "ann"),
+            new Id("digest", "ann"),
+            new Id("digest", "a:b:c"),
+            new Id("digest", "ann:"),
+            new Id("digest", ":x"),
+            new Id("digest", "ann:x:"),
+            new Id("ip", "host"),
+            new Id("ip", "127.0.0.1/33"),
+            new Id("ip", "::1"),
+            new Id("ip", "0.0.0.0/0"),
+            new Id("ip", "1.2.3"),
+            new Id("super", ""),
+            new Id("auth", "ignored"));
     /** Long enough that no znode expires during a test. */
     private static final long TTL_MS = 86_400_000;
 
@@ -81,7 +113,8 @@ final class RandomRequests {
     static String digest(String credentials) {
         try {
             byte[] hash = MessageDigest.getInstance("SHA1").digest(credentials.getBytes(StandardCharsets.UTF_8));
-            return credentials.substring(0, credentials.indexOf(':') + 1) + Base64.getEncoder().encodeToString(hash);
+            return credentials.substring(0, credentials.indexOf(':') + 1)
+                    + Base64.getEncoder().encodeToString(hash);
         } catch (NoSuchAlgorithmException e) {
             throw new IllegalStateException(e);
         }
@@ -133,14 +166,21 @@ final class RandomRequests {
         String limits = Quotas.limitPath(path);
         String stats = Quotas.statPath(path);
         return switch (random.nextInt(6)) {
-            case 0 -> List.of(new Sample(OpCode.getData, new GetDataRequest(limits, true)),
-                    new Sample(OpCode.getData, new GetDataRequest(stats, true)));
+            case 0 ->
+                List.of(
+                        new Sample(OpCode.getData, new GetDataRequest(limits, true)),
+                        new Sample(OpCode.getData, new GetDataRequest(stats, true)));
             case 1 -> List.of(new Sample(OpCode.setData, new SetDataRequest(limits, quotaLimits(), -1)));
-            case 2 -> List.of(new Sample(OpCode.delete, new DeleteRequest(limits, -1)),
-                    new Sample(OpCode.delete, new DeleteRequest(stats, -1)));
-            default -> List.of(createOpen(Quotas.quotaPath(path.substring(0, 2)), null),
-                    createOpen(Quotas.quotaPath(path), null), createOpen(limits, quotaLimits()),
-                    createOpen(stats, "count=0,bytes=0".getBytes(StandardCharsets.UTF_8)));
+            case 2 ->
+                List.of(
+                        new Sample(OpCode.delete, new DeleteRequest(limits, -1)),
+                        new Sample(OpCode.delete, new DeleteRequest(stats, -1)));
+            default ->
+                List.of(
+                        createOpen(Quotas.quotaPath(path.substring(0, 2)), null),
+                        createOpen(Quotas.quotaPath(path), null),
+                        createOpen(limits, quotaLimits()),
+                        createOpen(stats, "count=0,bytes=0".getBytes(StandardCharsets.UTF_8)));
         };
     }
 
@@ -169,8 +209,8 @@ final class RandomRequests {
             return new Sample(OpCode.createTTL, new CreateTTLRequest(path, data(), acl(), flag, ttlMs));
         }
         int opcode = random.nextBoolean() ? OpCode.create : OpCode.create2;
-        return new Sample(mode.isContainer() ? OpCode.createContainer : opcode,
-                new CreateRequest(path, data(), acl(), flag));
+        return new Sample(
+                mode.isContainer() ? OpCode.createContainer : opcode, new CreateRequest(path, data(), acl(), flag));
     }
 
     private CreateMode createMode() {
@@ -193,12 +233,13 @@ final class RandomRequests {
     private Sample multi() {
         List<Op> ops = new ArrayList<>();
         for (int i = random.nextInt(5); i > 0; i--) {
-            ops.add(switch (random.nextInt(6)) {
-                case 0, 1, 2 -> createOp();
-                case 3 -> Op.delete(path(), version());
-                case 4 -> Op.setData(path(), data(), version());
-                default -> Op.check(path(), version());
-            });
+            ops.add(
+                    switch (random.nextInt(6)) {
+                        case 0, 1, 2 -> createOp();
+                        case 3 -> Op.delete(path(), version());
+                        case 4 -> Op.setData(path(), data(), version());
+                        default -> Op.check(path(), version());
+                    });
         }
         return new Sample(OpCode.multi, new MultiOperationRecord(ops));
     }
@@ -210,7 +251,10 @@ final class RandomRequests {
         }
         return random.nextBoolean()
                 ? Op.create(newPath(mode), data(), acl(), mode)
-                : Op.create(newPath(mode), data(), CreateOptions.newBuilder(acl(), mode).build());
+                : Op.create(
+                        newPath(mode),
+                        data(),
+                        CreateOptions.newBuilder(acl(), mode).build());
     }
 
     private Sample multiRead() {
@@ -225,8 +269,8 @@ final class RandomRequests {
         long relativeZxid = zxid - random.nextInt(20);
         return random.nextBoolean()
                 ? new Sample(OpCode.setWatches, new SetWatches(relativeZxid, paths(), paths(), paths()))
-                : new Sample(OpCode.setWatches2,
-                        new SetWatches2(relativeZxid, paths(), paths(), paths(), paths(), paths()));
+                : new Sample(
+                        OpCode.setWatches2, new SetWatches2(relativeZxid, paths(), paths(), paths(), paths(), paths()));
     }
 
     private List<String> paths() {
@@ -243,7 +287,8 @@ final class RandomRequests {
         }
         List<ACL> acl = new ArrayList<>(alwaysReadable ? Ids.READ_ACL_UNSAFE : List.of());
         for (int i = random.nextInt(12) == 0 ? 0 : 1 + random.nextInt(3); i > 0; i--) {
-            acl.add(new ACL(random.nextBoolean() ? Perms.ALL : random.nextInt(Perms.ALL + 1),
+            acl.add(new ACL(
+                    random.nextBoolean() ? Perms.ALL : random.nextInt(Perms.ALL + 1),
                     pick(random.nextInt(10) == 0 ? ODD_IDS : VALID_IDS)));
         }
         return acl;

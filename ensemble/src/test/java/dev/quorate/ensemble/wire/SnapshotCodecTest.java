@@ -2,6 +2,7 @@ package dev.quorate.ensemble.wire;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import dev.quorate.ensemble.tree.DataTree;
 import dev.quorate.ensemble.tree.FeatureLevels;
 import dev.quorate.ensemble.tree.model.Acl;
@@ -28,8 +29,11 @@ class SnapshotCodecTest {
         apply(new Command.Bootstrap(1, "cluster", Bytes.utf8("key"), List.of(new ConfigMember(1, 1, true, "a:1:2"))));
         apply(new Command.CreateSession(1_000));
         for (int i = 0; i < 300; i++) {
-            apply(new Command.Create("/n" + i, i % 3 == 0 ? null : Bytes.utf8("x".repeat(i)),
-                    i % 5 == 0 ? Acl.READ_ONLY : Acl.OPEN, i % 7 == 0 ? CreateMode.CONTAINER : CreateMode.PERSISTENT));
+            apply(new Command.Create(
+                    "/n" + i,
+                    i % 3 == 0 ? null : Bytes.utf8("x".repeat(i)),
+                    i % 5 == 0 ? Acl.READ_ONLY : Acl.OPEN,
+                    i % 7 == 0 ? CreateMode.CONTAINER : CreateMode.PERSISTENT));
         }
     }
 

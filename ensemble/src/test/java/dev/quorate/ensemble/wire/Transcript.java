@@ -42,6 +42,7 @@ import org.jspecify.annotations.Nullable;
 final class Transcript {
     /** The errors of the writes that Quorate may reject without a transaction. */
     private static final Set<Code> REJECTIONS = Set.of(Code.BADARGUMENTS, Code.MARSHALLINGERROR, Code.RECONFIGDISABLED);
+
     private static final String BEFORE_PROGRAM = "old";
 
     private record Packet(int number, Step step, Reply reply) {
@@ -76,7 +77,8 @@ final class Transcript {
         if (packet.isEvent() || reply.zxid() <= 0) {
             return;
         }
-        boolean isNew = zxidsByStep.isEmpty() || reply.zxid() > zxidsByStep.lastEntry().getValue();
+        boolean isNew =
+                zxidsByStep.isEmpty() || reply.zxid() > zxidsByStep.lastEntry().getValue();
         if (isNew && !REJECTIONS.contains(Code.get(reply.error()))) {
             zxidNames.put(reply.zxid(), "z" + number);
         }
@@ -134,7 +136,8 @@ final class Transcript {
                 GetDataResponse response = decode(body, new GetDataResponse());
                 yield data(response.getData()) + stat(response.getStat());
             }
-            case OpCode.getChildren -> sorted(decode(body, new GetChildrenResponse()).getChildren());
+            case OpCode.getChildren ->
+                sorted(decode(body, new GetChildrenResponse()).getChildren());
             case OpCode.getChildren2 -> {
                 GetChildren2Response response = decode(body, new GetChildren2Response());
                 yield sorted(response.getChildren()) + stat(response.getStat());
@@ -143,9 +146,12 @@ final class Transcript {
                 GetACLResponse response = decode(body, new GetACLResponse());
                 yield acl(response.getAcl()) + stat(response.getStat());
             }
-            case OpCode.getEphemerals -> sorted(decode(body, new GetEphemeralsResponse()).getEphemerals());
-            case OpCode.whoAmI -> sorted(decode(body, new WhoAmIResponse()).getClientInfo().stream()
-                    .map(info -> info.getAuthScheme() + ":" + info.getUser()).toList());
+            case OpCode.getEphemerals ->
+                sorted(decode(body, new GetEphemeralsResponse()).getEphemerals());
+            case OpCode.whoAmI ->
+                sorted(decode(body, new WhoAmIResponse()).getClientInfo().stream()
+                        .map(info -> info.getAuthScheme() + ":" + info.getUser())
+                        .toList());
             case OpCode.multi, OpCode.multiRead -> multi(decode(body, new MultiResponse()));
             default -> hex(body);
         };
@@ -154,14 +160,18 @@ final class Transcript {
     private String multi(MultiResponse response) {
         StringBuilder text = new StringBuilder();
         for (OpResult result : response.getResultList()) {
-            text.append(result.getType()).append(':').append(switch (result) {
-                case OpResult.CreateResult create -> create.getPath() + stat(create.getStat());
-                case OpResult.SetDataResult set -> stat(set.getStat());
-                case OpResult.GetDataResult get -> data(get.getData()) + stat(get.getStat());
-                case OpResult.GetChildrenResult get -> sorted(get.getChildren());
-                case OpResult.ErrorResult error -> Code.get(error.getErr());
-                default -> "";
-            }).append("; ");
+            text.append(result.getType())
+                    .append(':')
+                    .append(
+                            switch (result) {
+                                case OpResult.CreateResult create -> create.getPath() + stat(create.getStat());
+                                case OpResult.SetDataResult set -> stat(set.getStat());
+                                case OpResult.GetDataResult get -> data(get.getData()) + stat(get.getStat());
+                                case OpResult.GetChildrenResult get -> sorted(get.getChildren());
+                                case OpResult.ErrorResult error -> Code.get(error.getErr());
+                                default -> "";
+                            })
+                    .append("; ");
         }
         return text.toString();
     }
@@ -194,7 +204,8 @@ final class Transcript {
 
     private static String acl(List<ACL> acl) {
         return sorted(acl.stream()
-                .map(entry -> entry.getPerms() + ":" + entry.getId().getScheme() + ":" + entry.getId().getId())
+                .map(entry -> entry.getPerms() + ":" + entry.getId().getScheme() + ":"
+                        + entry.getId().getId())
                 .toList());
     }
 

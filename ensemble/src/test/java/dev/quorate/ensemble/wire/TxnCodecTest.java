@@ -2,6 +2,7 @@ package dev.quorate.ensemble.wire;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import dev.quorate.ensemble.tree.model.Acl;
 import dev.quorate.ensemble.tree.model.AuthIdentity;
 import dev.quorate.ensemble.tree.model.Bytes;
@@ -25,31 +26,44 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Tests that transactions round-trip through their encoding and that invalid payloads are rejected. */
 class TxnCodecTest {
     private static final Origin ORIGIN = new Origin(3, 0x123456789abcdefL, 42);
-    private static final Caller CALLER = new Caller(77,
-            List.of(new AuthIdentity("ip", "127.0.0.1"), new AuthIdentity("digest", "u:h")));
-    private static final Command.Create CREATE = new Command.Create("/ä/b", Bytes.utf8("data"),
+    private static final Caller CALLER =
+            new Caller(77, List.of(new AuthIdentity("ip", "127.0.0.1"), new AuthIdentity("digest", "u:h")));
+    private static final Command.Create CREATE = new Command.Create(
+            "/ä/b",
+            Bytes.utf8("data"),
             List.of(new Acl(5, new AuthIdentity("digest", "x:y")), new Acl(31, AuthIdentity.ANYONE)),
             CreateMode.EPHEMERAL_SEQUENTIAL);
 
-    private static final List<ConfigMember> MEMBERS = List.of(new ConfigMember(1, -7, true, "a:1:2"),
-            new ConfigMember(2, 0, false, ""));
+    private static final List<ConfigMember> MEMBERS =
+            List.of(new ConfigMember(1, -7, true, "a:1:2"), new ConfigMember(2, 0, false, ""));
 
     static Stream<Command> commands() {
-        return Stream.of(CREATE, new Command.Create("/", null, List.of(), CreateMode.CONTAINER),
-                new Command.Delete("/a", 7), new Command.SetData("/a", null, -1),
-                new Command.SetData("/a", Bytes.EMPTY, 1), new Command.SetAcl("/a", Acl.READ_ONLY, 2),
-                new Command.Check("/a", 0), new Command.Multi(List.of()),
+        return Stream.of(
+                CREATE,
+                new Command.Create("/", null, List.of(), CreateMode.CONTAINER),
+                new Command.Delete("/a", 7),
+                new Command.SetData("/a", null, -1),
+                new Command.SetData("/a", Bytes.EMPTY, 1),
+                new Command.SetAcl("/a", Acl.READ_ONLY, 2),
+                new Command.Check("/a", 0),
+                new Command.Multi(List.of()),
                 new Command.Multi(List.of(CREATE, new Command.Delete("/x", -1), new Command.Check("/y", 9))),
                 new Command.Reconfig("server.4=a:1:2;3", "1,2", null, -1),
-                new Command.Reconfig("", "", "server.1=ä:1:2", 0x100000007L), new Command.CreateSession(30_000),
+                new Command.Reconfig("", "", "server.1=ä:1:2", 0x100000007L),
+                new Command.CreateSession(30_000),
                 new Command.AttachSession(9, Bytes.utf8("0123456789abcdef")),
-                new Command.CloseSession(9, true), new Command.DeleteContainer("/c"),
+                new Command.CloseSession(9, true),
+                new Command.DeleteContainer("/c"),
                 new Command.Create("/t", null, Acl.OPEN, CreateMode.PERSISTENT_WITH_TTL, 1000),
                 new Command.RaiseLevel(2),
                 new Command.Joint(7, Configuration.initial(MEMBERS).joint(List.of(MEMBERS.getFirst()))),
-                new Command.Final(7, 1, 9, MEMBERS), new Command.Abandon(7, ErrorCode.NEW_CONFIG_NO_QUORUM),
+                new Command.Final(7, 1, 9, MEMBERS),
+                new Command.Abandon(7, ErrorCode.NEW_CONFIG_NO_QUORUM),
                 new Command.Recover(1, 9, MEMBERS),
-                new Command.Bootstrap(1, "cluster", Bytes.utf8("key"),
+                new Command.Bootstrap(
+                        1,
+                        "cluster",
+                        Bytes.utf8("key"),
                         List.of(new ConfigMember(1, -7, true, "a:1:2"), new ConfigMember(2, 0, false, ""))));
     }
 
@@ -87,10 +101,13 @@ class TxnCodecTest {
     void attachedSessionIsSeenWithoutDecodingTheRest() {
         Caller connecting = new Caller(0, CALLER.identities());
         Command attach = new Command.AttachSession(77, Bytes.utf8("0123456789abcdef"));
-        assertThat(TxnCodec.attachedSession(TxnCodec.encode(new Txn(ORIGIN, 1, connecting, attach)))).isEqualTo(77);
+        assertThat(TxnCodec.attachedSession(TxnCodec.encode(new Txn(ORIGIN, 1, connecting, attach))))
+                .isEqualTo(77);
         Command create = new Command.CreateSession(77);
-        assertThat(TxnCodec.attachedSession(TxnCodec.encode(new Txn(ORIGIN, 1, connecting, create)))).isZero();
-        assertThat(TxnCodec.attachedSession(TxnCodec.encode(new Txn(ORIGIN, 1, CALLER, attach)))).isZero();
+        assertThat(TxnCodec.attachedSession(TxnCodec.encode(new Txn(ORIGIN, 1, connecting, create))))
+                .isZero();
+        assertThat(TxnCodec.attachedSession(TxnCodec.encode(new Txn(ORIGIN, 1, CALLER, attach))))
+                .isZero();
     }
 
     @ParameterizedTest

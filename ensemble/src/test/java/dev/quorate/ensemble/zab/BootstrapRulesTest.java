@@ -1,14 +1,15 @@
 package dev.quorate.ensemble.zab;
 
 import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.quorate.ensemble.zab.PeerView.RoleName;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Tests that bootstrap is unanimous, and that no member votes before the initial members are durable. */
 class BootstrapRulesTest {
-    private static final RecoveredState EMPTY = new RecoveredState(0, 0, 0, 0, List.of(), 0, List.of(), List.of(),
-            null);
+    private static final RecoveredState EMPTY =
+            new RecoveredState(0, 0, 0, 0, List.of(), 0, List.of(), List.of(), null);
 
     private static Rig bootstrapping(int voters) {
         return new Rig(Rig.SETTINGS, Rig.configuredMembers(voters), EMPTY);
@@ -31,8 +32,8 @@ class BootstrapRulesTest {
     void initialMembersAreSavedOnlyWhenAllProposalsMatch() {
         Rig rig = proposing().receive(2, new Message.BootstrapProposal(Rig.initialMembers(3)));
         assertThat(rig.has(Effect.SaveInitialMembers.class)).isFalse();
-        List<InitialMember> other = List.of(
-                new InitialMember(1, 101), new InitialMember(2, 102), new InitialMember(3, 666));
+        List<InitialMember> other =
+                List.of(new InitialMember(1, 101), new InitialMember(2, 102), new InitialMember(3, 666));
         rig.receive(3, new Message.BootstrapProposal(other));
         assertThat(rig.has(Effect.SaveInitialMembers.class)).isFalse();
         rig.receive(3, new Message.BootstrapProposal(Rig.initialMembers(3)));
@@ -42,14 +43,17 @@ class BootstrapRulesTest {
 
     @Test
     void proposalIsDiscardedWhenItsLinkCloses() {
-        Rig rig = proposing().receive(2, new Message.BootstrapProposal(Rig.initialMembers(3))).linkDown(2);
+        Rig rig = proposing()
+                .receive(2, new Message.BootstrapProposal(Rig.initialMembers(3)))
+                .linkDown(2);
         rig.linkUp(2, 202, false).receive(3, new Message.BootstrapProposal(Rig.initialMembers(3)));
         assertThat(rig.has(Effect.SaveInitialMembers.class)).isFalse();
     }
 
     @Test
     void memberDoesNotVoteUntilInitialMembersAreDurable() {
-        Rig rig = proposing().receive(2, new Message.BootstrapProposal(Rig.initialMembers(3)))
+        Rig rig = proposing()
+                .receive(2, new Message.BootstrapProposal(Rig.initialMembers(3)))
                 .receive(3, new Message.BootstrapProposal(Rig.initialMembers(3)))
                 .receive(2, new Message.Ballot(0, 0, true, 2, List.of(1, 3)));
         assertThat(rig.effects).isEmpty();
@@ -60,7 +64,9 @@ class BootstrapRulesTest {
 
     @Test
     void emptyVoterDoesNotBootstrapWhenAPeerIsBootstrapped() {
-        Rig rig = bootstrapping(3).linkUp(2, 102, false).linkUp(3, 103, true)
+        Rig rig = bootstrapping(3)
+                .linkUp(2, 102, false)
+                .linkUp(3, 103, true)
                 .receive(2, new Message.BootstrapProposal(Rig.initialMembers(3)))
                 .receive(3, new Message.BootstrapProposal(Rig.initialMembers(3)));
         assertThat(rig.role()).isEqualTo(RoleName.BOOTSTRAPPING);
@@ -84,8 +90,8 @@ class BootstrapRulesTest {
 
     @Test
     void emptiedDiskAdoptsInitialMembersButIsNotAVoter() {
-        List<InitialMember> withFormerDisk = List.of(
-                new InitialMember(1, 666), new InitialMember(2, 102), new InitialMember(3, 103));
+        List<InitialMember> withFormerDisk =
+                List.of(new InitialMember(1, 666), new InitialMember(2, 102), new InitialMember(3, 103));
         Rig rig = bootstrapping(3).linkUp(2).receive(2, new Message.InitialMembers(withFormerDisk));
         assertThat(rig.has(Effect.SaveInitialMembers.class)).isTrue();
         rig.step(new Event.InitialMembersSaved()).fenced(0);
@@ -104,7 +110,8 @@ class BootstrapRulesTest {
     @Test
     void memberMissingFromTheServerLinesDoesNotBootstrap() {
         Rig rig = new Rig(PeerSettings.defaults(7, 107), Rig.configuredMembers(2), EMPTY);
-        rig.linkUp(1, 101, false).linkUp(2, 102, false)
+        rig.linkUp(1, 101, false)
+                .linkUp(2, 102, false)
                 .receive(1, new Message.BootstrapProposal(Rig.initialMembers(2)));
         assertThat(rig.effects).isEmpty();
         assertThat(rig.role()).isEqualTo(RoleName.BOOTSTRAPPING);

@@ -22,9 +22,10 @@ class BroadcastRulesTest {
     @Test
     void batchCausesOneAppendAndOneProposalPerLearner() {
         Rig rig = leader().join(3, 2).submit(3);
-        assertThat(rig.all(Effect.Append.class)).singleElement()
-                .satisfies(e -> assertThat(e.entries()).extracting(Entry::zxid).containsExactly(
-                        FIRST, FIRST + 1, FIRST + 2));
+        assertThat(rig.all(Effect.Append.class))
+                .singleElement()
+                .satisfies(e ->
+                        assertThat(e.entries()).extracting(Entry::zxid).containsExactly(FIRST, FIRST + 1, FIRST + 2));
         List<Entry> entries = rig.all(Effect.Append.class).getFirst().entries();
         assertThat(rig.sentTo(2)).containsExactly(new Message.Propose(2, entries));
         assertThat(rig.sentTo(3)).containsExactly(new Message.Propose(2, entries));
@@ -33,17 +34,21 @@ class BroadcastRulesTest {
     @Test
     void logEntryTimesNeverDecrease() {
         Rig rig = leader().submit(1, 9000).submit(1, 400);
-        assertThat(rig.all(Effect.Append.class).getFirst().entries().getFirst().timeMs()).isEqualTo(9000);
+        assertThat(rig.all(Effect.Append.class).getFirst().entries().getFirst().timeMs())
+                .isEqualTo(9000);
         rig = leader().submit(1, 3);
         assertThat(rig.all(Effect.Append.class).getFirst().entries().getFirst().timeMs())
-                .as("not earlier than the recovered history").isEqualTo(1000);
+                .as("not earlier than the recovered history")
+                .isEqualTo(1000);
     }
 
     @Test
     void leadersDiskCountsLikeAnyOtherVoters() {
         Rig rig = leader().join(3, 2).submit(1).receive(2, new Message.Ack(2, FIRST));
         assertThat(commits(rig)).isEmpty();
-        assertThat(commits(rig.receive(3, new Message.Ack(2, FIRST)))).as("without the leader").containsExactly(FIRST);
+        assertThat(commits(rig.receive(3, new Message.Ack(2, FIRST))))
+                .as("without the leader")
+                .containsExactly(FIRST);
         rig = leader().submit(1).appended(FIRST);
         assertThat(commits(rig)).isEmpty();
         assertThat(commits(rig.receive(2, new Message.Ack(2, FIRST)))).containsExactly(FIRST);
@@ -62,12 +67,13 @@ class BroadcastRulesTest {
     @Test
     void observerReceivesProposalsAndCommitsButItsAcksDoNotCount() {
         Rig rig = leader().linkUp(4, 9999, true).receive(4, new Message.LearnerInfo(1));
-        rig.receive(4, new Message.AckEpoch(2, false, 1, E1)).receive(4, new Message.AckNewLeader(2, E1)).submit(1);
+        rig.receive(4, new Message.AckEpoch(2, false, 1, E1))
+                .receive(4, new Message.AckNewLeader(2, E1))
+                .submit(1);
         assertThat(rig.sentTo(4)).hasSize(1);
         rig.receive(4, new Message.Ack(2, FIRST)).appended(FIRST);
         assertThat(commits(rig)).isEmpty();
-        assertThat(rig.receive(2, new Message.Ack(2, FIRST)).sentTo(4))
-                .containsExactly(new Message.Commit(2, FIRST));
+        assertThat(rig.receive(2, new Message.Ack(2, FIRST)).sentTo(4)).containsExactly(new Message.Commit(2, FIRST));
     }
 
     @Test
@@ -103,7 +109,9 @@ class BroadcastRulesTest {
 
     @Test
     void evictedLogEntriesAreSentFromDisk() {
-        Rig rig = Rig.bootstrapped(Rig.SETTINGS.withTail(2, 1000), 3, 1, 1, E1).activate(2).submit(6)
+        Rig rig = Rig.bootstrapped(Rig.SETTINGS.withTail(2, 1000), 3, 1, 1, E1)
+                .activate(2)
+                .submit(6)
                 .appended(FIRST + 5);
         rig.receive(2, new Message.Ack(2, FIRST + 5)).linkUp(3).receive(3, new Message.LearnerInfo(1));
         rig.receive(3, new Message.AckEpoch(2, true, 1, FIRST + 3));

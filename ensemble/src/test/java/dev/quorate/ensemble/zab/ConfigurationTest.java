@@ -2,6 +2,7 @@ package dev.quorate.ensemble.zab;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -51,7 +52,8 @@ class ConfigurationTest {
         Configuration configuration = Configuration.initial(voters(1, 2, 3));
         assertThat(configuration.isVoter(2, 102)).isTrue();
         assertThat(configuration.isVoter(2, 666)).isFalse();
-        assertThat(configuration.isQuorum((id, incarnation) -> id == 1 || incarnation == 666)).isFalse();
+        assertThat(configuration.isQuorum((id, incarnation) -> id == 1 || incarnation == 666))
+                .isFalse();
     }
 
     @Test
@@ -75,16 +77,21 @@ class ConfigurationTest {
         Configuration.Progress progress = (id, incarnation) -> reached[id];
         assertThat(old.quorumValue(progress)).isEqualTo(40);
         assertThat(joint.quorumValue(progress)).isEqualTo(20);
-        assertThat(Configuration.initial(voters(1, 2, 3, 4)).quorumValue(progress)).isEqualTo(30);
+        assertThat(Configuration.initial(voters(1, 2, 3, 4)).quorumValue(progress))
+                .isEqualTo(30);
     }
 
     @Test
     void readmissionCountsTheFormerDiskAmongOldMembersAndTheNewDiskAmongNew() {
-        List<ConfigMember> next = List.of(new ConfigMember(1, 101, true, ""), new ConfigMember(2, 222, true, ""),
+        List<ConfigMember> next = List.of(
+                new ConfigMember(1, 101, true, ""),
+                new ConfigMember(2, 222, true, ""),
                 new ConfigMember(3, 103, true, ""));
         Configuration joint = Configuration.initial(voters(1, 2, 3)).joint(next);
-        assertThat(joint.isQuorum((id, incarnation) -> id == 1 || incarnation == 222)).isFalse();
-        assertThat(joint.isQuorum((id, incarnation) -> id == 1 || incarnation == 102)).isFalse();
+        assertThat(joint.isQuorum((id, incarnation) -> id == 1 || incarnation == 222))
+                .isFalse();
+        assertThat(joint.isQuorum((id, incarnation) -> id == 1 || incarnation == 102))
+                .isFalse();
         assertThat(joint.isQuorum((id, incarnation) -> id != 2)).isTrue();
         assertThat(joint.isVoter(2, 102)).isTrue();
         assertThat(joint.isVoter(2, 222)).isTrue();
@@ -104,6 +111,7 @@ class ConfigurationTest {
         assertThatThrownBy(() -> Configuration.initial(List.of(observer(1)))).hasMessageContaining("voter");
         assertThatThrownBy(() -> Configuration.initial(voters(1, 1))).hasMessageContaining("1");
         assertThatThrownBy(() -> Configuration.initial(voters(0, 1))).hasMessageContaining("0");
-        assertThatThrownBy(() -> new Configuration(1, 1, 2, voters(1, 2, 3), null)).hasMessageContaining("3");
+        assertThatThrownBy(() -> new Configuration(1, 1, 2, voters(1, 2, 3), null))
+                .hasMessageContaining("3");
     }
 }

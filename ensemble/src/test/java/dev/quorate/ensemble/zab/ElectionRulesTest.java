@@ -16,8 +16,12 @@ class ElectionRulesTest {
 
     /** Returns the vote in the last ballot sent to member 2. */
     private static int voteOf(Rig rig) {
-        return rig.sentTo(2).stream().filter(Message.Ballot.class::isInstance).map(Message.Ballot.class::cast)
-                .reduce((first, second) -> second).orElseThrow().vote();
+        return rig.sentTo(2).stream()
+                .filter(Message.Ballot.class::isInstance)
+                .map(Message.Ballot.class::cast)
+                .reduce((first, second) -> second)
+                .orElseThrow()
+                .vote();
     }
 
     @Test
@@ -126,7 +130,7 @@ class ElectionRulesTest {
 
     @Test
     void backoffIsBoundedAndRandomFromTheInjectedSource() {
-        for (long random : new long[]{0, 49, Long.MAX_VALUE, -1}) {
+        for (long random : new long[] {0, 49, Long.MAX_VALUE, -1}) {
             Rig rig = Rig.bootstrapped(3, 1, 1, E1).random(random).elect();
             rig.pass(1010);
             assertThat(rig.role()).as("stepped down").isEqualTo(RoleName.LOOKING);
@@ -158,9 +162,12 @@ class ElectionRulesTest {
         assertThat(rig.role()).isEqualTo(RoleName.LOOKING);
         assertThat(rig.sentTo(2)).hasOnlyElementsOfTypes(Message.Ballot.class);
         assertThat(rig.receive(2, new Message.Lead(1, true, 1, E1)).role()).isEqualTo(RoleName.FOLLOWING);
-        Rig otherHasLeader = Rig.bootstrapped(1, 1, 1, E1).fenced(E1).linkUp(2)
-                .receive(2, new Message.Lead(1, true, 1, E1));
-        assertThat(otherHasLeader.fenced(E1).receive(2, new Message.HasLeader(3, 1)).role())
+        Rig otherHasLeader =
+                Rig.bootstrapped(1, 1, 1, E1).fenced(E1).linkUp(2).receive(2, new Message.Lead(1, true, 1, E1));
+        assertThat(otherHasLeader
+                        .fenced(E1)
+                        .receive(2, new Message.HasLeader(3, 1))
+                        .role())
                 .isEqualTo(RoleName.LEADING);
         Rig silent = Rig.bootstrapped(1, 1, 1, E1).fenced(E1).linkUp(2).receive(2, new Message.Lead(1, true, 1, E1));
         assertThat(silent.fenced(E1).pass(260).role()).isEqualTo(RoleName.LEADING);

@@ -1,6 +1,7 @@
 package dev.quorate.ensemble.zab;
 
 import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.quorate.ensemble.zab.PeerView.RoleName;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -34,8 +35,11 @@ class EndOfRoleRulesTest {
         long late = rig.generation();
         rig.linkUp(3).receive(3, new Message.Lead(9, true, 9, E1));
         for (Event event : List.of(
-                new Event.Appended(late, FIRST + 3), new Event.EpochsSaved(late), new Event.Truncated(late, E1),
-                new Event.Fenced(late, E1), new Event.SnapshotStaged(late, E1, 0, null))) {
+                new Event.Appended(late, FIRST + 3),
+                new Event.EpochsSaved(late),
+                new Event.Truncated(late, E1),
+                new Event.Fenced(late, E1),
+                new Event.SnapshotStaged(late, E1, 0, null))) {
             assertThat(rig.step(event).effects).as("%s", event).isEmpty();
         }
         assertThat(rig.role()).isEqualTo(RoleName.LOOKING);
@@ -57,7 +61,8 @@ class EndOfRoleRulesTest {
         loseQuorum(rig);
         assertThat(rig.peer.hasFreshQuorum()).isFalse();
         assertThat(rig.peer.view().inSync()).isFalse();
-        assertThat(rig.receive(2, new Message.Ack(2, FIRST)).all(Effect.Commit.class)).isEmpty();
+        assertThat(rig.receive(2, new Message.Ack(2, FIRST)).all(Effect.Commit.class))
+                .isEmpty();
         rig.answerHeartbeat(2, 2);
         assertThat(rig.peer.hasFreshQuorum()).isTrue();
         assertThat(rig.all(Effect.Commit.class)).hasSize(1);
@@ -86,9 +91,12 @@ class EndOfRoleRulesTest {
     void syncIsAnsweredOnlyByARoundSentAfterIt() {
         Rig rig = leader().step(new Event.SyncRequested(7));
         Message.Heartbeat round = (Message.Heartbeat) rig.sentTo(2).getFirst();
-        assertThat(rig.receive(2, new Message.HeartbeatAck(2, round.round() - 1)).has(Effect.SyncReady.class))
+        assertThat(rig.receive(2, new Message.HeartbeatAck(2, round.round() - 1))
+                        .has(Effect.SyncReady.class))
                 .isFalse();
-        assertThat(rig.step(new Event.SyncRequested(8)).effects).as("waits for the next round").isEmpty();
+        assertThat(rig.step(new Event.SyncRequested(8)).effects)
+                .as("waits for the next round")
+                .isEmpty();
         rig.receive(2, new Message.HeartbeatAck(2, round.round()));
         assertThat(rig.all(Effect.SyncReady.class)).containsExactly(new Effect.SyncReady(7, E1));
         assertThat(rig.sentTo(2)).containsExactly(new Message.Heartbeat(2, round.round() + 1));
@@ -124,13 +132,20 @@ class EndOfRoleRulesTest {
     @Test
     void quorumFreshnessIsMeasuredFromSendingTheHeartbeat() {
         Rig rig = leader().pass(100);
-        Message.Heartbeat round = rig.sentTo(2).stream().filter(Message.Heartbeat.class::isInstance)
-                .map(Message.Heartbeat.class::cast).findFirst().orElseThrow();
+        Message.Heartbeat round = rig.sentTo(2).stream()
+                .filter(Message.Heartbeat.class::isInstance)
+                .map(Message.Heartbeat.class::cast)
+                .findFirst()
+                .orElseThrow();
         long beforeMs = rig.peer.quorumHeardMs();
         rig.pass(300).receive(2, new Message.HeartbeatAck(2, round.round()));
-        assertThat(rig.peer.quorumHeardMs() - beforeMs).as("300 ms before the answer").isBetween(50L, 150L);
+        assertThat(rig.peer.quorumHeardMs() - beforeMs)
+                .as("300 ms before the answer")
+                .isBetween(50L, 150L);
         assertThat(rig.pass(600).peer.hasFreshQuorum()).isTrue();
-        assertThat(rig.pass(200).peer.hasFreshQuorum()).as("sent more than a peer timeout ago").isFalse();
+        assertThat(rig.pass(200).peer.hasFreshQuorum())
+                .as("sent more than a peer timeout ago")
+                .isFalse();
     }
 
     @Test
@@ -143,8 +158,9 @@ class EndOfRoleRulesTest {
     @Test
     void aSilentLearnerIsDisconnected() {
         Rig rig = leader().pass(1010);
-        assertThat(rig.all(Effect.Disconnect.class)).singleElement().satisfies(
-                e -> assertThat(e.peer()).isEqualTo(2));
+        assertThat(rig.all(Effect.Disconnect.class))
+                .singleElement()
+                .satisfies(e -> assertThat(e.peer()).isEqualTo(2));
         assertThat(rig.peer.view().learners()).isEmpty();
     }
 
@@ -179,7 +195,10 @@ class EndOfRoleRulesTest {
     /** Member 2 keeps answering, and may be the only member that another voter could elect. */
     @Test
     void leaderStepsDownIfItsDiskStallsBeforeTheEpochIsSaved() {
-        Rig rig = Rig.bootstrapped(3, 1, 1, E1).elect().receive(2, new Message.LearnerInfo(1)).saved();
+        Rig rig = Rig.bootstrapped(3, 1, 1, E1)
+                .elect()
+                .receive(2, new Message.LearnerInfo(1))
+                .saved();
         rig.receive(2, new Message.AckEpoch(2, true, 1, E1)).receive(2, new Message.AckNewLeader(2, E1));
         assertThat(answered(rig, 19_000, 2).role()).isEqualTo(RoleName.LEADING);
         assertThat(answered(rig, 2000, 2).role()).isEqualTo(RoleName.LOOKING);
@@ -189,7 +208,8 @@ class EndOfRoleRulesTest {
     private static Rig answered(Rig rig, long forMs, int... ids) {
         for (long passedMs = 0; passedMs < forMs && rig.role() == RoleName.LEADING; passedMs += 100) {
             rig.tickAfter(100);
-            IntStream.of(ids).forEach(id -> rig.answerHeartbeat(id, rig.peer.view().epoch()));
+            IntStream.of(ids)
+                    .forEach(id -> rig.answerHeartbeat(id, rig.peer.view().epoch()));
         }
         return rig;
     }
@@ -197,7 +217,9 @@ class EndOfRoleRulesTest {
     /** A leader of five voters. Members 2 and 3 have promised its epoch, and member 2 is in sync. */
     private static Rig established(Rig rig, long epoch, long lastZxidOf3) {
         rig.elect5().tickAfter(10);
-        rig.receive(2, new Message.LearnerInfo(epoch - 1)).receive(3, new Message.LearnerInfo(epoch - 1)).saved();
+        rig.receive(2, new Message.LearnerInfo(epoch - 1))
+                .receive(3, new Message.LearnerInfo(epoch - 1))
+                .saved();
         rig.receive(2, new Message.AckEpoch(epoch, true, 1, E1));
         rig.receive(3, new Message.AckEpoch(epoch, true, 0, lastZxidOf3));
         return rig.saved().receive(2, new Message.AckNewLeader(epoch, E1));
@@ -212,7 +234,8 @@ class EndOfRoleRulesTest {
         Rig rig = established(E1);
         assertThat(answered(rig, 19_000, 2, 3).role()).isEqualTo(RoleName.LEADING);
         assertThat(answered(rig, 2000, 2, 3).role()).isEqualTo(RoleName.LOOKING);
-        assertThat(answered(established(rig, 3, E1), 39_000, 2, 3).role()).as("the second attempt gets more time")
+        assertThat(answered(established(rig, 3, E1), 39_000, 2, 3).role())
+                .as("the second attempt gets more time")
                 .isEqualTo(RoleName.LEADING);
         assertThat(answered(rig, 2000, 2, 3).role()).isEqualTo(RoleName.LOOKING);
     }
@@ -220,11 +243,18 @@ class EndOfRoleRulesTest {
     @Test
     void leaderWaitsForALearnerThatIsStillReceivingItsHistory() {
         Rig rig = established(E1 + 1);
-        assertThat(answered(rig, 100_000, 2, 3).role()).as("member 3 is truncating").isEqualTo(RoleName.LEADING);
+        assertThat(answered(rig, 100_000, 2, 3).role())
+                .as("member 3 is truncating")
+                .isEqualTo(RoleName.LEADING);
         rig.receive(3, new Message.SyncFrom(2, E1, false));
         assertThat(answered(rig, 19_000, 2, 3).role()).isEqualTo(RoleName.LEADING);
-        assertThat(rig.tickAfter(30_000).role()).as("a pause restarts the timeout").isEqualTo(RoleName.LEADING);
-        assertThat(answered(rig, 19_000, 2, 3).receive(3, new Message.AckNewLeader(2, E1)).peer.hasFreshQuorum())
+        assertThat(rig.tickAfter(30_000).role())
+                .as("a pause restarts the timeout")
+                .isEqualTo(RoleName.LEADING);
+        assertThat(answered(rig, 19_000, 2, 3)
+                        .receive(3, new Message.AckNewLeader(2, E1))
+                        .peer
+                        .hasFreshQuorum())
                 .isTrue();
     }
 
@@ -244,10 +274,16 @@ class EndOfRoleRulesTest {
     @Test
     void leaderWithStalledCommitsStepsDownOnlyForAnElectableSuccessor() {
         Rig rig = answered(stuck(), 100_000, 2, 3);
-        assertThat(rig.peer.hasFreshQuorum()).as("no other leader could serve reads").isTrue();
-        assertThat(electable(rig, 3, 1000).role()).as("the stalled member is no successor").isEqualTo(RoleName.LEADING);
+        assertThat(rig.peer.hasFreshQuorum())
+                .as("no other leader could serve reads")
+                .isTrue();
+        assertThat(electable(rig, 3, 1000).role())
+                .as("the stalled member is no successor")
+                .isEqualTo(RoleName.LEADING);
         assertThat(electable(rig, 2, 100).role()).isEqualTo(RoleName.LOOKING);
-        assertThat(electable(stuck(), 2, 19_000).role()).as("the disk may only be slow").isEqualTo(RoleName.LEADING);
+        assertThat(electable(stuck(), 2, 19_000).role())
+                .as("the disk may only be slow")
+                .isEqualTo(RoleName.LEADING);
     }
 
     @Test
@@ -262,30 +298,43 @@ class EndOfRoleRulesTest {
     @Test
     void followerReportsElectableWhileItFormsAQuorumWithLookingVoters() {
         Rig rig = Rig.bootstrapped(3, 1, 1, E1).follow(2).linkUp(3).receive(2, new Message.Diff(2, E1));
-        rig.receive(2, new Message.NewLeader(2, E1)).saved().receive(3,
-                new Message.Ballot(1, E1, false, 0, List.of(2)));
-        assertThat(rig.receive(2, new Message.Heartbeat(2, 1)).sentTo(2)).as("3 does not hear it").hasSize(1);
+        rig.receive(2, new Message.NewLeader(2, E1))
+                .saved()
+                .receive(3, new Message.Ballot(1, E1, false, 0, List.of(2)));
+        assertThat(rig.receive(2, new Message.Heartbeat(2, 1)).sentTo(2))
+                .as("3 does not hear it")
+                .hasSize(1);
         rig.receive(3, Rig.ballot(1, E1, 0)).receive(2, new Message.Heartbeat(2, 2));
         assertThat(rig.sentTo(2)).containsExactly(new Message.HeartbeatAck(2, 2), new Message.Electable(2));
         rig.pass(600).receive(2, new Message.Heartbeat(2, 3)).pass(600);
-        assertThat(rig.receive(2, new Message.Heartbeat(2, 4)).sentTo(2)).as("3 stopped looking").hasSize(1);
+        assertThat(rig.receive(2, new Message.Heartbeat(2, 4)).sentTo(2))
+                .as("3 stopped looking")
+                .hasSize(1);
     }
 
     /** A learner that promised a later epoch before it became a voter does not count, so the leader must not wait. */
     @Test
     void leaderStepsDownIfItsOnlyQuorumNeedsAVoterThatDoesNotCount() {
         Rig rig = leader().linkUp(3).receive(3, new Message.LearnerInfo(9));
-        assertThat(rig.role()).as("a voter with a later promise causes a new epoch").isEqualTo(RoleName.LOOKING);
+        assertThat(rig.role())
+                .as("a voter with a later promise causes a new epoch")
+                .isEqualTo(RoleName.LOOKING);
         List<ConfigMember> before = List.of(voter(1), voter(2));
         List<ConfigMember> after = List.of(voter(1), voter(2), voter(5));
         Configuration present = Configuration.initial(after).changed(7, 1, before);
         PeerSettings settings = Rig.SETTINGS.withConfigurations(
                 entry -> entry.payload().bytes()[0] == 100 ? present.changed(entry.zxid(), 1, after) : null);
-        Rig wider = new Rig(settings, Rig.configuredMembers(2), Rig.recovered(2, 1, 1, E1),
-                List.of(new ConfigurationAt(Zxid.of(1, 1), present))).activate(2);
+        Rig wider = new Rig(
+                        settings,
+                        Rig.configuredMembers(2),
+                        Rig.recovered(2, 1, 1, E1),
+                        List.of(new ConfigurationAt(Zxid.of(1, 1), present)))
+                .activate(2);
         wider.linkUp(5).receive(5, new Message.LearnerInfo(9)).receive(5, new Message.AckEpoch(2, false, 0, E1));
         wider.receive(5, new Message.AckNewLeader(2, E1));
-        wider.step(new Event.Submitted(List.of(new Payload(new byte[]{100})), 1)).appended(FIRST).linkDown(2);
+        wider.step(new Event.Submitted(List.of(new Payload(new byte[] {100})), 1))
+                .appended(FIRST)
+                .linkDown(2);
         assertThat(answered(wider, 3000, 5).role()).isEqualTo(RoleName.LOOKING);
     }
 

@@ -1,6 +1,7 @@
 package dev.quorate.ensemble.zab;
 
 import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.quorate.ensemble.zab.PeerView.RoleName;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -38,8 +39,7 @@ class HandOverRulesTest {
         assertThat(rig.appended(FIRST + 1).role()).as("only the leader has it").isEqualTo(RoleName.LEADING);
         assertThat(rig.receive(2, new Message.Ack(2, FIRST)).role()).isEqualTo(RoleName.LEADING);
         rig.receive(2, new Message.Ack(2, FIRST + 1));
-        assertThat(rig.sentTo(2)).containsExactly(
-                new Message.Commit(2, FIRST + 1), new Message.HandOver(2, 2));
+        assertThat(rig.sentTo(2)).containsExactly(new Message.Commit(2, FIRST + 1), new Message.HandOver(2, 2));
         assertThat(rig.peer.view().committedZxid()).isEqualTo(FIRST + 1);
     }
 
@@ -79,7 +79,8 @@ class HandOverRulesTest {
 
     @Test
     void leaderStaysWithoutAnInSyncVoter() {
-        Rig rig = requestHandOver(Rig.bootstrapped(1, 0, 0).fenced(Zxid.NONE).saved().saved());
+        Rig rig = requestHandOver(
+                Rig.bootstrapped(1, 0, 0).fenced(Zxid.NONE).saved().saved());
         assertThat(rig.role()).isEqualTo(RoleName.LEADING);
         assertThat(rig.submit(1).all(Effect.Append.class)).hasSize(1);
     }
@@ -114,7 +115,9 @@ class HandOverRulesTest {
     /** An in-sync follower of member 2 in epoch 2, which is also connected to member 3. */
     private static Rig follower() {
         Rig rig = Rig.bootstrapped(3, 1, 1, E1).follow(2).linkUp(3);
-        rig.receive(2, new Message.Diff(2, E1)).receive(2, new Message.NewLeader(2, E1)).saved();
+        rig.receive(2, new Message.Diff(2, E1))
+                .receive(2, new Message.NewLeader(2, E1))
+                .saved();
         return rig.receive(2, new Message.UpToDate(2, E1));
     }
 
@@ -128,7 +131,9 @@ class HandOverRulesTest {
 
     @Test
     void aSuccessorThatWasAskedNotToLeadDeclines() {
-        Rig rig = requestHandOver(follower()).receive(2, new Message.HandOver(2, 1)).fenced(E1);
+        Rig rig = requestHandOver(follower())
+                .receive(2, new Message.HandOver(2, 1))
+                .fenced(E1);
         assertThat(rig.role()).isEqualTo(RoleName.LOOKING);
     }
 
@@ -137,7 +142,9 @@ class HandOverRulesTest {
     void formerLeaderAcceptsAHandOver() {
         Rig rig = requestHandOver(leader().linkUp(3)).fenced(E1).receive(2, new Message.Lead(0, false, 2, E1));
         rig.receive(2, new Message.NewEpoch(3)).saved();
-        rig.receive(2, new Message.Diff(3, E1)).receive(2, new Message.NewLeader(3, E1)).saved();
+        rig.receive(2, new Message.Diff(3, E1))
+                .receive(2, new Message.NewLeader(3, E1))
+                .saved();
         rig.receive(2, new Message.UpToDate(3, E1)).receive(2, new Message.HandOver(3, 1));
         assertThat(rig.fenced(E1).role()).isEqualTo(RoleName.LEADING);
     }
@@ -145,7 +152,8 @@ class HandOverRulesTest {
     @Test
     void otherMembersDoNotVoteAndFollowTheSuccessor() {
         Rig rig = follower().receive(2, new Message.HandOver(2, 3)).fenced(E1);
-        assertThat(rig.sentTo(3)).as("a ballot without a vote prompts an announcement")
+        assertThat(rig.sentTo(3))
+                .as("a ballot without a vote prompts an announcement")
                 .containsExactly(new Message.Ballot(2, E1, false, 0, List.of(2, 3)));
         assertThat(rig.sentTo(2)).isEmpty();
         rig.receive(3, new Message.Lead(0, false, 2, E1));
@@ -170,20 +178,28 @@ class HandOverRulesTest {
     void electionStartsWhenTheSuccessorFailsOrDeclines() {
         Rig gone = follower().receive(2, new Message.HandOver(2, 3)).fenced(E1).linkDown(3);
         assertThat(gone.sentTo(2)).hasOnlyElementsOfType(Message.Ballot.class).isNotEmpty();
-        Rig declines = follower().receive(2, new Message.HandOver(2, 3)).fenced(E1).receive(3, Rig.ballot(2, E1, 0));
-        assertThat(declines.sentTo(3)).hasOnlyElementsOfType(Message.Ballot.class).isNotEmpty();
-        Rig silent = follower().receive(2, new Message.HandOver(2, 3)).fenced(E1).pass(240);
+        Rig declines =
+                follower().receive(2, new Message.HandOver(2, 3)).fenced(E1).receive(3, Rig.ballot(2, E1, 0));
+        assertThat(declines.sentTo(3))
+                .hasOnlyElementsOfType(Message.Ballot.class)
+                .isNotEmpty();
+        Rig silent =
+                follower().receive(2, new Message.HandOver(2, 3)).fenced(E1).pass(240);
         assertThat(silent.all(Effect.Send.class)).isEmpty();
-        assertThat(silent.pass(10).sentTo(3)).hasOnlyElementsOfType(Message.Ballot.class).isNotEmpty();
+        assertThat(silent.pass(10).sentTo(3))
+                .hasOnlyElementsOfType(Message.Ballot.class)
+                .isNotEmpty();
     }
 
     @Test
     void exhaustedCounterStartsANewEpochWithoutAnElection() {
-        Rig rig = Rig.bootstrapped(Rig.SETTINGS.withMaxCounter(3), 3, 1, 1, E1).activate(2).submit(2).submit(2);
+        Rig rig = Rig.bootstrapped(Rig.SETTINGS.withMaxCounter(3), 3, 1, 1, E1)
+                .activate(2)
+                .submit(2)
+                .submit(2);
         assertThat(rig.effects).as("not proposed: the origins will resubmit").isEmpty();
         rig.appended(FIRST + 1).receive(2, new Message.Ack(2, FIRST + 1));
-        assertThat(rig.sentTo(2)).containsExactly(
-                new Message.Commit(2, FIRST + 1), new Message.HandOver(2, 1));
+        assertThat(rig.sentTo(2)).containsExactly(new Message.Commit(2, FIRST + 1), new Message.HandOver(2, 1));
         assertThat(rig.fenced(FIRST + 1).role()).isEqualTo(RoleName.LEADING);
         rig.receive(2, new Message.LearnerInfo(2));
         assertThat(rig.saved().sentTo(2)).containsExactly(new Message.NewEpoch(3));

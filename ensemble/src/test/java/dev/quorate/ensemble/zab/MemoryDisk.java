@@ -20,6 +20,7 @@ final class MemoryDisk {
     private long currentEpoch;
     /** The log entries that were lost to damage, by zxid. */
     private final TreeMap<Long, Entry> missing = new TreeMap<>();
+
     private final List<Entry> fetched = new ArrayList<>();
     private List<InitialMember> initialMembers = List.of();
 
@@ -72,19 +73,27 @@ final class MemoryDisk {
 
     /** Returns the log entries before the first hole. */
     List<Entry> intact() {
-        return isDamaged() ? log.stream().filter(entry -> entry.zxid() < missing.firstKey()).toList() : log;
+        return isDamaged()
+                ? log.stream()
+                        .filter(entry -> entry.zxid() < missing.firstKey())
+                        .toList()
+                : log;
     }
 
     /** Returns the answer to a peer that fetches this range to repair its log. */
     List<Entry> records(long afterZxid, long toZxid) {
         boolean here = afterZxid == Zxid.NONE || log.stream().anyMatch(entry -> entry.zxid() == afterZxid);
-        boolean branch = Zxid.epoch(afterZxid) == Zxid.epoch(toZxid)
-                || log.stream().anyMatch(entry -> entry.zxid() == toZxid);
+        boolean branch =
+                Zxid.epoch(afterZxid) == Zxid.epoch(toZxid) || log.stream().anyMatch(entry -> entry.zxid() == toZxid);
         Long next = missing.higherKey(afterZxid);
         return !here || !branch
                 ? List.of()
-                : log.stream().filter(entry -> entry.zxid() > afterZxid && entry.zxid() <= toZxid
-                        && (next == null || entry.zxid() < next)).limit(3).toList();
+                : log.stream()
+                        .filter(entry -> entry.zxid() > afterZxid
+                                && entry.zxid() <= toZxid
+                                && (next == null || entry.zxid() < next))
+                        .limit(3)
+                        .toList();
     }
 
     private List<Hole> holes() {
@@ -108,8 +117,8 @@ final class MemoryDisk {
 
     private void fill(Effect.Fill fill, Consumer<Event> done) {
         for (Entry entry : fill.entries()) {
-            Invariants.check(entry.equals(missing.get(entry.zxid())),
-                    "Filled a log entry that was not missing: " + entry);
+            Invariants.check(
+                    entry.equals(missing.get(entry.zxid())), "Filled a log entry that was not missing: " + entry);
         }
         // The fetched log entries are installed together, once all have arrived.
         fetched.addAll(fill.entries());
@@ -145,9 +154,11 @@ final class MemoryDisk {
             }
         }
         long timeMs = log.isEmpty() ? 0 : log.getLast().timeMs();
-        long reportedZxid = holes.isEmpty() ? lastOf(log) : Math.max(lastZxid(), holes.getLast().toZxid());
-        return new RecoveredState(acceptedEpoch, currentEpoch, reportedZxid, floorZxid, ends, timeMs, initialMembers,
-                holes, null);
+        long reportedZxid = holes.isEmpty()
+                ? lastOf(log)
+                : Math.max(lastZxid(), holes.getLast().toZxid());
+        return new RecoveredState(
+                acceptedEpoch, currentEpoch, reportedZxid, floorZxid, ends, timeMs, initialMembers, holes, null);
     }
 
     /** Returns whether an operation is queued. */
@@ -169,39 +180,46 @@ final class MemoryDisk {
 
     void perform(Effect effect, Consumer<Event> done) {
         switch (effect) {
-            case Effect.Append e -> queued.add(() -> {
-                List<Entry> target = staged != null ? staged : log;
-                for (Entry entry : e.entries()) {
-                    Invariants.check(Zxid.follows(lastOf(target), entry.zxid()), "Append would leave a gap in the log");
-                    target.add(entry);
-                }
-                done.accept(new Event.Appended(e.generation(), lastOf(target)));
-            });
-            case Effect.SaveEpochs e -> queued.add(() -> {
-                acceptedEpoch = e.acceptedEpoch();
-                currentEpoch = e.currentEpoch();
-                switchToStaged();
-                done.accept(new Event.EpochsSaved(e.generation()));
-            });
-            case Effect.BeginResync e -> queued.add(() -> {
-                staged = new ArrayList<>(intact());
-                staged.removeIf(entry -> entry.zxid() > e.afterZxid());
-                stagedFloor = floorZxid;
-            });
+            case Effect.Append e ->
+                queued.add(() -> {
+                    List<Entry> target = staged != null ? staged : log;
+                    for (Entry entry : e.entries()) {
+                        Invariants.check(
+                                Zxid.follows(lastOf(target), entry.zxid()), "Append would leave a gap in the log");
+                        target.add(entry);
+                    }
+                    done.accept(new Event.Appended(e.generation(), lastOf(target)));
+                });
+            case Effect.SaveEpochs e ->
+                queued.add(() -> {
+                    acceptedEpoch = e.acceptedEpoch();
+                    currentEpoch = e.currentEpoch();
+                    switchToStaged();
+                    done.accept(new Event.EpochsSaved(e.generation()));
+                });
+            case Effect.BeginResync e ->
+                queued.add(() -> {
+                    staged = new ArrayList<>(intact());
+                    staged.removeIf(entry -> entry.zxid() > e.afterZxid());
+                    stagedFloor = floorZxid;
+                });
             case Effect.Fill e -> queued.add(() -> fill(e, done));
-            case Effect.Truncate e -> queued.add(() -> {
-                log.removeIf(entry -> entry.zxid() > e.zxid());
-                done.accept(new Event.Truncated(e.generation(), lastZxid()));
-            });
-            case Effect.Fence e -> queued.add(() -> {
-                staged = null;
-                fetched.clear();
-                done.accept(new Event.Fenced(e.generation(), lastOf(intact())));
-            });
-            case Effect.SaveInitialMembers e -> queued.add(() -> {
-                initialMembers = e.members();
-                done.accept(new Event.InitialMembersSaved());
-            });
+            case Effect.Truncate e ->
+                queued.add(() -> {
+                    log.removeIf(entry -> entry.zxid() > e.zxid());
+                    done.accept(new Event.Truncated(e.generation(), lastZxid()));
+                });
+            case Effect.Fence e ->
+                queued.add(() -> {
+                    staged = null;
+                    fetched.clear();
+                    done.accept(new Event.Fenced(e.generation(), lastOf(intact())));
+                });
+            case Effect.SaveInitialMembers e ->
+                queued.add(() -> {
+                    initialMembers = e.members();
+                    done.accept(new Event.InitialMembersSaved());
+                });
             default -> throw new IllegalArgumentException("Not a disk effect: " + effect);
         }
     }

@@ -25,20 +25,24 @@ class PeersTest {
     @Test
     void newLeaderIsElectedWithin100MsOfACrash() {
         for (int seed = 0; seed < 20; seed++) {
-            TestNetwork network = new TestNetwork(seed, seed % 2 == 0 ? 3 : 5, 0).bootstrapped().startAll();
+            TestNetwork network = new TestNetwork(seed, seed % 2 == 0 ? 3 : 5, 0)
+                    .bootstrapped()
+                    .startAll();
             network.runUntil(network::isSettled, 500);
             network.submit(network.leader(), 10);
             network.run(20);
             int old = network.leader();
             network.crash(old);
-            assertThat(network.runUntil(() -> network.leader() != 0 && network.leader() != old, 500)).isLessThan(100);
+            assertThat(network.runUntil(() -> network.leader() != 0 && network.leader() != old, 500))
+                    .isLessThan(100);
             network.member(old).start();
             network.runUntil(network::isSettled, 1000);
         }
     }
 
     private static TestNetwork settled(long seed, int voters, int observers) {
-        TestNetwork network = new TestNetwork(seed, voters, observers).bootstrapped().startAll();
+        TestNetwork network =
+                new TestNetwork(seed, voters, observers).bootstrapped().startAll();
         network.runUntil(network::isSettled, 500);
         network.submit(network.leader(), 5);
         network.run(20);
@@ -57,7 +61,10 @@ class PeersTest {
     }
 
     private static int newLeader(TestNetwork network, int old) {
-        return network.members().stream().filter(m -> m.id != old && m.hasFreshQuorum()).mapToInt(m -> m.id).findFirst()
+        return network.members().stream()
+                .filter(m -> m.id != old && m.hasFreshQuorum())
+                .mapToInt(m -> m.id)
+                .findFirst()
                 .orElse(0);
     }
 
@@ -86,11 +93,14 @@ class PeersTest {
             int other = leader % 3 + 1;
             network.cut(leader, other);
             network.run(3000);
-            assertThat(network.leader()).as("the middle follower keeps its leader").isEqualTo(leader);
+            assertThat(network.leader())
+                    .as("the middle follower keeps its leader")
+                    .isEqualTo(leader);
             int middle = other % 3 + 1;
             network.crash(leader);
             network.member(leader).start();
-            network.runUntil(() -> network.leader() != 0 && network.member(middle).view().inSync(), 2500);
+            network.runUntil(
+                    () -> network.leader() != 0 && network.member(middle).view().inSync(), 2500);
             int before = network.committed().size();
             network.submit(network.leader(), 3);
             network.runUntil(() -> network.committed().size() >= before + 3, 500);
@@ -147,7 +157,8 @@ class PeersTest {
             network.submit(old, 1);
             network.run(15_000);
             assertThat(network.leader()).as("the disk may only be slow").isEqualTo(old);
-            network.runUntil(() -> newLeader(network, old) != 0 && network.committed().size() == 6, 10_000);
+            network.runUntil(
+                    () -> newLeader(network, old) != 0 && network.committed().size() == 6, 10_000);
         }
     }
 
@@ -173,7 +184,8 @@ class PeersTest {
             int old = network.leader();
             network.submit(old, 10);
             network.member(old).handOver();
-            assertThat(network.runUntil(() -> network.leader() != 0 && network.leader() != old, 500)).isLessThan(40);
+            assertThat(network.runUntil(() -> network.leader() != 0 && network.leader() != old, 500))
+                    .isLessThan(40);
             assertThat(network.committed()).hasSize(15);
             network.runUntil(network::isSettled, 100);
             for (TestMember member : network.members()) {
@@ -186,21 +198,28 @@ class PeersTest {
     @Test
     void noMemberWaitsForTheSuccessorsSecondAnnouncement() {
         for (int seed = 0; seed < 20; seed++) {
-            TestNetwork network = new TestNetwork(seed, 3, 0).bootstrapped().delays(30, 1)
-                    .settings(PeerSettings.defaults(1, 1).withPeerTimeoutMs(10_000)).startAll();
+            TestNetwork network = new TestNetwork(seed, 3, 0)
+                    .bootstrapped()
+                    .delays(30, 1)
+                    .settings(PeerSettings.defaults(1, 1).withPeerTimeoutMs(10_000))
+                    .startAll();
             network.runUntil(network::isSettled, 5000);
             int old = network.leader();
             network.submit(old, 10);
             network.member(old).handOver();
             network.runUntil(() -> network.leader() != 0 && network.leader() != old, 1000);
-            assertThat(network.runUntil(network::isSettled, 2000)).as("seed " + seed).isLessThan(500);
+            assertThat(network.runUntil(network::isSettled, 2000))
+                    .as("seed " + seed)
+                    .isLessThan(500);
         }
     }
 
     @Test
     void exhaustedCounterStartsANewEpoch() {
-        TestNetwork network = new TestNetwork(5, 3, 1).bootstrapped()
-                .settings(PeerSettings.defaults(1, 1).withMaxCounter(10)).startAll();
+        TestNetwork network = new TestNetwork(5, 3, 1)
+                .bootstrapped()
+                .settings(PeerSettings.defaults(1, 1).withMaxCounter(10))
+                .startAll();
         network.runUntil(network::isSettled, 500);
         for (int i = 0; i < 30; i++) {
             network.submit(network.leader(), 4);
@@ -208,14 +227,17 @@ class PeersTest {
             network.runUntil(network::isSettled, 200);
         }
         assertThat(network.committed().size()).isGreaterThan(50);
-        assertThat(network.committed()).allSatisfy(entry -> assertThat(Zxid.counter(entry.zxid())).isBetween(1L, 10L));
+        assertThat(network.committed())
+                .allSatisfy(entry -> assertThat(Zxid.counter(entry.zxid())).isBetween(1L, 10L));
         assertThat(Zxid.epoch(network.committed().getLast().zxid())).isGreaterThan(5);
     }
 
     @Test
     void aLearnerThatIsFarBehindGetsASnapshot() {
-        TestNetwork network = new TestNetwork(6, 3, 1).bootstrapped()
-                .settings(PeerSettings.defaults(1, 1).withTail(50, 1 << 20)).startAll();
+        TestNetwork network = new TestNetwork(6, 3, 1)
+                .bootstrapped()
+                .settings(PeerSettings.defaults(1, 1).withTail(50, 1 << 20))
+                .startAll();
         network.runUntil(network::isSettled, 500);
         int leader = network.leader();
         int behind = leader % 3 + 1;

@@ -72,9 +72,11 @@ class RandomScheduleTest {
         List<Entry> log = member.disk.log();
         int from = network.random().nextInt(log.size() + 1);
         int to = Math.min(log.size(), from + 1 + network.random().nextInt(6));
-        List<Entry> taken = log.subList(from, to).stream().filter(entry -> entry.zxid() > member.disk.floorZxid()
-                && network.members().stream().anyMatch(other -> other != member && network.isVoter(other.id)
-                        && other.disk.holds(entry)))
+        List<Entry> taken = log.subList(from, to).stream()
+                .filter(entry -> entry.zxid() > member.disk.floorZxid()
+                        && network.members().stream()
+                                .anyMatch(other ->
+                                        other != member && network.isVoter(other.id) && other.disk.holds(entry)))
                 .toList();
         member.disk.damage(taken);
     }
@@ -96,7 +98,11 @@ class RandomScheduleTest {
             case 7 -> network.cutOff(member.id);
             case 8, 9 -> network.heal();
             case 10 -> member.pausedUntilMs = network.nowMs() + random.nextInt(3000);
-            case 11 -> members.stream().filter(TestMember::isUp).filter(m -> !m.isPaused()).forEach(TestMember::purge);
+            case 11 ->
+                members.stream()
+                        .filter(TestMember::isUp)
+                        .filter(m -> !m.isPaused())
+                        .forEach(TestMember::purge);
             case 12 -> member.handOver();
             case 13 -> damage(network, member);
             default -> {

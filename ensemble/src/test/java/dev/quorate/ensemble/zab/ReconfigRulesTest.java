@@ -1,6 +1,7 @@
 package dev.quorate.ensemble.zab;
 
 import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.quorate.ensemble.zab.PeerView.RoleName;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,8 +13,8 @@ class ReconfigRulesTest {
     private static final int JOINT = 100;
     private static final int FINAL = 101;
     /** Voters 1, 2 and 3, which most tests change to 1, 4 and 5. Incarnations are 100 + id. */
-    private static final Configuration OLD = Configuration.initial(voters(1, 2, 3, 4, 5)).changed(7, 1,
-            voters(1, 2, 3));
+    private static final Configuration OLD =
+            Configuration.initial(voters(1, 2, 3, 4, 5)).changed(7, 1, voters(1, 2, 3));
 
     private static List<ConfigMember> voters(int... ids) {
         List<ConfigMember> voters = new ArrayList<>();
@@ -36,7 +37,7 @@ class ReconfigRulesTest {
     }
 
     private static Rig propose(Rig rig, int kind) {
-        return rig.step(new Event.Submitted(List.of(new Payload(new byte[]{(byte) kind})), 5000));
+        return rig.step(new Event.Submitted(List.of(new Payload(new byte[] {(byte) kind})), 5000));
     }
 
     /** An activated leader of epoch 2 with learners 2, 4 and 5, which has proposed the joint configuration. */
@@ -132,43 +133,58 @@ class ReconfigRulesTest {
 
     private static Rig withJointInItsLog() {
         RecoveredState recovered = Rig.recovered(3, 1, 1, E1);
-        return new Rig(settings(voters(1, 4, 5)), Rig.configuredMembers(3), recovered,
+        return new Rig(
+                settings(voters(1, 4, 5)),
+                Rig.configuredMembers(3),
+                recovered,
                 List.of(new ConfigurationAt(Zxid.of(1, 1), OLD), new ConfigurationAt(E1, OLD.joint(voters(1, 4, 5)))));
     }
 
     @Test
     void memberWithUncommittedRemovalIsACandidateButDoesNotCountItself() {
         RecoveredState recovered = Rig.recovered(3, 1, 1, E1);
-        Rig rig = new Rig(settings(voters(2, 3)), Rig.configuredMembers(3), recovered,
-                List.of(new ConfigurationAt(Zxid.of(1, 4), OLD.joint(voters(2))),
-                        new ConfigurationAt(E1, OLD.changed(E1, 1, voters(2)))))
-                .fenced(E1).linkUp(2);
+        Rig rig = new Rig(
+                        settings(voters(2, 3)),
+                        Rig.configuredMembers(3),
+                        recovered,
+                        List.of(
+                                new ConfigurationAt(Zxid.of(1, 4), OLD.joint(voters(2))),
+                                new ConfigurationAt(E1, OLD.changed(E1, 1, voters(2)))))
+                .fenced(E1)
+                .linkUp(2);
         rig.receive(2, Rig.ballot(1, E1 - 1, 0)).receive(2, Rig.ballot(1, E1 - 1, 1));
         assertThat(rig.role()).isEqualTo(RoleName.LEADING);
         rig.receive(2, new Message.LearnerInfo(1)).saved();
         rig.receive(2, new Message.AckEpoch(2, true, 1, E1 - 1)).saved();
-        assertThat(rig.has(Effect.Activated.class)).as("its own disk does not count").isFalse();
+        assertThat(rig.has(Effect.Activated.class))
+                .as("its own disk does not count")
+                .isFalse();
     }
 
     @Test
     void jointDiscoveryNeedsPromisesFromOldAndNewMajorities() {
         Rig rig = withJointInItsLog().fenced(E1).linkUp(2).linkUp(4);
-        for (int id : new int[]{2, 4}) {
+        for (int id : new int[] {2, 4}) {
             rig.receive(id, Rig.ballot(0, 0, 0)).receive(id, Rig.ballot(0, 0, 1));
         }
         rig.receive(2, new Message.LearnerInfo(1));
-        assertThat(rig.has(Effect.SaveEpochs.class)).as("only an old majority joined").isFalse();
+        assertThat(rig.has(Effect.SaveEpochs.class))
+                .as("only an old majority joined")
+                .isFalse();
         rig.receive(4, new Message.LearnerInfo(0)).saved();
         rig.receive(2, new Message.AckEpoch(2, true, 1, E1));
         assertThat(rig.has(Effect.SaveEpochs.class)).isFalse();
-        assertThat(rig.receive(4, new Message.AckEpoch(2, true, 0, 0)).has(Effect.SaveEpochs.class)).isTrue();
+        assertThat(rig.receive(4, new Message.AckEpoch(2, true, 0, 0)).has(Effect.SaveEpochs.class))
+                .isTrue();
     }
 
     @Test
     void truncatedConfigurationIsReverted() {
         Rig rig = withJointInItsLog().fenced(E1).linkUp(2);
         assertThat(rig.peer.view().configuration().isJoint()).isTrue();
-        rig.receive(2, new Message.Lead(2, true, 2, E1)).receive(2, new Message.NewEpoch(2)).saved();
+        rig.receive(2, new Message.Lead(2, true, 2, E1))
+                .receive(2, new Message.NewEpoch(2))
+                .saved();
         rig.receive(2, new Message.Trunc(2, E1 - 1));
         rig.step(new Event.Truncated(rig.generation(), E1 - 1));
         assertThat(rig.peer.view().configuration()).isEqualTo(OLD);
@@ -180,15 +196,19 @@ class ReconfigRulesTest {
         Rig rig = bootstrapped(voters(1, 4, 5)).follow(2).receive(2, new Message.Snap(2));
         Configuration other = OLD.changed(50, 1, voters(1, 2));
         rig.step(new Event.SnapshotStaged(rig.generation(), Zxid.of(1, 50), 7, other));
-        assertThat(rig.peer.view().configuration().voters()).as("not installed yet").containsExactly(1, 2, 3);
-        rig.receive(2, new Message.Diff(2, Zxid.of(1, 50))).receive(2, new Message.NewLeader(2, Zxid.of(1, 50)))
+        assertThat(rig.peer.view().configuration().voters())
+                .as("not installed yet")
+                .containsExactly(1, 2, 3);
+        rig.receive(2, new Message.Diff(2, Zxid.of(1, 50)))
+                .receive(2, new Message.NewLeader(2, Zxid.of(1, 50)))
                 .saved();
         assertThat(rig.peer.view().configuration()).isEqualTo(other);
     }
 
     @Test
     void nonMemberVotesAndPromisesWhenAsked() {
-        Rig rig = new Rig(PeerSettings.defaults(9, 109), Rig.configuredMembers(3), Rig.recovered(3, 0, 0)).fenced(0)
+        Rig rig = new Rig(PeerSettings.defaults(9, 109), Rig.configuredMembers(3), Rig.recovered(3, 0, 0))
+                .fenced(0)
                 .linkUp(2);
         rig.receive(2, new Message.Ballot(0, 0, true, 2, List.of(9)));
         assertThat(rig.sentTo(2)).anyMatch(m -> m instanceof Message.Ballot b && b.vote() == 2 && !b.viable());
@@ -202,15 +222,20 @@ class ReconfigRulesTest {
         Rig rig = Rig.bootstrapped(3, 1, 1, E1).activate(2).join(9, 2).submit(1).appended(Zxid.of(2, 1));
         ack(rig, 9, 1);
         assertThat(committed(rig)).isEqualTo(E1);
-        assertThat(rig.peer.view().learners()).anyMatch(learner -> learner.id() == 9 && learner.inSync()
-                && !learner.voter());
+        assertThat(rig.peer.view().learners())
+                .anyMatch(learner -> learner.id() == 9 && learner.inSync() && !learner.voter());
     }
 
     @Test
     void removedMemberIsNotACandidateAndReportsWhy() {
         RecoveredState recovered = Rig.recovered(3, 1, 1, E1);
-        Rig rig = new Rig(settings(voters(2, 3)), Rig.configuredMembers(3), recovered,
-                List.of(new ConfigurationAt(Zxid.of(1, 1), OLD.changed(9, 1, voters(2, 3))))).fenced(E1).linkUp(2);
+        Rig rig = new Rig(
+                        settings(voters(2, 3)),
+                        Rig.configuredMembers(3),
+                        recovered,
+                        List.of(new ConfigurationAt(Zxid.of(1, 1), OLD.changed(9, 1, voters(2, 3)))))
+                .fenced(E1)
+                .linkUp(2);
         rig.receive(2, Rig.ballot(1, E1, 0));
         assertThat(rig.sentTo(2)).noneMatch(m -> m instanceof Message.Ballot b && b.viable());
         assertThat(catchUp(rig).peer.view().inSync()).isFalse();
@@ -223,7 +248,8 @@ class ReconfigRulesTest {
         formerDisk.add(new ConfigMember(1, 666, true, "m1"));
         Configuration before = OLD.changed(9, 1, formerDisk);
         assertThat(Rig.exclusionMessage(inSyncUnder(before))).contains("readmits");
-        assertThat(Rig.exclusionMessage(inSyncUnder(before.joint(voters(1, 2, 3))))).as("2 and 3 are both still needed")
+        assertThat(Rig.exclusionMessage(inSyncUnder(before.joint(voters(1, 2, 3)))))
+                .as("2 and 3 are both still needed")
                 .contains("readmits");
         assertThat(inSyncUnder(OLD).exclusion()).isNull();
         assertThat(Rig.exclusionMessage(inSyncUnder(OLD.joint(formerDisk)))).contains("readmits");
@@ -231,8 +257,12 @@ class ReconfigRulesTest {
 
     @Test
     void newDiskIsResynchronizedOnlyByALeaderWithAQuorum() {
-        Rig rig = Rig.bootstrapped(3, 1, 1, E1).activate(2).linkDown(2).linkUp(2, 666, true)
-                .receive(2, new Message.LearnerInfo(0)).receive(2, new Message.AckEpoch(2, true, 0, Zxid.NONE));
+        Rig rig = Rig.bootstrapped(3, 1, 1, E1)
+                .activate(2)
+                .linkDown(2)
+                .linkUp(2, 666, true)
+                .receive(2, new Message.LearnerInfo(0))
+                .receive(2, new Message.AckEpoch(2, true, 0, Zxid.NONE));
         assertThat(rig.sentTo(2)).isEmpty();
         assertThat(rig.tickAfter(10).sentTo(2)).noneMatch(Message.Diff.class::isInstance);
         rig.linkUp(3).receive(3, new Message.LearnerInfo(1));
@@ -243,20 +273,31 @@ class ReconfigRulesTest {
     void promotionOrDemotionDoesNotExcludeAMember() {
         List<ConfigMember> observing = voters(2, 3, 4);
         observing.add(new ConfigMember(1, 0, false, "m1"));
-        assertThat(inSyncUnder(OLD.changed(9, 1, observing).joint(voters(1, 2, 3))).exclusion()).isNull();
+        assertThat(inSyncUnder(OLD.changed(9, 1, observing).joint(voters(1, 2, 3)))
+                        .exclusion())
+                .isNull();
         assertThat(inSyncUnder(OLD.joint(observing)).exclusion()).isNull();
     }
 
     /** Returns the view of member 1 once it is up to date with leader 2. */
     private static PeerView inSyncUnder(Configuration configuration) {
-        Rig rig = new Rig(Rig.SETTINGS, Rig.configuredMembers(3), Rig.recovered(3, 1, 1, E1),
-                List.of(new ConfigurationAt(Zxid.of(1, 1), configuration))).fenced(E1).linkUp(2);
+        Rig rig = new Rig(
+                        Rig.SETTINGS,
+                        Rig.configuredMembers(3),
+                        Rig.recovered(3, 1, 1, E1),
+                        List.of(new ConfigurationAt(Zxid.of(1, 1), configuration)))
+                .fenced(E1)
+                .linkUp(2);
         return catchUp(rig).peer.view();
     }
 
     private static Rig catchUp(Rig rig) {
-        rig.receive(2, new Message.Lead(2, true, 2, E1)).receive(2, new Message.NewEpoch(2)).saved();
-        rig.receive(2, new Message.Diff(2, E1)).receive(2, new Message.NewLeader(2, E1)).saved();
+        rig.receive(2, new Message.Lead(2, true, 2, E1))
+                .receive(2, new Message.NewEpoch(2))
+                .saved();
+        rig.receive(2, new Message.Diff(2, E1))
+                .receive(2, new Message.NewLeader(2, E1))
+                .saved();
         return rig.receive(2, new Message.UpToDate(2, E1));
     }
 
@@ -268,6 +309,8 @@ class ReconfigRulesTest {
         assertThat(rig.peer.view().learners()).anyMatch(learner -> learner.id() == 9 && !learner.counts());
         rig.step(new Event.NewEpochWanted()).fenced(E1);
         rig.receive(2, new Message.LearnerInfo(2));
-        assertThat(rig.all(Effect.SaveEpochs.class)).allMatch(save -> save.acceptedEpoch() == 78).isNotEmpty();
+        assertThat(rig.all(Effect.SaveEpochs.class))
+                .allMatch(save -> save.acceptedEpoch() == 78)
+                .isNotEmpty();
     }
 }

@@ -1,6 +1,7 @@
 package dev.quorate.ensemble.zab;
 
 import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.quorate.ensemble.zab.PeerView.RoleName;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -13,9 +14,16 @@ class RepairRulesTest {
 
     /** The disk of member 1 of three, which had nine log entries and lost those in the given holes. */
     private static RecoveredState damaged(Hole... holes) {
-        return new RecoveredState(1, 1, FORMER_LAST, Zxid.NONE, List.of(holes[0].afterZxid()), 1000,
+        return new RecoveredState(
+                1,
+                1,
+                FORMER_LAST,
+                Zxid.NONE,
+                List.of(holes[0].afterZxid()),
+                1000,
                 Rig.initialMembers(3),
-                List.of(holes), null);
+                List.of(holes),
+                null);
     }
 
     private static Rig rig() {
@@ -71,15 +79,21 @@ class RepairRulesTest {
 
     @Test
     void unexpectedLogEntriesAreRejected() {
-        for (Message.Records wrong : List.of(records(HOLE.afterZxid(), Zxid.of(1, 5), Zxid.of(1, 6)),
+        for (Message.Records wrong : List.of(
+                records(HOLE.afterZxid(), Zxid.of(1, 5), Zxid.of(1, 6)),
                 records(HOLE.afterZxid(), Zxid.of(1, 4), Zxid.of(1, 7)),
                 records(SECOND.afterZxid(), Zxid.of(1, 8), Zxid.of(1, 9)))) {
             assertThat(rig().linkUp(2).receive(2, wrong).has(Effect.Fill.class)).isFalse();
         }
         // Answers that were not requested from this peer are rejected too.
         Message.Records right = records(HOLE.afterZxid(), Zxid.of(1, 4), Zxid.of(1, 6));
-        assertThat(rig().linkUp(2).linkUp(3).receive(3, right).has(Effect.Fill.class)).isFalse();
-        assertThat(Rig.bootstrapped(3, 1, 1, FORMER_LAST).fenced(FORMER_LAST).linkUp(2).receive(2, right).effects)
+        assertThat(rig().linkUp(2).linkUp(3).receive(3, right).has(Effect.Fill.class))
+                .isFalse();
+        assertThat(Rig.bootstrapped(3, 1, 1, FORMER_LAST)
+                        .fenced(FORMER_LAST)
+                        .linkUp(2)
+                        .receive(2, right)
+                        .effects)
                 .noneMatch(Effect.Fill.class::isInstance);
     }
 
@@ -95,12 +109,14 @@ class RepairRulesTest {
     @Test
     void announcementIsDeferredWhileFetchedLogEntriesAreWritten() {
         Message.Lead announcement = new Message.Lead(2, true, 2, Zxid.of(2, 1));
-        Rig rig = rig().linkUp(2).receive(2, records(HOLE.afterZxid(), Zxid.of(1, 4), Zxid.of(1, 6)))
+        Rig rig = rig().linkUp(2)
+                .receive(2, records(HOLE.afterZxid(), Zxid.of(1, 4), Zxid.of(1, 6)))
                 .receive(2, announcement);
         assertThat(rig.role()).isEqualTo(RoleName.LOOKING);
         rig.step(new Event.Filled(rig.generation(), List.of(SECOND)));
         assertThat(rig.role()).isEqualTo(RoleName.FOLLOWING);
-        assertThat(rig().linkUp(2).receive(2, announcement).role()).as("no write is pending")
+        assertThat(rig().linkUp(2).receive(2, announcement).role())
+                .as("no write is pending")
                 .isEqualTo(RoleName.FOLLOWING);
     }
 
@@ -117,7 +133,9 @@ class RepairRulesTest {
                 .containsExactly(new Effect.BeginResync(rig.generation(), HOLE.afterZxid()));
         rig.receive(2, new Message.Propose(2, Rig.entries(Zxid.of(1, 4), Zxid.of(1, 9))));
         rig.receive(2, new Message.Commit(2, FORMER_LAST));
-        assertThat(rig.has(Effect.Commit.class)).as("the tree is not loaded that far").isFalse();
+        assertThat(rig.has(Effect.Commit.class))
+                .as("the tree is not loaded that far")
+                .isFalse();
         rig.receive(2, new Message.NewLeader(2, FORMER_LAST)).appended(FORMER_LAST);
         assertThat(rig.has(Effect.SaveEpochs.class)).isTrue();
         rig.saved().receive(2, new Message.UpToDate(2, FORMER_LAST));
@@ -128,7 +146,8 @@ class RepairRulesTest {
     @Test
     void interruptedResynchronizationKeepsTheFormerLastZxid() {
         Rig rig = following().receive(2, new Message.Diff(2, HOLE.afterZxid()));
-        rig.receive(2, new Message.Propose(2, Rig.entries(Zxid.of(2, 1), Zxid.of(2, 1)))).linkDown(2);
+        rig.receive(2, new Message.Propose(2, Rig.entries(Zxid.of(2, 1), Zxid.of(2, 1))))
+                .linkDown(2);
         rig.fenced(HOLE.afterZxid());
         assertThat(rig.peer.view().lastLoggedZxid()).isEqualTo(FORMER_LAST);
         assertThat(rig.linkUp(2).sentTo(2)).contains(new Message.Fetch(HOLE.afterZxid(), HOLE.toZxid()));
@@ -146,14 +165,20 @@ class RepairRulesTest {
 
     @Test
     void leaderPlansFromTheLearnersIntactZxid() {
-        Rig rig = Rig.bootstrapped(3, 1, 1, FORMER_LAST).elect().receive(2, new Message.LearnerInfo(1)).saved();
+        Rig rig = Rig.bootstrapped(3, 1, 1, FORMER_LAST)
+                .elect()
+                .receive(2, new Message.LearnerInfo(1))
+                .saved();
         rig.receive(2, new Message.AckEpoch(2, true, 1, FORMER_LAST, HOLE.afterZxid()));
         assertThat(rig.sentTo(2)).contains(new Message.Diff(2, HOLE.afterZxid()));
     }
 
     @Test
     void leaderStepsDownIfItNeedsADamagedVoterThatWasAhead() {
-        Rig rig = Rig.bootstrapped(3, 1, 1, HOLE.afterZxid()).elect().receive(2, new Message.LearnerInfo(1)).saved();
+        Rig rig = Rig.bootstrapped(3, 1, 1, HOLE.afterZxid())
+                .elect()
+                .receive(2, new Message.LearnerInfo(1))
+                .saved();
         rig.receive(2, new Message.AckEpoch(2, true, 1, FORMER_LAST, HOLE.afterZxid()));
         assertThat(rig.role()).isEqualTo(RoleName.LOOKING);
     }
@@ -161,69 +186,98 @@ class RepairRulesTest {
     @Test
     void fetchIsAnsweredInEveryRole() {
         Message.Fetch fetch = new Message.Fetch(HOLE.afterZxid(), HOLE.toZxid());
-        for (Rig rig : List.of(rig().linkUp(3), Rig.bootstrapped(3, 1, 1, FORMER_LAST).activate(2).linkUp(3),
+        for (Rig rig : List.of(
+                rig().linkUp(3),
+                Rig.bootstrapped(3, 1, 1, FORMER_LAST).activate(2).linkUp(3),
                 Rig.bootstrapped(3, 1, 1, FORMER_LAST).follow(2).linkUp(3))) {
             rig.receive(3, fetch);
-            assertThat(rig.all(Effect.SendRecords.class)).containsExactly(
-                    new Effect.SendRecords(3, rig.link(3), HOLE.afterZxid(), HOLE.toZxid()));
+            assertThat(rig.all(Effect.SendRecords.class))
+                    .containsExactly(new Effect.SendRecords(3, rig.link(3), HOLE.afterZxid(), HOLE.toZxid()));
         }
     }
 
     @Test
     void exclusionListsTheHolesAndTheUnreachableVoters() {
         Rig rig = rig().linkUp(2);
-        assertThat(Rig.exclusionMessage(rig.peer.view())).contains("0x100000003").contains("0x100000006")
-                .contains("0x100000008").contains("Connected members: [2]")
+        assertThat(Rig.exclusionMessage(rig.peer.view()))
+                .contains("0x100000003")
+                .contains("0x100000006")
+                .contains("0x100000008")
+                .contains("Connected members: [2]")
                 .contains("Unreachable voters: [3]");
-        RecoveredState alone = new RecoveredState(1, 1, FORMER_LAST, Zxid.NONE, List.of(HOLE.afterZxid()), 1000,
+        RecoveredState alone = new RecoveredState(
+                1,
+                1,
+                FORMER_LAST,
+                Zxid.NONE,
+                List.of(HOLE.afterZxid()),
+                1000,
                 Rig.initialMembers(1),
-                List.of(HOLE), null);
+                List.of(HOLE),
+                null);
         Rig single = new Rig(Rig.SETTINGS, Rig.configuredMembers(1), alone).fenced(HOLE.afterZxid());
-        assertThat(Rig.exclusionMessage(single.peer.view())).contains("no other member")
+        assertThat(Rig.exclusionMessage(single.peer.view()))
+                .contains("no other member")
                 .contains("Restore an intact copy");
         assertThat(single.pass(5000).role()).isEqualTo(RoleName.LOOKING);
     }
 
     @Test
     void memberThatLostItsDataDoesNotBootstrapAndReportsWhy() {
-        RecoveredState lost = new RecoveredState(0, 0, 0, 0, List.of(), 0, List.of(), List.of(),
-                "the epoch file is lost");
-        Rig rig = new Rig(Rig.SETTINGS, Rig.configuredMembers(3), lost).linkUp(2, 102, false).linkUp(3, 103, false)
+        RecoveredState lost =
+                new RecoveredState(0, 0, 0, 0, List.of(), 0, List.of(), List.of(), "the epoch file is lost");
+        Rig rig = new Rig(Rig.SETTINGS, Rig.configuredMembers(3), lost)
+                .linkUp(2, 102, false)
+                .linkUp(3, 103, false)
                 .receive(2, new Message.BootstrapProposal(Rig.initialMembers(3)))
                 .receive(3, new Message.BootstrapProposal(Rig.initialMembers(3)));
         assertThat(rig.has(Effect.SaveInitialMembers.class)).isFalse();
         assertThat(rig.role()).isEqualTo(RoleName.BOOTSTRAPPING);
-        assertThat(Rig.exclusionMessage(rig.peer.view())).contains("the epoch file is lost").contains("[1, 2, 3]");
-        List<InitialMember> withFormerDisk = List.of(
-                new InitialMember(1, 666), new InitialMember(2, 102), new InitialMember(3, 103));
-        rig.receive(2, new Message.InitialMembers(withFormerDisk)).step(new Event.InitialMembersSaved()).follow(2);
+        assertThat(Rig.exclusionMessage(rig.peer.view()))
+                .contains("the epoch file is lost")
+                .contains("[1, 2, 3]");
+        List<InitialMember> withFormerDisk =
+                List.of(new InitialMember(1, 666), new InitialMember(2, 102), new InitialMember(3, 103));
+        rig.receive(2, new Message.InitialMembers(withFormerDisk))
+                .step(new Event.InitialMembersSaved())
+                .follow(2);
         assertThat(rig.role()).isEqualTo(RoleName.OBSERVING);
-        rig.receive(2, new Message.Diff(2, Zxid.NONE)).receive(2, new Message.NewLeader(2, Zxid.NONE)).saved();
+        rig.receive(2, new Message.Diff(2, Zxid.NONE))
+                .receive(2, new Message.NewLeader(2, Zxid.NONE))
+                .saved();
         rig.receive(2, new Message.UpToDate(2, Zxid.NONE));
         assertThat(rig.peer.view().inSync()).isTrue();
         assertThat(Rig.exclusionMessage(rig.peer.view())).contains("readmits");
         Rig single = new Rig(Rig.SETTINGS, Rig.configuredMembers(1), lost);
         assertThat(single.has(Effect.SaveInitialMembers.class)).isFalse();
-        assertThat(Rig.exclusionMessage(single.peer.view())).contains("no other voter")
+        assertThat(Rig.exclusionMessage(single.peer.view()))
+                .contains("no other voter")
                 .contains("Restore an intact copy");
     }
 
     @Test
     void resynchronizedObserverIsNotExcludedWhenItsLeaderFails() {
-        RecoveredState lost = new RecoveredState(0, 0, 0, 0, List.of(), 0, List.of(), List.of(),
-                "the epoch file is lost");
+        RecoveredState lost =
+                new RecoveredState(0, 0, 0, 0, List.of(), 0, List.of(), List.of(), "the epoch file is lost");
         List<ConfigMember> members = List.of(new ConfigMember(1, 0, false, "m1"), new ConfigMember(2, 102, true, "m2"));
-        Rig rig = new Rig(Rig.SETTINGS, members, lost).linkUp(2, 102, true)
+        Rig rig = new Rig(Rig.SETTINGS, members, lost)
+                .linkUp(2, 102, true)
                 .receive(2, new Message.InitialMembers(List.of(new InitialMember(2, 102))))
-                .step(new Event.InitialMembersSaved()).follow(2);
+                .step(new Event.InitialMembersSaved())
+                .follow(2);
         List<Entry> entries = Rig.entries(1, 3);
         long last = entries.getLast().zxid();
-        rig.receive(2, new Message.Diff(2, Zxid.NONE)).receive(2, new Message.Propose(2, entries))
-                .receive(2, new Message.NewLeader(2, last)).appended(last).saved();
+        rig.receive(2, new Message.Diff(2, Zxid.NONE))
+                .receive(2, new Message.Propose(2, entries))
+                .receive(2, new Message.NewLeader(2, last))
+                .appended(last)
+                .saved();
         rig.receive(2, new Message.UpToDate(2, last));
         assertThat(rig.peer.view().inSync()).isTrue();
         rig.linkDown(2);
         assertThat(rig.role()).isEqualTo(RoleName.LOOKING);
-        assertThat(rig.peer.view().exclusion()).as("exclusion would disconnect its clients").isNull();
+        assertThat(rig.peer.view().exclusion())
+                .as("exclusion would disconnect its clients")
+                .isNull();
     }
 }

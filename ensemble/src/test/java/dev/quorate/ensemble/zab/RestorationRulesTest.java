@@ -1,14 +1,15 @@
 package dev.quorate.ensemble.zab;
 
 import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.quorate.ensemble.zab.ForcedRecoveryResult.Reason;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Tests that quarantined data is restored only if no connected peer has data, and yields to any voter's own data. */
 class RestorationRulesTest {
-    private static final RecoveredState QUARANTINED = new RecoveredState(0, 0, 0, 0, List.of(), 0, List.of(),
-            List.of(), "it is a copy");
+    private static final RecoveredState QUARANTINED =
+            new RecoveredState(0, 0, 0, 0, List.of(), 0, List.of(), List.of(), "it is a copy");
     private static final long E1 = Zxid.of(1, 5);
 
     /** Member 1 of three, whose data is quarantined. */
@@ -18,7 +19,9 @@ class RestorationRulesTest {
 
     /** The same member, after a bootstrapped peer has sent it the initial members. */
     private static Rig withInitialMembers() {
-        return quarantined().linkUp(2).receive(2, new Message.InitialMembers(Rig.initialMembers(3)))
+        return quarantined()
+                .linkUp(2)
+                .receive(2, new Message.InitialMembers(Rig.initialMembers(3)))
                 .step(new Event.InitialMembersSaved())
                 .fenced(0);
     }
@@ -26,18 +29,21 @@ class RestorationRulesTest {
     @Test
     void restoreIsAllowedAfterADelayIfNoMemberHasData() {
         Rig rig = quarantined().linkUp(2, 902, false).linkUp(3, 903, false);
-        assertThat(rig.peer.evaluateRestore()).as("other members may still connect")
+        assertThat(rig.peer.evaluateRestore())
+                .as("other members may still connect")
                 .isEqualTo(new ForcedRecoveryResult.Undecided());
         assertThat(rig.pass(2100).peer.evaluateRestore()).isEqualTo(new ForcedRecoveryResult.Restorable());
         rig.linkDown(3).linkUp(3);
-        assertThat(rig.peer.evaluateRestore()).as("a bootstrapped peer")
+        assertThat(rig.peer.evaluateRestore())
+                .as("a bootstrapped peer")
                 .isEqualTo(new ForcedRecoveryResult.Undecided());
     }
 
     @Test
     void peerWithDataTakesPrecedence() {
         Rig rig = withInitialMembers().pass(2100);
-        assertThat(rig.peer.evaluateRestore()).as("it may follow a leader")
+        assertThat(rig.peer.evaluateRestore())
+                .as("it may follow a leader")
                 .isEqualTo(new ForcedRecoveryResult.Undecided());
         rig.receive(2, Rig.ballot(1, E1, 0));
         assertThat(rig.peer.evaluateRestore()).isInstanceOfSatisfying(ForcedRecoveryResult.Refused.class, refused -> {
@@ -80,13 +86,16 @@ class RestorationRulesTest {
     void restoredDataYieldsToAnyVotersOwnData() {
         Rig rig = new Rig(PeerSettings.defaults(1, 900), Rig.configuredMembers(3), Rig.recovered(3, 1, 1, E1))
                 .fenced(E1)
-                .pass(2100).linkUp(2, 902, true).receive(2, Rig.ballot(0, 0, 0));
+                .pass(2100)
+                .linkUp(2, 902, true)
+                .receive(2, Rig.ballot(0, 0, 0));
         assertThat(rig.peer.evaluateRecoveryFromQuarantine(List.of(3, 4)))
                 .isInstanceOf(ForcedRecoveryResult.Possible.class);
         rig.linkDown(2).linkUp(2).receive(2, Rig.ballot(1, E1 - 1, 0));
         assertThat(rig.peer.evaluateForcedRecovery(List.of(3, 4))).isInstanceOf(ForcedRecoveryResult.Possible.class);
-        assertThat(rig.peer.evaluateRecoveryFromQuarantine(List.of(3, 4))).isInstanceOfSatisfying(
-                ForcedRecoveryResult.Refused.class,
-                refused -> assertThat(refused.error()).contains("Members [2] have their own data"));
+        assertThat(rig.peer.evaluateRecoveryFromQuarantine(List.of(3, 4)))
+                .isInstanceOfSatisfying(
+                        ForcedRecoveryResult.Refused.class,
+                        refused -> assertThat(refused.error()).contains("Members [2] have their own data"));
     }
 }

@@ -13,6 +13,7 @@ final class Rig {
     final Peer peer;
     /** The effects of the last step. */
     List<Effect> effects = List.of();
+
     long nowMs = 50_000;
     private final TreeMap<Integer, Long> links = new TreeMap<>();
     private long linkSeq;
@@ -23,7 +24,10 @@ final class Rig {
         this(settings, configuredMembers, recovered, List.of());
     }
 
-    Rig(PeerSettings settings, List<ConfigMember> configuredMembers, RecoveredState recovered,
+    Rig(
+            PeerSettings settings,
+            List<ConfigMember> configuredMembers,
+            RecoveredState recovered,
             List<ConfigurationAt> configurations) {
         peer = new Peer(settings, configuredMembers, recovered, configurations, () -> random);
         recordEffects(peer.start(nowMs));
@@ -51,8 +55,15 @@ final class Rig {
     static RecoveredState recovered(int voters, long acceptedEpoch, long currentEpoch, Long... epochEnds) {
         long last = epochEnds.length == 0 ? Zxid.NONE : epochEnds[epochEnds.length - 1];
         return new RecoveredState(
-                acceptedEpoch, currentEpoch, last, Zxid.NONE, List.of(epochEnds), last == 0 ? 0 : 1000,
-                initialMembers(voters), List.of(), null);
+                acceptedEpoch,
+                currentEpoch,
+                last,
+                Zxid.NONE,
+                List.of(epochEnds),
+                last == 0 ? 0 : 1000,
+                initialMembers(voters),
+                List.of(),
+                null);
     }
 
     static List<InitialMember> initialMembers(int voters) {
@@ -66,7 +77,7 @@ final class Rig {
     static List<Entry> entries(long from, long to) {
         List<Entry> entries = new ArrayList<>();
         for (long zxid = from; zxid <= to; zxid++) {
-            entries.add(new Entry(zxid, 2000, new Payload(new byte[]{(byte) zxid})));
+            entries.add(new Entry(zxid, 2000, new Payload(new byte[] {(byte) zxid})));
         }
         return entries;
     }
@@ -86,8 +97,7 @@ final class Rig {
                 case Effect.Truncate e -> generation = e.generation();
                 case Effect.BeginResync e -> generation = e.generation();
                 case Effect.StageSnapshot e -> generation = e.generation();
-                default -> {
-                }
+                default -> {}
             }
         }
         return this;
@@ -160,7 +170,10 @@ final class Rig {
 
     /** Returns the messages that the last step sent to a member. */
     List<Message> sentTo(int id) {
-        return all(Effect.Send.class).stream().filter(e -> e.peer() == id).map(Effect.Send::message).toList();
+        return all(Effect.Send.class).stream()
+                .filter(e -> e.peer() == id)
+                .map(Effect.Send::message)
+                .toList();
     }
 
     /** The message that users see for the exclusion in a view. */
@@ -235,7 +248,7 @@ final class Rig {
     Rig submit(int count, long timeMs) {
         List<Payload> payloads = new ArrayList<>();
         for (int i = 0; i < count; i++) {
-            payloads.add(new Payload(new byte[]{(byte) i}));
+            payloads.add(new Payload(new byte[] {(byte) i}));
         }
         return step(new Event.Submitted(payloads, timeMs));
     }

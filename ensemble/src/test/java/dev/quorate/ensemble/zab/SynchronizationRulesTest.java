@@ -36,8 +36,8 @@ class SynchronizationRulesTest {
         assertThat(SyncPlan.of(z(4, 8), history)).isEqualTo(new SyncPlan.Trunc(z(4, 7)));
         History purged = History.of(
                 Rig.SETTINGS,
-                new RecoveredState(4, 4, z(4, 7), z(2, 2), List.of(z(2, 2), z(2, 3), z(4, 7)), 9, List.of(), List.of(),
-                        null),
+                new RecoveredState(
+                        4, 4, z(4, 7), z(2, 2), List.of(z(2, 2), z(2, 3), z(4, 7)), 9, List.of(), List.of(), null),
                 List.of());
         assertThat(SyncPlan.of(z(2, 2), purged)).isEqualTo(new SyncPlan.Diff(z(2, 2)));
         assertThat(SyncPlan.of(z(2, 1), purged)).isEqualTo(new SyncPlan.Snap());
@@ -54,8 +54,7 @@ class SynchronizationRulesTest {
         rig.appended(E1 + 1);
         assertThat(rig.effects).as("history is only partly durable").isEmpty();
         rig.appended(E1 + 2);
-        assertThat(rig.all(Effect.SaveEpochs.class))
-                .containsExactly(new Effect.SaveEpochs(rig.generation(), 2, 2));
+        assertThat(rig.all(Effect.SaveEpochs.class)).containsExactly(new Effect.SaveEpochs(rig.generation(), 2, 2));
         assertThat(rig.sentTo(2)).isEmpty();
         assertThat(rig.saved().sentTo(2)).containsExactly(new Message.AckNewLeader(2, E1 + 2));
     }
@@ -64,7 +63,9 @@ class SynchronizationRulesTest {
     void followerServesOnlyOnceItsWholeTreeIsCommitted() {
         Rig rig = streaming().receive(2, new Message.NewLeader(2, E1)).saved();
         rig.receive(2, new Message.UpToDate(2, E1 - 1));
-        assertThat(rig.peer.view().inSync()).as("recovery applied " + E1 + " too").isFalse();
+        assertThat(rig.peer.view().inSync())
+                .as("recovery applied " + E1 + " too")
+                .isFalse();
         rig.receive(2, new Message.Commit(2, E1));
         assertThat(rig.peer.view().inSync()).isTrue();
         assertThat(rig.all(Effect.RoleChanged.class)).isNotEmpty();
@@ -84,8 +85,7 @@ class SynchronizationRulesTest {
     void noProposalIsAcknowledgedBeforeNewLeaderIs() {
         Rig rig = streaming().receive(2, new Message.NewLeader(2, E1)).receive(2, propose(2, z(2, 1), z(2, 2)));
         assertThat(rig.appended(z(2, 2)).sentTo(2)).isEmpty();
-        assertThat(rig.saved().sentTo(2))
-                .containsExactly(new Message.AckNewLeader(2, E1), new Message.Ack(2, z(2, 2)));
+        assertThat(rig.saved().sentTo(2)).containsExactly(new Message.AckNewLeader(2, E1), new Message.Ack(2, z(2, 2)));
     }
 
     @Test
@@ -102,9 +102,14 @@ class SynchronizationRulesTest {
     @Test
     void gapInProposalsClosesTheLink() {
         for (Message.Propose gap : List.of(
-                propose(2, E1 + 2, E1 + 2), propose(2, z(2, 2), z(2, 2)), propose(2, E1, E1),
-                new Message.Propose(2, List.of(Rig.entries(E1 + 1, E1 + 1).getFirst(),
-                        Rig.entries(E1 + 3, E1 + 3).getFirst())))) {
+                propose(2, E1 + 2, E1 + 2),
+                propose(2, z(2, 2), z(2, 2)),
+                propose(2, E1, E1),
+                new Message.Propose(
+                        2,
+                        List.of(
+                                Rig.entries(E1 + 1, E1 + 1).getFirst(),
+                                Rig.entries(E1 + 3, E1 + 3).getFirst())))) {
             Rig rig = streaming().receive(2, gap);
             assertThat(rig.has(Effect.Append.class)).isFalse();
             assertThat(rig.has(Effect.Disconnect.class)).isTrue();
@@ -120,7 +125,8 @@ class SynchronizationRulesTest {
 
     @Test
     void newLeaderBeyondTheReceivedHistoryClosesTheLink() {
-        assertThat(streaming().receive(2, new Message.NewLeader(2, E1 + 1)).has(Effect.Disconnect.class)).isTrue();
+        assertThat(streaming().receive(2, new Message.NewLeader(2, E1 + 1)).has(Effect.Disconnect.class))
+                .isTrue();
     }
 
     @Test
@@ -137,12 +143,19 @@ class SynchronizationRulesTest {
 
     @Test
     void diffComesFromMemoryOrFromDisk() {
-        Rig rig = Rig.bootstrapped(3, 1, 1, E1).activate(2).submit(3).appended(z(2, 3)).linkUp(3);
+        Rig rig = Rig.bootstrapped(3, 1, 1, E1)
+                .activate(2)
+                .submit(3)
+                .appended(z(2, 3))
+                .linkUp(3);
         rig.receive(3, new Message.LearnerInfo(1)).receive(3, new Message.AckEpoch(2, true, 1, E1));
         List<Message> sent = rig.sentTo(3);
-        assertThat(sent.get(sent.size() - 2)).isInstanceOfSatisfying(
-                Message.Propose.class,
-                m -> assertThat(m.entries()).extracting(Entry::zxid).containsExactly(z(2, 1), z(2, 2), z(2, 3)));
+        assertThat(sent.get(sent.size() - 2))
+                .isInstanceOfSatisfying(
+                        Message.Propose.class,
+                        m -> assertThat(m.entries())
+                                .extracting(Entry::zxid)
+                                .containsExactly(z(2, 1), z(2, 2), z(2, 3)));
         assertThat(sent.getLast()).isEqualTo(new Message.NewLeader(2, z(2, 3)));
         rig.linkUp(3).receive(3, new Message.LearnerInfo(1)).receive(3, new Message.AckEpoch(2, true, 1, E1 - 2));
         assertThat(rig.all(Effect.SendHistory.class))
@@ -155,15 +168,27 @@ class SynchronizationRulesTest {
     private static PeerSettings messagesOfAByte() {
         PeerSettings usual = Rig.SETTINGS;
         return new PeerSettings(
-                usual.id(), usual.incarnation(), usual.heartbeatMs(), usual.peerTimeoutMs(), usual.electionWaitMs(),
-                usual.maxBackoffMs(), usual.tailEntries(), usual.tailBytes(), 1, usual.maxCounter(),
+                usual.id(),
+                usual.incarnation(),
+                usual.heartbeatMs(),
+                usual.peerTimeoutMs(),
+                usual.electionWaitMs(),
+                usual.maxBackoffMs(),
+                usual.tailEntries(),
+                usual.tailBytes(),
+                1,
+                usual.maxCounter(),
                 usual.configurations());
     }
 
     /** With one-byte batches the memory threshold starts at four log entries, and ten more arrive in each round. */
     @Test
     void catchUpFinishesEvenIfEachRoundLeavesTheSameBacklog() {
-        Rig rig = Rig.bootstrapped(messagesOfAByte(), 3, 1, 1, E1).activate(2).submit(10).appended(z(2, 10)).linkUp(3);
+        Rig rig = Rig.bootstrapped(messagesOfAByte(), 3, 1, 1, E1)
+                .activate(2)
+                .submit(10)
+                .appended(z(2, 10))
+                .linkUp(3);
         rig.receive(3, new Message.LearnerInfo(1)).receive(3, new Message.AckEpoch(2, true, 1, E1 - 2));
         int rounds = 0;
         for (long sent = 10; rig.has(Effect.SendHistory.class); sent += 10) {
@@ -188,19 +213,29 @@ class SynchronizationRulesTest {
     /** A member that is low on disk space may purge its whole log. */
     @Test
     void logEntriesInMemoryNeedNoSnapshotAfterAPurge() {
-        Rig rig = Rig.bootstrapped(3, 1, 1, E1).activate(2).submit(3).appended(z(2, 3))
+        Rig rig = Rig.bootstrapped(3, 1, 1, E1)
+                .activate(2)
+                .submit(3)
+                .appended(z(2, 3))
                 .step(new Event.FloorRaised(z(2, 3)));
         rig.linkUp(3).receive(3, new Message.LearnerInfo(1)).receive(3, new Message.AckEpoch(2, true, 1, E1));
         assertThat(rig.sentTo(3)).contains(new Message.Diff(2, E1)).last().isEqualTo(new Message.NewLeader(2, z(2, 3)));
         rig.linkUp(3).receive(3, new Message.LearnerInfo(1)).receive(3, new Message.AckEpoch(2, true, 1, E1 - 1));
         assertThat(rig.sentTo(3)).containsExactly(new Message.Snap(2));
         // The backlog is too large to send from memory at once, so the leader first tries the disk.
-        rig = Rig.bootstrapped(messagesOfAByte(), 3, 1, 1, E1).activate(2).submit(10).appended(z(2, 10));
+        rig = Rig.bootstrapped(messagesOfAByte(), 3, 1, 1, E1)
+                .activate(2)
+                .submit(10)
+                .appended(z(2, 10));
         rig.linkUp(3).receive(3, new Message.LearnerInfo(1)).receive(3, new Message.AckEpoch(2, true, 1, E1));
         assertThat(rig.all(Effect.SendHistory.class)).hasSize(1);
         rig.step(new Event.HistoryGone(3, rig.link(3), z(2, 2)));
-        assertThat(rig.sentTo(3)).hasSize(9).first().isInstanceOfSatisfying(Message.Propose.class,
-                m -> assertThat(m.entries()).extracting(Entry::zxid).containsExactly(z(2, 3)));
+        assertThat(rig.sentTo(3))
+                .hasSize(9)
+                .first()
+                .isInstanceOfSatisfying(
+                        Message.Propose.class,
+                        m -> assertThat(m.entries()).extracting(Entry::zxid).containsExactly(z(2, 3)));
         assertThat(rig.sentTo(3)).last().isEqualTo(new Message.NewLeader(2, z(2, 10)));
     }
 
@@ -240,9 +275,11 @@ class SynchronizationRulesTest {
         assertThat(rig.peer.view().lastLoggedZxid()).isEqualTo(E1);
         assertThat(rig.has(Effect.Commit.class)).isFalse();
         rig.appended(z(1, 51)).saved();
-        assertThat(rig.effects.subList(0, 3)).containsExactly(
-                new Effect.Installed(z(1, 50)), new Effect.Send(2, rig.link(2), new Message.AckNewLeader(2, z(1, 51))),
-                new Effect.Commit(z(1, 51), Rig.entries(z(1, 51), z(1, 51))));
+        assertThat(rig.effects.subList(0, 3))
+                .containsExactly(
+                        new Effect.Installed(z(1, 50)),
+                        new Effect.Send(2, rig.link(2), new Message.AckNewLeader(2, z(1, 51))),
+                        new Effect.Commit(z(1, 51), Rig.entries(z(1, 51), z(1, 51))));
         assertThat(rig.peer.view().lastLoggedZxid()).isEqualTo(z(1, 51));
     }
 
@@ -257,7 +294,9 @@ class SynchronizationRulesTest {
 
     @Test
     void roleThatEndsDuringInstallationKeepsTheNewHistory() {
-        Rig rig = staged().receive(2, new Message.NewLeader(2, z(1, 51))).appended(z(1, 51)).linkDown(2);
+        Rig rig = staged().receive(2, new Message.NewLeader(2, z(1, 51)))
+                .appended(z(1, 51))
+                .linkDown(2);
         rig.fenced(z(1, 51));
         assertThat(rig.all(Effect.Installed.class)).containsExactly(new Effect.Installed(z(1, 50)));
         assertThat(rig.peer.view().lastLoggedZxid()).isEqualTo(z(1, 51));
@@ -268,14 +307,18 @@ class SynchronizationRulesTest {
         Rig rig = Rig.bootstrapped(3, 1, 1, E1).activate(2).linkUp(3).receive(3, new Message.LearnerInfo(1));
         assertThat(rig.submit(1).sentTo(3)).as("it has not acked the epoch").isEmpty();
         rig.receive(3, new Message.AckEpoch(2, true, 1, E1));
-        assertThat(rig.sentTo(3)).extracting(m -> (Object) m.getClass()).containsSubsequence(
-                Message.Diff.class, Message.Propose.class, Message.NewLeader.class);
+        assertThat(rig.sentTo(3))
+                .extracting(m -> (Object) m.getClass())
+                .containsSubsequence(Message.Diff.class, Message.Propose.class, Message.NewLeader.class);
         assertThat(rig.submit(1).sentTo(3)).as("it has not acked NEWLEADER").hasSize(1);
     }
 
     @Test
     void everythingInTheHistoryOfAnActivatedLeaderIsCommitted() {
-        Rig rig = Rig.bootstrapped(3, 1, 1, E1).elect().receive(2, new Message.LearnerInfo(1)).saved();
+        Rig rig = Rig.bootstrapped(3, 1, 1, E1)
+                .elect()
+                .receive(2, new Message.LearnerInfo(1))
+                .saved();
         rig.receive(2, new Message.AckEpoch(2, true, 1, E1)).saved();
         assertThat(rig.has(Effect.Activated.class)).isFalse();
         rig.receive(2, new Message.AckNewLeader(2, E1));
@@ -286,7 +329,10 @@ class SynchronizationRulesTest {
 
     @Test
     void theLeadersOwnEpochCountsOnlyOnceItIsDurable() {
-        Rig rig = Rig.bootstrapped(3, 1, 1, E1).elect().receive(2, new Message.LearnerInfo(1)).saved();
+        Rig rig = Rig.bootstrapped(3, 1, 1, E1)
+                .elect()
+                .receive(2, new Message.LearnerInfo(1))
+                .saved();
         rig.receive(2, new Message.AckEpoch(2, true, 1, E1)).receive(2, new Message.AckNewLeader(2, E1));
         assertThat(rig.has(Effect.Activated.class)).isFalse();
         assertThat(rig.saved().has(Effect.Activated.class)).isTrue();

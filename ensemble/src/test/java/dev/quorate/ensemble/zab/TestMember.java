@@ -19,12 +19,14 @@ final class TestMember {
     private boolean diskHangs;
     /** The peer's history, including log entries that are not durable yet. */
     private List<Entry> history = new ArrayList<>();
+
     private @Nullable List<Entry> staged;
     private boolean switching;
     private boolean resyncing;
     private long staging;
     /** The numbers of log entries that are applied to the tree and that are known to be committed. */
     private int applied;
+
     private int committed;
     long pausedUntilMs;
     final List<Long> syncsReady = new ArrayList<>();
@@ -67,7 +69,8 @@ final class TestMember {
     }
 
     PeerInfo info() {
-        return new PeerInfo(incarnation(), boot, !disk.recovered().initialMembers().isEmpty(), 1);
+        return new PeerInfo(
+                incarnation(), boot, !disk.recovered().initialMembers().isEmpty(), 1);
     }
 
     void start() {
@@ -79,7 +82,10 @@ final class TestMember {
         staged = null;
         switching = false;
         Peer started = new Peer(
-                network.settings(id, incarnation()), network.configuredMembers(), disk.recovered(), List.of(),
+                network.settings(id, incarnation()),
+                network.configuredMembers(),
+                disk.recovered(),
+                List.of(),
                 network::randomLong);
         peer = started;
         perform(started.start(network.nowMs()));
@@ -153,14 +159,21 @@ final class TestMember {
                 staged = new ArrayList<>(history.subList(0, indexAfter(e.afterZxid())));
                 disk.perform(e, this::deliver);
             }
-            case Effect.Fill e -> disk.perform(e, event -> {
-                if (event instanceof Event.Repaired) {
-                    reload(new ArrayList<>(disk.log()));
-                }
-                deliver(event);
-            });
-            case Effect.SendRecords e -> network.later(1, () -> network.send(id, e.peer(), e.link(),
-                    new Message.Records(e.afterZxid(), disk.records(e.afterZxid(), e.toZxid()))));
+            case Effect.Fill e ->
+                disk.perform(e, event -> {
+                    if (event instanceof Event.Repaired) {
+                        reload(new ArrayList<>(disk.log()));
+                    }
+                    deliver(event);
+                });
+            case Effect.SendRecords e ->
+                network.later(
+                        1,
+                        () -> network.send(
+                                id,
+                                e.peer(),
+                                e.link(),
+                                new Message.Records(e.afterZxid(), disk.records(e.afterZxid(), e.toZxid()))));
             case Effect.Truncate e -> {
                 history.removeIf(entry -> entry.zxid() > e.zxid());
                 applied = Math.min(applied, history.size());
@@ -182,8 +195,7 @@ final class TestMember {
                 staging = e.generation();
             }
             case Effect.Installed e -> install(e.zxid());
-            case Effect.ConfigurationChanged unused -> {
-            }
+            case Effect.ConfigurationChanged unused -> {}
             case Effect.Disconnect e -> network.disconnect(id, e.peer(), e.link());
             case Effect.RoleChanged e -> network.roleChanged(id, e.view());
             case Effect.Activated e -> {
@@ -225,11 +237,13 @@ final class TestMember {
 
     private void commit(Effect.Commit commit) {
         int to = indexAfter(commit.zxid());
-        Invariants.check(to > 0 && history.get(to - 1)
-                .zxid() == commit.zxid(), "Committed a zxid that is not in the history");
+        Invariants.check(
+                to > 0 && history.get(to - 1).zxid() == commit.zxid(), "Committed a zxid that is not in the history");
         List<Entry> newEntries = to > applied ? history.subList(applied, to) : List.of();
         long appliedZxid = applied == 0 ? Zxid.NONE : history.get(applied - 1).zxid();
-        List<Entry> listed = commit.entries().stream().filter(entry -> entry.zxid() > appliedZxid).toList();
+        List<Entry> listed = commit.entries().stream()
+                .filter(entry -> entry.zxid() > appliedZxid)
+                .toList();
         Invariants.check(listed.equals(newEntries), "Applied " + listed + " instead of " + newEntries);
         applied = Math.max(applied, to);
         committed = to;
@@ -242,7 +256,8 @@ final class TestMember {
             return;
         }
         List<Entry> entries = disk.log().stream()
-                .filter(entry -> entry.zxid() > e.afterZxid() && entry.zxid() <= e.toZxid()).toList();
+                .filter(entry -> entry.zxid() > e.afterZxid() && entry.zxid() <= e.toZxid())
+                .toList();
         network.later(2, () -> {
             for (int i = 0; i < entries.size(); i += HISTORY_BATCH) {
                 List<Entry> batch = entries.subList(i, Math.min(i + HISTORY_BATCH, entries.size()));

@@ -26,6 +26,7 @@ final class TestNetwork {
     private final TreeMap<String, Connection> connections = new TreeMap<>();
     /** The blocked directions, as "from>to". */
     private final TreeSet<String> blocked = new TreeSet<>();
+
     private final PriorityQueue<Task> tasks = new PriorityQueue<>();
     private final Map<Long, Integer> leaders = new HashMap<>();
     private final List<Entry> committed = new ArrayList<>();
@@ -116,8 +117,15 @@ final class TestNetwork {
 
     PeerSettings settings(int id, long incarnation) {
         return new PeerSettings(
-                id, incarnation, template.heartbeatMs(), template.peerTimeoutMs(), template.electionWaitMs(),
-                template.maxBackoffMs(), template.tailEntries(), template.tailBytes(), template.batchBytes(),
+                id,
+                incarnation,
+                template.heartbeatMs(),
+                template.peerTimeoutMs(),
+                template.electionWaitMs(),
+                template.maxBackoffMs(),
+                template.tailEntries(),
+                template.tailBytes(),
+                template.batchBytes(),
                 template.maxCounter(),
                 template.configurations());
     }
@@ -169,8 +177,8 @@ final class TestNetwork {
         long startMs = nowMs;
         while (!holds.getAsBoolean()) {
             if (nowMs - startMs > limitMs) {
-                throw new AssertionError("Condition not met within " + limitMs + " ms: " + describe() + "\n"
-                        + traceText());
+                throw new AssertionError(
+                        "Condition not met within " + limitMs + " ms: " + describe() + "\n" + traceText());
             }
             run(1);
         }
@@ -196,8 +204,12 @@ final class TestNetwork {
     private void dial() {
         for (TestMember a : members.values()) {
             for (TestMember b : members.values()) {
-                if (a.id < b.id && a.isUp() && b.isUp() && !connections.containsKey(key(a.id, b.id))
-                        && !blocked.contains(way(a.id, b.id)) && !blocked.contains(way(b.id, a.id))) {
+                if (a.id < b.id
+                        && a.isUp()
+                        && b.isUp()
+                        && !connections.containsKey(key(a.id, b.id))
+                        && !blocked.contains(way(a.id, b.id))
+                        && !blocked.contains(way(b.id, a.id))) {
                     connect(a, b);
                 }
             }
@@ -226,9 +238,7 @@ final class TestNetwork {
     private void arrive(Connection connection, int from, int to, Runnable what) {
         String way = way(from, to);
         connection.inTransit.computeIfAbsent(way, w -> new ArrayDeque<>()).add(what);
-        long atMs = Math.max(
-                nowMs + 1 + random.nextInt(maxDelayMs),
-                connection.lastMs.getOrDefault(way, 0L));
+        long atMs = Math.max(nowMs + 1 + random.nextInt(maxDelayMs), connection.lastMs.getOrDefault(way, 0L));
         connection.lastMs.put(way, atMs);
         later(atMs - nowMs, () -> pass(connection, from, to));
     }
@@ -374,8 +384,10 @@ final class TestNetwork {
             return false;
         }
         for (TestMember member : members.values()) {
-            if (member.isUp() && (!member.view().inSync() || member.view().leader() != leader
-                    || member.committedEntries().size() != committed.size())) {
+            if (member.isUp()
+                    && (!member.view().inSync()
+                            || member.view().leader() != leader
+                            || member.committedEntries().size() != committed.size())) {
                 return false;
             }
         }

@@ -9,7 +9,8 @@ final class AccessReviews {
 
     /** Returns the response, or empty if the request is not a review. */
     static Optional<ObjectNode> answer(Request request) {
-        if (!request.group().equals("authorization.k8s.io") || !request.method().equals("POST")
+        if (!request.group().equals("authorization.k8s.io")
+                || !request.method().equals("POST")
                 || request.segments().isEmpty()) {
             return Optional.empty();
         }
@@ -21,7 +22,9 @@ final class AccessReviews {
                 yield Optional.of(review);
             }
             case "selfsubjectrulesreviews" -> {
-                var rule = status.put("incomplete", false).putArray("resourceRules").addObject();
+                var rule = status.put("incomplete", false)
+                        .putArray("resourceRules")
+                        .addObject();
                 rule.putArray("verbs").add("*");
                 rule.putArray("apiGroups").add("*");
                 rule.putArray("resources").add("*");

@@ -29,7 +29,9 @@ final class ApiException extends RuntimeException {
     }
 
     static ApiException conflict(ResourceType type, String name, String why) {
-        return new ApiException(409, "Conflict",
+        return new ApiException(
+                409,
+                "Conflict",
                 "Operation cannot be fulfilled on " + type.qualifiedPlural() + " \"" + name + "\": " + why);
     }
 
@@ -43,8 +45,13 @@ final class ApiException extends RuntimeException {
     }
 
     ObjectNode status() {
-        return JsonNodeFactory.instance.objectNode().put("kind", "Status").put("apiVersion", "v1")
+        return JsonNodeFactory.instance
+                .objectNode()
+                .put("kind", "Status")
+                .put("apiVersion", "v1")
                 .put("status", "Failure")
-                .put("message", getMessage()).put("reason", reason).put("code", code);
+                .put("message", getMessage())
+                .put("reason", reason)
+                .put("code", code);
     }
 }

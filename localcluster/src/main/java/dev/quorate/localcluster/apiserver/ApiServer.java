@@ -52,9 +52,9 @@ public final class ApiServer implements AutoCloseable {
      * @param file persists all objects across restarts; its directory must exist
      */
     public static ApiServer start(Path file) throws IOException {
-        var server = new ApiServer(HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0),
-                file);
-        for (var namespace : new String[]{"default", "kube-system"}) {
+        var server =
+                new ApiServer(HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0), file);
+        for (var namespace : new String[] {"default", "kube-system"}) {
             server.createNamespace(namespace);
         }
         server.http.createContext("/", server::handle);
@@ -102,7 +102,9 @@ public final class ApiServer implements AutoCloseable {
                 .orElseThrow(
                         () -> new IllegalStateException("an object of unknown kind was saved: " + object.path("kind")));
         store.restore(
-                Store.Key.of(type, object.path("metadata").path("namespace").asText(""),
+                Store.Key.of(
+                        type,
+                        object.path("metadata").path("namespace").asText(""),
                         object.path("metadata").path("name").asText()),
                 object);
     }
@@ -114,7 +116,9 @@ public final class ApiServer implements AutoCloseable {
         }
         var object = JsonNodeFactory.instance.objectNode();
         object.withObjectProperty("metadata").put("name", name);
-        resources.create(new Target(type, "", name, ""), object,
+        resources.create(
+                new Target(type, "", name, ""),
+                object,
                 new Request("POST", "", "v1", List.of("namespaces"), Map.of(), "application/json", "apiserver", ""));
     }
 
@@ -132,8 +136,8 @@ public final class ApiServer implements AutoCloseable {
             } catch (ApiException refused) {
                 send(exchange, refused.code(), refused.status());
             } catch (RuntimeException failed) {
-                System.getLogger(ApiServer.class.getName()).log(System.Logger.Level.ERROR,
-                        "request failed: " + exchange.getRequestURI(), failed);
+                System.getLogger(ApiServer.class.getName())
+                        .log(System.Logger.Level.ERROR, "request failed: " + exchange.getRequestURI(), failed);
                 send(exchange, 500, new ApiException(500, "InternalError", String.valueOf(failed)).status());
             }
         }
@@ -172,8 +176,14 @@ public final class ApiServer implements AutoCloseable {
             case "DELETE" -> {
                 var all = list(target, request);
                 for (var item : all.path("items")) {
-                    resources.delete(new Target(target.type(), item.path("metadata").path("namespace").asText(""),
-                            item.path("metadata").path("name").asText(), ""), request.json(), request.isDryRun());
+                    resources.delete(
+                            new Target(
+                                    target.type(),
+                                    item.path("metadata").path("namespace").asText(""),
+                                    item.path("metadata").path("name").asText(),
+                                    ""),
+                            request.json(),
+                            request.isDryRun());
                 }
                 send(exchange, 200, all);
             }
@@ -183,7 +193,8 @@ public final class ApiServer implements AutoCloseable {
 
     private void answerObject(HttpExchange exchange, Target target, Request request) throws IOException {
         switch (request.method() + " " + target.subresource()) {
-            case "GET ", "GET status" -> send(exchange, 200, store.get(target.key()).orElseThrow(target::notFound));
+            case "GET ", "GET status" ->
+                send(exchange, 200, store.get(target.key()).orElseThrow(target::notFound));
             case "PUT ", "PUT status" -> send(exchange, 200, resources.replace(target, request.object(), request));
             case "PATCH ", "PATCH status" -> {
                 boolean existed = store.get(target.key()).isPresent();
@@ -206,12 +217,15 @@ public final class ApiServer implements AutoCloseable {
 
     private ObjectNode list(Target target, Request request) {
         synchronized (store) {
-            var answer = JsonNodeFactory.instance.objectNode().put("kind", target.type().kind() + "List").put(
-                    "apiVersion",
-                    target.type().apiVersion());
+            var answer = JsonNodeFactory.instance
+                    .objectNode()
+                    .put("kind", target.type().kind() + "List")
+                    .put("apiVersion", target.type().apiVersion());
             answer.withObjectProperty("metadata").put("resourceVersion", Long.toString(store.version()));
             var items = answer.putArray("items");
-            store.list(target.type(), target.namespace()).stream().filter(Selector.of(request)).forEach(items::add);
+            store.list(target.type(), target.namespace()).stream()
+                    .filter(Selector.of(request))
+                    .forEach(items::add);
             return answer;
         }
     }
@@ -219,7 +233,9 @@ public final class ApiServer implements AutoCloseable {
     private Target target(Request request) {
         var segments = new ArrayList<>(request.segments());
         var namespace = "";
-        if (segments.size() > 2 && segments.getFirst().equals("namespaces") && !segments.get(2).equals("status")) {
+        if (segments.size() > 2
+                && segments.getFirst().equals("namespaces")
+                && !segments.get(2).equals("status")) {
             namespace = segments.get(1);
             segments.subList(0, 2).clear();
         }
@@ -229,7 +245,10 @@ public final class ApiServer implements AutoCloseable {
         var type = types.find(request.group(), request.version(), segments.getFirst())
                 .orElseThrow(
                         () -> new ApiException(404, "NotFound", "the server could not find the requested resource"));
-        return new Target(type, namespace, segments.size() > 1 ? segments.get(1) : "",
+        return new Target(
+                type,
+                namespace,
+                segments.size() > 1 ? segments.get(1) : "",
                 segments.size() > 2 ? segments.get(2) : "");
     }
 

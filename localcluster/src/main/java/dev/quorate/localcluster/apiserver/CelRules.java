@@ -33,10 +33,15 @@ final class CelRules {
 
     private static Cel environment(CelType self) {
         return CelFactory.plannerCelBuilder()
-                .setOptions(CelOptions.current().enableHeterogeneousNumericComparisons(true).build())
-                .setStandardMacros(CelStandardMacro.STANDARD_MACROS).addVar("self", self)
-                .addVar("oldSelf", SimpleType.DYN).addCompilerLibraries(CelExtensions.strings())
-                .addRuntimeLibraries(CelExtensions.strings()).build();
+                .setOptions(CelOptions.current()
+                        .enableHeterogeneousNumericComparisons(true)
+                        .build())
+                .setStandardMacros(CelStandardMacro.STANDARD_MACROS)
+                .addVar("self", self)
+                .addVar("oldSelf", SimpleType.DYN)
+                .addCompilerLibraries(CelExtensions.strings())
+                .addRuntimeLibraries(CelExtensions.strings())
+                .build();
     }
 
     /**
@@ -61,8 +66,8 @@ final class CelRules {
                 return Optional.empty();
             }
             if (rule.has("messageExpression")) {
-                return Optional
-                        .of(String.valueOf(program(CEL, rule.path("messageExpression").asText()).eval(variables)));
+                return Optional.of(String.valueOf(
+                        program(CEL, rule.path("messageExpression").asText()).eval(variables)));
             }
             return Optional.of(rule.path("message").asText("failed rule: " + text));
         } catch (CelEvaluationException failed) {

@@ -51,15 +51,20 @@ final class CustomSchema {
         var properties = schema.path("properties");
         if (value instanceof ObjectNode object) {
             properties.properties().stream()
-                    .filter(field -> !object.has(field.getKey()) && field.getValue().has("default"))
-                    .forEach(field -> object.set(field.getKey(), field.getValue().get("default").deepCopy()));
+                    .filter(field ->
+                            !object.has(field.getKey()) && field.getValue().has("default"))
+                    .forEach(field -> object.set(
+                            field.getKey(), field.getValue().get("default").deepCopy()));
             if (!schema.has("additionalProperties")
                     && !schema.path("x-kubernetes-preserve-unknown-fields").asBoolean()) {
-                var unknown = object.properties().stream().map(Map.Entry::getKey)
-                        .filter(name -> !properties.has(name) && !(top && SERVED_BY_API.contains(name))).toList();
+                var unknown = object.properties().stream()
+                        .map(Map.Entry::getKey)
+                        .filter(name -> !properties.has(name) && !(top && SERVED_BY_API.contains(name)))
+                        .toList();
                 object.remove(unknown);
             }
-            object.properties().stream().filter(field -> !(top && SERVED_BY_API.contains(field.getKey())))
+            object.properties().stream()
+                    .filter(field -> !(top && SERVED_BY_API.contains(field.getKey())))
                     .forEach(field -> completeFields(field.getValue(), ofField(schema, field.getKey()), false));
         } else if (value instanceof ArrayNode list) {
             list.forEach(item -> completeFields(item, schema.path("items"), false));
@@ -87,9 +92,14 @@ final class CustomSchema {
                     errors.add(join(path, name.asText()) + ": Required value");
                 }
             }
-            value.properties().stream().filter(field -> !(path.isEmpty() && SERVED_BY_API.contains(field.getKey())))
-                    .forEach(field -> validate(field.getValue(), old == null ? null : old.get(field.getKey()),
-                            ofField(schema, field.getKey()), join(path, field.getKey()), errors));
+            value.properties().stream()
+                    .filter(field -> !(path.isEmpty() && SERVED_BY_API.contains(field.getKey())))
+                    .forEach(field -> validate(
+                            field.getValue(),
+                            old == null ? null : old.get(field.getKey()),
+                            ofField(schema, field.getKey()),
+                            join(path, field.getKey()),
+                            errors));
         }
         if (value.isArray()) {
             for (int index = 0; index < value.size(); index++) {
@@ -101,8 +111,9 @@ final class CustomSchema {
             var shown = value.isContainerNode()
                     ? "Invalid value: \"" + (value.isObject() ? "object" : "array") + "\""
                     : "Invalid value: " + value;
-            rules.violation(rule, value, old).ifPresent(
-                    message -> errors.add((where.isEmpty() ? "<nil>" : where) + ": " + shown + ": " + message));
+            rules.violation(rule, value, old)
+                    .ifPresent(
+                            message -> errors.add((where.isEmpty() ? "<nil>" : where) + ": " + shown + ": " + message));
         }
     }
 
@@ -123,18 +134,28 @@ final class CustomSchema {
 
     private static void checkBounds(JsonNode value, JsonNode schema, String path, List<String> errors) {
         var shown = path + ": Invalid value: " + value + ": " + path + " in body ";
-        if (value.isNumber() && schema.has("minimum") && value.asDouble() < schema.get("minimum").asDouble()) {
-            errors.add(shown + "should be greater than or equal to " + schema.get("minimum").asLong());
+        if (value.isNumber()
+                && schema.has("minimum")
+                && value.asDouble() < schema.get("minimum").asDouble()) {
+            errors.add(shown + "should be greater than or equal to "
+                    + schema.get("minimum").asLong());
         }
-        if (value.isNumber() && schema.has("maximum") && value.asDouble() > schema.get("maximum").asDouble()) {
-            errors.add(shown + "should be less than or equal to " + schema.get("maximum").asLong());
+        if (value.isNumber()
+                && schema.has("maximum")
+                && value.asDouble() > schema.get("maximum").asDouble()) {
+            errors.add(shown + "should be less than or equal to "
+                    + schema.get("maximum").asLong());
         }
-        if (value.isTextual() && schema.has("pattern")
-                && !Pattern.compile(schema.get("pattern").asText()).matcher(value.asText()).find()) {
+        if (value.isTextual()
+                && schema.has("pattern")
+                && !Pattern.compile(schema.get("pattern").asText())
+                        .matcher(value.asText())
+                        .find()) {
             errors.add(shown + "should match '" + schema.get("pattern").asText() + "'");
         }
         if (schema.has("enum") && schema.get("enum").valueStream().noneMatch(value::equals)) {
-            var supported = schema.get("enum").valueStream().map(JsonNode::toString).toList();
+            var supported =
+                    schema.get("enum").valueStream().map(JsonNode::toString).toList();
             errors.add(path + ": Unsupported value: " + value + ": supported values: " + String.join(", ", supported));
         }
         checkSize(value.isTextual() ? value.asText().length() : -1, schema, "Length", "chars long", shown, errors);
@@ -142,12 +163,16 @@ final class CustomSchema {
         checkSize(value.isObject() ? value.size() : -1, schema, "Properties", "properties", shown, errors);
     }
 
-    private static void checkSize(int size, JsonNode schema, String bound, String unit, String shown,
-            List<String> errors) {
-        if (size >= 0 && schema.has("min" + bound) && size < schema.get("min" + bound).asInt()) {
+    private static void checkSize(
+            int size, JsonNode schema, String bound, String unit, String shown, List<String> errors) {
+        if (size >= 0
+                && schema.has("min" + bound)
+                && size < schema.get("min" + bound).asInt()) {
             errors.add(shown + "should be at least " + schema.get("min" + bound) + " " + unit);
         }
-        if (size >= 0 && schema.has("max" + bound) && size > schema.get("max" + bound).asInt()) {
+        if (size >= 0
+                && schema.has("max" + bound)
+                && size > schema.get("max" + bound).asInt()) {
             errors.add(shown + "should be at most " + schema.get("max" + bound) + " " + unit);
         }
     }
@@ -155,14 +180,20 @@ final class CustomSchema {
     private static void collectLists(JsonNode schema, String path, Map<String, List<String>> keys, List<String> sets) {
         var listType = schema.path("x-kubernetes-list-type").asText("");
         if (listType.equals("map")) {
-            keys.put(path, schema.path("x-kubernetes-list-map-keys").valueStream().map(JsonNode::asText).toList());
+            keys.put(
+                    path,
+                    schema.path("x-kubernetes-list-map-keys")
+                            .valueStream()
+                            .map(JsonNode::asText)
+                            .toList());
         } else if (listType.equals("set")) {
             sets.add(path);
         }
         if (schema.has("items")) {
             collectLists(schema.get("items"), path, keys, sets);
         }
-        schema.path("properties").properties()
+        schema.path("properties")
+                .properties()
                 .forEach(field -> collectLists(field.getValue(), join(path, field.getKey()), keys, sets));
     }
 

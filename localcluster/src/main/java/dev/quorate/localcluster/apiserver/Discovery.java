@@ -21,7 +21,10 @@ final class Discovery {
         var parts = List.of(path.substring(1).split("/"));
         return switch (parts.size() + parts.getFirst()) {
             case "1version" ->
-                Optional.of(NODES.objectNode().put("major", "1").put("minor", "34").put("gitVersion", "v1.34.0-local")
+                Optional.of(NODES.objectNode()
+                        .put("major", "1")
+                        .put("minor", "34")
+                        .put("gitVersion", "v1.34.0-local")
                         .put("platform", "linux/amd64"));
             case "1api" -> Optional.of(coreVersions());
             case "1apis" -> Optional.of(groups());
@@ -40,12 +43,15 @@ final class Discovery {
     private ObjectNode groups() {
         var answer = NODES.objectNode().put("kind", "APIGroupList").put("apiVersion", "v1");
         var list = answer.putArray("groups");
-        types.all().stream().filter(type -> !type.group().isEmpty()).map(type -> type.group() + "/" + type.version())
+        types.all().stream()
+                .filter(type -> !type.group().isEmpty())
+                .map(type -> type.group() + "/" + type.version())
                 .distinct()
                 .forEach(groupVersion -> {
                     var parts = groupVersion.split("/");
                     var group = list.addObject().put("name", parts[0]);
-                    var version = NODES.objectNode().put("groupVersion", groupVersion).put("version", parts[1]);
+                    var version =
+                            NODES.objectNode().put("groupVersion", groupVersion).put("version", parts[1]);
                     group.putArray("versions").add(version);
                     group.set("preferredVersion", version);
                 });
@@ -53,13 +59,16 @@ final class Discovery {
     }
 
     private Optional<ObjectNode> resources(String group, String version) {
-        var served = types.all().stream().filter(type -> type.group().equals(group) && type.version().equals(version))
+        var served = types.all().stream()
+                .filter(type -> type.group().equals(group) && type.version().equals(version))
                 .toList();
         if (served.isEmpty()) {
             return Optional.empty();
         }
-        var answer = NODES.objectNode().put("kind", "APIResourceList").put("apiVersion", "v1").put("groupVersion",
-                served.getFirst().apiVersion());
+        var answer = NODES.objectNode()
+                .put("kind", "APIResourceList")
+                .put("apiVersion", "v1")
+                .put("groupVersion", served.getFirst().apiVersion());
         var list = answer.putArray("resources");
         for (var type : served) {
             resource(list.addObject(), type.plural(), type);
@@ -74,9 +83,12 @@ final class Discovery {
     }
 
     private static void resource(ObjectNode entry, String name, ResourceType type) {
-        var verbs = entry.put("name", name).put("singularName", type.kind().toLowerCase(Locale.ROOT))
+        var verbs = entry.put("name", name)
+                .put("singularName", type.kind().toLowerCase(Locale.ROOT))
                 .put("namespaced", type.namespaced())
-                .put("kind", type.kind()).putArray("verbs");
-        List.of("create", "delete", "deletecollection", "get", "list", "patch", "update", "watch").forEach(verbs::add);
+                .put("kind", type.kind())
+                .putArray("verbs");
+        List.of("create", "delete", "deletecollection", "get", "list", "patch", "update", "watch")
+                .forEach(verbs::add);
     }
 }

@@ -24,9 +24,17 @@ final class Fields {
 
     private static final ObjectMapper JSON = new ObjectMapper();
     /** The server sets these, and no manager owns them. */
-    private static final Set<String> UNOWNED_METADATA = Set.of("name", "namespace", "uid", "resourceVersion",
+    private static final Set<String> UNOWNED_METADATA = Set.of(
+            "name",
+            "namespace",
+            "uid",
+            "resourceVersion",
             "generation",
-            "creationTimestamp", "managedFields", "deletionTimestamp", "deletionGracePeriodSeconds", "generateName",
+            "creationTimestamp",
+            "managedFields",
+            "deletionTimestamp",
+            "deletionGracePeriodSeconds",
+            "generateName",
             "selfLink");
 
     private Fields() {}
@@ -52,9 +60,10 @@ final class Fields {
         object.properties().forEach(field -> {
             var name = field.getKey();
             if (name.equals("metadata")) {
-                field.getValue().properties().stream().filter(inner -> !UNOWNED_METADATA.contains(inner.getKey()))
-                        .forEach(inner -> collect(inner.getValue(), List.of("f:metadata", "f:" + inner.getKey()), keys,
-                                paths));
+                field.getValue().properties().stream()
+                        .filter(inner -> !UNOWNED_METADATA.contains(inner.getKey()))
+                        .forEach(inner ->
+                                collect(inner.getValue(), List.of("f:metadata", "f:" + inner.getKey()), keys, paths));
             } else if (!name.equals("apiVersion") && !name.equals("kind")) {
                 collect(field.getValue(), List.of("f:" + name), keys, paths);
             }
@@ -72,8 +81,9 @@ final class Fields {
             for (var item : value) {
                 var itemPath = plus(path, "k:" + ListKeys.keyOf(item, listKeys.get()));
                 paths.add(plus(itemPath, ITEM));
-                item.properties().forEach(
-                        field -> collect(field.getValue(), plus(itemPath, "f:" + field.getKey()), keys, paths));
+                item.properties()
+                        .forEach(
+                                field -> collect(field.getValue(), plus(itemPath, "f:" + field.getKey()), keys, paths));
             }
         } else if (value.isArray() && keys.isSet(names)) {
             value.forEach(item -> paths.add(plus(path, "v:" + item)));
@@ -145,18 +155,24 @@ final class Fields {
     static boolean covers(Set<List<String>> set, List<String> path) {
         var prefix = path.getLast().equals(ITEM) ? path.subList(0, path.size() - 1) : path;
         return set.stream()
-                .anyMatch(other -> other.size() >= prefix.size() && other.subList(0, prefix.size()).equals(prefix));
+                .anyMatch(other -> other.size() >= prefix.size()
+                        && other.subList(0, prefix.size()).equals(prefix));
     }
 
     /** The field names of a path, without list keys. */
     static List<String> names(List<String> path) {
-        return path.stream().filter(step -> step.startsWith("f:")).map(step -> step.substring(2)).toList();
+        return path.stream()
+                .filter(step -> step.startsWith("f:"))
+                .map(step -> step.substring(2))
+                .toList();
     }
 
     private static JsonNode item(JsonNode list, String step) {
         var wanted = parse(step.substring(2));
         for (var item : list) {
-            if (step.charAt(0) == 'v' ? item.equals(wanted) : ListKeys.keyOf(item, fieldNames(wanted)).equals(wanted)) {
+            if (step.charAt(0) == 'v'
+                    ? item.equals(wanted)
+                    : ListKeys.keyOf(item, fieldNames(wanted)).equals(wanted)) {
                 return item;
             }
         }

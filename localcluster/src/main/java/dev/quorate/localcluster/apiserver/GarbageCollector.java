@@ -56,12 +56,15 @@ final class GarbageCollector implements AutoCloseable {
 
     private void collect() {
         synchronized (store) {
-            var living = store.all().stream().map(object -> object.path("metadata").path("uid").asText())
+            var living = store.all().stream()
+                    .map(object -> object.path("metadata").path("uid").asText())
                     .collect(Collectors.toSet());
             for (var object : store.all()) {
                 var owners = owners(object);
                 if (!owners.isEmpty()
-                        && owners.valueStream().noneMatch(owner -> living.contains(owner.path("uid").asText()))) {
+                        && owners.valueStream()
+                                .noneMatch(owner ->
+                                        living.contains(owner.path("uid").asText()))) {
                     delete(object);
                 }
             }
@@ -71,9 +74,13 @@ final class GarbageCollector implements AutoCloseable {
     private void delete(ObjectNode object) {
         var metadata = object.path("metadata");
         types.ofObject(object)
-                .map(type -> new Target(type, metadata.path("namespace").asText(""), metadata.path("name").asText(),
+                .map(type -> new Target(
+                        type,
+                        metadata.path("namespace").asText(""),
+                        metadata.path("name").asText(),
                         ""))
-                .filter(target -> Objects.equals(uid(store.get(target.key()).orElse(null)),
+                .filter(target -> Objects.equals(
+                        uid(store.get(target.key()).orElse(null)),
                         metadata.path("uid").asText()))
                 .ifPresent(target -> resources.delete(target, JsonNodeFactory.instance.objectNode(), false));
     }

@@ -11,25 +11,33 @@ import java.util.regex.Pattern;
 /** Behavior of specific built-in kinds: defaults, name validation, immutable fields and the grace period of Pods. */
 final class KindRules {
     private static final long DEFAULT_GRACE_SECONDS = 30;
-    private static final Pattern SUBDOMAIN = Pattern
-            .compile("[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*");
+    private static final Pattern SUBDOMAIN =
+            Pattern.compile("[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*");
     private static final Pattern SERVICE_LABEL = Pattern.compile("[a-z]([-a-z0-9]*[a-z0-9])?");
 
     private KindRules() {}
 
     static void checkName(Target target) {
         if (target.name().isEmpty()) {
-            throw ApiException.invalid(target.type(), "",
-                    "metadata.name: Required value: name or generateName is required");
+            throw ApiException.invalid(
+                    target.type(), "", "metadata.name: Required value: name or generateName is required");
         }
         boolean rbac = target.type().group().equals("rbac.authorization.k8s.io");
-        if (!rbac && (target.name().length() > 253 || !SUBDOMAIN.matcher(target.name()).matches())) {
-            throw ApiException.invalid(target.type(), target.name(), "metadata.name: Invalid value: \"" + target.name()
-                    + "\": a lowercase RFC 1123 subdomain must consist of lower case alphanumeric characters, '-' or '.'");
+        if (!rbac
+                && (target.name().length() > 253
+                        || !SUBDOMAIN.matcher(target.name()).matches())) {
+            throw ApiException.invalid(
+                    target.type(),
+                    target.name(),
+                    "metadata.name: Invalid value: \"" + target.name()
+                            + "\": a lowercase RFC 1123 subdomain must consist of lower case alphanumeric characters, '-' or '.'");
         }
         if (target.type().is("", "Service")
-                && (target.name().length() > 63 || !SERVICE_LABEL.matcher(target.name()).matches())) {
-            throw ApiException.invalid(target.type(), target.name(),
+                && (target.name().length() > 63
+                        || !SERVICE_LABEL.matcher(target.name()).matches())) {
+            throw ApiException.invalid(
+                    target.type(),
+                    target.name(),
                     "metadata.name: Invalid value: \"" + target.name()
                             + "\": a DNS-1035 label must start with an alphabetic character");
         }
@@ -65,8 +73,11 @@ final class KindRules {
             }
             case "customresourcedefinitions.apiextensions.k8s.io" -> {
                 for (var condition : List.of("NamesAccepted", "Established")) {
-                    object.withObjectProperty("status").withArrayProperty("conditions").addObject()
-                            .put("type", condition).put("status", "True");
+                    object.withObjectProperty("status")
+                            .withArrayProperty("conditions")
+                            .addObject()
+                            .put("type", condition)
+                            .put("status", "True");
                 }
             }
             default -> {
@@ -80,23 +91,31 @@ final class KindRules {
     /** Converts a Secret's {@code stringData} into {@code data}. */
     static void encodeStringData(ObjectNode object) {
         if (object.remove("stringData") instanceof ObjectNode plain) {
-            plain.properties().forEach(text -> object.withObjectProperty("data").put(text.getKey(),
-                    Base64.getEncoder().encodeToString(text.getValue().asText().getBytes(StandardCharsets.UTF_8))));
+            plain.properties()
+                    .forEach(text -> object.withObjectProperty("data")
+                            .put(
+                                    text.getKey(),
+                                    Base64.getEncoder()
+                                            .encodeToString(
+                                                    text.getValue().asText().getBytes(StandardCharsets.UTF_8))));
         }
     }
 
     /** Refuses changes of immutable fields. */
     static void checkUpdate(Target target, ObjectNode old, ObjectNode changed, Store store) {
         if (old.path("immutable").asBoolean()
-                && !(old.path("data").equals(changed.path("data")) && changed.path("immutable").asBoolean())) {
-            throw ApiException.invalid(target.type(), target.name(),
-                    "data: Forbidden: field is immutable when `immutable` is set");
+                && !(old.path("data").equals(changed.path("data"))
+                        && changed.path("immutable").asBoolean())) {
+            throw ApiException.invalid(
+                    target.type(), target.name(), "data: Forbidden: field is immutable when `immutable` is set");
         }
         if (target.type().is("", "PersistentVolumeClaim")) {
             PvcRules.checkUpdate(target, old, changed, store);
         }
         if (target.type().is("", "Pod") && !fixedPart(old.path("spec")).equals(fixedPart(changed.path("spec")))) {
-            throw ApiException.invalid(target.type(), target.name(),
+            throw ApiException.invalid(
+                    target.type(),
+                    target.name(),
                     "spec: Forbidden: pod updates may not change fields other than `spec.containers[*].image`, `spec.activeDeadlineSeconds`,"
                             + " `spec.tolerations`, `spec.terminationGracePeriodSeconds`");
         }
@@ -108,9 +127,12 @@ final class KindRules {
         }
         fixed.path("containers").forEach(container -> ((ObjectNode) container).remove("image"));
         // Set once by binding, which is a sub-resource of its own.
-        return fixed
-                .without(List.of("tolerations", "activeDeadlineSeconds", "terminationGracePeriodSeconds", "nodeName",
-                        "schedulingGates"));
+        return fixed.without(List.of(
+                "tolerations",
+                "activeDeadlineSeconds",
+                "terminationGracePeriodSeconds",
+                "nodeName",
+                "schedulingGates"));
     }
 
     /** The grace period of a deletion. Only a running Pod that is bound to a node has one. */

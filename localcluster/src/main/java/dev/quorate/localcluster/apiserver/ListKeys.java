@@ -13,14 +13,18 @@ import java.util.Optional;
  */
 record ListKeys(Map<String, List<String>> keys, List<String> sets) {
     static final ListKeys BUILT_IN = new ListKeys(
-            Map.ofEntries(Map.entry("spec.ports", List.of("port", "protocol")),
+            Map.ofEntries(
+                    Map.entry("spec.ports", List.of("port", "protocol")),
                     Map.entry("containers", List.of("name")),
                     Map.entry("initContainers", List.of("name")),
                     Map.entry("containers.ports", List.of("containerPort", "protocol")),
-                    Map.entry("env", List.of("name")), Map.entry("volumes", List.of("name")),
+                    Map.entry("env", List.of("name")),
+                    Map.entry("volumes", List.of("name")),
                     Map.entry("volumeMounts", List.of("mountPath")),
-                    Map.entry("conditions", List.of("type")), Map.entry("ownerReferences", List.of("uid")),
-                    Map.entry("imagePullSecrets", List.of("name")), Map.entry("hostAliases", List.of("ip")),
+                    Map.entry("conditions", List.of("type")),
+                    Map.entry("ownerReferences", List.of("uid")),
+                    Map.entry("imagePullSecrets", List.of("name")),
+                    Map.entry("hostAliases", List.of("ip")),
                     Map.entry("topologySpreadConstraints", List.of("topologyKey", "whenUnsatisfiable"))),
             List.of("finalizers"));
 

@@ -35,7 +35,8 @@ final class ManagedFields {
         var conflicts = new ArrayList<String>();
         for (var share : shares) {
             if (!share.owner().equals(owner)) {
-                var taken = stated.stream().filter(share.fields()::contains)
+                var taken = stated.stream()
+                        .filter(share.fields()::contains)
                         .filter(path -> !path.getLast().equals(Fields.ITEM)
                                 && !Fields.get(live, path).equals(Fields.get(applied, path)))
                         .toList();
@@ -45,8 +46,11 @@ final class ManagedFields {
             }
         }
         if (!conflicts.isEmpty() && !force) {
-            throw new ApiException(409, "Conflict", "Apply failed with " + conflicts.size() + " conflict"
-                    + (conflicts.size() == 1 ? ": " : "s: ") + String.join(", ", conflicts));
+            throw new ApiException(
+                    409,
+                    "Conflict",
+                    "Apply failed with " + conflicts.size() + " conflict" + (conflicts.size() == 1 ? ": " : "s: ")
+                            + String.join(", ", conflicts));
         }
         var result = Merge.byKeys(live, applied, keys);
         dropAbandoned(result, shares, owner, stated);
@@ -68,7 +72,8 @@ final class ManagedFields {
         var shares = read(old);
         shares.forEach(share -> share.fields().removeIf(path -> written.contains(path) || !after.contains(path)));
         if (!written.isEmpty()) {
-            var own = shares.stream().filter(share -> share.owner().equals(owner)).findFirst();
+            var own =
+                    shares.stream().filter(share -> share.owner().equals(owner)).findFirst();
             if (own.isPresent()) {
                 own.get().fields().addAll(written);
             } else {
@@ -83,11 +88,14 @@ final class ManagedFields {
         var former = Fields.newSet();
         shares.forEach(share -> (share.owner().equals(owner) ? former : others).addAll(share.fields()));
         List<List<String>> abandoned = former.descendingSet().stream()
-                .filter(path -> !Fields.covers(stated, path) && !Fields.covers(others, path)).toList();
+                .filter(path -> !Fields.covers(stated, path) && !Fields.covers(others, path))
+                .toList();
         // Remove whole items first, because an item without its keys cannot be looked up.
-        abandoned.stream().filter(path -> path.getLast().equals(Fields.ITEM))
+        abandoned.stream()
+                .filter(path -> path.getLast().equals(Fields.ITEM))
                 .forEach(path -> Fields.remove(result, path));
-        abandoned.stream().filter(path -> !path.getLast().equals(Fields.ITEM))
+        abandoned.stream()
+                .filter(path -> !path.getLast().equals(Fields.ITEM))
                 .forEach(path -> Fields.remove(result, path));
     }
 
@@ -95,7 +103,9 @@ final class ManagedFields {
         var shares = new ArrayList<Share>();
         for (var entry : object.path("metadata").path("managedFields")) {
             shares.add(new Share(
-                    new Owner(entry.path("manager").asText(), entry.path("operation").asText(),
+                    new Owner(
+                            entry.path("manager").asText(),
+                            entry.path("operation").asText(),
                             entry.path("subresource").asText("")),
                     Fields.fromFieldsV1(entry.path("fieldsV1"))));
         }
@@ -108,7 +118,8 @@ final class ManagedFields {
         for (var share : shares) {
             if (!share.fields().isEmpty()) {
                 var fields = Fields.toFieldsV1(share.fields());
-                var entry = list.addObject().put("manager", share.owner().manager())
+                var entry = list.addObject()
+                        .put("manager", share.owner().manager())
                         .put("operation", share.owner().operation())
                         .put("apiVersion", type.apiVersion())
                         .put("time", times.getOrDefault(share.owner() + "" + fields, Store.now()))
@@ -124,11 +135,16 @@ final class ManagedFields {
 
     /** An owner's time moves only when its fields do; else an apply that changes nothing would be a change. */
     private static Map<String, String> times(JsonNode old) {
-        return old.path("metadata").path("managedFields").valueStream()
+        return old.path("metadata")
+                .path("managedFields")
+                .valueStream()
                 .collect(Collectors.toMap(
-                        entry -> new Owner(entry.path("manager").asText(), entry.path("operation").asText(),
-                                entry.path("subresource").asText(""))
+                        entry -> new Owner(
+                                        entry.path("manager").asText(),
+                                        entry.path("operation").asText(),
+                                        entry.path("subresource").asText(""))
                                 + "" + entry.path("fieldsV1"),
-                        entry -> entry.path("time").asText(), (first, second) -> first));
+                        entry -> entry.path("time").asText(),
+                        (first, second) -> first));
     }
 }

@@ -64,14 +64,16 @@ final class Merge {
         return change.deepCopy();
     }
 
-    private static ArrayNode mergedItems(ArrayNode old, ArrayNode changes, List<String> path, List<String> fields,
-            ListKeys keys) {
+    private static ArrayNode mergedItems(
+            ArrayNode old, ArrayNode changes, List<String> path, List<String> fields, ListKeys keys) {
         var result = old.arrayNode();
         var open = new ArrayList<JsonNode>();
         changes.forEach(open::add);
         for (var item : old) {
             var key = ListKeys.keyOf(item, fields);
-            var change = open.stream().filter(candidate -> ListKeys.keyOf(candidate, fields).equals(key)).findFirst();
+            var change = open.stream()
+                    .filter(candidate -> ListKeys.keyOf(candidate, fields).equals(key))
+                    .findFirst();
             change.ifPresent(open::remove);
             result.add(change.isPresent() ? merged(item, change.get(), path, keys) : item);
         }

@@ -20,9 +20,15 @@ import java.util.Map;
  * @param segments the path segments after the API version
  * @param contentType without parameters; empty if the request has none
  */
-record Request(String method, String group, String version, List<String> segments, Map<String, String> query,
+record Request(
+        String method,
+        String group,
+        String version,
+        List<String> segments,
+        Map<String, String> query,
         String contentType,
-        String userAgent, String body) {
+        String userAgent,
+        String body) {
 
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final YAMLMapper YAML = new YAMLMapper();
@@ -35,9 +41,12 @@ record Request(String method, String group, String version, List<String> segment
         var headers = exchange.getRequestHeaders();
         var contentType = headers.getFirst("Content-Type");
         var userAgent = headers.getFirst("User-Agent");
-        return new Request(exchange.getRequestMethod(), core || parts.length < 2 ? "" : parts[1],
+        return new Request(
+                exchange.getRequestMethod(),
+                core || parts.length < 2 ? "" : parts[1],
                 parts.length < rest || rest < 2 ? "" : parts[rest - 1],
-                List.of(parts).subList(rest, parts.length), query(exchange.getRequestURI()),
+                List.of(parts).subList(rest, parts.length),
+                query(exchange.getRequestURI()),
                 contentType == null ? "" : contentType.split(";")[0].strip(),
                 userAgent == null ? "unknown" : userAgent.split("[/ ]")[0],
                 new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8));
@@ -80,7 +89,9 @@ record Request(String method, String group, String version, List<String> segment
 
     private static void dropNulls(JsonNode node) {
         if (node instanceof ObjectNode object) {
-            object.remove(object.properties().stream().filter(field -> field.getValue().isNull()).map(Map.Entry::getKey)
+            object.remove(object.properties().stream()
+                    .filter(field -> field.getValue().isNull())
+                    .map(Map.Entry::getKey)
                     .toList());
         }
         node.forEach(Request::dropNulls);
@@ -92,7 +103,8 @@ record Request(String method, String group, String version, List<String> segment
             for (var pair : uri.getRawQuery().split("&")) {
                 int equals = pair.indexOf('=');
                 if (equals > 0) {
-                    found.put(pair.substring(0, equals),
+                    found.put(
+                            pair.substring(0, equals),
                             URLDecoder.decode(pair.substring(equals + 1), StandardCharsets.UTF_8));
                 }
             }

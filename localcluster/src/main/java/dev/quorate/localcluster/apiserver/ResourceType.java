@@ -14,8 +14,15 @@ import org.jspecify.annotations.Nullable;
  * @param schema the schema of a custom resource; null for a built-in kind
  * @param scale the paths of the scale subresource; null if there is none
  */
-record ResourceType(String group, String version, String plural, String kind, boolean namespaced, boolean hasStatus,
-        @Nullable CustomSchema schema, ScaleSubresource.@Nullable Paths scale) {
+record ResourceType(
+        String group,
+        String version,
+        String plural,
+        String kind,
+        boolean namespaced,
+        boolean hasStatus,
+        @Nullable CustomSchema schema,
+        ScaleSubresource.@Nullable Paths scale) {
 
     String apiVersion() {
         return group.isEmpty() ? version : group + "/" + version;

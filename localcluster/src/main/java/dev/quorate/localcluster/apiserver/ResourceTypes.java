@@ -11,14 +11,14 @@ final class ResourceTypes {
     private final ConcurrentSkipListMap<String, ResourceType> types = new ConcurrentSkipListMap<>();
 
     ResourceTypes() {
-        for (var kind : new String[]{"Pod", "Service", "PersistentVolumeClaim"}) {
+        for (var kind : new String[] {"Pod", "Service", "PersistentVolumeClaim"}) {
             builtIn("", "v1", kind, true, true);
         }
-        for (var kind : new String[]{"ConfigMap", "Secret", "ServiceAccount", "Event"}) {
+        for (var kind : new String[] {"ConfigMap", "Secret", "ServiceAccount", "Event"}) {
             builtIn("", "v1", kind, true, false);
         }
         put(new ResourceType("", "v1", "endpoints", "Endpoints", true, false, null, null));
-        for (var kind : new String[]{"Node", "PersistentVolume", "Namespace"}) {
+        for (var kind : new String[] {"Node", "PersistentVolume", "Namespace"}) {
             builtIn("", "v1", kind, false, true);
         }
         builtIn("coordination.k8s.io", "v1", "Lease", true, false);
@@ -43,8 +43,11 @@ final class ResourceTypes {
 
     /** The type of an object by its apiVersion and kind. */
     Optional<ResourceType> ofObject(JsonNode object) {
-        return types.values().stream().filter(type -> type.apiVersion().equals(object.path("apiVersion").asText())
-                && type.kind().equals(object.path("kind").asText())).findFirst();
+        return types.values().stream()
+                .filter(type ->
+                        type.apiVersion().equals(object.path("apiVersion").asText())
+                                && type.kind().equals(object.path("kind").asText()))
+                .findFirst();
     }
 
     Collection<ResourceType> all() {
@@ -56,13 +59,17 @@ final class ResourceTypes {
         var spec = definition.path("spec");
         for (var version : spec.path("versions")) {
             if (version.path("served").asBoolean()) {
-                put(new ResourceType(spec.path("group").asText(), version.path("name").asText(),
+                put(new ResourceType(
+                        spec.path("group").asText(),
+                        version.path("name").asText(),
                         spec.path("names").path("plural").asText(),
-                        spec.path("names").path("kind").asText(), spec.path("scope").asText().equals("Namespaced"),
+                        spec.path("names").path("kind").asText(),
+                        spec.path("scope").asText().equals("Namespaced"),
                         version.path("subresources").has("status"),
                         new CustomSchema(version.path("schema").path("openAPIV3Schema")),
                         version.path("subresources").has("scale")
-                                ? ScaleSubresource.Paths.of(version.path("subresources").path("scale"))
+                                ? ScaleSubresource.Paths.of(
+                                        version.path("subresources").path("scale"))
                                 : null));
             }
         }

@@ -44,17 +44,20 @@ final class Resources {
     ObjectNode create(Target target, ObjectNode object, Request request) {
         var metadata = object.withObjectProperty("metadata");
         if (!metadata.has("name") && metadata.has("generateName")) {
-            metadata.put("name", metadata.get("generateName").asText()
-                    + Integer.toString(RandomGenerator.getDefault().nextInt(1_679_616, 60_466_176), 36));
+            metadata.put(
+                    "name",
+                    metadata.get("generateName").asText()
+                            + Integer.toString(RandomGenerator.getDefault().nextInt(1_679_616, 60_466_176), 36));
         }
-        var named = new Target(target.type(), target.namespace(), metadata.path("name").asText(""), "");
+        var named = new Target(
+                target.type(), target.namespace(), metadata.path("name").asText(""), "");
         synchronized (store) {
             if (store.get(named.key()).isPresent()) {
                 throw ApiException.alreadyExists(named.type(), named.name());
             }
             var created = initialize(named, object);
-            ManagedFields.update(skeleton(named), created, new Owner(request.fieldManager(), "Update", ""),
-                    named.type());
+            ManagedFields.update(
+                    skeleton(named), created, new Owner(request.fieldManager(), "Update", ""), named.type());
             return write(named, created, request);
         }
     }
@@ -63,8 +66,8 @@ final class Resources {
         synchronized (store) {
             var old = store.get(target.key()).orElseThrow(target::notFound);
             checkMetadata(target, object, old);
-            return update(target, old, object, new Owner(request.fieldManager(), "Update", target.subresource()),
-                    request);
+            return update(
+                    target, old, object, new Owner(request.fieldManager(), "Update", target.subresource()), request);
         }
     }
 
@@ -83,8 +86,12 @@ final class Resources {
                     throw new ApiException(415, "UnsupportedMediaType", "no patch of type " + request.contentType());
             };
             checkMetadata(target, changed, old);
-            return update(target, old, (ObjectNode) changed,
-                    new Owner(request.fieldManager(), "Update", target.subresource()), request);
+            return update(
+                    target,
+                    old,
+                    (ObjectNode) changed,
+                    new Owner(request.fieldManager(), "Update", target.subresource()),
+                    request);
         }
     }
 
@@ -92,7 +99,9 @@ final class Resources {
         try {
             return JsonPatch.apply(patch, old.deepCopy());
         } catch (RuntimeException failed) {
-            throw new ApiException(422, "Invalid",
+            throw new ApiException(
+                    422,
+                    "Invalid",
                     "the server rejected our request due to an error in our request: " + failed.getMessage());
         }
     }
@@ -111,7 +120,11 @@ final class Resources {
         if (old.isPresent()) {
             checkMetadata(target, applied, old.get());
             var scoped = scoped(target, applied, old.get());
-            return update(target, old.get(), ManagedFields.apply(old.get(), scoped, owner, force, target.type()), null,
+            return update(
+                    target,
+                    old.get(),
+                    ManagedFields.apply(old.get(), scoped, owner, force, target.type()),
+                    null,
                     request);
         }
         if (!target.subresource().isEmpty()) {
@@ -121,8 +134,10 @@ final class Resources {
             throw ApiException.conflict(target.type(), target.name(), "uid mismatch: the object does not exist");
         }
         applied.withObjectProperty("metadata").put("name", target.name());
-        var created = initialize(target, ManagedFields.apply(skeleton(target), without(applied, target.type().hasStatus()),
-                owner, force, target.type()));
+        var created = initialize(
+                target,
+                ManagedFields.apply(
+                        skeleton(target), without(applied, target.type().hasStatus()), owner, force, target.type()));
         return write(target, created, request);
     }
 
@@ -132,7 +147,10 @@ final class Resources {
             return without(applied, target.type().hasStatus());
         }
         var scoped = applied.objectNode();
-        scoped.set("metadata", applied.objectNode().put("name", old.path("metadata").path("name").asText()));
+        scoped.set(
+                "metadata",
+                applied.objectNode()
+                        .put("name", old.path("metadata").path("name").asText()));
         if (applied.has(STATUS)) {
             scoped.set(STATUS, applied.get(STATUS));
         }
@@ -170,24 +188,34 @@ final class Resources {
                 return old;
             }
             var marked = old.deepCopy();
-            marked.withObjectProperty("metadata").put("deletionGracePeriodSeconds", graceSeconds).put(
-                    "deletionTimestamp",
-                    Store.inSeconds(graceSeconds));
+            marked.withObjectProperty("metadata")
+                    .put("deletionGracePeriodSeconds", graceSeconds)
+                    .put("deletionTimestamp", Store.inSeconds(graceSeconds));
             return store.put(target.key(), marked);
         }
     }
 
     private static void checkPreconditions(Target target, JsonNode preconditions, ObjectNode old) {
-        checkPrecondition(target, "UID", "deleted and then recreated", preconditions.path("uid"),
+        checkPrecondition(
+                target,
+                "UID",
+                "deleted and then recreated",
+                preconditions.path("uid"),
                 old.path("metadata").path("uid"));
-        checkPrecondition(target, "ResourceVersion", "modified", preconditions.path("resourceVersion"),
+        checkPrecondition(
+                target,
+                "ResourceVersion",
+                "modified",
+                preconditions.path("resourceVersion"),
                 old.path("metadata").path("resourceVersion"));
     }
 
-    private static void checkPrecondition(Target target, String field, String suspicion, JsonNode wanted,
-            JsonNode actual) {
+    private static void checkPrecondition(
+            Target target, String field, String suspicion, JsonNode wanted, JsonNode actual) {
         if (!wanted.asText("").isEmpty() && !wanted.equals(actual)) {
-            throw ApiException.conflict(target.type(), target.name(),
+            throw ApiException.conflict(
+                    target.type(),
+                    target.name(),
                     "the " + field + " in the precondition (" + wanted.asText()
                             + ") does not match the " + field + " in record (" + actual.asText()
                             + "). The object might have been " + suspicion);
@@ -203,17 +231,21 @@ final class Resources {
         }
         for (var field : List.of("uid", "resourceVersion")) {
             var wanted = metadata.path(field).asText("");
-            if (!wanted.isEmpty() && !wanted.equals(old.path("metadata").path(field).asText())) {
-                throw ApiException.conflict(target.type(), target.name(), field.equals("uid")
-                        ? "Precondition failed: UID in precondition: " + wanted + ", UID in object meta: "
-                                + old.path("metadata").path("uid").asText()
-                        : "the object has been modified; please apply your changes to the latest version and try again");
+            if (!wanted.isEmpty()
+                    && !wanted.equals(old.path("metadata").path(field).asText())) {
+                throw ApiException.conflict(
+                        target.type(),
+                        target.name(),
+                        field.equals("uid")
+                                ? "Precondition failed: UID in precondition: " + wanted + ", UID in object meta: "
+                                        + old.path("metadata").path("uid").asText()
+                                : "the object has been modified; please apply your changes to the latest version and try again");
             }
         }
     }
 
-    private ObjectNode update(Target target, ObjectNode old, ObjectNode object, @Nullable Owner owner,
-            Request request) {
+    private ObjectNode update(
+            Target target, ObjectNode old, ObjectNode object, @Nullable Owner owner, Request request) {
         var changed = withServerFields(target, old, object);
         if (owner != null) {
             ManagedFields.update(old, changed, owner, target.type());
@@ -235,10 +267,17 @@ final class Resources {
                 changed.set(STATUS, from.get(STATUS).deepCopy());
             }
         }
-        changed.put("apiVersion", target.type().apiVersion()).put("kind", target.type().kind());
+        changed.put("apiVersion", target.type().apiVersion())
+                .put("kind", target.type().kind());
         var metadata = changed.withObjectProperty("metadata");
-        for (var field : List.of("uid", "creationTimestamp", "generation", "deletionTimestamp",
-                "deletionGracePeriodSeconds", "namespace", "name",
+        for (var field : List.of(
+                "uid",
+                "creationTimestamp",
+                "generation",
+                "deletionTimestamp",
+                "deletionGracePeriodSeconds",
+                "namespace",
+                "name",
                 "resourceVersion")) {
             var kept = old.path("metadata").get(field);
             if (kept == null) {
@@ -247,8 +286,12 @@ final class Resources {
                 metadata.set(field, kept);
             }
         }
-        metadata.set("managedFields",
-                (statusOnly ? object : changed).path("metadata").path("managedFields").isMissingNode()
+        metadata.set(
+                "managedFields",
+                (statusOnly ? object : changed)
+                                .path("metadata")
+                                .path("managedFields")
+                                .isMissingNode()
                         ? old.path("metadata").path("managedFields")
                         : object.path("metadata").path("managedFields"));
         KindRules.encodeStringData(changed);
@@ -266,7 +309,9 @@ final class Resources {
 
     /** Sets the server-owned fields of a new object. */
     private ObjectNode initialize(Target target, ObjectNode object) {
-        if (target.type().namespaced() && store.get(new Store.Key("namespaces", "", target.namespace())).isEmpty()) {
+        if (target.type().namespaced()
+                && store.get(new Store.Key("namespaces", "", target.namespace()))
+                        .isEmpty()) {
             throw new ApiException(404, "NotFound", "namespaces \"" + target.namespace() + "\" not found");
         }
         KindRules.checkName(target);
@@ -274,10 +319,12 @@ final class Resources {
         if (target.type().hasStatus()) {
             created.remove(STATUS);
         }
-        created.put("apiVersion", target.type().apiVersion()).put("kind", target.type().kind());
+        created.put("apiVersion", target.type().apiVersion())
+                .put("kind", target.type().kind());
         var metadata = created.withObjectProperty("metadata");
-        metadata.put("name", target.name()).put("uid", UUID.randomUUID().toString()).put("creationTimestamp",
-                Store.now());
+        metadata.put("name", target.name())
+                .put("uid", UUID.randomUUID().toString())
+                .put("creationTimestamp", Store.now());
         metadata.remove(List.of("resourceVersion", "deletionTimestamp", "deletionGracePeriodSeconds", "generation"));
         if (target.type().namespaced()) {
             metadata.put("namespace", target.namespace());
@@ -297,8 +344,8 @@ final class Resources {
             schema.complete(object);
             var errors = schema.errors(object, old).stream().distinct().toList();
             if (!errors.isEmpty()) {
-                throw ApiException.invalid(target.type(), target.name(),
-                        errors.size() == 1 ? errors.getFirst() : errors.toString());
+                throw ApiException.invalid(
+                        target.type(), target.name(), errors.size() == 1 ? errors.getFirst() : errors.toString());
             }
         }
     }
@@ -314,7 +361,8 @@ final class Resources {
         if (released) {
             store.remove(target.key());
         }
-        if (target.type().is("apiextensions.k8s.io", "CustomResourceDefinition") && target.subresource().isEmpty()) {
+        if (target.type().is("apiextensions.k8s.io", "CustomResourceDefinition")
+                && target.subresource().isEmpty()) {
             types.define(written);
         }
         return written;

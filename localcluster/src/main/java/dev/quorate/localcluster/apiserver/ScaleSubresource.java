@@ -10,7 +10,9 @@ final class ScaleSubresource {
     /** Where the numbers are in the object: JSON pointers; empty where there is none. */
     record Paths(String specReplicas, String statusReplicas, String labelSelector) {
         static Paths of(JsonNode scale) {
-            return new Paths(pointer(scale, "specReplicasPath"), pointer(scale, "statusReplicasPath"),
+            return new Paths(
+                    pointer(scale, "specReplicasPath"),
+                    pointer(scale, "statusReplicasPath"),
                     pointer(scale, "labelSelectorPath"));
         }
 
@@ -61,13 +63,17 @@ final class ScaleSubresource {
 
     private static ObjectNode scale(Target target, ObjectNode object) {
         var paths = paths(target);
-        var scale = JsonNodeFactory.instance.objectNode().put("apiVersion", "autoscaling/v1").put("kind", "Scale");
+        var scale = JsonNodeFactory.instance
+                .objectNode()
+                .put("apiVersion", "autoscaling/v1")
+                .put("kind", "Scale");
         var metadata = scale.putObject("metadata");
-        for (var field : new String[]{"name", "namespace", "uid", "resourceVersion", "creationTimestamp"}) {
+        for (var field : new String[] {"name", "namespace", "uid", "resourceVersion", "creationTimestamp"}) {
             metadata.set(field, object.path("metadata").path(field));
         }
         scale.putObject("spec").put("replicas", object.at(paths.specReplicas()).asInt());
-        scale.putObject("status").put("replicas", object.at(paths.statusReplicas()).asInt())
+        scale.putObject("status")
+                .put("replicas", object.at(paths.statusReplicas()).asInt())
                 .put("selector", object.at(paths.labelSelector()).asText());
         return scale;
     }

@@ -21,13 +21,20 @@ final class Selector {
         }
         for (var expression : selector.path("matchExpressions")) {
             var key = expression.path("key").asText();
-            var values = expression.path("values").valueStream().map(JsonNode::asText).toList();
-            all = all.and(switch (expression.path("operator").asText()) {
-                case "In" -> object -> values.contains(label(object, key).asText());
-                case "NotIn" -> object -> !values.contains(label(object, key).asText());
-                case "Exists" -> object -> !label(object, key).isMissingNode();
-                default -> object -> label(object, key).isMissingNode();
-            });
+            var values = expression
+                    .path("values")
+                    .valueStream()
+                    .map(JsonNode::asText)
+                    .toList();
+            all = all.and(
+                    switch (expression.path("operator").asText()) {
+                        case "In" ->
+                            object -> values.contains(label(object, key).asText());
+                        case "NotIn" ->
+                            object -> !values.contains(label(object, key).asText());
+                        case "Exists" -> object -> !label(object, key).isMissingNode();
+                        default -> object -> label(object, key).isMissingNode();
+                    });
         }
         return all;
     }
@@ -45,7 +52,8 @@ final class Selector {
         int notIn = term.indexOf(" notin (");
         if (in > 0 || notIn > 0) {
             var key = term.substring(0, Math.max(in, notIn)).strip();
-            var values = List.of(term.substring(term.indexOf('(') + 1, term.indexOf(')')).split("\\s*,\\s*"));
+            var values = List.of(
+                    term.substring(term.indexOf('(') + 1, term.indexOf(')')).split("\\s*,\\s*"));
             return in > 0
                     ? object -> values.contains(label(object, key).asText())
                     : object -> !values.contains(label(object, key).asText());
@@ -57,7 +65,8 @@ final class Selector {
             var value = term.substring(term.lastIndexOf('=') + 1).strip();
             return not
                     ? object -> !label(object, key).asText("").equals(value)
-                    : object -> !label(object, key).isMissingNode() && label(object, key).asText().equals(value);
+                    : object -> !label(object, key).isMissingNode()
+                            && label(object, key).asText().equals(value);
         }
         return term.startsWith("!")
                 ? object -> label(object, term.substring(1)).isMissingNode()

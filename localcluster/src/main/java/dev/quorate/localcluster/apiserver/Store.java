@@ -36,7 +36,11 @@ final class Store {
     }
 
     /** One write. {@code before} is null for a creation, and {@code after} for a deletion. */
-    record Change(long version, Key key, @Nullable ObjectNode before, @Nullable ObjectNode after) {}
+    record Change(
+            long version,
+            Key key,
+            @Nullable ObjectNode before,
+            @Nullable ObjectNode after) {}
 
     private final TreeMap<Key, ObjectNode> objects = new TreeMap<>();
     private final ArrayDeque<Change> history = new ArrayDeque<>();
@@ -81,7 +85,8 @@ final class Store {
     /** Restores a saved object with its resource version. */
     synchronized void restore(Key key, ObjectNode object) {
         objects.put(key, object);
-        version = Math.max(version, object.path("metadata").path("resourceVersion").asLong());
+        version = Math.max(
+                version, object.path("metadata").path("resourceVersion").asLong());
     }
 
     /** Removes an object. Watches get its last state under a new resource version. */
@@ -123,7 +128,10 @@ final class Store {
 
     /** The time after some seconds. */
     static String inSeconds(long seconds) {
-        return Instant.now().plusSeconds(seconds).truncatedTo(ChronoUnit.SECONDS).toString();
+        return Instant.now()
+                .plusSeconds(seconds)
+                .truncatedTo(ChronoUnit.SECONDS)
+                .toString();
     }
 
     private void publish(Change change) {

@@ -27,8 +27,11 @@ final class Subresources {
                 checkBudgets(pod, object);
             }
             resources.delete(pod, eviction.path("deleteOptions"), false);
-            return NODES.objectNode().put("kind", "Status").put("apiVersion", "v1").put("status", "Success").put("code",
-                    201);
+            return NODES.objectNode()
+                    .put("kind", "Status")
+                    .put("apiVersion", "v1")
+                    .put("status", "Success")
+                    .put("code", 201);
         }
     }
 
@@ -38,16 +41,25 @@ final class Subresources {
             var object = store.get(pod.key()).orElseThrow(pod::notFound).deepCopy();
             var spec = object.withObjectProperty("spec");
             if (spec.has("nodeName")) {
-                throw ApiException.conflict(pod.type(), pod.name(),
-                        "pod is already assigned to node \"" + spec.path("nodeName").asText() + "\"");
+                throw ApiException.conflict(
+                        pod.type(),
+                        pod.name(),
+                        "pod is already assigned to node \""
+                                + spec.path("nodeName").asText() + "\"");
             }
             spec.put("nodeName", binding.path("target").path("name").asText());
-            object.withObjectProperty("status").withArrayProperty("conditions").addObject().put("type", "PodScheduled")
+            object.withObjectProperty("status")
+                    .withArrayProperty("conditions")
+                    .addObject()
+                    .put("type", "PodScheduled")
                     .put("status", "True")
                     .put("lastTransitionTime", Store.now());
             store.put(pod.key(), object);
-            return NODES.objectNode().put("kind", "Status").put("apiVersion", "v1").put("status", "Success").put("code",
-                    201);
+            return NODES.objectNode()
+                    .put("kind", "Status")
+                    .put("apiVersion", "v1")
+                    .put("status", "Success")
+                    .put("code", 201);
         }
     }
 
@@ -56,12 +68,16 @@ final class Subresources {
         for (var budget : store.list(budgetType, pod.namespace())) {
             var selected = Selector.ofObject(budget.path("spec").path("selector"));
             if (selected.test(object)) {
-                var pods = store.list(pod.type(), pod.namespace()).stream().filter(selected).toList();
+                var pods = store.list(pod.type(), pod.namespace()).stream()
+                        .filter(selected)
+                        .toList();
                 long healthy = pods.stream().filter(Subresources::isReady).count();
                 long required = requiredHealthy(budget.path("spec"), pods.size());
                 boolean free = !isReady(object) && costsNothing(budget.path("spec"), healthy, required);
                 if (!free && healthy <= required) {
-                    throw new ApiException(429, "TooManyRequests",
+                    throw new ApiException(
+                            429,
+                            "TooManyRequests",
                             "Cannot evict pod as it would violate the pod's disruption budget.");
                 }
             }
@@ -94,8 +110,11 @@ final class Subresources {
     }
 
     private static boolean isReady(JsonNode pod) {
-        return !pod.path("metadata").has("deletionTimestamp") && pod.path("status").path("conditions").valueStream()
-                .anyMatch(condition -> condition.path("type").asText().equals("Ready")
-                        && condition.path("status").asText().equals("True"));
+        return !pod.path("metadata").has("deletionTimestamp")
+                && pod.path("status")
+                        .path("conditions")
+                        .valueStream()
+                        .anyMatch(condition -> condition.path("type").asText().equals("Ready")
+                                && condition.path("status").asText().equals("True"));
     }
 }

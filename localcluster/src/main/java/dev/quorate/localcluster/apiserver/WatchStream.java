@@ -46,7 +46,9 @@ final class WatchStream {
             boolean fromNow = from.isEmpty() || from.equals("0");
             queue = store.watch(fromNow ? store.version() : Long.parseLong(from));
             if (fromNow) {
-                store.list(target.type(), target.namespace()).stream().filter(this::matches).forEach(first::add);
+                store.list(target.type(), target.namespace()).stream()
+                        .filter(this::matches)
+                        .forEach(first::add);
             }
         }
         try {
@@ -66,8 +68,9 @@ final class WatchStream {
     }
 
     private void follow(BlockingQueue<Change> queue, OutputStream out) throws IOException, InterruptedException {
-        long end = System.nanoTime() + TimeUnit.MILLISECONDS
-                .toNanos(timeoutMs == 0 ? TimeUnit.SECONDS.toMillis(LONGEST_SECONDS) : timeoutMs);
+        long end = System.nanoTime()
+                + TimeUnit.MILLISECONDS.toNanos(
+                        timeoutMs == 0 ? TimeUnit.SECONDS.toMillis(LONGEST_SECONDS) : timeoutMs);
         while (System.nanoTime() < end) {
             var change = queue.poll(BOOKMARK_EVERY_MS, TimeUnit.MILLISECONDS);
             if (change != null) {
@@ -96,8 +99,10 @@ final class WatchStream {
 
     /** Reports the version up to which all changes were sent. The queue must be empty. */
     private void bookmark(BlockingQueue<Change> queue, OutputStream out) throws IOException {
-        var mark = JsonNodeFactory.instance.objectNode().put("kind", target.type().kind()).put("apiVersion",
-                target.type().apiVersion());
+        var mark = JsonNodeFactory.instance
+                .objectNode()
+                .put("kind", target.type().kind())
+                .put("apiVersion", target.type().apiVersion());
         synchronized (store) {
             if (!queue.isEmpty()) {
                 return;
@@ -112,7 +117,8 @@ final class WatchStream {
     }
 
     private boolean matches(ObjectNode object) {
-        return (target.name().isEmpty() || object.path("metadata").path("name").asText().equals(target.name()))
+        return (target.name().isEmpty()
+                        || object.path("metadata").path("name").asText().equals(target.name()))
                 && selected.test(object);
     }
 

@@ -27,22 +27,33 @@ final class ContainerProcess {
      * @param java the command that runs a JVM with the server on its class path
      * @param environment variables to add to the inherited ones
      */
-    static ContainerProcess start(List<String> java, Map<String, String> environment, Container container,
+    static ContainerProcess start(
+            List<String> java,
+            Map<String, String> environment,
+            Container container,
             String address,
             Path hosts,
             Map<String, Path> mounts,
-            Path folder) throws IOException {
+            Path folder)
+            throws IOException {
         var config = Path.of(Volumes.rewrite(CONFIG, mounts));
         if (Files.exists(config)) {
             Volumes.rewriteFile(config, mounts);
         }
         var command = new ArrayList<>(java);
-        command.addAll(List.of("-Dquorate.bind=" + address, "-Djdk.net.hosts.file=" + hosts,
-                "-Djava.io.tmpdir=" + Volumes.rewrite("/tmp", mounts), Tether.class.getName(), MAIN));
+        command.addAll(List.of(
+                "-Dquorate.bind=" + address,
+                "-Djdk.net.hosts.file=" + hosts,
+                "-Djava.io.tmpdir=" + Volumes.rewrite("/tmp", mounts),
+                Tether.class.getName(),
+                MAIN));
         var args = container.getArgs().isEmpty() ? List.of(CONFIG) : container.getArgs();
         args.forEach(arg -> command.add(Volumes.rewrite(arg, mounts)));
-        var builder = new ProcessBuilder(command).directory(folder.toFile()).redirectErrorStream(true)
-                .redirectOutput(ProcessBuilder.Redirect.appendTo(folder.resolve("log").toFile()));
+        var builder = new ProcessBuilder(command)
+                .directory(folder.toFile())
+                .redirectErrorStream(true)
+                .redirectOutput(
+                        ProcessBuilder.Redirect.appendTo(folder.resolve("log").toFile()));
         builder.environment().putAll(environment);
         return new ContainerProcess(builder.start());
     }
@@ -72,7 +83,9 @@ final class ContainerProcess {
 
     /** Waits for the process to exit, and kills it after the limit. */
     void awaitExit(long limitMs) {
-        process.onExit().completeOnTimeout(process, limitMs, TimeUnit.MILLISECONDS).join();
+        process.onExit()
+                .completeOnTimeout(process, limitMs, TimeUnit.MILLISECONDS)
+                .join();
         kill();
     }
 }

@@ -34,10 +34,15 @@ final class Environment {
     }
 
     private String value(Pod pod, ConfigMapKeySelector from) throws Volumes.MissingDependency {
-        var map = client.configMaps().inNamespace(pod.getMetadata().getNamespace()).withName(from.getName()).get();
+        var map = client.configMaps()
+                .inNamespace(pod.getMetadata().getNamespace())
+                .withName(from.getName())
+                .get();
         if (map == null || map.getData() == null || !map.getData().containsKey(from.getKey())) {
-            throw new Volumes.MissingDependency("CreateContainerConfigError", "couldn't find key " + from.getKey()
-                    + " in ConfigMap " + pod.getMetadata().getNamespace() + "/" + from.getName());
+            throw new Volumes.MissingDependency(
+                    "CreateContainerConfigError",
+                    "couldn't find key " + from.getKey() + " in ConfigMap "
+                            + pod.getMetadata().getNamespace() + "/" + from.getName());
         }
         return map.getData().get(from.getKey());
     }

@@ -36,7 +36,8 @@ final class HostsFile {
         var lines = new ArrayList<String>();
         lines.add("127.0.0.1 localhost " + ownName());
         for (var service : services) {
-            var domain = service.getMetadata().getName() + "." + service.getMetadata().getNamespace() + ".svc";
+            var domain = service.getMetadata().getName() + "."
+                    + service.getMetadata().getNamespace() + ".svc";
             pods.stream().filter(pod -> isBehind(pod, service)).forEach(pod -> {
                 var address = pod.getStatus().getPodIP();
                 lines.add(address + " " + domain + " " + domain + ".cluster.local");
@@ -58,7 +59,9 @@ final class HostsFile {
     private static boolean isBehind(Pod pod, Service service) {
         Map<String, String> selector = service.getSpec().getSelector();
         var labels = pod.getMetadata().getLabels();
-        return selector != null && !selector.isEmpty() && labels != null
+        return selector != null
+                && !selector.isEmpty()
+                && labels != null
                 && labels.entrySet().containsAll(selector.entrySet())
                 && pod.getMetadata().getNamespace().equals(service.getMetadata().getNamespace())
                 && pod.getStatus() != null
@@ -68,7 +71,8 @@ final class HostsFile {
 
     private static boolean isReady(Pod pod) {
         return pod.getStatus().getConditions().stream()
-                .anyMatch(condition -> condition.getType().equals("Ready") && condition.getStatus().equals("True"));
+                .anyMatch(condition -> condition.getType().equals("Ready")
+                        && condition.getStatus().equals("True"));
     }
 
     /** The JDK sometimes resolves the machine's own name, and uses only the hosts file for it. */

@@ -61,14 +61,31 @@ public final class Kubelet implements AutoCloseable {
      */
     public static Kubelet start(KubernetesClient client, Path folder, Images images) throws IOException {
         var kubelet = new Kubelet(client, folder.toAbsolutePath(), images);
-        client.resource(new NodeBuilder().withNewMetadata().withName(NODE).addToLabels("kubernetes.io/hostname", NODE)
-                .endMetadata().withNewStatus()
-                .addNewCondition().withType("Ready").withStatus("True").withReason("KubeletReady").endCondition()
-                .endStatus().build())
+        client.resource(new NodeBuilder()
+                        .withNewMetadata()
+                        .withName(NODE)
+                        .addToLabels("kubernetes.io/hostname", NODE)
+                        .endMetadata()
+                        .withNewStatus()
+                        .addNewCondition()
+                        .withType("Ready")
+                        .withStatus("True")
+                        .withReason("KubeletReady")
+                        .endCondition()
+                        .endStatus()
+                        .build())
                 .createOr(existing -> existing.update());
-        client.nodes().withName(NODE).editStatus(
-                registered -> new NodeBuilder(registered).withNewStatus().addNewCondition().withType("Ready")
-                        .withStatus("True").withReason("KubeletReady").endCondition().endStatus().build());
+        client.nodes()
+                .withName(NODE)
+                .editStatus(registered -> new NodeBuilder(registered)
+                        .withNewStatus()
+                        .addNewCondition()
+                        .withType("Ready")
+                        .withStatus("True")
+                        .withReason("KubeletReady")
+                        .endCondition()
+                        .endStatus()
+                        .build());
         kubelet.provisioner.define();
         kubelet.services.addEventHandler(handler(service -> kubelet.writeHosts(), service -> kubelet.writeHosts()));
         kubelet.volumeClaims.addEventHandler(handler(kubelet::grow, kubelet::reclaim));
@@ -133,18 +150,31 @@ public final class Kubelet implements AutoCloseable {
     }
 
     private void bind(Pod pod) {
-        var binding = new BindingBuilder().withNewMetadata().withName(pod.getMetadata().getName()).endMetadata()
-                .withNewTarget().withKind("Node")
-                .withName(NODE).endTarget().build();
+        var binding = new BindingBuilder()
+                .withNewMetadata()
+                .withName(pod.getMetadata().getName())
+                .endMetadata()
+                .withNewTarget()
+                .withKind("Node")
+                .withName(NODE)
+                .endTarget()
+                .build();
         boolean again = true;
         while (again && !closed) {
             try {
-                client.raw("/api/v1/namespaces/" + pod.getMetadata().getNamespace() + "/pods/"
-                        + pod.getMetadata().getName() + "/binding", "POST", binding);
+                client.raw(
+                        "/api/v1/namespaces/" + pod.getMetadata().getNamespace() + "/pods/"
+                                + pod.getMetadata().getName() + "/binding",
+                        "POST",
+                        binding);
                 again = false;
             } catch (KubernetesClientException failed) {
                 again = failed.getCode() == 0 || failed.getCode() >= HttpURLConnection.HTTP_INTERNAL_ERROR;
-                LOG.log(Level.DEBUG, "pod {0} can not be bound: {1}", pod.getMetadata().getName(), failed.getMessage());
+                LOG.log(
+                        Level.DEBUG,
+                        "pod {0} can not be bound: {1}",
+                        pod.getMetadata().getName(),
+                        failed.getMessage());
             }
         }
     }
@@ -153,7 +183,10 @@ public final class Kubelet implements AutoCloseable {
         try {
             provisioner.grow(pvc);
         } catch (KubernetesClientException changed) {
-            LOG.log(Level.DEBUG, "PVC {0} changed concurrently: {1}", pvc.getMetadata().getName(),
+            LOG.log(
+                    Level.DEBUG,
+                    "PVC {0} changed concurrently: {1}",
+                    pvc.getMetadata().getName(),
                     changed.getMessage());
         }
     }
@@ -174,8 +207,8 @@ public final class Kubelet implements AutoCloseable {
         }
     }
 
-    private static <T extends HasMetadata> ResourceEventHandler<T> handler(java.util.function.Consumer<T> seen,
-            java.util.function.Consumer<T> gone) {
+    private static <T extends HasMetadata> ResourceEventHandler<T> handler(
+            java.util.function.Consumer<T> seen, java.util.function.Consumer<T> gone) {
         return new ResourceEventHandler<>() {
             @Override
             public void onAdd(T object) {

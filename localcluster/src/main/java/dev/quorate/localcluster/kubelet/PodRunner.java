@@ -31,7 +31,12 @@ final class PodRunner {
     private static final long LONGEST_BACKOFF_MS = 30_000;
 
     /** What all pods of a node share. */
-    record Node(KubernetesClient client, PodAddresses addresses, Volumes volumes, HostsFile hosts, Images images,
+    record Node(
+            KubernetesClient client,
+            PodAddresses addresses,
+            Volumes volumes,
+            HostsFile hosts,
+            Images images,
             Path folder) {}
 
     private final Node node;
@@ -52,13 +57,17 @@ final class PodRunner {
         this.node = node;
         this.pod = pod;
         this.address = node.addresses().next();
-        this.folder = node.folder().resolve("pods")
+        this.folder = node.folder()
+                .resolve("pods")
                 .resolve(pod.getMetadata().getName() + "-" + pod.getMetadata().getUid());
     }
 
     /** Starts the runner on a platform thread, because it blocks on processes. */
     Thread start() {
-        return Thread.ofPlatform().daemon().name("pod-" + pod.getMetadata().getName()).start(this::run);
+        return Thread.ofPlatform()
+                .daemon()
+                .name("pod-" + pod.getMetadata().getName())
+                .start(this::run);
     }
 
     /** Records a state of the Pod. Responses and watch events race, so an older state is ignored. */
@@ -135,7 +144,11 @@ final class PodRunner {
             node.client().resource(pod).withGracePeriod(0).delete();
             return true;
         } catch (KubernetesClientException unanswered) {
-            LOG.log(Level.DEBUG, "Deletion of Pod {0} not confirmed: {1}", pod.getMetadata().getName(), unanswered.getMessage());
+            LOG.log(
+                    Level.DEBUG,
+                    "Deletion of Pod {0} not confirmed: {1}",
+                    pod.getMetadata().getName(),
+                    unanswered.getMessage());
             return false;
         }
     }
@@ -148,8 +161,14 @@ final class PodRunner {
                 var mounts = node.volumes().mount(pod, container, folder);
                 hasVolumes = true;
                 var environment = new Environment(node.client()).of(pod, container, address);
-                process = ContainerProcess.start(node.images().command(container), environment, container, address,
-                        node.hosts().path(), mounts, folder);
+                process = ContainerProcess.start(
+                        node.images().command(container),
+                        environment,
+                        container,
+                        address,
+                        node.hosts().path(),
+                        mounts,
+                        folder);
                 supervise(container, Objects.requireNonNull(process));
                 return true;
             } catch (Images.Missing missing) {
@@ -164,7 +183,8 @@ final class PodRunner {
     }
 
     private void reportWaiting(Container container, String reason, Exception why) throws InterruptedException {
-        report("Pending",
+        report(
+                "Pending",
                 observe(container, PodStatuses.waiting(reason, Objects.toString(why.getMessage())), false, false));
         sleep(RETRY_MS);
     }
@@ -172,10 +192,8 @@ final class PodRunner {
     private void supervise(Container container, ContainerProcess running) throws InterruptedException {
         var startedAt = PodStatuses.now();
         var startup = new Prober(container.getStartupProbe(), container, address, nowMs());
-        @Nullable
-        Prober liveness = null;
-        @Nullable
-        Prober readiness = null;
+        @Nullable Prober liveness = null;
+        @Nullable Prober readiness = null;
         while (running.isAlive() && !closed) {
             long now = nowMs();
             if (isDeleted()) {
@@ -203,7 +221,8 @@ final class PodRunner {
         if (!closed) {
             deadlineMs = Long.MAX_VALUE;
             var ended = PodStatuses.terminated(running.exitCode(), startedAt);
-            report(isDeleted() || mayRestart() ? "Running" : phase(running.exitCode()),
+            report(
+                    isDeleted() || mayRestart() ? "Running" : phase(running.exitCode()),
                     observe(container, ended, false, false));
             last = ended;
         }
@@ -230,18 +249,24 @@ final class PodRunner {
         long waitMs = restarts == 0 ? 0 : Math.min(LONGEST_BACKOFF_MS, FIRST_BACKOFF_MS << Math.min(restarts - 1, 10));
         long end = nowMs() + waitMs;
         while (nowMs() < end && !isTerminating()) {
-            report("Running", observe(container,
-                    PodStatuses.waiting("CrashLoopBackOff", "back-off " + waitMs + " ms restarting failed container"),
-                    false, false));
+            report(
+                    "Running",
+                    observe(
+                            container,
+                            PodStatuses.waiting(
+                                    "CrashLoopBackOff", "back-off " + waitMs + " ms restarting failed container"),
+                            false,
+                            false));
             sleep(RETRY_MS);
         }
         restarts++;
     }
 
-    private PodStatuses.ObservedContainer observe(Container container, ContainerState state, boolean started, boolean ready) {
+    private PodStatuses.ObservedContainer observe(
+            Container container, ContainerState state, boolean started, boolean ready) {
         var running = process;
-        return new PodStatuses.ObservedContainer(container, state, last, restarts, started, ready,
-                running == null ? "" : "process://" + running.pid());
+        return new PodStatuses.ObservedContainer(
+                container, state, last, restarts, started, ready, running == null ? "" : "process://" + running.pid());
     }
 
     /** Writes the status if it changed. A failed write is retried in the next round. */
@@ -253,18 +278,27 @@ final class PodRunner {
         }
         // The merge patch carries the UID, because other clients update the Pod concurrently and a new Pod may have its
         // name by now.
-        var patch = new PodBuilder().withNewMetadata().withUid(current.getMetadata().getUid()).endMetadata()
-                .withStatus(status).build();
+        var patch = new PodBuilder()
+                .withNewMetadata()
+                .withUid(current.getMetadata().getUid())
+                .endMetadata()
+                .withStatus(status)
+                .build();
         try {
-            update(node.client().pods().resource(current).subresource("status").patch(
-                    PatchContext.of(PatchType.JSON_MERGE),
-                    Serialization.asJson(patch)));
+            update(node.client()
+                    .pods()
+                    .resource(current)
+                    .subresource("status")
+                    .patch(PatchContext.of(PatchType.JSON_MERGE), Serialization.asJson(patch)));
         } catch (KubernetesClientException failed) {
             if (failed.getCode() == HttpURLConnection.HTTP_NOT_FOUND
                     || failed.getCode() == HttpURLConnection.HTTP_CONFLICT) {
                 closed = true; // the pod is gone
             } else {
-                LOG.log(Level.DEBUG, "status of pod {0} not written: {1}", current.getMetadata().getName(),
+                LOG.log(
+                        Level.DEBUG,
+                        "status of pod {0} not written: {1}",
+                        current.getMetadata().getName(),
                         failed.getMessage());
             }
         }

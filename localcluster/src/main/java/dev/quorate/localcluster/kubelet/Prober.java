@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
  * probe that the Pod does not define succeeds.
  */
 final class Prober {
-    private static final HttpClient HTTP = HttpClient.newBuilder().connectTimeout(Duration.ofSeconds(1)).build();
+    private static final HttpClient HTTP =
+            HttpClient.newBuilder().connectTimeout(Duration.ofSeconds(1)).build();
     private static final long EAGER_MS = 100;
 
     private final @Nullable URI uri;
@@ -35,8 +36,11 @@ final class Prober {
         this.timeout = Duration.ofSeconds(orDefault(probe == null ? null : probe.getTimeoutSeconds(), 1));
         this.failureThreshold = orDefault(probe == null ? null : probe.getFailureThreshold(), 3);
         this.startedMs = nowMs;
-        this.nextMs = nowMs + 1000L
-                * (probe == null || probe.getInitialDelaySeconds() == null ? 0 : probe.getInitialDelaySeconds());
+        this.nextMs = nowMs
+                + 1000L
+                        * (probe == null || probe.getInitialDelaySeconds() == null
+                                ? 0
+                                : probe.getInitialDelaySeconds());
         this.succeeds = uri == null;
     }
 
@@ -78,8 +82,11 @@ final class Prober {
         int port = get.getPort().getIntVal() != null
                 ? get.getPort().getIntVal()
                 : container.getPorts().stream()
-                        .filter(candidate -> Objects.equals(candidate.getName(), get.getPort().getStrVal())).findFirst()
-                        .orElseThrow().getContainerPort();
+                        .filter(candidate -> Objects.equals(
+                                candidate.getName(), get.getPort().getStrVal()))
+                        .findFirst()
+                        .orElseThrow()
+                        .getContainerPort();
         return URI.create("http://" + address + ":" + port + (get.getPath() == null ? "/" : get.getPath()));
     }
 

@@ -29,10 +29,16 @@ final class VolumeProvisioner {
 
     /** Creates the StorageClass as the default. */
     void define() {
-        client.resource(new StorageClassBuilder().withNewMetadata().withName("local")
-                .addToAnnotations("storageclass.kubernetes.io/is-default-class", "true")
-                .endMetadata().withProvisioner("quorate.dev/local").withReclaimPolicy("Delete")
-                .withVolumeBindingMode("WaitForFirstConsumer").withAllowVolumeExpansion(true).build())
+        client.resource(new StorageClassBuilder()
+                        .withNewMetadata()
+                        .withName("local")
+                        .addToAnnotations("storageclass.kubernetes.io/is-default-class", "true")
+                        .endMetadata()
+                        .withProvisioner("quorate.dev/local")
+                        .withReclaimPolicy("Delete")
+                        .withVolumeBindingMode("WaitForFirstConsumer")
+                        .withAllowVolumeExpansion(true)
+                        .build())
                 .createOr(existing -> existing.update());
     }
 
@@ -42,7 +48,10 @@ final class VolumeProvisioner {
      * @throws Volumes.NotYet if the PVC does not exist
      */
     synchronized Path bind(String namespace, String name) throws IOException, Volumes.MissingDependency {
-        var pvc = client.persistentVolumeClaims().inNamespace(namespace).withName(name).get();
+        var pvc = client.persistentVolumeClaims()
+                .inNamespace(namespace)
+                .withName(name)
+                .get();
         if (pvc == null || pvc.getMetadata().getDeletionTimestamp() != null) {
             throw new Volumes.MissingDependency("persistentvolumeclaim \"" + name + "\" not found");
         }
@@ -51,14 +60,23 @@ final class VolumeProvisioner {
             Files.createDirectories(path);
             client.resource(volume(pvc, path)).createOr(existing -> existing.update());
             // Patches, because other clients update the PVC concurrently.
-            client.resource(pvc).edit(now -> new PersistentVolumeClaimBuilder(now).editMetadata()
-                    .addToAnnotations("volume.kubernetes.io/selected-node", node).endMetadata().editSpec()
-                    .withVolumeName(volumeName(pvc)).endSpec()
-                    .build());
             client.resource(pvc)
-                    .editStatus(now -> new PersistentVolumeClaimBuilder(now).withNewStatus().withPhase("Bound")
+                    .edit(now -> new PersistentVolumeClaimBuilder(now)
+                            .editMetadata()
+                            .addToAnnotations("volume.kubernetes.io/selected-node", node)
+                            .endMetadata()
+                            .editSpec()
+                            .withVolumeName(volumeName(pvc))
+                            .endSpec()
+                            .build());
+            client.resource(pvc)
+                    .editStatus(now -> new PersistentVolumeClaimBuilder(now)
+                            .withNewStatus()
+                            .withPhase("Bound")
                             .withAccessModes(pvc.getSpec().getAccessModes())
-                            .withCapacity(pvc.getSpec().getResources().getRequests()).endStatus().build());
+                            .withCapacity(pvc.getSpec().getResources().getRequests())
+                            .endStatus()
+                            .build());
         }
         return path;
     }
@@ -67,8 +85,12 @@ final class VolumeProvisioner {
     void grow(PersistentVolumeClaim pvc) {
         var wanted = pvc.getSpec().getResources().getRequests();
         if (isBound(pvc) && !pvc.getStatus().getCapacity().equals(wanted)) {
-            client.resource(pvc).editStatus(now -> new PersistentVolumeClaimBuilder(now).editStatus()
-                    .withCapacity(wanted).endStatus().build());
+            client.resource(pvc)
+                    .editStatus(now -> new PersistentVolumeClaimBuilder(now)
+                            .editStatus()
+                            .withCapacity(wanted)
+                            .endStatus()
+                            .build());
         }
     }
 
@@ -93,18 +115,38 @@ final class VolumeProvisioner {
     }
 
     private PersistentVolume volume(PersistentVolumeClaim pvc, Path path) {
-        return new PersistentVolumeBuilder().withNewMetadata().withName(volumeName(pvc)).endMetadata().withNewSpec()
+        return new PersistentVolumeBuilder()
+                .withNewMetadata()
+                .withName(volumeName(pvc))
+                .endMetadata()
+                .withNewSpec()
                 .withCapacity(pvc.getSpec().getResources().getRequests())
                 .withAccessModes(pvc.getSpec().getAccessModes())
-                .withPersistentVolumeReclaimPolicy("Delete").withStorageClassName(pvc.getSpec().getStorageClassName())
-                .withClaimRef(new ObjectReferenceBuilder().withApiVersion("v1").withKind("PersistentVolumeClaim")
-                        .withName(pvc.getMetadata().getName()).withNamespace(pvc.getMetadata().getNamespace())
-                        .withUid(pvc.getMetadata().getUid()).build())
-                .withNewHostPath().withPath(path.toString()).endHostPath().withNewNodeAffinity().withNewRequired()
+                .withPersistentVolumeReclaimPolicy("Delete")
+                .withStorageClassName(pvc.getSpec().getStorageClassName())
+                .withClaimRef(new ObjectReferenceBuilder()
+                        .withApiVersion("v1")
+                        .withKind("PersistentVolumeClaim")
+                        .withName(pvc.getMetadata().getName())
+                        .withNamespace(pvc.getMetadata().getNamespace())
+                        .withUid(pvc.getMetadata().getUid())
+                        .build())
+                .withNewHostPath()
+                .withPath(path.toString())
+                .endHostPath()
+                .withNewNodeAffinity()
+                .withNewRequired()
                 .addNewNodeSelectorTerm()
-                .addNewMatchExpression().withKey("kubernetes.io/hostname").withOperator("In").withValues(node)
+                .addNewMatchExpression()
+                .withKey("kubernetes.io/hostname")
+                .withOperator("In")
+                .withValues(node)
                 .endMatchExpression()
-                .endNodeSelectorTerm().endRequired().endNodeAffinity().endSpec().build();
+                .endNodeSelectorTerm()
+                .endRequired()
+                .endNodeAffinity()
+                .endSpec()
+                .build();
     }
 
     private Path folder(PersistentVolumeClaim pvc) {

@@ -47,10 +47,13 @@ final class Volumes {
 
     private Path mountOne(Pod pod, VolumeMount mount, Path folder) throws IOException, MissingDependency {
         var volume = pod.getSpec().getVolumes().stream()
-                .filter(candidate -> candidate.getName().equals(mount.getName())).findFirst()
+                .filter(candidate -> candidate.getName().equals(mount.getName()))
+                .findFirst()
                 .orElseThrow(() -> new MissingDependency("pod has no volume " + mount.getName()));
         if (volume.getPersistentVolumeClaim() != null) {
-            return provisioner.bind(pod.getMetadata().getNamespace(), volume.getPersistentVolumeClaim().getClaimName());
+            return provisioner.bind(
+                    pod.getMetadata().getNamespace(),
+                    volume.getPersistentVolumeClaim().getClaimName());
         }
         Files.createDirectories(folder);
         for (var file : files(pod, volume).entrySet()) {
@@ -103,17 +106,21 @@ final class Volumes {
         return mounts.entrySet().stream()
                 .filter(mount -> value.equals(mount.getKey()) || value.startsWith(mount.getKey() + "/"))
                 .max(java.util.Comparator.comparingInt(mount -> mount.getKey().length()))
-                .map(mount -> mount.getValue() + value.substring(mount.getKey().length())).orElse(value);
+                .map(mount -> mount.getValue() + value.substring(mount.getKey().length()))
+                .orElse(value);
     }
 
     /** {@link #rewrite} for each value of a file of {@code key=value} lines, in place. */
     static void rewriteFile(Path file, Map<String, Path> mounts) throws IOException {
-        var lines = Files.readAllLines(file).stream().map(line -> {
-            int equals = line.indexOf('=');
-            return equals < 0
-                    ? line
-                    : line.substring(0, equals + 1) + rewrite(line.substring(equals + 1).strip(), mounts);
-        }).toList();
+        var lines = Files.readAllLines(file).stream()
+                .map(line -> {
+                    int equals = line.indexOf('=');
+                    return equals < 0
+                            ? line
+                            : line.substring(0, equals + 1)
+                                    + rewrite(line.substring(equals + 1).strip(), mounts);
+                })
+                .toList();
         Files.write(file, lines);
     }
 

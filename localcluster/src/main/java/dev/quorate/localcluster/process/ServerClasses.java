@@ -57,7 +57,11 @@ public final class ServerClasses {
         try {
             return isOutdated(archive) && !write(archive)
                     ? List.of()
-                    : List.of("-XX:SharedArchiveFile=" + archive, "-Xshare:auto", "-Xlog:cds=off", "-Xlog:aot=off",
+                    : List.of(
+                            "-XX:SharedArchiveFile=" + archive,
+                            "-Xshare:auto",
+                            "-Xlog:cds=off",
+                            "-Xlog:aot=off",
                             "-Dio.netty.jfr.enabled=false");
         } catch (IOException e) {
             return List.of();
@@ -81,9 +85,14 @@ public final class ServerClasses {
         var work = Files.createTempDirectory(archive.toAbsolutePath().getParent(), "archive");
         var classList = recordLoadedClasses(work);
         var written = work.resolve("classes.jsa");
-        var dump = java("-Xshare:dump", "-XX:SharedClassListFile=" + classList, "-XX:SharedArchiveFile=" + written,
-                "-cp", entries(true).collect(Collectors.joining(File.pathSeparator)))
-                .redirectOutput(work.resolve("dump.log").toFile()).start();
+        var dump = java(
+                        "-Xshare:dump",
+                        "-XX:SharedClassListFile=" + classList,
+                        "-XX:SharedArchiveFile=" + written,
+                        "-cp",
+                        entries(true).collect(Collectors.joining(File.pathSeparator)))
+                .redirectOutput(work.resolve("dump.log").toFile())
+                .start();
         if (dump.waitFor() != 0) {
             return false;
         }
@@ -98,14 +107,25 @@ public final class ServerClasses {
 
     /** Runs a single member until it is the leader, and returns the list of the classes that it loaded. */
     private static Path recordLoadedClasses(Path work) throws IOException, InterruptedException {
-        var config = Files.write(work.resolve("zoo.cfg"), List.of("dataDir=" + work.resolve("data"),
-                "clientPort=" + freePort(), "clientPortAddress=127.0.0.1", "admin.enableServer=false"));
+        var config = Files.write(
+                work.resolve("zoo.cfg"),
+                List.of(
+                        "dataDir=" + work.resolve("data"),
+                        "clientPort=" + freePort(),
+                        "clientPortAddress=127.0.0.1",
+                        "admin.enableServer=false"));
         var classList = work.resolve("classes.list");
-        var command = java("-XX:DumpLoadedClassList=" + classList, "-Dio.netty.jfr.enabled=false", "-cp", path(),
-                "dev.quorate.ensemble.Main", config.toString());
+        var command = java(
+                "-XX:DumpLoadedClassList=" + classList,
+                "-Dio.netty.jfr.enabled=false",
+                "-cp",
+                path(),
+                "dev.quorate.ensemble.Main",
+                config.toString());
         command.environment().keySet().removeIf(name -> name.startsWith("QUORATE_"));
         var member = command.start();
-        CompletableFuture.delayedExecutor(RECORDING_LIMIT_SECONDS, TimeUnit.SECONDS).execute(member::destroyForcibly);
+        CompletableFuture.delayedExecutor(RECORDING_LIMIT_SECONDS, TimeUnit.SECONDS)
+                .execute(member::destroyForcibly);
         try (var log = member.inputReader(StandardCharsets.UTF_8)) {
             if (log.lines().noneMatch(line -> line.contains("Started member"))) {
                 throw new IOException("The member that records the class list did not start");
@@ -124,8 +144,8 @@ public final class ServerClasses {
     }
 
     private static ProcessBuilder java(String... arguments) {
-        var command = new ArrayList<>(List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:+UseSerialGC"));
+        var command = new ArrayList<>(
+                List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-XX:+UseSerialGC"));
         command.addAll(List.of(arguments));
         return new ProcessBuilder(command).redirectErrorStream(true);
     }

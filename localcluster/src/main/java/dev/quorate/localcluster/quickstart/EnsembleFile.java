@@ -48,17 +48,24 @@ final class EnsembleFile {
             applied = Files.getLastModifiedTime(path);
             var text = Files.readString(path);
             var ensemble = Serialization.unmarshal(text, Ensemble.class);
-            if (ensemble == null || ensemble.getMetadata() == null || ensemble.getMetadata().getName() == null) {
+            if (ensemble == null
+                    || ensemble.getMetadata() == null
+                    || ensemble.getMetadata().getName() == null) {
                 throw new Refused(path + " holds no Ensemble with a name");
             }
-            var unknown = unknownField("spec", Serialization.unmarshal(text, Map.class).get("spec"), spec(client));
+            var unknown = unknownField(
+                    "spec", Serialization.unmarshal(text, Map.class).get("spec"), spec(client));
             if (unknown != null) {
                 throw new Refused(path + ": " + unknown);
             }
             ensemble.getMetadata().setNamespace(namespace);
-            return client.resource(ensemble).fieldManager(FIELD_MANAGER).forceConflicts().serverSideApply();
+            return client.resource(ensemble)
+                    .fieldManager(FIELD_MANAGER)
+                    .forceConflicts()
+                    .serverSideApply();
         } catch (KubernetesClientException refused) {
-            throw new Refused(Optional.ofNullable(refused.getStatus()).map(status -> status.getMessage())
+            throw new Refused(Optional.ofNullable(refused.getStatus())
+                    .map(status -> status.getMessage())
                     .orElse(String.valueOf(refused.getMessage())));
         } catch (IOException | RuntimeException unreadable) {
             throw new Refused(path + " can't be read: " + unreadable.getMessage());
@@ -66,21 +73,33 @@ final class EnsembleFile {
     }
 
     private static @Nullable JSONSchemaProps spec(KubernetesClient client) {
-        var definition = client.apiextensions().v1().customResourceDefinitions()
-                .withName(CustomResource.getCRDName(Ensemble.class)).require();
-        return definition.getSpec().getVersions().getFirst().getSchema().getOpenAPIV3Schema().getProperties()
+        var definition = client.apiextensions()
+                .v1()
+                .customResourceDefinitions()
+                .withName(CustomResource.getCRDName(Ensemble.class))
+                .require();
+        return definition
+                .getSpec()
+                .getVersions()
+                .getFirst()
+                .getSchema()
+                .getOpenAPIV3Schema()
+                .getProperties()
                 .get("spec");
     }
 
     /** Finds a field that the CRD does not define. The API server would drop it silently, while kubectl reports it. */
-    private static @Nullable String unknownField(String name, @Nullable Object value,
-            @Nullable JSONSchemaProps schema) {
+    private static @Nullable String unknownField(
+            String name, @Nullable Object value, @Nullable JSONSchemaProps schema) {
         if (schema == null || Boolean.TRUE.equals(schema.getXKubernetesPreserveUnknownFields())) {
             return null;
         }
         if (value instanceof List<?> list) {
-            return list.stream().flatMap(item -> Stream.ofNullable(unknownField(name, item,
-                    schema.getItems().getSchema()))).findFirst().orElse(null);
+            return list.stream()
+                    .flatMap(item -> Stream.ofNullable(
+                            unknownField(name, item, schema.getItems().getSchema())))
+                    .findFirst()
+                    .orElse(null);
         }
         var fields = schema.getProperties();
         if (fields == null || fields.isEmpty() || !(value instanceof Map<?, ?> map)) {

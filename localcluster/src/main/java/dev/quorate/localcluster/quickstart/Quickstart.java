@@ -1,9 +1,6 @@
 package dev.quorate.localcluster.quickstart;
 
 import dev.quorate.admin.MalformedBodyException;
-import java.util.Locale;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.quorate.crds.Condition;
 import dev.quorate.crds.Ensemble;
 import dev.quorate.crds.EnsembleStatus;
@@ -16,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
@@ -27,18 +25,27 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** The main class of {@code bin/quickstart}: runs an Ensemble on a local cluster and shows its members. */
-@Command(name = "quickstart", mixinStandardHelpOptions = true,
-        description = "Runs an Ensemble on this machine: the real operator and real servers on loopback addresses, " + "under Quorate's own imitation of Kubernetes. Edits of FILE are applied. Ctrl-C stops everything.")
+@Command(
+        name = "quickstart",
+        mixinStandardHelpOptions = true,
+        description = "Runs an Ensemble on this machine: the real operator and real servers on loopback addresses, "
+                + "under Quorate's own imitation of Kubernetes. Edits of FILE are applied. Ctrl-C stops everything.")
 public final class Quickstart implements Callable<Integer> {
     private static final long REFRESH_MS = 200;
     private static final int BAD_INPUT = 2;
 
-    @Parameters(arity = "0..1", paramLabel = "FILE", description = "an Ensemble as YAML (default: ${DEFAULT-VALUE})",
+    @Parameters(
+            arity = "0..1",
+            paramLabel = "FILE",
+            description = "an Ensemble as YAML (default: ${DEFAULT-VALUE})",
             defaultValue = "${sys:quorate.example:-docs/examples/ensemble.yaml}")
     private Path file = Path.of("");
 
-    @Option(names = "--data", paramLabel = "DIR",
-            description = "keep all objects and data in DIR and continue from there on the next start " + "(default: a temporary directory, deleted on exit)")
+    @Option(
+            names = "--data",
+            paramLabel = "DIR",
+            description = "keep all objects and data in DIR and continue from there on the next start "
+                    + "(default: a temporary directory, deleted on exit)")
     private @Nullable Path data;
 
     private final Screen screen = new Screen(System.out, isTerminal());
@@ -73,7 +80,8 @@ public final class Quickstart implements Callable<Integer> {
             System.err.println("quickstart: " + refused.getMessage());
             return BAD_INPUT;
         }
-        screen.print(file + " applied as Ensemble " + ensemble.getMetadata().getName() + "; data and logs in " + folder);
+        screen.print(
+                file + " applied as Ensemble " + ensemble.getMetadata().getName() + "; data and logs in " + folder);
         follow(cluster, source, ensemble, appliedNanos);
         return 0;
     }
@@ -97,8 +105,8 @@ public final class Quickstart implements Callable<Integer> {
             if (!summary.equals(told)) {
                 told = summary;
                 if (!summary.isEmpty()) {
-                    screen.print("%s %.1f s after the file was first applied".formatted(summary,
-                            (System.nanoTime() - appliedNanos) / 1e9));
+                    screen.print("%s %.1f s after the file was first applied"
+                            .formatted(summary, (System.nanoTime() - appliedNanos) / 1e9));
                 }
             }
         }
@@ -111,7 +119,9 @@ public final class Quickstart implements Callable<Integer> {
     private static String state(LocalCluster cluster, Ensemble applied, boolean answered) {
         var ensemble = cluster.client().resource(applied).get();
         var status = ensemble == null ? null : ensemble.getStatus();
-        if (status == null || !Objects.equals(status.observedGeneration(), ensemble.getMetadata().getGeneration())) {
+        if (status == null
+                || !Objects.equals(
+                        status.observedGeneration(), ensemble.getMetadata().getGeneration())) {
             return "";
         }
         var ready = condition(status, "Ready");
@@ -125,11 +135,15 @@ public final class Quickstart implements Callable<Integer> {
     }
 
     private static Condition condition(EnsembleStatus status, String type) {
-        return status.conditions().stream().filter(each -> each.type().equals(type)).findFirst().orElseThrow();
+        return status.conditions().stream()
+                .filter(each -> each.type().equals(type))
+                .findFirst()
+                .orElseThrow();
     }
 
     private static String howToConnect(LocalCluster cluster, EnsembleStatus status) {
-        var address = cluster.connectString(status.members().stream().map(MemberStatus::pod).toList());
+        var address = cluster.connectString(
+                status.members().stream().map(MemberStatus::pod).toList());
         return """
                 zkCli:  zkCli.sh -server %1$s
                 Java:   new ZooKeeper("%1$s", 10_000, event -> {})
@@ -139,17 +153,22 @@ public final class Quickstart implements Callable<Integer> {
 
     private static List<Pod> pods(LocalCluster cluster) {
         return cluster.client().pods().inNamespace(cluster.namespace()).list().getItems().stream()
-                .sorted(Comparator.comparing(pod -> pod.getMetadata().getName())).toList();
+                .sorted(Comparator.comparing(pod -> pod.getMetadata().getName()))
+                .toList();
     }
 
     private static Row row(LocalCluster cluster, Pod pod) {
         boolean ready = pod.getStatus().getConditions().stream()
-                .anyMatch(condition -> condition.getType().equals("Ready") && condition.getStatus().equals("True"));
+                .anyMatch(condition -> condition.getType().equals("Ready")
+                        && condition.getStatus().equals("True"));
         var name = pod.getMetadata().getName();
         try {
             var status = cluster.memberStatus(name);
-            return new Row(name, status.role().name().toLowerCase(Locale.ROOT),
-                    "0x" + Long.toHexString(status.lastLoggedZxid()), ready);
+            return new Row(
+                    name,
+                    status.role().name().toLowerCase(Locale.ROOT),
+                    "0x" + Long.toHexString(status.lastLoggedZxid()),
+                    ready);
         } catch (UncheckedIOException | IllegalStateException silent) {
             return new Row(name, pod.getMetadata().getDeletionTimestamp() == null ? "starting" : "stopping", "", ready);
         } catch (MalformedBodyException unreadable) {
@@ -168,7 +187,8 @@ public final class Quickstart implements Callable<Integer> {
         cluster.close();
         if (data == null) {
             try (var paths = Files.walk(folder)) {
-                paths.sorted(Comparator.reverseOrder()).forEach(path -> Objects.requireNonNull(path).toFile().delete());
+                paths.sorted(Comparator.reverseOrder())
+                        .forEach(path -> Objects.requireNonNull(path).toFile().delete());
             } catch (IOException failed) {
                 System.err.println("quickstart: " + folder + " is left behind: " + failed.getMessage());
             }

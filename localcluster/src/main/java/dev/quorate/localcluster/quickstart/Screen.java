@@ -34,9 +34,11 @@ final class Screen {
             return;
         }
         if (!live) {
-            rows.stream().filter(row -> shown.stream().noneMatch(old -> !row.differs(old)))
+            rows.stream()
+                    .filter(row -> shown.stream().noneMatch(old -> !row.differs(old)))
                     .forEach(row -> out.println(now() + "  " + row.line().stripTrailing()));
-            shown.stream().filter(old -> rows.stream().noneMatch(row -> row.pod().equals(old.pod())))
+            shown.stream()
+                    .filter(old -> rows.stream().noneMatch(row -> row.pod().equals(old.pod())))
                     .forEach(gone -> out.println(now() + "  " + gone.pod() + " gone"));
         }
         erase();

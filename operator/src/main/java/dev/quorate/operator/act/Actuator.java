@@ -1,20 +1,20 @@
 package dev.quorate.operator.act;
 
-import dev.quorate.admin.AdminClient;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.quorate.admin.AdminClient;
 import dev.quorate.crds.Ensemble;
+import dev.quorate.operator.desired.ClusterIdentity;
 import dev.quorate.operator.desired.Credentials;
 import dev.quorate.operator.desired.DesiredState;
-import dev.quorate.operator.desired.ClusterIdentity;
 import dev.quorate.operator.desired.Labels;
-import dev.quorate.operator.desired.ResourceNames;
 import dev.quorate.operator.desired.Owner;
+import dev.quorate.operator.desired.ResourceNames;
 import dev.quorate.operator.plan.Drift;
-import dev.quorate.operator.plan.state.VoterBudget;
 import dev.quorate.operator.plan.state.ObservedPod;
 import dev.quorate.operator.plan.state.ObservedPvc.NodeState;
 import dev.quorate.operator.plan.state.Problem.Reason;
+import dev.quorate.operator.plan.state.VoterBudget;
 import dev.quorate.operator.plan.step.Step;
 import dev.quorate.operator.plan.step.Step.SetPvcOwners.Ownership;
 import dev.quorate.operator.plan.step.Step.StartMembers.Start;
@@ -82,8 +82,8 @@ public final class Actuator {
     public boolean perform(Step step, ResourceNames names, Owner owner) {
         return switch (step) {
             case Step.Bootstrap bootstrap -> bootstrap(bootstrap, names, owner);
-            case Step.CreateCredentials credentials -> api.create(
-                    Credentials.secret(names, owner, randomSecret(), randomSecret()));
+            case Step.CreateCredentials credentials ->
+                api.create(Credentials.secret(names, owner, randomSecret(), randomSecret()));
             case Step.StartMembers start -> start(start.starts(), names, owner);
             case Step.ApplyObjects apply -> apply(apply.objects());
             case Step.LowerBudget lower -> lowerBudget(lower, names);
@@ -122,7 +122,8 @@ public final class Actuator {
         }
         for (PersistentVolumeClaim pvc : api.livePvcs(names)) {
             boolean foreign = !step.identity().equals(ClusterIdentity.of(pvc))
-                    && (ApiCalls.annotation(pvc, Labels.REMOVED) == null || belongsToInitialMember(pvc, step.identity(), names));
+                    && (ApiCalls.annotation(pvc, Labels.REMOVED) == null
+                            || belongsToInitialMember(pvc, step.identity(), names));
             if (foreign || clusterId.equals(ApiCalls.annotation(pvc, Labels.FOUNDED))) {
                 throw new StaleViewException("PVC " + pvc.getMetadata().getName() + " was not in the planner's view");
             }
@@ -134,8 +135,11 @@ public final class Actuator {
         return changed;
     }
 
-    private static boolean belongsToInitialMember(PersistentVolumeClaim pvc, ClusterIdentity identity, ResourceNames names) {
-        return identity.initialMembers().stream().map(names::pvc).anyMatch(pvc.getMetadata().getName()::equals);
+    private static boolean belongsToInitialMember(
+            PersistentVolumeClaim pvc, ClusterIdentity identity, ResourceNames names) {
+        return identity.initialMembers().stream()
+                .map(names::pvc)
+                .anyMatch(pvc.getMetadata().getName()::equals);
     }
 
     /** Starts the Pods. A rejected Pod does not block the others. */
@@ -144,9 +148,12 @@ public final class Actuator {
         boolean changed = false;
         KubernetesClientException refusal = null;
         for (Start start : starts) {
-            PersistentVolumeClaim pvc = client.persistentVolumeClaims().inNamespace(names.namespace())
-                    .withName(start.pvc()).get();
-            if (pvc == null || !pvc.getMetadata().getUid().equals(start.pvcUid())
+            PersistentVolumeClaim pvc = client.persistentVolumeClaims()
+                    .inNamespace(names.namespace())
+                    .withName(start.pvc())
+                    .get();
+            if (pvc == null
+                    || !pvc.getMetadata().getUid().equals(start.pvcUid())
                     || pvc.getMetadata().getDeletionTimestamp() != null
                     || ApiCalls.annotation(pvc, Labels.REMOVED) != null
                     || !Objects.equals(Labels.node(pvc), start.pvcNode())) {
@@ -204,7 +211,10 @@ public final class Actuator {
 
     private static boolean failIfOnlyHeldFields(boolean changed, List<String> held) {
         if (!changed && !held.isEmpty()) {
-            throw new StepRefusedException(Reason.FieldHeld, "Another writer, such as an admission policy, overrides " + String.join(", ", held) + " with a value that the operator did not set");
+            throw new StepRefusedException(
+                    Reason.FieldHeld,
+                    "Another writer, such as an admission policy, overrides " + String.join(", ", held)
+                            + " with a value that the operator did not set");
         }
         return changed;
     }
@@ -212,7 +222,8 @@ public final class Actuator {
     private boolean lowerBudget(Step.LowerBudget step, ResourceNames names) {
         members.checkVoters(step, names);
         var held = new ArrayList<String>();
-        return failIfOnlyHeldFields(patch(step.budget(), client.resource(step.budget()).get(), held), held);
+        return failIfOnlyHeldFields(
+                patch(step.budget(), client.resource(step.budget()).get(), held), held);
     }
 
     private boolean apply(HasMetadata object, List<String> held) {
@@ -229,19 +240,33 @@ public final class Actuator {
      * @param held collects the fields that still differ from the desired object
      */
     private boolean patch(HasMetadata object, @Nullable HasMetadata before, List<String> held) {
-        HasMetadata after = client.resource(object).patch(new PatchContext.Builder()
-                .withPatchType(PatchType.SERVER_SIDE_APPLY).withFieldManager(FIELD_MANAGER).withForce(true)
-                .build());
-        Drift.field(object, after).ifPresent(
-                field -> held.add(field + " of " + object.getKind() + " " + object.getMetadata().getName()));
-        return before == null || !before.getMetadata().getResourceVersion()
-                .equals(after.getMetadata().getResourceVersion());
+        HasMetadata after = client.resource(object)
+                .patch(new PatchContext.Builder()
+                        .withPatchType(PatchType.SERVER_SIDE_APPLY)
+                        .withFieldManager(FIELD_MANAGER)
+                        .withForce(true)
+                        .build());
+        Drift.field(object, after)
+                .ifPresent(field -> held.add(field + " of " + object.getKind() + " "
+                        + object.getMetadata().getName()));
+        return before == null
+                || !before.getMetadata()
+                        .getResourceVersion()
+                        .equals(after.getMetadata().getResourceVersion());
     }
 
     private boolean delete(Step.DeleteObject step, ResourceNames names) {
         HasMetadata live = switch (step.kind()) {
-            case "Pod" -> client.pods().inNamespace(names.namespace()).withName(step.name()).get();
-            case "ConfigMap" -> client.configMaps().inNamespace(names.namespace()).withName(step.name()).get();
+            case "Pod" ->
+                client.pods()
+                        .inNamespace(names.namespace())
+                        .withName(step.name())
+                        .get();
+            case "ConfigMap" ->
+                client.configMaps()
+                        .inNamespace(names.namespace())
+                        .withName(step.name())
+                        .get();
             default -> throw new IllegalStateException("No rule deletes a " + step.kind());
         };
         if (live == null || !live.getMetadata().getUid().equals(step.uid())) {
@@ -251,16 +276,23 @@ public final class Actuator {
             throw new StaleViewException("Pod " + step.name() + " may be running now");
         }
         // The resource version is a precondition of the deletion, and it implies the UID.
-        client.resource(live).lockResourceVersion(live.getMetadata().getResourceVersion()).delete();
+        client.resource(live)
+                .lockResourceVersion(live.getMetadata().getResourceVersion())
+                .delete();
         return true;
     }
 
     private boolean mayRun(Pod pod) {
         String admission = DesiredState.admission(pod);
-        return !ObservedPod.isTerminal(pod) && pod.getSpec().getNodeName() != null
-                && (admission == null || ObservedPod.hasStarted(pod)
-                        || client.configMaps().inNamespace(pod.getMetadata().getNamespace())
-                                .withName(admission).get() != null);
+        return !ObservedPod.isTerminal(pod)
+                && pod.getSpec().getNodeName() != null
+                && (admission == null
+                        || ObservedPod.hasStarted(pod)
+                        || client.configMaps()
+                                        .inNamespace(pod.getMetadata().getNamespace())
+                                        .withName(admission)
+                                        .get()
+                                != null);
     }
 
     /**
@@ -271,12 +303,20 @@ public final class Actuator {
         if (step.ensemble()) {
             ObjectNode patch = api.annotationPatch(Labels.FOUNDED, step.clusterId());
             ApiCalls.metadata(patch).put("uid", owner.uid());
-            client.resources(Ensemble.class).inNamespace(names.namespace()).withName(names.ensemble())
+            client.resources(Ensemble.class)
+                    .inNamespace(names.namespace())
+                    .withName(names.ensemble())
                     .patch(ApiCalls.merge(FIELD_MANAGER), patch.toString());
         }
         String bootstrappedPatch = api.annotationPatch(Labels.FOUNDED, "true").toString();
-        client.pods().inNamespace(names.namespace()).withLabel(Labels.ENSEMBLE, names.ensemble()).list().getItems()
-                .stream().filter(pod -> !"true".equals(ApiCalls.annotation(pod, Labels.FOUNDED)))
+        client
+                .pods()
+                .inNamespace(names.namespace())
+                .withLabel(Labels.ENSEMBLE, names.ensemble())
+                .list()
+                .getItems()
+                .stream()
+                .filter(pod -> !"true".equals(ApiCalls.annotation(pod, Labels.FOUNDED)))
                 .forEach(pod -> ApiCalls.ignoreNotFound(
                         () -> client.resource(pod).patch(ApiCalls.merge(FIELD_MANAGER), bootstrappedPatch)));
         for (String pvc : step.pvcs()) {
@@ -291,8 +331,8 @@ public final class Actuator {
             // The patch replaces the whole list, so it must fail if the list has changed since it was read.
             ApiCalls.metadata(patch).put("resourceVersion", ownership.resourceVersion());
             var owner = ownership.owner();
-            ApiCalls.metadata(patch).set("ownerReferences",
-                    mapper.valueToTree(owner == null ? List.of() : List.of(owner)));
+            ApiCalls.metadata(patch)
+                    .set("ownerReferences", mapper.valueToTree(owner == null ? List.of() : List.of(owner)));
             api.patchPvc(names, ownership.pvc(), patch);
         }
         return true;
@@ -303,8 +343,11 @@ public final class Actuator {
         members.checkFormerVoters(step, names);
         step.labelsByPod().forEach((pod, labels) -> {
             ObjectNode patch = mapper.createObjectNode();
-            labels.forEach((label, value) -> ApiCalls.metadata(patch).withObjectProperty("labels").put(label, value));
-            ApiCalls.ignoreNotFound(() -> client.pods().inNamespace(names.namespace()).withName(pod)
+            labels.forEach((label, value) ->
+                    ApiCalls.metadata(patch).withObjectProperty("labels").put(label, value));
+            ApiCalls.ignoreNotFound(() -> client.pods()
+                    .inNamespace(names.namespace())
+                    .withName(pod)
                     .patch(ApiCalls.merge(LABELS_MANAGER), patch.toString()));
         });
         return true;

@@ -4,8 +4,8 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.quorate.crds.Ensemble;
 import dev.quorate.operator.desired.Labels;
-import dev.quorate.operator.desired.ResourceNames;
 import dev.quorate.operator.desired.Owner;
+import dev.quorate.operator.desired.ResourceNames;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.client.KubernetesClient;
@@ -43,8 +43,11 @@ final class ApiCalls {
      */
     <T> T noRetries(Function<KubernetesClient, T> call) {
         var noRetries = new RequestConfigBuilder(client.getConfiguration().getRequestConfig())
-                .withRequestRetryBackoffLimit(0).build();
-        return client.adapt(NamespacedKubernetesClient.class).withRequestConfig(noRetries).call(call::apply);
+                .withRequestRetryBackoffLimit(0)
+                .build();
+        return client.adapt(NamespacedKubernetesClient.class)
+                .withRequestConfig(noRetries)
+                .call(call::apply);
     }
 
     /**
@@ -53,9 +56,12 @@ final class ApiCalls {
      * @throws StaleViewException if it was deleted or replaced, so that nothing may be started for it
      */
     Ensemble liveEnsemble(ResourceNames names, Owner owner) {
-        Ensemble ensemble = client.resources(Ensemble.class).inNamespace(names.namespace())
-                .withName(names.ensemble()).get();
-        if (ensemble == null || !ensemble.getMetadata().getUid().equals(owner.uid())
+        Ensemble ensemble = client.resources(Ensemble.class)
+                .inNamespace(names.namespace())
+                .withName(names.ensemble())
+                .get();
+        if (ensemble == null
+                || !ensemble.getMetadata().getUid().equals(owner.uid())
                 || ensemble.getMetadata().getDeletionTimestamp() != null) {
             throw new StaleViewException("Ensemble " + names.ensemble() + " was deleted");
         }
@@ -64,14 +70,22 @@ final class ApiCalls {
 
     /** Lists the live PVCs of an ensemble's current and former members. */
     List<PersistentVolumeClaim> livePvcs(ResourceNames names) {
-        return client.persistentVolumeClaims().inNamespace(names.namespace())
-                .withLabel(Labels.ENSEMBLE, names.ensemble()).list().getItems().stream()
-                .filter(pvc -> Labels.memberId(pvc, names::pvc).isPresent()).toList();
+        return client
+                .persistentVolumeClaims()
+                .inNamespace(names.namespace())
+                .withLabel(Labels.ENSEMBLE, names.ensemble())
+                .list()
+                .getItems()
+                .stream()
+                .filter(pvc -> Labels.memberId(pvc, names::pvc).isPresent())
+                .toList();
     }
 
     /** Patches a PVC and returns the result, or empty if the PVC does not exist. */
     Optional<PersistentVolumeClaim> patchPvc(ResourceNames names, String pvc, ObjectNode patch) {
-        return ignoreNotFound(() -> client.persistentVolumeClaims().inNamespace(names.namespace()).withName(pvc)
+        return ignoreNotFound(() -> client.persistentVolumeClaims()
+                .inNamespace(names.namespace())
+                .withName(pvc)
                 .patch(merge(Actuator.FIELD_MANAGER), patch.toString()));
     }
 
@@ -105,7 +119,8 @@ final class ApiCalls {
 
     /** Returns whether the API server rejected an object, so that an immediate retry would fail too. */
     static boolean isRefusal(KubernetesClientException e) {
-        return e.getCode() == HttpURLConnection.HTTP_BAD_REQUEST || e.getCode() == HttpURLConnection.HTTP_FORBIDDEN
+        return e.getCode() == HttpURLConnection.HTTP_BAD_REQUEST
+                || e.getCode() == HttpURLConnection.HTTP_FORBIDDEN
                 || e.getCode() == UNPROCESSABLE;
     }
 
@@ -118,8 +133,10 @@ final class ApiCalls {
     /** Returns a patch that sets a resource request of a PVC. */
     ObjectNode resourceRequestPatch(String resource, String quantity) {
         ObjectNode patch = mapper.createObjectNode();
-        patch.withObjectProperty("spec").withObjectProperty("resources").withObjectProperty("requests").put(resource,
-                quantity);
+        patch.withObjectProperty("spec")
+                .withObjectProperty("resources")
+                .withObjectProperty("requests")
+                .put(resource, quantity);
         return patch;
     }
 
@@ -128,7 +145,10 @@ final class ApiCalls {
     }
 
     static PatchContext merge(String manager) {
-        return new PatchContext.Builder().withPatchType(PatchType.JSON_MERGE).withFieldManager(manager).build();
+        return new PatchContext.Builder()
+                .withPatchType(PatchType.JSON_MERGE)
+                .withFieldManager(manager)
+                .build();
     }
 
     static @Nullable String annotation(HasMetadata object, String key) {

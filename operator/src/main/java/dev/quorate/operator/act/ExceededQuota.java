@@ -16,8 +16,8 @@ import java.util.regex.Pattern;
  * requested: R=N,..., used: R=N,..., limited: R=N,...}.
  */
 final class ExceededQuota {
-    private static final Pattern MESSAGE = Pattern
-            .compile("exceeded quota: [^,]+, requested: (.*), used: (.*), limited: (.*)");
+    private static final Pattern MESSAGE =
+            Pattern.compile("exceeded quota: [^,]+, requested: (.*), used: (.*), limited: (.*)");
 
     private ExceededQuota() {}
 
@@ -31,7 +31,8 @@ final class ExceededQuota {
         Map<String, BigDecimal> limited = amounts(quota.group(3));
         return amounts(quota.group(1)).entrySet().stream().allMatch(requested -> {
             String resource = requested.getKey();
-            BigDecimal usedAfterward = used.getOrDefault(resource, BigDecimal.ZERO).subtract(usage(replaced, resource))
+            BigDecimal usedAfterward = used.getOrDefault(resource, BigDecimal.ZERO)
+                    .subtract(usage(replaced, resource))
                     .add(requested.getValue());
             return usedAfterward.compareTo(limited.getOrDefault(resource, BigDecimal.ZERO)) <= 0;
         });
@@ -42,8 +43,10 @@ final class ExceededQuota {
         for (String item : list.split(",")) {
             int equals = item.indexOf('=');
             if (equals > 0) {
-                amounts.put(item.substring(0, equals).strip(),
-                        Quantity.getAmountInBytes(Quantity.parse(item.substring(equals + 1).strip())));
+                amounts.put(
+                        item.substring(0, equals).strip(),
+                        Quantity.getAmountInBytes(
+                                Quantity.parse(item.substring(equals + 1).strip())));
             }
         }
         return amounts;
@@ -60,7 +63,8 @@ final class ExceededQuota {
         }
         boolean limits = resource.startsWith("limits.");
         String name = resource.substring(resource.indexOf('.') + 1);
-        return pod.getSpec().getContainers().stream().map(container -> amount(container, limits, name))
+        return pod.getSpec().getContainers().stream()
+                .map(container -> amount(container, limits, name))
                 .reduce(BigDecimal.ZERO, BigDecimal::add);
     }
 
@@ -71,7 +75,8 @@ final class ExceededQuota {
         Map<String, Quantity> amounts = limits
                 ? container.getResources().getLimits()
                 : container.getResources().getRequests();
-        Quantity amount = Objects.requireNonNullElse(amounts, Map.<String, Quantity>of()).get(name);
+        Quantity amount =
+                Objects.requireNonNullElse(amounts, Map.<String, Quantity>of()).get(name);
         return amount == null ? BigDecimal.ZERO : Quantity.getAmountInBytes(amount);
     }
 }

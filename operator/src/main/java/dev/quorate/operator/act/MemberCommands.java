@@ -113,8 +113,8 @@ final class MemberCommands {
         if (settings.equals(fetchReport(member).settings())) {
             return false;
         }
-        awaitCommand(member, "settings",
-                admin.setSettings(address(member), token(names), new RuntimeSettings(settings)));
+        awaitCommand(
+                member, "settings", admin.setSettings(address(member), token(names), new RuntimeSettings(settings)));
         return true;
     }
 
@@ -140,8 +140,10 @@ final class MemberCommands {
         try {
             await(member, response);
         } catch (RequestRefusedException e) {
-            throw new StepRefusedException(Reason.MemberRefused,
-                    "Member " + member.id() + " refused " + command + ": " + e.response().error());
+            throw new StepRefusedException(
+                    Reason.MemberRefused,
+                    "Member " + member.id() + " refused " + command + ": "
+                            + e.response().error());
         }
     }
 
@@ -168,11 +170,14 @@ final class MemberCommands {
     }
 
     private String token(ResourceNames names) {
-        Secret secret = client.secrets().inNamespace(names.namespace()).withName(names.credentials()).get();
+        Secret secret = client.secrets()
+                .inNamespace(names.namespace())
+                .withName(names.credentials())
+                .get();
         if (secret == null || !Credentials.isComplete(secret)) {
             throw new StaleViewException("Secret " + names.credentials() + " is missing or incomplete");
         }
-        return new String(Base64.getDecoder().decode(secret.getData().get(Credentials.ADMIN_TOKEN)),
-                StandardCharsets.UTF_8);
+        return new String(
+                Base64.getDecoder().decode(secret.getData().get(Credentials.ADMIN_TOKEN)), StandardCharsets.UTF_8);
     }
 }

@@ -21,19 +21,41 @@ public final class MemberStatusMapper {
      * @param atMs the time of the poll, on the operator's monotonic clock
      */
     public static MemberReport toReport(MemberStatus status, String podUid, long atMs) {
-        return new MemberReport(atMs, podUid, status.apiVersion(), status.version(), status.clusterId(),
-                role(status.role()), status.leader(), status.epoch(), status.lastLoggedZxid(), committed(status),
-                status.founded(), status.isServing(), status.stayOutReason(), status.supportedLevel(),
-                status.settings(), quarantinedData(status.setAside()),
-                new Disk(status.diskShort(), status.writesRefused()), status.awaitsReadmission(),
+        return new MemberReport(
+                atMs,
+                podUid,
+                status.apiVersion(),
+                status.version(),
+                status.clusterId(),
+                role(status.role()),
+                status.leader(),
+                status.epoch(),
+                status.lastLoggedZxid(),
+                committed(status),
+                status.founded(),
+                status.isServing(),
+                status.stayOutReason(),
+                status.supportedLevel(),
+                status.settings(),
+                quarantinedData(status.setAside()),
+                new Disk(status.diskShort(), status.writesRefused()),
+                status.awaitsReadmission(),
                 status.treeSize() != null && status.treeSize().full());
     }
 
     private static Committed committed(MemberStatus status) {
         var change = status.change();
-        List<Integer> nextIds = change == null ? List.of() : change.stream().map(MemberStatus.Member::id).toList();
-        return new Committed(status.configVersion(), status.level(), status.highestId(), status.voters(),
-                status.observers(), change != null, nextIds);
+        List<Integer> nextIds = change == null
+                ? List.of()
+                : change.stream().map(MemberStatus.Member::id).toList();
+        return new Committed(
+                status.configVersion(),
+                status.level(),
+                status.highestId(),
+                status.voters(),
+                status.observers(),
+                change != null,
+                nextIds);
     }
 
     private static @Nullable QuarantinedData quarantinedData(MemberStatus.@Nullable Quarantine data) {

@@ -1,13 +1,13 @@
 package dev.quorate.operator.act;
 
-import dev.quorate.operator.desired.DesiredState;
 import dev.quorate.operator.desired.ClusterIdentity;
+import dev.quorate.operator.desired.DesiredState;
 import dev.quorate.operator.desired.Labels;
-import dev.quorate.operator.desired.ResourceNames;
 import dev.quorate.operator.desired.Owner;
-import dev.quorate.operator.plan.state.VoterBudget;
+import dev.quorate.operator.desired.ResourceNames;
 import dev.quorate.operator.plan.state.MemberReport;
 import dev.quorate.operator.plan.state.Problem;
+import dev.quorate.operator.plan.state.VoterBudget;
 import dev.quorate.operator.plan.step.Step;
 import dev.quorate.operator.plan.step.Step.Contact;
 import io.fabric8.kubernetes.api.model.DeleteOptionsBuilder;
@@ -43,7 +43,8 @@ final class MemberSteps {
     boolean addLearners(Step.AddLearners step, ResourceNames names, Owner owner) {
         api.liveEnsemble(names, owner);
         for (PersistentVolumeClaim pvc : api.livePvcs(names)) {
-            if (ApiCalls.annotation(pvc, Labels.REMOVED) == null && !step.identity().equals(ClusterIdentity.of(pvc))) {
+            if (ApiCalls.annotation(pvc, Labels.REMOVED) == null
+                    && !step.identity().equals(ClusterIdentity.of(pvc))) {
                 throw new StaleViewException("PVC " + pvc.getMetadata().getName() + " belongs to another cluster");
             }
         }
@@ -57,9 +58,13 @@ final class MemberSteps {
     /** Changes the membership, unless a joining member's PVC was deleted or marked as removed in the meantime. */
     boolean changeMembers(Step.ChangeMembers step, ResourceNames names) {
         for (String name : step.pvcs()) {
-            PersistentVolumeClaim pvc = api.client().persistentVolumeClaims().inNamespace(names.namespace())
-                    .withName(name).get();
-            if (pvc == null || ApiCalls.annotation(pvc, Labels.REMOVED) != null
+            PersistentVolumeClaim pvc = api.client()
+                    .persistentVolumeClaims()
+                    .inNamespace(names.namespace())
+                    .withName(name)
+                    .get();
+            if (pvc == null
+                    || ApiCalls.annotation(pvc, Labels.REMOVED) != null
                     || pvc.getMetadata().getDeletionTimestamp() != null) {
                 throw new StaleViewException("PVC " + name + " has changed");
             }
@@ -74,7 +79,8 @@ final class MemberSteps {
     void checkVoters(Step.LowerBudget step, ResourceNames names) {
         int counted = VoterBudget.voters(step.budget()).orElseThrow();
         MemberReport now = commands.fetchLeaderReport(step.leader());
-        if (now.committed().changing() || now.committed().voters().size() > counted
+        if (now.committed().changing()
+                || now.committed().voters().size() > counted
                 || labelledVoters(names).size() > counted) {
             throw new StaleViewException("There are now more voters than the lowered disruption budget would cover");
         }
@@ -90,8 +96,13 @@ final class MemberSteps {
         }
         Set<String> voters = labelledVoters(names);
         voters.addAll(step.voters());
-        HasMetadata budget = api.client().policy().v1().podDisruptionBudget().inNamespace(names.namespace())
-                .withName(names.disruptionBudget()).get();
+        HasMetadata budget = api.client()
+                .policy()
+                .v1()
+                .podDisruptionBudget()
+                .inNamespace(names.namespace())
+                .withName(names.disruptionBudget())
+                .get();
         if (VoterBudget.voters(budget).orElse(0) < voters.size()) {
             throw new StaleViewException("The disruption budget now covers too few voters");
         }
@@ -110,9 +121,18 @@ final class MemberSteps {
 
     /** Returns the names of the Pods that the disruption budget counts. */
     private Set<String> labelledVoters(ResourceNames names) {
-        return api.client().pods().inNamespace(names.namespace()).withLabel(Labels.ENSEMBLE, names.ensemble())
-                .withLabel(Labels.VOTER, "true").list().getItems().stream().map(Pod::getMetadata)
-                .filter(pod -> pod.getDeletionTimestamp() == null).map(ObjectMeta::getName)
+        return api
+                .client()
+                .pods()
+                .inNamespace(names.namespace())
+                .withLabel(Labels.ENSEMBLE, names.ensemble())
+                .withLabel(Labels.VOTER, "true")
+                .list()
+                .getItems()
+                .stream()
+                .map(Pod::getMetadata)
+                .filter(pod -> pod.getDeletionTimestamp() == null)
+                .map(ObjectMeta::getName)
                 .collect(Collectors.toCollection(TreeSet::new));
     }
 
@@ -147,16 +167,31 @@ final class MemberSteps {
             if (!ApiCalls.isRefusal(e)) {
                 throw e;
             }
-            throw new StepRefusedException(Problem.Reason.InvalidSpec, "The API server rejects the Pod that the spec defines, so " + step.pod() + " is not restarted: " + e.getStatus().getMessage() + ". Correct the spec");
+            throw new StepRefusedException(
+                    Problem.Reason.InvalidSpec,
+                    "The API server rejects the Pod that the spec defines, so " + step.pod() + " is not restarted: "
+                            + e.getStatus().getMessage() + ". Correct the spec");
         }
-        var eviction = new EvictionBuilder().withNewMetadata().withName(step.pod()).withNamespace(names.namespace())
-                .endMetadata().withDeleteOptions(new DeleteOptionsBuilder().withNewPreconditions()
-                        .withUid(step.uid()).endPreconditions().build())
+        var eviction = new EvictionBuilder()
+                .withNewMetadata()
+                .withName(step.pod())
+                .withNamespace(names.namespace())
+                .endMetadata()
+                .withDeleteOptions(new DeleteOptionsBuilder()
+                        .withNewPreconditions()
+                        .withUid(step.uid())
+                        .endPreconditions()
+                        .build())
                 .build();
-        boolean evicted = api.noRetries(client -> client.pods().inNamespace(names.namespace()).withName(step.pod())
+        boolean evicted = api.noRetries(client -> client.pods()
+                .inNamespace(names.namespace())
+                .withName(step.pod())
                 .evict(eviction));
         if (!evicted) {
-            throw new StepRefusedException(Problem.Reason.EvictionRefused, "The disruption budget does not allow the restart of " + step.pod() + " now. The restart waits until all voters are Ready");
+            throw new StepRefusedException(
+                    Problem.Reason.EvictionRefused,
+                    "The disruption budget does not allow the restart of " + step.pod()
+                            + " now. The restart waits until all voters are Ready");
         }
         return true;
     }
@@ -170,7 +205,10 @@ final class MemberSteps {
      */
     private void validateReplacement(Pod next, Pod current, ResourceNames names) {
         validate(next, current);
-        validate(DesiredState.admission(names, names.admission("next"), next.getMetadata().getName(), "next"), current);
+        validate(
+                DesiredState.admission(
+                        names, names.admission("next"), next.getMetadata().getName(), "next"),
+                current);
     }
 
     private void validate(HasMetadata object, Pod current) {
@@ -190,7 +228,9 @@ final class MemberSteps {
             return Optional.empty();
         } catch (KubernetesClientException e) {
             boolean dryRunUnsupported = message(e).contains("does not support dry run");
-            return e.getCode() == HttpURLConnection.HTTP_CONFLICT || dryRunUnsupported ? Optional.empty() : Optional.of(e);
+            return e.getCode() == HttpURLConnection.HTTP_CONFLICT || dryRunUnsupported
+                    ? Optional.empty()
+                    : Optional.of(e);
         }
     }
 
@@ -227,7 +267,8 @@ final class MemberSteps {
     private Pod requireUnreadyPod(String name, String uid, Pod next, ResourceNames names) {
         Pod pod = requirePod(names, name, uid);
         boolean ready = pod.getStatus().getConditions().stream()
-                .anyMatch(condition -> condition.getType().equals("Ready") && condition.getStatus().equals("True"));
+                .anyMatch(condition -> condition.getType().equals("Ready")
+                        && condition.getStatus().equals("True"));
         if (ready) {
             throw new StaleViewException("Pod " + name + " is Ready now");
         }
@@ -242,8 +283,13 @@ final class MemberSteps {
     }
 
     private Pod requirePod(ResourceNames names, String name, String uid) {
-        Pod pod = api.client().pods().inNamespace(names.namespace()).withName(name).get();
-        if (pod == null || !pod.getMetadata().getUid().equals(uid)
+        Pod pod = api.client()
+                .pods()
+                .inNamespace(names.namespace())
+                .withName(name)
+                .get();
+        if (pod == null
+                || !pod.getMetadata().getUid().equals(uid)
                 || pod.getMetadata().getDeletionTimestamp() != null) {
             throw new StaleViewException("Pod " + name + " was deleted or replaced");
         }
@@ -252,14 +298,18 @@ final class MemberSteps {
 
     /** The resource version is a precondition of the deletion, and it implies the UID. */
     private void delete(HasMetadata live) {
-        api.client().resource(live).lockResourceVersion(live.getMetadata().getResourceVersion()).delete();
+        api.client()
+                .resource(live)
+                .lockResourceVersion(live.getMetadata().getResourceVersion())
+                .delete();
     }
 
     /** Marks PVCs as removed, unless one belongs to a member or a reconfiguration is in progress. */
     boolean markPvcsRemoved(Step.MarkPvcsRemoved step, ResourceNames names) {
         checkNotMembers(step.ids(), step.leader());
-        step.pvcs().forEach(pvc -> api.patchPvc(names, pvc,
-                api.annotationPatch(Labels.REMOVED, step.kept() ? Labels.KEPT : Labels.TO_DELETE)));
+        step.pvcs()
+                .forEach(pvc -> api.patchPvc(
+                        names, pvc, api.annotationPatch(Labels.REMOVED, step.kept() ? Labels.KEPT : Labels.TO_DELETE)));
         return true;
     }
 
@@ -270,9 +320,13 @@ final class MemberSteps {
 
     boolean deletePvc(Step.DeletePvc step, ResourceNames names) {
         checkNotMembers(List.of(step.id()), step.leader());
-        PersistentVolumeClaim pvc = api.client().persistentVolumeClaims().inNamespace(names.namespace())
-                .withName(step.pvc()).get();
-        if (pvc == null || !pvc.getMetadata().getUid().equals(step.uid())
+        PersistentVolumeClaim pvc = api.client()
+                .persistentVolumeClaims()
+                .inNamespace(names.namespace())
+                .withName(step.pvc())
+                .get();
+        if (pvc == null
+                || !pvc.getMetadata().getUid().equals(step.uid())
                 || ApiCalls.annotation(pvc, Labels.REMOVED) == null) {
             throw new StaleViewException("PVC " + step.pvc() + " has changed");
         }
@@ -284,11 +338,16 @@ final class MemberSteps {
      * Raises a PVC's storage request. If the storage class does not allow that, the API server's reason is reported.
      */
     boolean expandPvc(Step.ExpandPvc step, ResourceNames names) {
-        PersistentVolumeClaim pvc = api.client().persistentVolumeClaims().inNamespace(names.namespace())
-                .withName(step.pvc()).get();
-        if (pvc == null || !pvc.getMetadata().getUid().equals(step.uid())
+        PersistentVolumeClaim pvc = api.client()
+                .persistentVolumeClaims()
+                .inNamespace(names.namespace())
+                .withName(step.pvc())
+                .get();
+        if (pvc == null
+                || !pvc.getMetadata().getUid().equals(step.uid())
                 || bytes(pvc.getSpec().getResources().getRequests().get("storage"))
-                        .compareTo(bytes(Quantity.parse(step.size()))) >= 0) {
+                                .compareTo(bytes(Quantity.parse(step.size())))
+                        >= 0) {
             throw new StaleViewException("PVC " + step.pvc() + " was replaced or is already expanded");
         }
         try {
@@ -298,7 +357,11 @@ final class MemberSteps {
             if (e.getCode() != HttpURLConnection.HTTP_FORBIDDEN && e.getCode() != ApiCalls.UNPROCESSABLE) {
                 throw e;
             }
-            throw new StepRefusedException(Problem.Reason.VolumeCannotGrow, "PVC " + step.pvc() + " cannot be expanded to " + step.size() + ": " + e.getStatus().getMessage() + ". Revert spec.storage.size, or set spec.storage.className to a class that allows expansion, which replaces the members one by one");
+            throw new StepRefusedException(
+                    Problem.Reason.VolumeCannotGrow,
+                    "PVC " + step.pvc() + " cannot be expanded to " + step.size() + ": "
+                            + e.getStatus().getMessage()
+                            + ". Revert spec.storage.size, or set spec.storage.className to a class that allows expansion, which replaces the members one by one");
         }
     }
 

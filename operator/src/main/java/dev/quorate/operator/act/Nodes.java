@@ -71,7 +71,11 @@ public final class Nodes {
         if (volume == null || volume.getSpec().getCsi() == null) {
             return false;
         }
-        CSIDriver driver = client.storage().v1().csiDrivers().withName(volume.getSpec().getCsi().getDriver()).get();
+        CSIDriver driver = client.storage()
+                .v1()
+                .csiDrivers()
+                .withName(volume.getSpec().getCsi().getDriver())
+                .get();
         return driver != null && !Boolean.FALSE.equals(driver.getSpec().getAttachRequired());
     }
 
@@ -103,7 +107,10 @@ public final class Nodes {
     static boolean hasStoppedDeletedPods(Node node) {
         boolean outOfService = node.getSpec() != null
                 && node.getSpec().getTaints().stream().anyMatch(taint -> OUT_OF_SERVICE.equals(taint.getKey()));
-        return outOfService || (node.getStatus() != null && node.getStatus().getConditions().stream().anyMatch(
-                condition -> condition.getType().equals("Ready") && condition.getStatus().equals("True")));
+        return outOfService
+                || (node.getStatus() != null
+                        && node.getStatus().getConditions().stream()
+                                .anyMatch(condition -> condition.getType().equals("Ready")
+                                        && condition.getStatus().equals("True")));
     }
 }

@@ -3,8 +3,8 @@ package dev.quorate.operator.act;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.quorate.operator.desired.DesiredState;
 import dev.quorate.operator.desired.Labels;
-import dev.quorate.operator.desired.ResourceNames;
 import dev.quorate.operator.desired.Owner;
+import dev.quorate.operator.desired.ResourceNames;
 import dev.quorate.operator.plan.step.Step;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import org.jspecify.annotations.Nullable;
@@ -42,7 +42,8 @@ final class PvcAnnotations {
         ApiCalls.metadata(patch).put("uid", note.pvcUid()); // The UID is a precondition.
         // The Pod is scheduled, so a PVC that is not terminating now exists at least as long as the Pod.
         boolean pvcIsLive = api.patchPvc(names, note.pvc(), patch)
-                .filter(pvc -> pvc.getMetadata().getDeletionTimestamp() == null).isPresent();
+                .filter(pvc -> pvc.getMetadata().getDeletionTimestamp() == null)
+                .isPresent();
         if (note.waiting() != null && pvcIsLive) {
             admit(note.waiting(), names);
         }
@@ -54,7 +55,10 @@ final class PvcAnnotations {
         ObjectNode patch = api.annotationPatch(Labels.ADMITTED, "true");
         ApiCalls.metadata(patch).put("uid", pod.podUid());
         try {
-            api.client().pods().inNamespace(names.namespace()).withName(pod.pod())
+            api.client()
+                    .pods()
+                    .inNamespace(names.namespace())
+                    .withName(pod.pod())
                     .patch(ApiCalls.merge(Actuator.FIELD_MANAGER), patch.toString());
         } catch (KubernetesClientException e) {
             LOG.debug("Failed to annotate Pod {} as admitted, so its start may be delayed", pod.pod(), e);
@@ -62,8 +66,15 @@ final class PvcAnnotations {
     }
 
     boolean recordInputs(Step.RecordInputs step, ResourceNames names, Owner owner) {
-        step.notes().forEach(note -> api.patchPvc(names, note.pvc(), patch(Labels.INPUTS,
-                note.inputs() == null ? null : note.inputs().text(), Labels.INPUTS_OF, owner.uid())));
+        step.notes()
+                .forEach(note -> api.patchPvc(
+                        names,
+                        note.pvc(),
+                        patch(
+                                Labels.INPUTS,
+                                note.inputs() == null ? null : note.inputs().text(),
+                                Labels.INPUTS_OF,
+                                owner.uid())));
         return true;
     }
 

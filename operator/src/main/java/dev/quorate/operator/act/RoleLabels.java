@@ -49,9 +49,14 @@ public final class RoleLabels {
     private boolean write(RoleLabelPlanner.Change change, ResourceNames names) {
         ObjectNode patch = mapper.createObjectNode();
         // The UID prevents labeling a newer Pod of the same name.
-        ApiCalls.metadata(patch).put("uid", change.uid()).withObjectProperty("labels").put(Labels.ROLE, change.role());
+        ApiCalls.metadata(patch)
+                .put("uid", change.uid())
+                .withObjectProperty("labels")
+                .put(Labels.ROLE, change.role());
         try {
-            client.pods().inNamespace(names.namespace()).withName(change.pod())
+            client.pods()
+                    .inNamespace(names.namespace())
+                    .withName(change.pod())
                     .patch(ApiCalls.merge(Actuator.LABELS_MANAGER), patch.toString());
             return true;
         } catch (KubernetesClientException e) {
@@ -66,7 +71,10 @@ public final class RoleLabels {
 
     /** A conflict means either that the Pod was replaced or that another client updated it concurrently. */
     private boolean isReplaced(RoleLabelPlanner.Change change, ResourceNames names) {
-        Pod live = client.pods().inNamespace(names.namespace()).withName(change.pod()).get();
+        Pod live = client.pods()
+                .inNamespace(names.namespace())
+                .withName(change.pod())
+                .get();
         return live == null || !live.getMetadata().getUid().equals(change.uid());
     }
 }

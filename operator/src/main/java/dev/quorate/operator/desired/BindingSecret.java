@@ -20,11 +20,26 @@ final class BindingSecret {
     static Secret secret(ResourceNames names, Owner owner) {
         String address = names.clientHost() + ":" + ServerConfig.CLIENT_PORT;
         var data = new TreeMap<String, String>();
-        Map.of("type", TYPE, "provider", "quorate", "host", names.clientHost(), "port",
-                Integer.toString(ServerConfig.CLIENT_PORT), "uri", TYPE + "://" + address, "connection-string", address)
-                .forEach((key, value) -> data.put(key,
-                        Base64.getEncoder().encodeToString(value.getBytes(StandardCharsets.UTF_8))));
-        return new SecretBuilder().withMetadata(Services.metadata(names, owner, names.binding()))
-                .withType("servicebinding.io/" + TYPE).withImmutable(true).withData(data).build();
+        Map.of(
+                        "type",
+                        TYPE,
+                        "provider",
+                        "quorate",
+                        "host",
+                        names.clientHost(),
+                        "port",
+                        Integer.toString(ServerConfig.CLIENT_PORT),
+                        "uri",
+                        TYPE + "://" + address,
+                        "connection-string",
+                        address)
+                .forEach((key, value) ->
+                        data.put(key, Base64.getEncoder().encodeToString(value.getBytes(StandardCharsets.UTF_8))));
+        return new SecretBuilder()
+                .withMetadata(Services.metadata(names, owner, names.binding()))
+                .withType("servicebinding.io/" + TYPE)
+                .withImmutable(true)
+                .withData(data)
+                .build();
     }
 }

@@ -28,13 +28,19 @@ public record ClusterIdentity(String clusterId, List<Integer> initialMembers) {
      * @param taken ids that must not be used, such as those of retained PVCs
      */
     public static ClusterIdentity ofNew(String clusterId, int voters, Set<Integer> taken) {
-        return new ClusterIdentity(clusterId, IntStream.iterate(1, id -> id + 1).filter(id -> !taken.contains(id))
-                .limit(voters).boxed().toList());
+        return new ClusterIdentity(
+                clusterId,
+                IntStream.iterate(1, id -> id + 1)
+                        .filter(id -> !taken.contains(id))
+                        .limit(voters)
+                        .boxed()
+                        .toList());
     }
 
     /** Reads the identity from a PVC's annotations. Returns null if they are missing or malformed. */
     public static @Nullable ClusterIdentity of(PersistentVolumeClaim pvc) {
-        Map<String, String> annotations = Objects.requireNonNullElse(pvc.getMetadata().getAnnotations(), Map.of());
+        Map<String, String> annotations =
+                Objects.requireNonNullElse(pvc.getMetadata().getAnnotations(), Map.of());
         String clusterId = annotations.get(Labels.CLUSTER_ID);
         String initialMembers = annotations.get(Labels.FOUNDERS);
         if (clusterId == null || initialMembers == null) {

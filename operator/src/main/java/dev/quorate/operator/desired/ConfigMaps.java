@@ -19,6 +19,8 @@ final class ConfigMaps {
         String text = ServerConfig.text(names, spec, seeds);
         return new ConfigMapBuilder()
                 .withMetadata(Services.metadata(names, owner, names.config(InputHash.ofText(text))))
-                .withImmutable(true).withData(Map.of(KEY, text)).build();
+                .withImmutable(true)
+                .withData(Map.of(KEY, text))
+                .build();
     }
 }

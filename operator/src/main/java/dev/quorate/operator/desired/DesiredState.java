@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
  * @param seeds the member ids listed in zoo.cfg: the initial members before bootstrap, and afterwards the members
  *     through which a new member finds the ensemble
  */
-public record DesiredState(ResourceNames names, Owner owner, EnsembleSpec spec, ClusterIdentity identity, List<Integer> seeds) {
+public record DesiredState(
+        ResourceNames names, Owner owner, EnsembleSpec spec, ClusterIdentity identity, List<Integer> seeds) {
     /** The name of the member's container. Admission webhooks may add other containers. */
     public static final String CONTAINER = Pods.CONTAINER;
 
@@ -40,7 +41,10 @@ public record DesiredState(ResourceNames names, Owner owner, EnsembleSpec spec, 
      * @param voters the number of voters that the budget covers
      */
     public List<HasMetadata> supportingObjects(int voters) {
-        return List.of(Services.client(names, owner), Services.leader(names, owner), Services.metrics(names, owner),
+        return List.of(
+                Services.client(names, owner),
+                Services.leader(names, owner),
+                Services.metrics(names, owner),
                 DisruptionBudgets.budget(names, owner, voters));
     }
 
@@ -61,8 +65,11 @@ public record DesiredState(ResourceNames names, Owner owner, EnsembleSpec spec, 
 
     /** Returns the PVC of a joining member. It is marked as bootstrapped from the start. */
     public PersistentVolumeClaim learnerPvc(int id) {
-        return new PersistentVolumeClaimBuilder(pvc(id)).editMetadata()
-                .addToAnnotations(Labels.FOUNDED, identity.clusterId()).endMetadata().build();
+        return new PersistentVolumeClaimBuilder(pvc(id))
+                .editMetadata()
+                .addToAnnotations(Labels.FOUNDED, identity.clusterId())
+                .endMetadata()
+                .build();
     }
 
     /**

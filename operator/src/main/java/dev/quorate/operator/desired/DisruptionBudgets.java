@@ -21,9 +21,14 @@ final class DisruptionBudgets {
         Map<String, String> selector = new TreeMap<>(Labels.selector(names));
         selector.put(Labels.VOTER, "true");
         return new PodDisruptionBudgetBuilder()
-                .withMetadata(Services.metadata(names, owner, names.disruptionBudget())).withNewSpec()
+                .withMetadata(Services.metadata(names, owner, names.disruptionBudget()))
+                .withNewSpec()
                 .withMinAvailable(new IntOrString(voters - 1))
                 .withUnhealthyPodEvictionPolicy(voters == 1 ? "AlwaysAllow" : "IfHealthyBudget")
-                .withNewSelector().withMatchLabels(selector).endSelector().endSpec().build();
+                .withNewSelector()
+                .withMatchLabels(selector)
+                .endSelector()
+                .endSpec()
+                .build();
     }
 }

@@ -18,7 +18,8 @@ public final class InputHash {
 
     private static final ObjectMapper CANONICAL = JsonMapper.builder()
             .enable(MapperFeature.SORT_PROPERTIES_ALPHABETICALLY)
-            .enable(SerializationFeature.ORDER_MAP_ENTRIES_BY_KEYS).build();
+            .enable(SerializationFeature.ORDER_MAP_ENTRIES_BY_KEYS)
+            .build();
 
     private InputHash() {}
 
@@ -28,9 +29,8 @@ public final class InputHash {
      */
     public static String of(EnsembleSpec spec) {
         try {
-            return ofText(CANONICAL.writeValueAsString(Arrays.asList(spec.image(), spec.resources(),
-                    ServerSettings.atStart(spec),
-                    spec.podTemplate())));
+            return ofText(CANONICAL.writeValueAsString(
+                    Arrays.asList(spec.image(), spec.resources(), ServerSettings.atStart(spec), spec.podTemplate())));
         } catch (JsonProcessingException e) {
             throw new IllegalStateException("Cannot serialize the spec", e);
         }

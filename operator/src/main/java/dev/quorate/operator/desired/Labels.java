@@ -51,6 +51,7 @@ public final class Labels {
 
     /** Values of {@link #REMOVED}: the PVC stays until an administrator deletes it, or the operator deletes it. */
     public static final String KEPT = "kept";
+
     public static final String TO_DELETE = "to-delete";
 
     /** Annotation on PVCs: the node on which the member's process may be running. */
@@ -121,7 +122,8 @@ public final class Labels {
      */
     public static Optional<Integer> memberId(HasMetadata object, IntFunction<String> nameOf) {
         try {
-            return Optional.ofNullable(object.getMetadata().getLabels().get(MEMBER_ID)).map(Integer::valueOf)
+            return Optional.ofNullable(object.getMetadata().getLabels().get(MEMBER_ID))
+                    .map(Integer::valueOf)
                     .filter(id -> nameOf.apply(id).equals(object.getMetadata().getName()));
         } catch (NumberFormatException e) {
             return Optional.empty();
@@ -130,14 +132,16 @@ public final class Labels {
 
     /** Returns the node on which the member's process may be running, or null if none is recorded for this PVC. */
     public static @Nullable String node(PersistentVolumeClaim pvc) {
-        Map<String, String> annotations = Objects.requireNonNullElse(pvc.getMetadata().getAnnotations(), Map.of());
+        Map<String, String> annotations =
+                Objects.requireNonNullElse(pvc.getMetadata().getAnnotations(), Map.of());
         String notedFor = annotations.get(NODE_CLAIM);
         return notedFor == null || notedFor.equals(pvc.getMetadata().getUid()) ? annotations.get(NODE) : null;
     }
 
     /** Returns {@link #selector} as a label selector string. */
     public static String selectorText(ResourceNames names) {
-        return selector(names).entrySet().stream().map(label -> label.getKey() + "=" + label.getValue())
+        return selector(names).entrySet().stream()
+                .map(label -> label.getKey() + "=" + label.getValue())
                 .collect(Collectors.joining(","));
     }
 

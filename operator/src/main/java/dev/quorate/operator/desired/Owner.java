@@ -9,14 +9,20 @@ import io.fabric8.kubernetes.api.model.OwnerReferenceBuilder;
 public record Owner(String name, String uid) {
     /** Returns a controller reference. A drain requires one, and an object can have at most one. */
     public OwnerReference reference() {
-        return new OwnerReferenceBuilder().withApiVersion(Ensemble.GROUP + "/" + Ensemble.VERSION)
-                .withKind(Ensemble.KIND).withName(name).withUid(uid).withController(true)
-                .withBlockOwnerDeletion(true).build();
+        return new OwnerReferenceBuilder()
+                .withApiVersion(Ensemble.GROUP + "/" + Ensemble.VERSION)
+                .withKind(Ensemble.KIND)
+                .withName(name)
+                .withUid(uid)
+                .withController(true)
+                .withBlockOwnerDeletion(true)
+                .build();
     }
 
     /** Whether this Ensemble is the controller of the object. */
     public boolean controls(ObjectMeta object) {
         return object.getOwnerReferences().stream()
-                .anyMatch(owner -> Boolean.TRUE.equals(owner.getController()) && owner.getUid().equals(uid));
+                .anyMatch(owner -> Boolean.TRUE.equals(owner.getController())
+                        && owner.getUid().equals(uid));
     }
 }

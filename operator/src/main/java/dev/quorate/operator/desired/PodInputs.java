@@ -21,10 +21,14 @@ import org.jspecify.annotations.Nullable;
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 @JsonInclude(JsonInclude.Include.NON_NULL)
-public record PodInputs(String image, @Nullable ResourceSpec resources, @Nullable Map<String, String> config,
+public record PodInputs(
+        String image,
+        @Nullable ResourceSpec resources,
+        @Nullable Map<String, String> config,
         @Nullable PodTemplate podTemplate) {
     private static final ObjectMapper JSON = JsonMapper.builder()
-            .enable(SerializationFeature.ORDER_MAP_ENTRIES_BY_KEYS).build();
+            .enable(SerializationFeature.ORDER_MAP_ENTRIES_BY_KEYS)
+            .build();
 
     static PodInputs of(EnsembleSpec spec) {
         return new PodInputs(spec.image(), spec.resources(), spec.config(), spec.podTemplate());
@@ -61,8 +65,19 @@ public record PodInputs(String image, @Nullable ResourceSpec resources, @Nullabl
     }
 
     private EnsembleSpec into(EnsembleSpec spec, boolean paused, @Nullable MaintenanceSpec maintenance) {
-        return new EnsembleSpec(spec.replicas(), spec.maxVoters(), image, spec.storage(), resources, config,
-                podTemplate, paused, spec.readyTimeoutSeconds(), spec.levelSettleSeconds(), spec.heal(), maintenance,
+        return new EnsembleSpec(
+                spec.replicas(),
+                spec.maxVoters(),
+                image,
+                spec.storage(),
+                resources,
+                config,
+                podTemplate,
+                paused,
+                spec.readyTimeoutSeconds(),
+                spec.levelSettleSeconds(),
+                spec.heal(),
+                maintenance,
                 spec.recovery());
     }
 }

@@ -35,26 +35,50 @@ final class PodStartGate {
     static ConfigMap configMap(ResourceNames names, String name, String pod, String podUid) {
         var labels = new TreeMap<>(Labels.common(names));
         labels.put(NOT_IN_BACKUPS, "true");
-        return new ConfigMapBuilder().withNewMetadata().withName(name).withNamespace(names.namespace())
-                .withLabels(labels).addNewOwnerReference().withApiVersion("v1").withKind("Pod").withName(pod)
-                .withUid(podUid).endOwnerReference().endMetadata().withData(Map.of(KEY, "true")).withImmutable(true)
+        return new ConfigMapBuilder()
+                .withNewMetadata()
+                .withName(name)
+                .withNamespace(names.namespace())
+                .withLabels(labels)
+                .addNewOwnerReference()
+                .withApiVersion("v1")
+                .withKind("Pod")
+                .withName(pod)
+                .withUid(podUid)
+                .endOwnerReference()
+                .endMetadata()
+                .withData(Map.of(KEY, "true"))
+                .withImmutable(true)
                 .build();
     }
 
     /** Adds the gate to a Pod. The ConfigMap's name must never have been used before. */
     static Pod addTo(Pod pod, String configMap) {
-        EnvVar variable = new EnvVarBuilder().withName(VARIABLE).withNewValueFrom()
-                .withNewConfigMapKeyRef(KEY, configMap, false).endValueFrom().build();
-        return new PodBuilder(pod).editSpec().editFirstContainer()
-                .removeMatchingFromEnv(other -> VARIABLE.equals(other.getName())).addToEnv(variable).endContainer()
-                .endSpec().build();
+        EnvVar variable = new EnvVarBuilder()
+                .withName(VARIABLE)
+                .withNewValueFrom()
+                .withNewConfigMapKeyRef(KEY, configMap, false)
+                .endValueFrom()
+                .build();
+        return new PodBuilder(pod)
+                .editSpec()
+                .editFirstContainer()
+                .removeMatchingFromEnv(other -> VARIABLE.equals(other.getName()))
+                .addToEnv(variable)
+                .endContainer()
+                .endSpec()
+                .build();
     }
 
     /** Searches all containers, because admission webhooks may add their own. */
     static Optional<String> configMap(Pod pod) {
-        return pod.getSpec().getContainers().stream().flatMap(container -> container.getEnv().stream())
-                .filter(env -> env.getName().equals(VARIABLE)).map(EnvVar::getValueFrom).filter(Objects::nonNull)
-                .flatMap(source -> Stream.ofNullable(source.getConfigMapKeyRef())).map(ConfigMapKeySelector::getName)
+        return pod.getSpec().getContainers().stream()
+                .flatMap(container -> container.getEnv().stream())
+                .filter(env -> env.getName().equals(VARIABLE))
+                .map(EnvVar::getValueFrom)
+                .filter(Objects::nonNull)
+                .flatMap(source -> Stream.ofNullable(source.getConfigMapKeyRef()))
+                .map(ConfigMapKeySelector::getName)
                 .findFirst();
     }
 }

@@ -58,8 +58,8 @@ final class Pods {
      * Requests that apply if the spec sets none. Without a CPU request, a member on a busy node may stall for seconds
      * and be considered dead. Without a memory request, it is the first to be evicted.
      */
-    private static final Map<String, Quantity> DEFAULT_REQUESTS = Map.of("cpu", new Quantity("100m"), "memory",
-            new Quantity("256Mi"));
+    private static final Map<String, Quantity> DEFAULT_REQUESTS =
+            Map.of("cpu", new Quantity("100m"), "memory", new Quantity("256Mi"));
 
     /**
      * The lowest default memory limit. The heap is a fraction of the limit, and without one it would be a fraction of
@@ -73,26 +73,43 @@ final class Pods {
         ResourceNames names = desired.names();
         EnsembleSpec spec = desired.spec();
         PodTemplate template = Objects.requireNonNullElse(spec.podTemplate(), PodTemplate.empty());
-        return new PodBuilder().withNewMetadata().withName(names.pod(id)).withNamespace(names.namespace())
-                .withLabels(labels(names, template, id)).withAnnotations(annotations(spec, template, bootstrapped))
-                .withOwnerReferences(desired.owner().reference()).endMetadata().withNewSpec()
-                .withHostname(names.pod(id)).withSubdomain(names.members())
-                .withServiceAccountName(names.serviceAccount()).withAutomountServiceAccountToken(false)
-                .withEnableServiceLinks(false).withTerminationGracePeriodSeconds(TERMINATION_GRACE_SECONDS)
-                .withSecurityContext(securityContext(template)).withAffinity(affinity(names, template, leaving))
-                .withTolerations(orEmpty(template.tolerations())).withNodeSelector(template.nodeSelector())
+        return new PodBuilder()
+                .withNewMetadata()
+                .withName(names.pod(id))
+                .withNamespace(names.namespace())
+                .withLabels(labels(names, template, id))
+                .withAnnotations(annotations(spec, template, bootstrapped))
+                .withOwnerReferences(desired.owner().reference())
+                .endMetadata()
+                .withNewSpec()
+                .withHostname(names.pod(id))
+                .withSubdomain(names.members())
+                .withServiceAccountName(names.serviceAccount())
+                .withAutomountServiceAccountToken(false)
+                .withEnableServiceLinks(false)
+                .withTerminationGracePeriodSeconds(TERMINATION_GRACE_SECONDS)
+                .withSecurityContext(securityContext(template))
+                .withAffinity(affinity(names, template, leaving))
+                .withTolerations(orEmpty(template.tolerations()))
+                .withNodeSelector(template.nodeSelector())
                 .withPriorityClassName(template.priorityClassName())
                 .withImagePullSecrets(orEmpty(template.imagePullSecrets()))
                 .withTopologySpreadConstraints(orEmpty(template.topologySpreadConstraints()))
-                .withContainers(container(desired, template, id, pvcUid)).withVolumes(volumes(desired, id))
-                .endSpec().build();
+                .withContainers(container(desired, template, id, pvcUid))
+                .withVolumes(volumes(desired, id))
+                .endSpec()
+                .build();
     }
 
     /** Searches all containers, because admission webhooks may add their own. */
     static @Nullable String pvcUid(Pod pod) {
-        return pod.getSpec().getContainers().stream().flatMap(container -> container.getEnv().stream())
-                .filter(env -> env.getName().equals(PVC_UID)).map(EnvVar::getValue).filter(Objects::nonNull)
-                .findFirst().orElse(null);
+        return pod.getSpec().getContainers().stream()
+                .flatMap(container -> container.getEnv().stream())
+                .filter(env -> env.getName().equals(PVC_UID))
+                .map(EnvVar::getValue)
+                .filter(Objects::nonNull)
+                .findFirst()
+                .orElse(null);
     }
 
     private static <T> List<T> orEmpty(@Nullable List<T> list) {
@@ -124,9 +141,16 @@ final class Pods {
             return own;
         }
         // OnRootMismatch avoids walking every file of the volume at each start.
-        return new PodSecurityContextBuilder().withRunAsNonRoot(true).withRunAsUser(USER).withRunAsGroup(USER)
-                .withFsGroup(USER).withFsGroupChangePolicy("OnRootMismatch").withNewSeccompProfile()
-                .withType("RuntimeDefault").endSeccompProfile().build();
+        return new PodSecurityContextBuilder()
+                .withRunAsNonRoot(true)
+                .withRunAsUser(USER)
+                .withRunAsGroup(USER)
+                .withFsGroup(USER)
+                .withFsGroupChangePolicy("OnRootMismatch")
+                .withNewSeccompProfile()
+                .withType("RuntimeDefault")
+                .endSeccompProfile()
+                .build();
     }
 
     /**
@@ -140,30 +164,50 @@ final class Pods {
         }
         var members = new LabelSelectorBuilder().withMatchLabels(Labels.selector(names));
         if (!leaving.isEmpty()) {
-            members.addNewMatchExpression().withKey(Labels.MEMBER_ID).withOperator("NotIn")
-                    .withValues(leaving.stream().map(String::valueOf).toList()).endMatchExpression();
+            members.addNewMatchExpression()
+                    .withKey(Labels.MEMBER_ID)
+                    .withOperator("NotIn")
+                    .withValues(leaving.stream().map(String::valueOf).toList())
+                    .endMatchExpression();
         }
         LabelSelector others = members.build();
         List<WeightedPodAffinityTerm> apart = Stream.of("topology.kubernetes.io/zone", "kubernetes.io/hostname")
-                .map(key -> new WeightedPodAffinityTermBuilder().withWeight(100).withNewPodAffinityTerm()
-                        .withTopologyKey(key).withLabelSelector(others).endPodAffinityTerm().build())
+                .map(key -> new WeightedPodAffinityTermBuilder()
+                        .withWeight(100)
+                        .withNewPodAffinityTerm()
+                        .withTopologyKey(key)
+                        .withLabelSelector(others)
+                        .endPodAffinityTerm()
+                        .build())
                 .toList();
         return new AffinityBuilder(Objects.requireNonNullElseGet(template.affinity(), Affinity::new))
-                .editOrNewPodAntiAffinity().addAllToPreferredDuringSchedulingIgnoredDuringExecution(apart)
-                .endPodAntiAffinity().build();
+                .editOrNewPodAntiAffinity()
+                .addAllToPreferredDuringSchedulingIgnoredDuringExecution(apart)
+                .endPodAntiAffinity()
+                .build();
     }
 
     private static Container container(DesiredState desired, PodTemplate template, int id, String pvcUid) {
-        return new ContainerBuilder().withName(CONTAINER).withImage(desired.spec().image())
+        return new ContainerBuilder()
+                .withName(CONTAINER)
+                .withImage(desired.spec().image())
                 .withImagePullPolicy(Objects.requireNonNullElse(template.imagePullPolicy(), "IfNotPresent"))
-                .withEnv(env("QUORATE_ID", Integer.toString(id)),
+                .withEnv(
+                        env("QUORATE_ID", Integer.toString(id)),
                         env("QUORATE_CLUSTER_ID", desired.identity().clusterId()),
-                        env(PVC_UID, pvcUid), bootstrapped())
-                .withPorts(port("client", ServerConfig.CLIENT_PORT), port("peer", ServerConfig.PEER_PORT),
+                        env(PVC_UID, pvcUid),
+                        bootstrapped())
+                .withPorts(
+                        port("client", ServerConfig.CLIENT_PORT),
+                        port("peer", ServerConfig.PEER_PORT),
                         port("admin", ServerConfig.ADMIN_PORT))
-                .withResources(resources(desired.spec().resources())).withSecurityContext(restricted())
-                .withVolumeMounts(mounts()).withStartupProbe(probe("/livez", 1, 2, STARTUP_PROBES))
-                .withLivenessProbe(probe("/livez", 10, 5, 6)).withReadinessProbe(probe("/readyz", 1, 1, 3)).build();
+                .withResources(resources(desired.spec().resources()))
+                .withSecurityContext(restricted())
+                .withVolumeMounts(mounts())
+                .withStartupProbe(probe("/livez", 1, 2, STARTUP_PROBES))
+                .withLivenessProbe(probe("/livez", 10, 5, 6))
+                .withReadinessProbe(probe("/readyz", 1, 1, 3))
+                .build();
     }
 
     private static EnvVar env(String name, String value) {
@@ -175,12 +219,22 @@ final class Pods {
      * empty.
      */
     private static EnvVar bootstrapped() {
-        return new EnvVarBuilder().withName("QUORATE_FOUNDED").withNewValueFrom().withNewFieldRef()
-                .withFieldPath("metadata.annotations['" + Labels.FOUNDED + "']").endFieldRef().endValueFrom().build();
+        return new EnvVarBuilder()
+                .withName("QUORATE_FOUNDED")
+                .withNewValueFrom()
+                .withNewFieldRef()
+                .withFieldPath("metadata.annotations['" + Labels.FOUNDED + "']")
+                .endFieldRef()
+                .endValueFrom()
+                .build();
     }
 
     private static ContainerPort port(String name, int port) {
-        return new ContainerPortBuilder().withName(name).withContainerPort(port).withProtocol("TCP").build();
+        return new ContainerPortBuilder()
+                .withName(name)
+                .withContainerPort(port)
+                .withProtocol("TCP")
+                .build();
     }
 
     private static ResourceRequirements resources(@Nullable ResourceSpec spec) {
@@ -192,11 +246,15 @@ final class Pods {
             }
         });
         Quantity requested = requests.getOrDefault("memory", DEFAULT_MEMORY_LIMIT);
-        limits.putIfAbsent("memory",
+        limits.putIfAbsent(
+                "memory",
                 requested.getNumericalAmount().compareTo(DEFAULT_MEMORY_LIMIT.getNumericalAmount()) > 0
                         ? requested
                         : DEFAULT_MEMORY_LIMIT);
-        return new ResourceRequirementsBuilder().withRequests(requests).withLimits(limits).build();
+        return new ResourceRequirementsBuilder()
+                .withRequests(requests)
+                .withLimits(limits)
+                .build();
     }
 
     private static Map<String, Quantity> quantities(@Nullable Map<String, String> texts) {
@@ -208,33 +266,70 @@ final class Pods {
     }
 
     private static SecurityContext restricted() {
-        return new SecurityContextBuilder().withAllowPrivilegeEscalation(false).withReadOnlyRootFilesystem(true)
-                .withNewCapabilities().withDrop("ALL").endCapabilities().build();
+        return new SecurityContextBuilder()
+                .withAllowPrivilegeEscalation(false)
+                .withReadOnlyRootFilesystem(true)
+                .withNewCapabilities()
+                .withDrop("ALL")
+                .endCapabilities()
+                .build();
     }
 
     private static Probe probe(String path, int periodSeconds, int timeoutSeconds, int failures) {
-        return new ProbeBuilder().withNewHttpGet().withPath(path).withNewPort(ServerConfig.ADMIN_PORT).endHttpGet()
-                .withPeriodSeconds(periodSeconds).withTimeoutSeconds(timeoutSeconds).withFailureThreshold(failures)
+        return new ProbeBuilder()
+                .withNewHttpGet()
+                .withPath(path)
+                .withNewPort(ServerConfig.ADMIN_PORT)
+                .endHttpGet()
+                .withPeriodSeconds(periodSeconds)
+                .withTimeoutSeconds(timeoutSeconds)
+                .withFailureThreshold(failures)
                 .build();
     }
 
     private static List<VolumeMount> mounts() {
-        return List.of(new VolumeMountBuilder().withName("data").withMountPath(ServerConfig.DATA_DIRECTORY).build(),
-                new VolumeMountBuilder().withName("config").withMountPath(ServerConfig.CONFIG_FILE)
-                        .withSubPath(ConfigMaps.KEY).withReadOnly(true).build(),
-                new VolumeMountBuilder().withName("credentials").withMountPath(ServerConfig.CREDENTIALS_DIRECTORY)
-                        .withReadOnly(true).build(),
+        return List.of(
+                new VolumeMountBuilder()
+                        .withName("data")
+                        .withMountPath(ServerConfig.DATA_DIRECTORY)
+                        .build(),
+                new VolumeMountBuilder()
+                        .withName("config")
+                        .withMountPath(ServerConfig.CONFIG_FILE)
+                        .withSubPath(ConfigMaps.KEY)
+                        .withReadOnly(true)
+                        .build(),
+                new VolumeMountBuilder()
+                        .withName("credentials")
+                        .withMountPath(ServerConfig.CREDENTIALS_DIRECTORY)
+                        .withReadOnly(true)
+                        .build(),
                 new VolumeMountBuilder().withName("tmp").withMountPath("/tmp").build());
     }
 
     private static List<Volume> volumes(DesiredState desired, int id) {
         return List.of(
-                new VolumeBuilder().withName("data").withNewPersistentVolumeClaim(desired.names().pvc(id), false)
+                new VolumeBuilder()
+                        .withName("data")
+                        .withNewPersistentVolumeClaim(desired.names().pvc(id), false)
                         .build(),
-                new VolumeBuilder().withName("config").withNewConfigMap()
-                        .withName(desired.config().getMetadata().getName()).endConfigMap().build(),
-                new VolumeBuilder().withName("credentials").withNewSecret()
-                        .withSecretName(desired.names().credentials()).withDefaultMode(0440).endSecret().build(),
-                new VolumeBuilder().withName("tmp").withNewEmptyDir().endEmptyDir().build());
+                new VolumeBuilder()
+                        .withName("config")
+                        .withNewConfigMap()
+                        .withName(desired.config().getMetadata().getName())
+                        .endConfigMap()
+                        .build(),
+                new VolumeBuilder()
+                        .withName("credentials")
+                        .withNewSecret()
+                        .withSecretName(desired.names().credentials())
+                        .withDefaultMode(0440)
+                        .endSecret()
+                        .build(),
+                new VolumeBuilder()
+                        .withName("tmp")
+                        .withNewEmptyDir()
+                        .endEmptyDir()
+                        .build());
     }
 }

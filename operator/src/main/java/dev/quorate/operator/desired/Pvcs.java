@@ -16,22 +16,32 @@ import java.util.TreeMap;
 final class Pvcs {
     private Pvcs() {}
 
-    static PersistentVolumeClaim pvc(ResourceNames names, Owner owner, EnsembleSpec spec, ClusterIdentity identity, int id) {
-        List<OwnerReference> owners = spec.storage().claimPolicy() == ClaimPolicy.Delete
-                ? List.of(owner.reference())
-                : List.of();
+    static PersistentVolumeClaim pvc(
+            ResourceNames names, Owner owner, EnsembleSpec spec, ClusterIdentity identity, int id) {
+        List<OwnerReference> owners =
+                spec.storage().claimPolicy() == ClaimPolicy.Delete ? List.of(owner.reference()) : List.of();
         var annotations = new TreeMap<>(
                 Map.of(Labels.CLUSTER_ID, identity.clusterId(), Labels.FOUNDERS, identity.initialMembersText()));
         if (spec.storage().className() != null) {
             annotations.put(Labels.STORAGE_CLASS, spec.storage().className());
         }
-        var labels = new TreeMap<>(
-                Map.of(Labels.ENSEMBLE, names.ensemble(), Labels.MEMBER_ID, Integer.toString(id)));
+        var labels = new TreeMap<>(Map.of(Labels.ENSEMBLE, names.ensemble(), Labels.MEMBER_ID, Integer.toString(id)));
         AccessMode accessMode = Objects.requireNonNullElse(spec.storage().accessMode(), AccessMode.ReadWriteOnce);
-        return new PersistentVolumeClaimBuilder().withNewMetadata().withName(names.pvc(id))
-                .withNamespace(names.namespace()).withLabels(labels).withAnnotations(annotations)
-                .withOwnerReferences(owners).endMetadata().withNewSpec().withAccessModes(accessMode.name())
-                .withStorageClassName(spec.storage().className()).withNewResources()
-                .withRequests(Map.of("storage", new Quantity(spec.storage().size()))).endResources().endSpec().build();
+        return new PersistentVolumeClaimBuilder()
+                .withNewMetadata()
+                .withName(names.pvc(id))
+                .withNamespace(names.namespace())
+                .withLabels(labels)
+                .withAnnotations(annotations)
+                .withOwnerReferences(owners)
+                .endMetadata()
+                .withNewSpec()
+                .withAccessModes(accessMode.name())
+                .withStorageClassName(spec.storage().className())
+                .withNewResources()
+                .withRequests(Map.of("storage", new Quantity(spec.storage().size())))
+                .endResources()
+                .endSpec()
+                .build();
     }
 }

@@ -36,8 +36,8 @@ public final class ServerSettings {
      * The dynamic settings, which a member applies while it runs. All others require a restart. No dynamic setting
      * affects the outcome of a write.
      */
-    public static final Set<String> LIVE = Collections
-            .unmodifiableSet(new TreeSet<>(List.of("maxClientCnxns", "snapCount", "4lw.commands.whitelist")));
+    public static final Set<String> LIVE = Collections.unmodifiableSet(
+            new TreeSet<>(List.of("maxClientCnxns", "snapCount", "4lw.commands.whitelist")));
 
     private static final Pattern INTEGER = Pattern.compile("-?[0-9]{1,12}");
     private static final Pattern WORDS = Pattern.compile("\\*|[a-z]{4}( *, *[a-z]{4})*");
@@ -51,15 +51,24 @@ public final class ServerSettings {
 
     /** The numeric settings and their ranges. */
     public static final SortedMap<String, Range> RANGES = Collections.unmodifiableSortedMap(new TreeMap<>(Map.of(
-            TICK_TIME, new Range(1, 100_000_000, "ms"),
-            "maxClientCnxns", new Range(0, 10_000_000, "connections"),
-            MIN_SESSION_TIMEOUT, new Range(-1, Integer.MAX_VALUE, "ms"),
-            MAX_SESSION_TIMEOUT, new Range(-1, Integer.MAX_VALUE, "ms"),
-            "snapCount", new Range(2, 1_000_000_000, "transactions"),
-            "autopurge.snapRetainCount", new Range(1, 1000, "snapshots"),
-            "autopurge.purgeInterval", new Range(0, 1_000_000, "h"),
-            "jute.maxbuffer", new Range(64, 64 << 20, "bytes"),
-            "quorate.peerTimeoutMs", new Range(50, 600_000, "ms"))));
+            TICK_TIME,
+            new Range(1, 100_000_000, "ms"),
+            "maxClientCnxns",
+            new Range(0, 10_000_000, "connections"),
+            MIN_SESSION_TIMEOUT,
+            new Range(-1, Integer.MAX_VALUE, "ms"),
+            MAX_SESSION_TIMEOUT,
+            new Range(-1, Integer.MAX_VALUE, "ms"),
+            "snapCount",
+            new Range(2, 1_000_000_000, "transactions"),
+            "autopurge.snapRetainCount",
+            new Range(1, 1000, "snapshots"),
+            "autopurge.purgeInterval",
+            new Range(0, 1_000_000, "h"),
+            "jute.maxbuffer",
+            new Range(64, 64 << 20, "bytes"),
+            "quorate.peerTimeoutMs",
+            new Range(50, 600_000, "ms"))));
 
     private ServerSettings() {}
 
@@ -119,8 +128,6 @@ public final class ServerSettings {
     /** A timeout that is absent or not positive is derived from the tick time. */
     private static long sessionTimeoutMs(Map<String, String> settings, String key, int ticks) {
         long givenMs = Long.parseLong(settings.getOrDefault(key, "-1"));
-        return givenMs > 0
-                ? givenMs
-                : ticks * Long.parseLong(settings.getOrDefault(TICK_TIME, DEFAULT_TICK_TIME_MS));
+        return givenMs > 0 ? givenMs : ticks * Long.parseLong(settings.getOrDefault(TICK_TIME, DEFAULT_TICK_TIME_MS));
     }
 }

@@ -17,24 +17,39 @@ final class Services {
     private Services() {}
 
     static ObjectMeta metadata(ResourceNames names, Owner owner, String name) {
-        return new ObjectMetaBuilder().withName(name).withNamespace(names.namespace())
-                .withLabels(Labels.common(names)).withOwnerReferences(owner.reference()).build();
+        return new ObjectMetaBuilder()
+                .withName(name)
+                .withNamespace(names.namespace())
+                .withLabels(Labels.common(names))
+                .withOwnerReferences(owner.reference())
+                .build();
     }
 
     /**
      * The headless Service. It includes members that are not Ready, because they must find each other to become Ready.
      */
     static Service members(ResourceNames names, Owner owner) {
-        return new ServiceBuilder().withMetadata(metadata(names, owner, names.members())).withNewSpec()
-                .withClusterIP("None").withPublishNotReadyAddresses(true).withSelector(Labels.selector(names))
-                .withPorts(port("client", ServerConfig.CLIENT_PORT), port("peer", ServerConfig.PEER_PORT),
+        return new ServiceBuilder()
+                .withMetadata(metadata(names, owner, names.members()))
+                .withNewSpec()
+                .withClusterIP("None")
+                .withPublishNotReadyAddresses(true)
+                .withSelector(Labels.selector(names))
+                .withPorts(
+                        port("client", ServerConfig.CLIENT_PORT),
+                        port("peer", ServerConfig.PEER_PORT),
                         port("admin", ServerConfig.ADMIN_PORT))
-                .endSpec().build();
+                .endSpec()
+                .build();
     }
 
     static Service client(ResourceNames names, Owner owner) {
-        return new ServiceBuilder().withMetadata(metadata(names, owner, names.client())).withNewSpec()
-                .withSelector(Labels.selector(names)).withPorts(port("client", ServerConfig.CLIENT_PORT)).endSpec()
+        return new ServiceBuilder()
+                .withMetadata(metadata(names, owner, names.client()))
+                .withNewSpec()
+                .withSelector(Labels.selector(names))
+                .withPorts(port("client", ServerConfig.CLIENT_PORT))
+                .endSpec()
                 .build();
     }
 
@@ -42,26 +57,45 @@ final class Services {
     static Service leader(ResourceNames names, Owner owner) {
         Map<String, String> selector = new TreeMap<>(Labels.selector(names));
         selector.put(Labels.ROLE, Labels.LEADER);
-        return new ServiceBuilder().withMetadata(metadata(names, owner, names.leader())).withNewSpec()
-                .withSelector(selector).withPorts(port("client", ServerConfig.CLIENT_PORT)).endSpec().build();
+        return new ServiceBuilder()
+                .withMetadata(metadata(names, owner, names.leader()))
+                .withNewSpec()
+                .withSelector(selector)
+                .withPorts(port("client", ServerConfig.CLIENT_PORT))
+                .endSpec()
+                .build();
     }
 
     /** The Service for scraping, including members that are not Ready. No other Service has a port named metrics. */
     static Service metrics(ResourceNames names, Owner owner) {
-        ServicePort port = new ServicePortBuilder(port("admin", ServerConfig.ADMIN_PORT)).withName("metrics").build();
-        return new ServiceBuilder().withMetadata(metadata(names, owner, names.metrics())).withNewSpec()
-                .withClusterIP("None").withPublishNotReadyAddresses(true).withSelector(Labels.selector(names))
-                .withPorts(port).endSpec().build();
+        ServicePort port = new ServicePortBuilder(port("admin", ServerConfig.ADMIN_PORT))
+                .withName("metrics")
+                .build();
+        return new ServiceBuilder()
+                .withMetadata(metadata(names, owner, names.metrics()))
+                .withNewSpec()
+                .withClusterIP("None")
+                .withPublishNotReadyAddresses(true)
+                .withSelector(Labels.selector(names))
+                .withPorts(port)
+                .endSpec()
+                .build();
     }
 
     /** The ServiceAccount mounts no token, because members never call the API server. */
     static ServiceAccount serviceAccount(ResourceNames names, Owner owner) {
-        return new ServiceAccountBuilder().withMetadata(metadata(names, owner, names.serviceAccount()))
-                .withAutomountServiceAccountToken(false).build();
+        return new ServiceAccountBuilder()
+                .withMetadata(metadata(names, owner, names.serviceAccount()))
+                .withAutomountServiceAccountToken(false)
+                .build();
     }
 
     private static ServicePort port(String name, int port) {
-        return new ServicePortBuilder().withName(name).withPort(port).withTargetPort(new IntOrString(name))
-                .withProtocol("TCP").build();
+        return new ServicePortBuilder()
+                .withName(name)
+                .withPort(port)
+                .withTargetPort(new IntOrString(name))
+                .withProtocol("TCP")
+                .build();
     }
 }

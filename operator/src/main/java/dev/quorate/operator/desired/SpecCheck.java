@@ -50,8 +50,7 @@ public final class SpecCheck {
         }
     }
 
-    private static void quantities(String path, @Nullable Map<String, String> quantities,
-            List<String> problems) {
+    private static void quantities(String path, @Nullable Map<String, String> quantities, List<String> problems) {
         if (quantities == null) {
             return;
         }
@@ -70,14 +69,14 @@ public final class SpecCheck {
         reserved("spec.podTemplate.annotations", template.annotations(), problems);
     }
 
-    private static void reserved(String path, @Nullable Map<String, String> given,
-            List<String> problems) {
+    private static void reserved(String path, @Nullable Map<String, String> given, List<String> problems) {
         if (given == null) {
             return;
         }
-        new TreeMap<>(given).keySet().stream()
-                .filter(key -> key.startsWith("quorate.dev/") || Labels.RESERVED.contains(key))
-                .forEach(key -> problems.add(path + ": '" + key + "' is reserved for the operator: choose another "
-                        + "key"));
+        new TreeMap<>(given)
+                .keySet().stream()
+                        .filter(key -> key.startsWith("quorate.dev/") || Labels.RESERVED.contains(key))
+                        .forEach(key -> problems.add(
+                                path + ": '" + key + "' is reserved for the operator: choose another " + "key"));
     }
 }

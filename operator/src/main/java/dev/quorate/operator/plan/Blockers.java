@@ -5,8 +5,8 @@ import dev.quorate.operator.desired.DesiredState;
 import dev.quorate.operator.desired.Labels;
 import dev.quorate.operator.desired.SpecCheck;
 import dev.quorate.operator.plan.state.IdentityResolver;
-import dev.quorate.operator.plan.state.ObservedState;
 import dev.quorate.operator.plan.state.ObservedPvc.PvcOwner;
+import dev.quorate.operator.plan.state.ObservedState;
 import dev.quorate.operator.plan.state.Problem;
 import dev.quorate.operator.plan.state.Problem.Reason;
 import io.fabric8.kubernetes.api.model.HasMetadata;
@@ -31,30 +31,42 @@ final class Blockers {
 
     static Optional<Problem> pvcsDisagree(ObservedState observed) {
         if (IdentityResolver.of(observed).isEmpty()) {
-            return Optional.of(new Problem(Reason.ClaimsDisagree, "The annotations quorate.dev/cluster-id and "
-                    + "quorate.dev/founders on this ensemble's PVCs are missing or do not agree on one cluster. "
-                    + "Move away the PVCs that belong to another ensemble, or restore the annotations"));
+            return Optional.of(new Problem(
+                    Reason.ClaimsDisagree,
+                    "The annotations quorate.dev/cluster-id and "
+                            + "quorate.dev/founders on this ensemble's PVCs are missing or do not agree on one cluster. "
+                            + "Move away the PVCs that belong to another ensemble, or restore the annotations"));
         }
         String bootstrapped = observed.bootstrappedClusterId();
-        boolean other = bootstrapped != null && !observed.memberPvcs().isEmpty()
-                && IdentityResolver.of(observed).filter(identity -> identity.clusterId().equals(bootstrapped)).isEmpty()
+        boolean other = bootstrapped != null
+                && !observed.memberPvcs().isEmpty()
+                && IdentityResolver.of(observed)
+                        .filter(identity -> identity.clusterId().equals(bootstrapped))
+                        .isEmpty()
                 && !IdentityResolver.authorizesRebootstrap(observed.rebootstrapToken(), bootstrapped);
         return other
-                ? Optional.of(new Problem(Reason.ClaimsDisagree, "The Ensemble is marked as cluster " + bootstrapped
-                        + ", but its PVCs belong to another cluster. Restore the PVCs of the marked cluster, or remove "
-                        + "the annotation quorate.dev/founded from the Ensemble to adopt the data on the existing "
-                        + "PVCs"))
+                ? Optional.of(new Problem(
+                        Reason.ClaimsDisagree,
+                        "The Ensemble is marked as cluster " + bootstrapped
+                                + ", but its PVCs belong to another cluster. Restore the PVCs of the marked cluster, or remove "
+                                + "the annotation quorate.dev/founded from the Ensemble to adopt the data on the existing "
+                                + "PVCs"))
                 : Optional.empty();
     }
 
     static Optional<Problem> dataLost(ObservedState observed) {
         String bootstrapped = observed.bootstrappedClusterId();
-        return bootstrapped != null && observed.memberPvcs().isEmpty() && !IdentityResolver.authorizesRebootstrap(observed.rebootstrapToken(), bootstrapped)
-                ? Optional.of(new Problem(Reason.DataLost, "All PVCs of cluster " + bootstrapped + " are gone, and its "
-                        + "data with them. Restore them from a backup with their labels and annotations; this message "
-                        + "then gives the next step. Or authorize a new, empty ensemble: " + observed.names().kubectl()
-                        + "annotate ensemble " + observed.names().ensemble()
-                        + " --overwrite quorate.dev/found-again=<a word not used before>"))
+        return bootstrapped != null
+                        && observed.memberPvcs().isEmpty()
+                        && !IdentityResolver.authorizesRebootstrap(observed.rebootstrapToken(), bootstrapped)
+                ? Optional.of(new Problem(
+                        Reason.DataLost,
+                        "All PVCs of cluster " + bootstrapped + " are gone, and its "
+                                + "data with them. Restore them from a backup with their labels and annotations; this message "
+                                + "then gives the next step. Or authorize a new, empty ensemble: "
+                                + observed.names().kubectl()
+                                + "annotate ensemble " + observed.names().ensemble()
+                                + " --overwrite quorate.dev/found-again=<a word not used before>"))
                 : Optional.empty();
     }
 
@@ -64,33 +76,48 @@ final class Blockers {
         if (desired.isEmpty()) {
             return Optional.empty();
         }
-        Stream<String> objects = Stream.of(desired.get().prerequisites(), desired.get().supportingObjects(1),
-                List.of(desired.get().binding())).flatMap(List::stream).flatMap(like -> observed.live(like).stream())
-                .filter(live -> isForeign(observed, live)).map(Blockers::name);
+        Stream<String> objects = Stream.of(
+                        desired.get().prerequisites(),
+                        desired.get().supportingObjects(1),
+                        List.of(desired.get().binding()))
+                .flatMap(List::stream)
+                .flatMap(like -> observed.live(like).stream())
+                .filter(live -> isForeign(observed, live))
+                .map(Blockers::name);
         Stream<String> secret = observed.live("Secret", observed.names().credentials()).stream()
-                .filter(live -> controller(live).filter(owner -> !owner.getUid().equals(observed.owner().uid()))
+                .filter(live -> controller(live)
+                        .filter(owner -> !owner.getUid().equals(observed.owner().uid()))
                         .isPresent())
                 .map(Blockers::name);
         // A terminating Pod, which may stay forever on a lost node, blocks only the member with the same name.
-        Stream<String> pods = observed.pods().values().stream().filter(pod -> !pod.ours() && !pod.terminating())
+        Stream<String> pods = observed.pods().values().stream()
+                .filter(pod -> !pod.ours() && !pod.terminating())
                 .map(pod -> "Pod " + pod.name());
-        Stream<String> pvcs = observed.memberPvcs().stream().filter(pvc -> pvc.owner() == PvcOwner.ANOTHER)
+        Stream<String> pvcs = observed.memberPvcs().stream()
+                .filter(pvc -> pvc.owner() == PvcOwner.ANOTHER)
                 .map(pvc -> "PersistentVolumeClaim " + pvc.name());
-        return Stream.of(objects, secret, pods, pvcs).flatMap(names -> names).findFirst()
-                .map(name -> new Problem(Reason.ForeignObject, name + " has a name that this ensemble needs, but "
-                        + "another owner. The operator does not modify it. Wait until it is gone, delete it, or rename "
-                        + "the Ensemble"));
+        return Stream.of(objects, secret, pods, pvcs)
+                .flatMap(names -> names)
+                .findFirst()
+                .map(name -> new Problem(
+                        Reason.ForeignObject,
+                        name + " has a name that this ensemble needs, but "
+                                + "another owner. The operator does not modify it. Wait until it is gone, delete it, or rename "
+                                + "the Ensemble"));
     }
 
     private static boolean isForeign(ObservedState observed, HasMetadata live) {
-        return controller(live).map(owner -> !owner.getUid().equals(observed.owner().uid()))
-                .orElseGet(() -> !observed.names().ensemble().equals(
-                        live.getMetadata().getLabels().get(Labels.ENSEMBLE)));
+        return controller(live)
+                .map(owner -> !owner.getUid().equals(observed.owner().uid()))
+                .orElseGet(() -> !observed.names()
+                        .ensemble()
+                        .equals(live.getMetadata().getLabels().get(Labels.ENSEMBLE)));
     }
 
     private static Optional<OwnerReference> controller(HasMetadata object) {
         return object.getMetadata().getOwnerReferences().stream()
-                .filter(owner -> Boolean.TRUE.equals(owner.getController())).findFirst();
+                .filter(owner -> Boolean.TRUE.equals(owner.getController()))
+                .findFirst();
     }
 
     private static String name(HasMetadata object) {
@@ -101,17 +128,21 @@ final class Blockers {
         boolean used = observed.pods().values().stream().anyMatch(pod -> !pod.terminating() && !pod.terminal());
         if (observed.live("Secret", observed.names().credentials()).isEmpty() && used) {
             // A member that started with a new key could not authenticate to the running members.
-            return Optional.of(new Problem(Reason.CredentialsIncomplete, "Secret " + observed.names().credentials()
-                    + " is gone. Members and the operator authenticate with its keys. Running members keep serving, "
-                    + "but none can be started or changed. Restore the Secret from a backup, or delete all Pods of the "
-                    + "ensemble at once, which interrupts service until they restart with a new Secret: "
-                    + observed.names().kubectl() + "delete pods --selector " + Labels.ENSEMBLE + "="
-                    + observed.names().ensemble()));
+            return Optional.of(new Problem(
+                    Reason.CredentialsIncomplete,
+                    "Secret " + observed.names().credentials()
+                            + " is gone. Members and the operator authenticate with its keys. Running members keep serving, "
+                            + "but none can be started or changed. Restore the Secret from a backup, or delete all Pods of the "
+                            + "ensemble at once, which interrupts service until they restart with a new Secret: "
+                            + observed.names().kubectl() + "delete pods --selector " + Labels.ENSEMBLE + "="
+                            + observed.names().ensemble()));
         }
         return observed.live("Secret", observed.names().credentials())
                 .filter(live -> live instanceof Secret secret && !Credentials.isComplete(secret))
-                .map(live -> new Problem(Reason.CredentialsIncomplete, "Secret " + observed.names().credentials()
-                        + " must contain peer.key and admin.token. Add them, or delete the Secret while no member is "
-                        + "running so that the operator creates a new one"));
+                .map(live -> new Problem(
+                        Reason.CredentialsIncomplete,
+                        "Secret " + observed.names().credentials()
+                                + " must contain peer.key and admin.token. Add them, or delete the Secret while no member is "
+                                + "running so that the operator creates a new one"));
     }
 }

@@ -1,14 +1,14 @@
 package dev.quorate.operator.plan;
 
 import dev.quorate.crds.StorageSpec.ClaimPolicy;
-import dev.quorate.operator.desired.DesiredState;
 import dev.quorate.operator.desired.ClusterIdentity;
+import dev.quorate.operator.desired.DesiredState;
 import dev.quorate.operator.plan.state.MemberReport;
 import dev.quorate.operator.plan.state.Membership;
-import dev.quorate.operator.plan.state.ObservedState;
 import dev.quorate.operator.plan.state.ObservedPod;
 import dev.quorate.operator.plan.state.ObservedPvc;
 import dev.quorate.operator.plan.state.ObservedPvc.PvcOwner;
+import dev.quorate.operator.plan.state.ObservedState;
 import dev.quorate.operator.plan.state.Problem;
 import dev.quorate.operator.plan.state.Problem.Reason;
 import dev.quorate.operator.plan.step.Step;
@@ -33,7 +33,9 @@ final class BootstrapRules {
             return Optional.empty();
         }
         List<PersistentVolumeClaim> missing = desired.identity().initialMembers().stream()
-                .filter(id -> !observed.pvcs().containsKey(id)).map(desired::pvc).toList();
+                .filter(id -> !observed.pvcs().containsKey(id))
+                .map(desired::pvc)
+                .toList();
         return missing.isEmpty() ? Optional.empty() : Optional.of(new Step.Bootstrap(desired.identity(), missing));
     }
 
@@ -45,22 +47,34 @@ final class BootstrapRules {
      * happened.
      */
     static Optional<Problem> stuckProblem(ObservedState observed, ClusterIdentity identity) {
-        List<Integer> missing = identity.initialMembers().stream().filter(id -> isMissing(observed, id)).toList();
-        if (missing.isEmpty() || Diagnosis.isBootstrapped(observed)
+        List<Integer> missing = identity.initialMembers().stream()
+                .filter(id -> isMissing(observed, id))
+                .toList();
+        if (missing.isEmpty()
+                || Diagnosis.isBootstrapped(observed)
                 || observed.freshReports().stream().anyMatch(MemberReport::bootstrapped)
                 || observed.spec().voters() >= identity.initialMembers().size()) {
             return Optional.empty();
         }
         boolean empty = missing.stream().anyMatch(id -> hasNoVolume(observed, id));
-        return Optional.of(new Problem(Reason.FoundersMissing, "The PVCs were created for "
-                + identity.initialMembers().size() + " voters, and all of them must run once to bootstrap the ensemble "
-                + "before spec.replicas can be lowered. Provide capacity for "
-                + missing.stream().map(observed.names()::pod).collect(Collectors.joining(", ")) + ", or " + (empty
-                ? "start over, since nothing is stored yet" : "if the ensemble never served, start over") + ": "
-                + observed.names().kubectl() + "delete ensemble " + observed.names().ensemble() + " && "
-                + observed.names().kubectl() + "delete pvc --ignore-not-found "
-                + identity.initialMembers().stream().map(observed.names()::pvc).collect(Collectors.joining(" "))
-                + ", then apply the Ensemble again"));
+        return Optional.of(new Problem(
+                Reason.FoundersMissing,
+                "The PVCs were created for "
+                        + identity.initialMembers().size()
+                        + " voters, and all of them must run once to bootstrap the ensemble "
+                        + "before spec.replicas can be lowered. Provide capacity for "
+                        + missing.stream().map(observed.names()::pod).collect(Collectors.joining(", ")) + ", or "
+                        + (empty
+                                ? "start over, since nothing is stored yet"
+                                : "if the ensemble never served, start over")
+                        + ": "
+                        + observed.names().kubectl() + "delete ensemble "
+                        + observed.names().ensemble() + " && "
+                        + observed.names().kubectl() + "delete pvc --ignore-not-found "
+                        + identity.initialMembers().stream()
+                                .map(observed.names()::pvc)
+                                .collect(Collectors.joining(" "))
+                        + ", then apply the Ensemble again"));
     }
 
     private static boolean hasNoVolume(ObservedState observed, int id) {
@@ -81,7 +95,8 @@ final class BootstrapRules {
         String clusterId = desired.identity().clusterId();
         boolean ensemble = !clusterId.equals(observed.bootstrappedClusterId());
         List<String> pvcs = observed.memberPvcs().stream()
-                .filter(pvc -> !clusterId.equals(pvc.bootstrapMark()) && !pvc.terminating()).map(ObservedPvc::name)
+                .filter(pvc -> !clusterId.equals(pvc.bootstrapMark()) && !pvc.terminating())
+                .map(ObservedPvc::name)
                 .toList();
         return ensemble || !pvcs.isEmpty()
                 ? Optional.of(new Step.MarkBootstrapped(clusterId, ensemble, pvcs))
@@ -96,7 +111,9 @@ final class BootstrapRules {
         PvcOwner wanted = delete ? PvcOwner.THIS_ENSEMBLE : PvcOwner.NONE;
         List<Step.SetPvcOwners.Ownership> changes = observed.memberPvcs().stream()
                 .filter(pvc -> pvc.owner() != wanted && !pvc.terminating())
-                .map(pvc -> new Step.SetPvcOwners.Ownership(pvc.name(), pvc.resourceVersion(),
+                .map(pvc -> new Step.SetPvcOwners.Ownership(
+                        pvc.name(),
+                        pvc.resourceVersion(),
                         delete ? desired.owner().reference() : null))
                 .toList();
         return changes.isEmpty() ? Optional.empty() : Optional.of(new Step.SetPvcOwners(changes));

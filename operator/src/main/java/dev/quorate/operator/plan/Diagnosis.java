@@ -1,14 +1,14 @@
 package dev.quorate.operator.plan;
 
-import dev.quorate.operator.desired.DesiredState;
 import dev.quorate.operator.desired.ClusterIdentity;
+import dev.quorate.operator.desired.DesiredState;
 import dev.quorate.operator.plan.state.IdentityResolver;
 import dev.quorate.operator.plan.state.MemberReport;
 import dev.quorate.operator.plan.state.Membership;
-import dev.quorate.operator.plan.state.ObservedState;
 import dev.quorate.operator.plan.state.ObservedPod;
 import dev.quorate.operator.plan.state.ObservedPvc;
 import dev.quorate.operator.plan.state.ObservedPvc.NodeState;
+import dev.quorate.operator.plan.state.ObservedState;
 import dev.quorate.operator.plan.state.Problem;
 import dev.quorate.operator.plan.state.Problem.Reason;
 import java.util.ArrayList;
@@ -44,8 +44,10 @@ public final class Diagnosis {
                 // If the membership is only a guess, a member without a PVC may have been removed long ago. A lost
                 // quorum is reported above.
                 if (!membership.isGuess() || observed.pvcs().containsKey(id) || !isBootstrapped(observed)) {
-                    justRemoved(observed, identity.get(), membership, id).or(() -> member(observed, identity.get(), id))
-                            .filter(problem -> problem.reason() != Reason.ClaimLost || !isCoveredByQuorumLoss(lost, membership, id))
+                    justRemoved(observed, identity.get(), membership, id)
+                            .or(() -> member(observed, identity.get(), id))
+                            .filter(problem -> problem.reason() != Reason.ClaimLost
+                                    || !isCoveredByQuorumLoss(lost, membership, id))
                             .ifPresent(problems::add);
                 }
             }
@@ -58,11 +60,14 @@ public final class Diagnosis {
     }
 
     /** Recognizes a member that reports its own removal before the other members have been polled again. */
-    private static Optional<Problem> justRemoved(ObservedState observed, ClusterIdentity identity, Membership membership, int id) {
-        return observed.report(id).filter(report -> membership.known() && report.clusterId().equals(identity.clusterId()))
-                .map(MemberReport::committed).filter(own -> own.version() > membership.version() && !own.contains(id))
-                .map(own -> new Problem(Reason.Scaling, observed.names().pod(id) + " has just been removed from the "
-                        + "ensemble"));
+    private static Optional<Problem> justRemoved(
+            ObservedState observed, ClusterIdentity identity, Membership membership, int id) {
+        return observed.report(id)
+                .filter(report -> membership.known() && report.clusterId().equals(identity.clusterId()))
+                .map(MemberReport::committed)
+                .filter(own -> own.version() > membership.version() && !own.contains(id))
+                .map(own -> new Problem(
+                        Reason.Scaling, observed.names().pod(id) + " has just been removed from the " + "ensemble"));
     }
 
     /** Whether the QuorumLost message already describes this member. */
@@ -76,14 +81,17 @@ public final class Diagnosis {
      */
     private static Optional<Problem> newcomer(ObservedState observed, ClusterIdentity identity, int id) {
         ObservedPod pod = observed.pods().get(id);
-        boolean late = pod != null && pod.unreadyMs() > CUT_OFF_MS && observed.report(id).filter(
-                report -> report.leader() != 0).isEmpty();
+        boolean late = pod != null
+                && pod.unreadyMs() > CUT_OFF_MS
+                && observed.report(id).filter(report -> report.leader() != 0).isEmpty();
         return member(observed, identity, id).map(problem -> switch (problem.reason()) {
             case MemberNotReady -> new Problem(Reason.Scaling, problem.message());
-            case MemberStaysOut -> late
-                    ? problem
-                    : new Problem(Reason.Scaling, observed.names().pod(id) + " is receiving its data from the "
-                            + "ensemble");
+            case MemberStaysOut ->
+                late
+                        ? problem
+                        : new Problem(
+                                Reason.Scaling,
+                                observed.names().pod(id) + " is receiving its data from the " + "ensemble");
             default -> problem;
         });
     }
@@ -98,16 +106,25 @@ public final class Diagnosis {
                     : Optional.of(notReady(observed, id, "is being created"));
         }
         if (pvc.terminating()) {
-            return Optional.of(new Problem(Reason.ClaimTerminating, "PVC " + pvc.name() + " is being deleted. "
-                    + "Its data is lost as soon as Pod " + observed.names().pod(id) + " terminates. "
-                    + (serves(observed, id)
-                            ? "The operator replaces the member as soon as all members are serving"
-                            : replacementAdvice(observed, id))));
+            return Optional.of(new Problem(
+                    Reason.ClaimTerminating,
+                    "PVC " + pvc.name() + " is being deleted. "
+                            + "Its data is lost as soon as Pod "
+                            + observed.names().pod(id) + " terminates. "
+                            + (serves(observed, id)
+                                    ? "The operator replaces the member as soon as all members are serving"
+                                    : replacementAdvice(observed, id))));
         }
         if (pod == null || !pod.ours()) {
-            return oldProcess(observed, pvc).or(() -> Optional.of(notReady(observed, id, pod == null
-                    ? "is waiting to be started"
-                    : "starts as soon as the Pod of the same name, left by an earlier Ensemble, has terminated")));
+            return oldProcess(observed, pvc)
+                    .or(
+                            () -> Optional.of(
+                                    notReady(
+                                            observed,
+                                            id,
+                                            pod == null
+                                                    ? "is waiting to be started"
+                                                    : "starts as soon as the Pod of the same name, left by an earlier Ensemble, has terminated")));
         }
         if (pod.trouble() != null) {
             return Optional.of(new Problem(Reason.PodTrouble, pod.name() + ": " + pod.trouble()));
@@ -116,15 +133,18 @@ public final class Diagnosis {
     }
 
     private static Problem pvcLost(ObservedState observed, int id) {
-        return new Problem(Reason.ClaimLost, "PVC " + observed.names().pvc(id) + " of member " + id
-                + " is gone, so the member can no longer vote. The other members continue without it. "
-                + replacementAdvice(observed, id));
+        return new Problem(
+                Reason.ClaimLost,
+                "PVC " + observed.names().pvc(id) + " of member " + id
+                        + " is gone, so the member can no longer vote. The other members continue without it. "
+                        + replacementAdvice(observed, id));
     }
 
     /** Returns the advice on how to replace a member that is permanently lost. */
     static String replacementAdvice(ObservedState observed, int id) {
         Integer limitSeconds = observed.spec().heal().replaceAfterSeconds();
-        String command = observed.names().kubectl() + "annotate ensemble " + observed.names().ensemble()
+        String command = observed.names().kubectl() + "annotate ensemble "
+                + observed.names().ensemble()
                 + " --overwrite quorate.dev/replace="
                 + id;
         return limitSeconds == null
@@ -142,47 +162,60 @@ public final class Diagnosis {
         }
         String state = switch (pvc.nodeState()) {
             case READY -> throw new IllegalStateException("A Ready node is handled above");
-            case NOT_READY -> "The node is not Ready. The member starts as soon as it is. "
-                    + replacementAdvice(observed, pvc.id());
-            case GONE -> "The node is no longer part of the cluster. If you are sure that it is powered off, remove "
-                    + "the annotation quorate.dev/node from PVC " + pvc.name() + ". "
-                    + replacementAdvice(observed, pvc.id());
+            case NOT_READY ->
+                "The node is not Ready. The member starts as soon as it is. " + replacementAdvice(observed, pvc.id());
+            case GONE ->
+                "The node is no longer part of the cluster. If you are sure that it is powered off, remove "
+                        + "the annotation quorate.dev/node from PVC " + pvc.name() + ". "
+                        + replacementAdvice(observed, pvc.id());
             case UNREADABLE ->
                 "The operator is not allowed to read nodes. Install it with rbac.readNodes=true, or bind it to the "
                         + "ClusterRole quorate-operator-nodes";
         };
-        return Optional.of(new Problem(Reason.OldProcessMayRun, observed.names().pod(pvc.id())
-                + " is not restarted because its old process may still be running on node " + node + ". " + state));
+        return Optional.of(new Problem(
+                Reason.OldProcessMayRun,
+                observed.names().pod(pvc.id())
+                        + " is not restarted because its old process may still be running on node " + node + ". "
+                        + state));
     }
 
     private static Optional<Problem> report(ObservedState observed, ClusterIdentity identity, ObservedPod pod) {
         MemberReport any = observed.reports().get(pod.id());
         if (any != null && !any.apiVersion().equals(MemberReport.API_VERSION)) {
-            return Optional.of(new Problem(Reason.UnknownAdminApi, pod.name() + " uses version " + any.apiVersion()
-                    + " of the admin API, which this operator does not support. Upgrade the operator"));
+            return Optional.of(new Problem(
+                    Reason.UnknownAdminApi,
+                    pod.name() + " uses version " + any.apiVersion()
+                            + " of the admin API, which this operator does not support. Upgrade the operator"));
         }
         MemberReport report = observed.report(pod.id()).orElse(null);
         if (report == null) {
-            return Optional.of(notReady(observed, pod.id(), pod.terminating() ? "is terminating"
-                    : "is not responding yet"));
+            return Optional.of(
+                    notReady(observed, pod.id(), pod.terminating() ? "is terminating" : "is not responding yet"));
         }
         if (!report.clusterId().isEmpty() && !report.clusterId().equals(identity.clusterId())) {
-            return Optional.of(new Problem(Reason.WrongCluster, pod.name() + " holds data of cluster "
-                    + report.clusterId() + ", but this ensemble is cluster " + identity.clusterId()
-                    + ". Check which volume is bound to PVC " + observed.names().pvc(pod.id())));
+            return Optional.of(new Problem(
+                    Reason.WrongCluster,
+                    pod.name() + " holds data of cluster "
+                            + report.clusterId() + ", but this ensemble is cluster " + identity.clusterId()
+                            + ". Check which volume is bound to PVC "
+                            + observed.names().pvc(pod.id())));
         }
         String exclusion = report.exclusionReason();
         if (exclusion != null) {
-            return Optional.of(new Problem(Reason.MemberStaysOut, pod.name() + " is excluded from the quorum: "
-                    + exclusion));
+            return Optional.of(
+                    new Problem(Reason.MemberStaysOut, pod.name() + " is excluded from the quorum: " + exclusion));
         }
         if (observed.planningInputs().cutOffMs(pod.id()) > CUT_OFF_MS) {
-            return Optional
-                    .of(notReady(observed, pod.id(), "cannot find the leader, although one exists. Check that it and "
+            return Optional.of(notReady(
+                    observed,
+                    pod.id(),
+                    "cannot find the leader, although one exists. Check that it and "
                             + "the other members can reach each other's peer ports. "
                             + replacementAdvice(observed, pod.id())));
         }
-        return isReady(observed, pod.id()) ? Optional.empty() : Optional.of(notReady(observed, pod.id(), state(report)));
+        return isReady(observed, pod.id())
+                ? Optional.empty()
+                : Optional.of(notReady(observed, pod.id(), state(report)));
     }
 
     private static String state(MemberReport report) {
@@ -198,7 +231,9 @@ public final class Diagnosis {
     /** Whether the member reports that it is in sync and its Pod is Ready. */
     public static boolean isReady(ObservedState observed, int id) {
         ObservedPod pod = observed.pods().get(id);
-        return pod != null && pod.ready() && !pod.terminating()
+        return pod != null
+                && pod.ready()
+                && !pod.terminating()
                 && observed.report(id).filter(MemberReport::inSync).isPresent();
     }
 
@@ -209,7 +244,8 @@ public final class Diagnosis {
 
     /** Whether all members are Ready. For member {@code exempt} (0 for none) it is enough to be in sync. */
     static boolean areReady(ObservedState observed, Membership membership, int exempt) {
-        return membership.all().stream().allMatch(id -> isReady(observed, id) || (id == exempt && isInSync(observed, id)));
+        return membership.all().stream()
+                .allMatch(id -> isReady(observed, id) || (id == exempt && isInSync(observed, id)));
     }
 
     /**
@@ -218,8 +254,9 @@ public final class Diagnosis {
      */
     public static boolean serves(ObservedState observed, int id) {
         ObservedPod pod = observed.pods().get(id);
-        return pod != null && ((pod.ready() && !pod.terminating())
-                || observed.report(id).filter(MemberReport::inSync).isPresent());
+        return pod != null
+                && ((pod.ready() && !pod.terminating())
+                        || observed.report(id).filter(MemberReport::inSync).isPresent());
     }
 
     /**
@@ -227,35 +264,47 @@ public final class Diagnosis {
      * the other members. A member that is still loading its data (epoch 0) does not count.
      */
     public static boolean isCutOff(ObservedState observed, int id) {
-        return MemberContacts.leader(observed).isPresent() && observed.report(id)
-                .filter(report -> !report.inSync() && report.epoch() > 0 && report.leader() == 0
-                        && report.exclusionReason() == null)
-                .isPresent();
+        return MemberContacts.leader(observed).isPresent()
+                && observed.report(id)
+                        .filter(report -> !report.inSync()
+                                && report.epoch() > 0
+                                && report.leader() == 0
+                                && report.exclusionReason() == null)
+                        .isPresent();
     }
 
     /** Whether the ensemble is known to have bootstrapped. */
     public static boolean isBootstrapped(ObservedState observed) {
-        String clusterId = IdentityResolver.of(observed).map(ClusterIdentity::clusterId).orElse(null);
-        return clusterId != null && (clusterId.equals(observed.bootstrappedClusterId())
-                || observed.memberPvcs().stream().anyMatch(pvc -> clusterId.equals(pvc.bootstrapMark()))
-                || isBootstrapReported(observed, clusterId)
-                || observed.freshReports().stream().anyMatch(report -> report.quarantined() != null));
+        String clusterId =
+                IdentityResolver.of(observed).map(ClusterIdentity::clusterId).orElse(null);
+        return clusterId != null
+                && (clusterId.equals(observed.bootstrappedClusterId())
+                        || observed.memberPvcs().stream().anyMatch(pvc -> clusterId.equals(pvc.bootstrapMark()))
+                        || isBootstrapReported(observed, clusterId)
+                        || observed.freshReports().stream().anyMatch(report -> report.quarantined() != null));
     }
 
     /** Whether a member that is in sync currently reports that the ensemble has bootstrapped. */
     static boolean isBootstrapReported(ObservedState observed, @Nullable String clusterId) {
         return observed.freshReports().stream()
-                .anyMatch(report -> report.bootstrapped() && report.inSync() && report.clusterId().equals(clusterId));
+                .anyMatch(report -> report.bootstrapped()
+                        && report.inSync()
+                        && report.clusterId().equals(clusterId));
     }
 
     /** Returns the desired state, or empty if the ensemble's identity cannot be determined. */
     static Optional<DesiredState> desired(ObservedState observed) {
-        return IdentityResolver.of(observed).map(identity -> desired(observed, identity, Membership.of(observed, identity)));
+        return IdentityResolver.of(observed)
+                .map(identity -> desired(observed, identity, Membership.of(observed, identity)));
     }
 
     /** Returns the desired state of an ensemble whose identity is known. */
     public static DesiredState desired(ObservedState observed, ClusterIdentity identity, Membership membership) {
-        return new DesiredState(observed.names(), observed.owner(), observed.spec(), identity,
+        return new DesiredState(
+                observed.names(),
+                observed.owner(),
+                observed.spec(),
+                identity,
                 isBootstrapped(observed) ? membership.all() : identity.initialMembers());
     }
 }

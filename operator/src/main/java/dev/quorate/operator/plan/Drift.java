@@ -27,18 +27,22 @@ public final class Drift {
     /** Returns the relative path of the first difference, with a dot before each field name. */
     private static Optional<String> path(JsonNode desired, JsonNode live) {
         if (desired.isObject()) {
-            return desired.propertyStream().flatMap(field -> {
-                JsonNode other = live.path(field.getKey());
-                Optional<String> path = EXACT.contains(field.getKey())
-                        ? difference(other.equals(field.getValue()))
-                        : path(field.getValue(), other);
-                return path.map(rest -> "." + field.getKey() + rest).stream();
-            }).findFirst();
+            return desired.propertyStream()
+                    .flatMap(field -> {
+                        JsonNode other = live.path(field.getKey());
+                        Optional<String> path = EXACT.contains(field.getKey())
+                                ? difference(other.equals(field.getValue()))
+                                : path(field.getValue(), other);
+                        return path.map(rest -> "." + field.getKey() + rest).stream();
+                    })
+                    .findFirst();
         }
-        return difference(desired.isArray()
-                ? desired.valueStream()
-                        .allMatch(item -> live.valueStream().anyMatch(other -> path(item, other).isEmpty()))
-                : desired.equals(live));
+        return difference(
+                desired.isArray()
+                        ? desired.valueStream()
+                                .allMatch(item -> live.valueStream()
+                                        .anyMatch(other -> path(item, other).isEmpty()))
+                        : desired.equals(live));
     }
 
     private static Optional<String> difference(boolean none) {

@@ -16,23 +16,32 @@ final class FeatureLevelRules {
     private FeatureLevelRules() {}
 
     static Optional<Step> raise(ObservedState observed, DesiredState desired, Membership membership) {
-        return RollingUpdate.canProceed(observed, membership) && supportsNextLevel(observed, membership) && hasSettled(observed, membership)
-                && TreeSizeRules.blocksNextLevel(observed, membership).isEmpty()
-                ? MemberContacts.leader(observed).map(leader -> new Step.RaiseFeatureLevel(membership.level() + 1, leader))
+        return RollingUpdate.canProceed(observed, membership)
+                        && supportsNextLevel(observed, membership)
+                        && hasSettled(observed, membership)
+                        && TreeSizeRules.blocksNextLevel(observed, membership).isEmpty()
+                ? MemberContacts.leader(observed)
+                        .map(leader -> new Step.RaiseFeatureLevel(membership.level() + 1, leader))
                 : Optional.empty();
     }
 
     /** Whether all members are Ready, run the current spec, and support the next feature level. */
     private static boolean supportsNextLevel(ObservedState observed, Membership membership) {
-        return membership.known() && !membership.changing() && Diagnosis.areReady(observed, membership, 0)
-                && RollingUpdate.outdated(observed, membership).isEmpty() && membership.level() > 0
-                && membership.all().stream().allMatch(id -> observed.report(id)
-                        .filter(report -> report.supportedLevel() > membership.level()).isPresent());
+        return membership.known()
+                && !membership.changing()
+                && Diagnosis.areReady(observed, membership, 0)
+                && RollingUpdate.outdated(observed, membership).isEmpty()
+                && membership.level() > 0
+                && membership.all().stream()
+                        .allMatch(id -> observed.report(id)
+                                .filter(report -> report.supportedLevel() > membership.level())
+                                .isPresent());
     }
 
     private static boolean hasSettled(ObservedState observed, Membership membership) {
         long settleMs = observed.spec().levelSettleSeconds() * 1000L;
-        return membership.all().stream().allMatch(id -> observed.planningInputs().steadyMs(id) >= settleMs);
+        return membership.all().stream()
+                .allMatch(id -> observed.planningInputs().steadyMs(id) >= settleMs);
     }
 
     /** Reports that the size of the tree keeps the operator from raising the level. */
@@ -45,10 +54,13 @@ final class FeatureLevelRules {
     /** Reports that a rollback is still possible, and for how long. */
     static Optional<Problem> settling(ObservedState observed, Membership membership) {
         return supportsNextLevel(observed, membership) && !hasSettled(observed, membership)
-                ? Optional.of(new Problem(Reason.LevelSettling, "All members support feature level "
-                        + (membership.level() + 1) + ". The operator activates it when they have served for "
-                        + observed.spec().levelSettleSeconds() + " s. Until then you can roll back to the previous "
-                        + "release"))
+                ? Optional.of(new Problem(
+                        Reason.LevelSettling,
+                        "All members support feature level "
+                                + (membership.level() + 1) + ". The operator activates it when they have served for "
+                                + observed.spec().levelSettleSeconds()
+                                + " s. Until then you can roll back to the previous "
+                                + "release"))
                 : Optional.empty();
     }
 }

@@ -1,7 +1,7 @@
 package dev.quorate.operator.plan;
 
-import dev.quorate.operator.plan.state.ObservedState;
 import dev.quorate.operator.plan.state.ObservedPod;
+import dev.quorate.operator.plan.state.ObservedState;
 import dev.quorate.operator.plan.step.Step.Contact;
 import java.util.Optional;
 
@@ -11,7 +11,9 @@ final class MemberContacts {
 
     /** Returns the member that currently reports that it is the leader and in sync. */
     static Optional<Contact> leader(ObservedState observed) {
-        return observed.pods().values().stream().filter(pod -> isLeader(observed, pod.id())).findFirst()
+        return observed.pods().values().stream()
+                .filter(pod -> isLeader(observed, pod.id()))
+                .findFirst()
                 .flatMap(MemberContacts::of);
     }
 
@@ -22,6 +24,8 @@ final class MemberContacts {
 
     /** Whether the member currently reports that it is the leader and in sync. */
     static boolean isLeader(ObservedState observed, int id) {
-        return observed.report(id).filter(report -> report.inSync() && report.leader() == id).isPresent();
+        return observed.report(id)
+                .filter(report -> report.inSync() && report.leader() == id)
+                .isPresent();
     }
 }

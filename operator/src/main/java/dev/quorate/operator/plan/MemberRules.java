@@ -3,10 +3,10 @@ package dev.quorate.operator.plan;
 import dev.quorate.operator.desired.DesiredState;
 import dev.quorate.operator.desired.Labels;
 import dev.quorate.operator.plan.state.Membership;
-import dev.quorate.operator.plan.state.ObservedState;
 import dev.quorate.operator.plan.state.ObservedPod;
 import dev.quorate.operator.plan.state.ObservedPvc;
 import dev.quorate.operator.plan.state.ObservedPvc.PvcOwner;
+import dev.quorate.operator.plan.state.ObservedState;
 import dev.quorate.operator.plan.step.Step;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.util.ArrayList;
@@ -33,16 +33,21 @@ final class MemberRules {
      */
     static Optional<Step> admitPods(ObservedState observed) {
         List<Step.RecordNodes.Note> notes = pendingNotes(observed);
-        return !notes.isEmpty() && areRecorded(observed, notes) ? Optional.of(new Step.RecordNodes(notes)) : Optional.empty();
+        return !notes.isEmpty() && areRecorded(observed, notes)
+                ? Optional.of(new Step.RecordNodes(notes))
+                : Optional.empty();
     }
 
     private static List<Step.RecordNodes.Note> pendingNotes(ObservedState observed) {
-        return observed.pods().values().stream().flatMap(pod -> note(observed, pod).stream()).toList();
+        return observed.pods().values().stream()
+                .flatMap(pod -> note(observed, pod).stream())
+                .toList();
     }
 
     private static boolean areRecorded(ObservedState observed, List<Step.RecordNodes.Note> notes) {
-        return notes.stream().allMatch(note -> observed.memberPvcs().stream()
-                .anyMatch(pvc -> pvc.name().equals(note.pvc()) && Objects.equals(pvc.node(), note.node())));
+        return notes.stream()
+                .allMatch(note -> observed.memberPvcs().stream()
+                        .anyMatch(pvc -> pvc.name().equals(note.pvc()) && Objects.equals(pvc.node(), note.node())));
     }
 
     /**
@@ -58,7 +63,10 @@ final class MemberRules {
         if (pod.admission() != null && waitsForAdmission(observed, pod)) {
             boolean mayRun = pod.ours() && !pod.terminal() && !pod.terminating() && !pvc.terminating();
             return mayRun && !pod.hasLost(pvc)
-                    ? Optional.of(new Step.RecordNodes.Note(pvc.name(), pvc.uid(), node,
+                    ? Optional.of(new Step.RecordNodes.Note(
+                            pvc.name(),
+                            pvc.uid(),
+                            node,
                             new Step.RecordNodes.Waiting(pod.name(), pod.uid(), pod.admission())))
                     : Optional.empty();
         }
@@ -68,7 +76,8 @@ final class MemberRules {
     }
 
     private static boolean waitsForAdmission(ObservedState observed, ObservedPod pod) {
-        return pod.admission() != null && observed.live("ConfigMap", pod.admission()).isEmpty();
+        return pod.admission() != null
+                && observed.live("ConfigMap", pod.admission()).isEmpty();
     }
 
     /**
@@ -79,20 +88,24 @@ final class MemberRules {
      */
     static Optional<Step> removePodWithLostPvc(ObservedState observed) {
         return observed.pods().values().stream()
-                .filter(pod -> pod.ours() && !pod.terminating() && !pod.terminal()
-                        && !pod.started() && (pod.node() == null || waitsForAdmission(observed, pod))
+                .filter(pod -> pod.ours()
+                        && !pod.terminating()
+                        && !pod.terminal()
+                        && !pod.started()
+                        && (pod.node() == null || waitsForAdmission(observed, pod))
                         && pod.hasLost(observed.pvcs().get(pod.id())))
                 .findFirst()
-                .map(pod -> new Step.DeleteObject("Pod", pod.name(), pod.uid(),
-                        "the PVC for which it was created is gone"));
+                .map(pod -> new Step.DeleteObject(
+                        "Pod", pod.name(), pod.uid(), "the PVC for which it was created is gone"));
     }
 
     /** Deletes a Pod in a terminal phase, which never restarts its containers. The node annotation on its PVC stays. */
     static Optional<Step> removeTerminalPod(ObservedState observed, DesiredState desired, Membership membership) {
         return observed.pods().values().stream()
-                .filter(pod -> pod.terminal() && !pod.terminating() && !observed.isBackingOff(pod)).findFirst()
-                .map(pod -> new Step.DeleteObject("Pod", pod.name(), pod.uid(),
-                        "it has terminated and will be recreated on the same PVC"));
+                .filter(pod -> pod.terminal() && !pod.terminating() && !observed.isBackingOff(pod))
+                .findFirst()
+                .map(pod -> new Step.DeleteObject(
+                        "Pod", pod.name(), pod.uid(), "it has terminated and will be recreated on the same PVC"));
     }
 
     /** Starts every current or joining member that has a PVC, no Pod, and provably no running process. */
@@ -107,9 +120,14 @@ final class MemberRules {
             }
             Pod former = StartupSpecSelector.former(observed, desired, membership, pvc.id())
                     .filter(other -> observed.live(other.config()).isPresent())
-                    .map(other -> other.pod(pvc.id(), pvc.uid(), bootstrapped, leaving)).orElse(null);
-            starts.add(new Step.StartMembers.Start(selected.pod(pvc.id(), pvc.uid(), bootstrapped, leaving),
-                    pvc.name(), pvc.uid(), pvc.node(), former));
+                    .map(other -> other.pod(pvc.id(), pvc.uid(), bootstrapped, leaving))
+                    .orElse(null);
+            starts.add(new Step.StartMembers.Start(
+                    selected.pod(pvc.id(), pvc.uid(), bootstrapped, leaving),
+                    pvc.name(),
+                    pvc.uid(),
+                    pvc.node(),
+                    former));
         }
         return starts.isEmpty() ? Optional.empty() : Optional.of(new Step.StartMembers(starts));
     }
@@ -118,9 +136,11 @@ final class MemberRules {
         List<Integer> retired = ScaleRules.retired(observed, membership);
         return membership.running().stream()
                 .filter(id -> !retired.contains(id))
-                .filter(id -> !observed.pods().containsKey(id) && observed.pvcs().containsKey(id))
+                .filter(id ->
+                        !observed.pods().containsKey(id) && observed.pvcs().containsKey(id))
                 .map(id -> Objects.requireNonNull(observed.pvcs().get(id)))
-                .filter(pvc -> !pvc.removed() && !pvc.terminating()
+                .filter(pvc -> !pvc.removed()
+                        && !pvc.terminating()
                         && Diagnosis.oldProcess(observed, pvc).isEmpty())
                 .toList();
     }

@@ -1,9 +1,9 @@
 package dev.quorate.operator.plan;
 
-import dev.quorate.operator.plan.state.VoterBudget;
 import dev.quorate.operator.desired.DesiredState;
 import dev.quorate.operator.plan.state.Membership;
 import dev.quorate.operator.plan.state.ObservedState;
+import dev.quorate.operator.plan.state.VoterBudget;
 import dev.quorate.operator.plan.step.Step;
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.ConfigMapBuilder;
@@ -22,15 +22,21 @@ final class ObjectRules {
     /** Deletes an immutable ConfigMap with the wrong content, since it can only be recreated. */
     static Optional<Step> replaceConfig(ObservedState observed, DesiredState desired, Membership membership) {
         ConfigMap config = desired.config();
-        return observed.live(config).filter(live -> live instanceof ConfigMap other
-                && Boolean.TRUE.equals(other.getImmutable()) && !Objects.equals(other.getData(), config.getData()))
+        return observed.live(config)
+                .filter(live -> live instanceof ConfigMap other
+                        && Boolean.TRUE.equals(other.getImmutable())
+                        && !Objects.equals(other.getData(), config.getData()))
                 .map(live -> delete(live, "its content does not match the hash in its name"));
     }
 
     /** Creates missing objects that Pods need in order to start. Drift in existing ones is repaired later. */
     static Optional<Step> missingPrerequisites(ObservedState observed, DesiredState desired, Membership membership) {
-        return apply(Stream.concat(desired.prerequisites().stream().filter(object -> observed.live(object).isEmpty()),
-                missingConfigs(observed, desired)).distinct().toList());
+        return apply(Stream.concat(
+                        desired.prerequisites().stream()
+                                .filter(object -> observed.live(object).isEmpty()),
+                        missingConfigs(observed, desired))
+                .distinct()
+                .toList());
     }
 
     /**
@@ -39,10 +45,15 @@ final class ObjectRules {
      */
     private static Stream<HasMetadata> missingConfigs(ObservedState observed, DesiredState desired) {
         return observed.pods().values().stream()
-                .filter(pod -> pod.ours() && pod.config() != null && pod.inputs() != null
+                .filter(pod -> pod.ours()
+                        && pod.config() != null
+                        && pod.inputs() != null
                         && observed.live("ConfigMap", pod.config()).isEmpty())
-                .map(pod -> new ConfigMapBuilder(desired.with(pod.inputs()).config()).editMetadata()
-                        .withName(pod.config()).endMetadata().build());
+                .map(pod -> new ConfigMapBuilder(desired.with(pod.inputs()).config())
+                        .editMetadata()
+                        .withName(pod.config())
+                        .endMetadata()
+                        .build());
     }
 
     static Optional<Step> credentials(ObservedState observed, DesiredState desired, Membership membership) {
@@ -55,8 +66,11 @@ final class ObjectRules {
     static Optional<Step> budget(ObservedState observed, DesiredState desired, Membership membership) {
         List<HasMetadata> unsafe = drifted(observed, desired, membership, object -> isUnsafeBudget(observed, object));
         // A budget that is too high only delays drains, so it is lowered only when a leader can confirm the voters.
-        return unsafe.stream().filter(object -> VoterBudget.isLowered(object, observed.live(object).orElse(null)))
-                .findFirst().map(budget -> lower(observed, membership, (PodDisruptionBudget) budget))
+        return unsafe.stream()
+                .filter(object ->
+                        VoterBudget.isLowered(object, observed.live(object).orElse(null)))
+                .findFirst()
+                .map(budget -> lower(observed, membership, (PodDisruptionBudget) budget))
                 .orElseGet(() -> apply(unsafe));
     }
 
@@ -68,9 +82,15 @@ final class ObjectRules {
 
     private static boolean isUnsafeBudget(ObservedState observed, HasMetadata object) {
         return object instanceof PodDisruptionBudget budget
-                && observed.live(budget).filter(live -> live instanceof PodDisruptionBudget other
-                        && Objects.equals(other.getSpec().getMinAvailable(), budget.getSpec().getMinAvailable())
-                        && Objects.equals(other.getSpec().getSelector(), budget.getSpec().getSelector())).isEmpty();
+                && observed.live(budget)
+                        .filter(live -> live instanceof PodDisruptionBudget other
+                                && Objects.equals(
+                                        other.getSpec().getMinAvailable(),
+                                        budget.getSpec().getMinAvailable())
+                                && Objects.equals(
+                                        other.getSpec().getSelector(),
+                                        budget.getSpec().getSelector()))
+                        .isEmpty();
     }
 
     /** Reverts external changes to the supporting objects and creates the missing ones. */
@@ -78,11 +98,16 @@ final class ObjectRules {
         return apply(drifted(observed, desired, membership, object -> !isUnsafeBudget(observed, object)));
     }
 
-    private static List<HasMetadata> drifted(ObservedState observed, DesiredState desired, Membership membership,
-            Predicate<HasMetadata> which) {
-        return Stream.concat(desired.prerequisites().stream(),
-                desired.supportingObjects(ScaleRules.budgetedVoters(observed, membership)).stream()).filter(which)
-                .filter(object -> observed.live(object).filter(live -> !Drift.between(object, live)).isEmpty()).toList();
+    private static List<HasMetadata> drifted(
+            ObservedState observed, DesiredState desired, Membership membership, Predicate<HasMetadata> which) {
+        return Stream.concat(
+                        desired.prerequisites().stream(),
+                        desired.supportingObjects(ScaleRules.budgetedVoters(observed, membership)).stream())
+                .filter(which)
+                .filter(object -> observed.live(object)
+                        .filter(live -> !Drift.between(object, live))
+                        .isEmpty())
+                .toList();
     }
 
     /** Creates the binding Secret. It is immutable, so it needs no drift check. */
@@ -101,12 +126,14 @@ final class ObjectRules {
             return Optional.empty();
         }
         String current = desired.config().getMetadata().getName();
-        return observed.objects().stream().filter(object -> object instanceof ConfigMap)
+        return observed.objects().stream()
+                .filter(object -> object instanceof ConfigMap)
                 .filter(config -> desired.owner().controls(config.getMetadata()))
                 .filter(config -> !config.getMetadata().getName().equals(current))
                 .filter(config -> observed.pods().values().stream()
                         .noneMatch(pod -> config.getMetadata().getName().equals(pod.config())))
-                .findFirst().map(config -> delete(config, "no member uses it any more"));
+                .findFirst()
+                .map(config -> delete(config, "no member uses it any more"));
     }
 
     private static Optional<Step> apply(List<HasMetadata> objects) {
@@ -114,7 +141,10 @@ final class ObjectRules {
     }
 
     private static Step delete(HasMetadata object, String why) {
-        return new Step.DeleteObject(object.getKind(), object.getMetadata().getName(), object.getMetadata().getUid(),
+        return new Step.DeleteObject(
+                object.getKind(),
+                object.getMetadata().getName(),
+                object.getMetadata().getUid(),
                 why);
     }
 }

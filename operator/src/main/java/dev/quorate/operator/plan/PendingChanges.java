@@ -1,9 +1,9 @@
 package dev.quorate.operator.plan;
 
 import dev.quorate.operator.plan.state.Membership;
-import dev.quorate.operator.plan.state.ObservedState;
 import dev.quorate.operator.plan.state.ObservedPod;
 import dev.quorate.operator.plan.state.ObservedPvc;
+import dev.quorate.operator.plan.state.ObservedState;
 import dev.quorate.operator.plan.state.Problem;
 import dev.quorate.operator.plan.state.Problem.Reason;
 import java.util.ArrayList;
@@ -24,23 +24,29 @@ final class PendingChanges {
         var problems = new ArrayList<Problem>();
         List<ObservedPod> outdated = RollingUpdate.outdated(observed, membership);
         TargetMembership target = TargetMembership.wanted(observed, membership);
-        boolean scales = membership.known() && (!target.isReached(membership) || !membership.joining().isEmpty());
+        boolean scales = membership.known()
+                && (!target.isReached(membership) || !membership.joining().isEmpty());
         if (observed.spec().paused()) {
-            paused(scales || !replacementCandidates(observed, membership).isEmpty() || !VolumeRules.undersized(observed, membership).isEmpty(),
-                    outdated, problems);
+            paused(
+                    scales
+                            || !replacementCandidates(observed, membership).isEmpty()
+                            || !VolumeRules.undersized(observed, membership).isEmpty(),
+                    outdated,
+                    problems);
         } else {
             members(observed, membership, target, scales, problems);
             Optional<Problem> halted = halted(observed, membership, outdated);
             halted.ifPresent(problems::add);
             if (halted.isEmpty() && !outdated.isEmpty() && MaintenanceWindows.isOpen(observed)) {
-                problems.add(
-                        new Problem(Reason.Rolling, "Restarting members one at a time to apply a spec change. "
-                                + "Remaining: " + names(outdated)));
+                problems.add(new Problem(
+                        Reason.Rolling,
+                        "Restarting members one at a time to apply a spec change. " + "Remaining: " + names(outdated)));
             }
             VolumeRules.problem(observed, membership).ifPresent(problems::add);
             deferred(observed, membership, halted.isEmpty() ? outdated : List.of(), problems);
             FeatureLevelRules.blocked(observed, membership)
-                    .or(() -> FeatureLevelRules.settling(observed, membership)).ifPresent(problems::add);
+                    .or(() -> FeatureLevelRules.settling(observed, membership))
+                    .ifPresent(problems::add);
         }
         VolumeRules.oversized(observed).ifPresent(problems::add);
         return problems;
@@ -48,39 +54,50 @@ final class PendingChanges {
 
     private static void paused(boolean scales, List<ObservedPod> outdated, List<Problem> problems) {
         if (scales || !outdated.isEmpty()) {
-            problems.add(new Problem(Reason.Paused, "A spec change is on hold because spec.paused is true. "
-                    + "Set it to false to continue" + (outdated.isEmpty() ? "" : ". Not restarted yet: "
-                    + names(outdated))));
+            problems.add(new Problem(
+                    Reason.Paused,
+                    "A spec change is on hold because spec.paused is true. "
+                            + "Set it to false to continue"
+                            + (outdated.isEmpty() ? "" : ". Not restarted yet: " + names(outdated))));
         }
     }
 
     /** Reports members that are being added, removed or replaced. */
-    private static void members(ObservedState observed, Membership membership, TargetMembership target, boolean scales,
+    private static void members(
+            ObservedState observed,
+            Membership membership,
+            TargetMembership target,
+            boolean scales,
             List<Problem> problems) {
         SortedMap<Integer, String> replaced = Replacements.of(observed, membership);
         List<Integer> replacementCandidates = replacementCandidates(observed, membership);
         if (!replaced.isEmpty() && !membership.changing()) {
-            String replacements = replaced.entrySet().stream().map(each -> observed.names().pod(each.getKey())
-                    + " is being replaced because " + each.getValue()).collect(Collectors.joining(". "));
+            String replacements = replaced.entrySet().stream()
+                    .map(each -> observed.names().pod(each.getKey()) + " is being replaced because " + each.getValue())
+                    .collect(Collectors.joining(". "));
             problems.add(new Problem(Reason.Replacing, replacements + waits(observed, membership, target)));
         } else if (scales || membership.changing()) {
             problems.add(new Problem(Reason.Scaling, scaling(observed, membership, target)));
         } else if (!replacementCandidates.isEmpty() && MaintenanceWindows.isOpen(observed)) {
-            problems.add(new Problem(Reason.Replacing, podNames(observed, replacementCandidates)
-                    + " will be replaced, one at a time, as soon as all members are serving"));
+            problems.add(new Problem(
+                    Reason.Replacing,
+                    podNames(observed, replacementCandidates)
+                            + " will be replaced, one at a time, as soon as all members are serving"));
         }
     }
 
     /** Returns the members for which a replacement is requested, now or later. */
     private static List<Integer> replacementCandidates(ObservedState observed, Membership membership) {
         return membership.known()
-                ? membership.all().stream().filter(id -> Replacements.isRequested(observed, id)).toList()
+                ? membership.all().stream()
+                        .filter(id -> Replacements.isRequested(observed, id))
+                        .toList()
                 : List.of();
     }
 
     /** Reports the work that is deferred to the next maintenance window. */
-    private static void deferred(ObservedState observed, Membership membership, List<ObservedPod> outdated,
-            List<Problem> problems) {
+    private static void deferred(
+            ObservedState observed, Membership membership, List<ObservedPod> outdated, List<Problem> problems) {
         if (MaintenanceWindows.isOpen(observed)) {
             return;
         }
@@ -88,7 +105,8 @@ final class PendingChanges {
         if (!outdated.isEmpty()) {
             left.add("the restart of " + names(outdated));
         }
-        if (!replacementCandidates(observed, membership).isEmpty() && Replacements.of(observed, membership).isEmpty()) {
+        if (!replacementCandidates(observed, membership).isEmpty()
+                && Replacements.of(observed, membership).isEmpty()) {
             left.add("the replacement of " + podNames(observed, replacementCandidates(observed, membership)));
         }
         var small = new ArrayList<>(VolumeRules.undersized(observed, membership));
@@ -97,8 +115,11 @@ final class PendingChanges {
             left.add("the expansion of " + small.stream().map(ObservedPvc::name).collect(Collectors.joining(", ")));
         }
         if (!left.isEmpty()) {
-            String next = MaintenanceWindows.next(observed).map(begin -> ", which begins at " + begin).orElse("");
-            problems.add(new Problem(Reason.MaintenanceWindow,
+            String next = MaintenanceWindows.next(observed)
+                    .map(begin -> ", which begins at " + begin)
+                    .orElse("");
+            problems.add(new Problem(
+                    Reason.MaintenanceWindow,
                     "Waiting for the next maintenance window" + next + ": " + String.join(", ", left)));
         }
     }
@@ -111,14 +132,17 @@ final class PendingChanges {
         if (membership.changing()) {
             return "A reconfiguration is in progress";
         }
-        return "Scaling from " + text(membership.voters().size(), membership.observers().size()) + " to "
+        return "Scaling from "
+                + text(membership.voters().size(), membership.observers().size()) + " to "
                 + text(target.voters().size(), target.observers().size())
                 + waits(observed, membership, target);
     }
 
     private static String waits(ObservedState observed, Membership membership, TargetMembership target) {
-        String waits = target.needingSync(membership).stream().filter(id -> !Diagnosis.isReady(observed, id))
-                .map(observed.names()::pod).collect(Collectors.joining(", "));
+        String waits = target.needingSync(membership).stream()
+                .filter(id -> !Diagnosis.isReady(observed, id))
+                .map(observed.names()::pod)
+                .collect(Collectors.joining(", "));
         return waits.isEmpty() ? "" : ". Waiting for these members to be in sync: " + waits;
     }
 
@@ -127,14 +151,22 @@ final class PendingChanges {
     }
 
     private static Optional<Problem> halted(ObservedState observed, Membership membership, List<ObservedPod> outdated) {
-        return RollingUpdate.haltingPod(observed, membership).map(pod -> Objects.equals(pod.exitCode(), BUILD_TOO_OLD)
-                ? new Problem(Reason.DowngradeRefused, pod.name() + " cannot be downgraded to image "
-                        + observed.spec().image() + ": that release does not support the active feature level "
-                        + membership.level() + ". No other member is restarted. Set spec.image back to the image of "
-                        + names(outdated))
-                : new Problem(Reason.RollHalted, pod.name() + " has the new spec and is not becoming Ready: "
-                        + why(observed, pod) + ". No other member is restarted. Correct the spec, or revert it to the "
-                        + "one used by " + names(outdated)));
+        return RollingUpdate.haltingPod(observed, membership)
+                .map(pod -> Objects.equals(pod.exitCode(), BUILD_TOO_OLD)
+                        ? new Problem(
+                                Reason.DowngradeRefused,
+                                pod.name() + " cannot be downgraded to image "
+                                        + observed.spec().image()
+                                        + ": that release does not support the active feature level "
+                                        + membership.level()
+                                        + ". No other member is restarted. Set spec.image back to the image of "
+                                        + names(outdated))
+                        : new Problem(
+                                Reason.RollHalted,
+                                pod.name() + " has the new spec and is not becoming Ready: "
+                                        + why(observed, pod)
+                                        + ". No other member is restarted. Correct the spec, or revert it to the "
+                                        + "one used by " + names(outdated)));
     }
 
     private static String why(ObservedState observed, ObservedPod pod) {

@@ -47,15 +47,16 @@ public final class Planner {
 
     /** The PVCs carry the ensemble's identity, and the mark must be set before a Pod could bootstrap a second time. */
     private static final List<Rule<Rule.Input>> IDENTITY = List.of(
-            rule("bootstrap", BootstrapRules::bootstrap),
-            rule("mark-founded", BootstrapRules::markBootstrapped));
+            rule("bootstrap", BootstrapRules::bootstrap), rule("mark-founded", BootstrapRules::markBootstrapped));
 
     /**
      * Bringing members back comes before any change. Each rule up to "start-members" prepares what a Pod needs. Quorum
      * recovery follows, because it needs a report from every member that can still run.
      */
     private static final List<Rule<Rule.Input>> AVAILABILITY = List.of(
-            rule("remove-ended-pod", MemberRules::removeTerminalPod).dispensable().alsoOnInvalidSpec(),
+            rule("remove-ended-pod", MemberRules::removeTerminalPod)
+                    .dispensable()
+                    .alsoOnInvalidSpec(),
             rule("replace-config", ObjectRules::replaceConfig),
             rule("prerequisites", ObjectRules::missingPrerequisites).alsoOnInvalidSpec(),
             rule("credentials", ObjectRules::credentials),
@@ -71,14 +72,17 @@ public final class Planner {
             rule("budget", ObjectRules::budget).independent().alsoOnInvalidSpec(),
             rule("objects", ObjectRules::drift).dispensable().independent().alsoOnInvalidSpec(),
             rule("binding", ObjectRules::binding).dispensable().independent(),
-            rule("claim-owners", BootstrapRules::ownPvcs).dispensable().independent().alsoOnInvalidSpec()
+            rule("claim-owners", BootstrapRules::ownPvcs)
+                    .dispensable()
+                    .independent()
+                    .alsoOnInvalidSpec()
                     .alsoWithoutCredentials(),
             rule("labels", MemberRules::labels).alsoOnInvalidSpec(),
             rule("note-inputs", StartupSpecSelector::recordInputs).dispensable());
 
     /** Restarting a member that is not serving costs nothing, and may unblock the changes below. */
-    private static final List<Rule<Rule.Input>> REPAIR = List.of(
-            rule("restart-broken", RollingUpdateRules::restartBroken).dispensable());
+    private static final List<Rule<Rule.Input>> REPAIR =
+            List.of(rule("restart-broken", RollingUpdateRules::restartBroken).dispensable());
 
     /**
      * Later phases come first, so that one change finishes before the next starts, and a leader hands over before it is
@@ -98,11 +102,11 @@ public final class Planner {
 
     /** No rule depends on these. Expansion is last because the storage provider may refuse it indefinitely. */
     private static final List<Rule<Rule.Input>> HOUSEKEEPING = List.of(
-            rule("prune-config", ObjectRules::pruneConfig).dispensable(),
-            rule("grow-volumes", VolumeRules::grow));
+            rule("prune-config", ObjectRules::pruneConfig).dispensable(), rule("grow-volumes", VolumeRules::grow));
 
-    private static final List<Rule<Rule.Input>> RULES = Stream
-            .of(IDENTITY, AVAILABILITY, SAFEGUARDS, REPAIR, MEMBERSHIP, UPDATE, HOUSEKEEPING).flatMap(List::stream)
+    private static final List<Rule<Rule.Input>> RULES = Stream.of(
+                    IDENTITY, AVAILABILITY, SAFEGUARDS, REPAIR, MEMBERSHIP, UPDATE, HOUSEKEEPING)
+            .flatMap(List::stream)
             .toList();
 
     /** A named check for a problem that stops the rules. */
@@ -136,24 +140,29 @@ public final class Planner {
 
     /** Returns the problem of the first blocker that applies. */
     static Optional<Problem> blockingProblem(ObservedState observed) {
-        return BLOCKERS.stream().flatMap(blocker -> blocker.check().apply(observed).stream()).findFirst();
+        return BLOCKERS.stream()
+                .flatMap(blocker -> blocker.check().apply(observed).stream())
+                .findFirst();
     }
 
     /** An invalid spec is never applied and stops no member. Lost members restart with the last valid spec. */
     private static Optional<Decision> planWithLastValidSpec(ObservedState observed, Set<String> refused) {
         return SpecCheck.problems(observed.spec()).isEmpty()
                 ? Optional.empty()
-                : StartupSpecSelector.withLastValidSpec(observed).filter(valid -> blockingProblem(valid).isEmpty())
+                : StartupSpecSelector.withLastValidSpec(observed)
+                        .filter(valid -> blockingProblem(valid).isEmpty())
                         .flatMap(valid -> evaluate(valid, refused, Rule::runsOnInvalidSpec));
     }
 
     private static Optional<Decision> planWhileBlocked(ObservedState observed, Set<String> refused) {
         for (Blocker blocker : BLOCKERS) {
-            Optional<Decision> blocked = blocker.check().apply(observed)
+            Optional<Decision> blocked = blocker.check()
+                    .apply(observed)
                     .map(problem -> new Decision(blocker.name(), new Step.Wait(problem)));
             if (blocked.isPresent()) {
                 return blocker.equals(CREDENTIALS)
-                        ? evaluate(observed, refused, Rule::runsWithoutCredentials).or(() -> blocked)
+                        ? evaluate(observed, refused, Rule::runsWithoutCredentials)
+                                .or(() -> blocked)
                         : blocked;
             }
         }
@@ -161,14 +170,17 @@ public final class Planner {
     }
 
     /** Evaluates the selected rules. Once an indispensable step has been refused, only independent rules remain. */
-    private static Optional<Decision> evaluate(ObservedState observed, Set<String> refused,
-            Predicate<Rule<Rule.Input>> selected) {
+    private static Optional<Decision> evaluate(
+            ObservedState observed, Set<String> refused, Predicate<Rule<Rule.Input>> selected) {
         DesiredState desired = Diagnosis.desired(observed)
                 .orElseThrow(() -> new IllegalStateException("An ensemble without an identity must be blocked"));
         var input = new Rule.Input(observed, desired, Membership.of(observed, desired.identity()));
         boolean allDispensable = refused.stream().allMatch(Planner::isDispensable);
-        return firstDecision(RULES.stream().filter(selected)
-                .filter(rule -> !refused.contains(rule.name()) && (allDispensable || rule.isIndependent())), input);
+        return firstDecision(
+                RULES.stream()
+                        .filter(selected)
+                        .filter(rule -> !refused.contains(rule.name()) && (allDispensable || rule.isIndependent())),
+                input);
     }
 
     private static <I> Optional<Decision> firstDecision(Stream<Rule<I>> rules, I input) {
@@ -176,7 +188,8 @@ public final class Planner {
     }
 
     private static Decision waitOrDone(ObservedState observed) {
-        return Diagnosis.of(observed).stream().findFirst()
+        return Diagnosis.of(observed).stream()
+                .findFirst()
                 .map(problem -> new Decision("wait", new Step.Wait(problem)))
                 .orElseGet(() -> new Decision("done", new Step.Done()));
     }

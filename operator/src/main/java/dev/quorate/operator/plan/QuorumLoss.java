@@ -2,10 +2,10 @@ package dev.quorate.operator.plan;
 
 import dev.quorate.operator.plan.state.MemberReport;
 import dev.quorate.operator.plan.state.Membership;
-import dev.quorate.operator.plan.state.ObservedState;
 import dev.quorate.operator.plan.state.ObservedPod;
 import dev.quorate.operator.plan.state.ObservedPvc;
 import dev.quorate.operator.plan.state.ObservedPvc.NodeState;
+import dev.quorate.operator.plan.state.ObservedState;
 import dev.quorate.operator.plan.state.Problem;
 import dev.quorate.operator.plan.state.Problem.Reason;
 import java.util.SortedMap;
@@ -37,13 +37,16 @@ final class QuorumLoss {
     /** Describes the loss of quorum and how to recover from it. */
     static Problem problem(ObservedState observed, Membership membership, SortedMap<Integer, String> lost) {
         long left = left(membership, lost);
-        String missing = lost.entrySet().stream().filter(each -> membership.voters().contains(each.getKey()))
+        String missing = lost.entrySet().stream()
+                .filter(each -> membership.voters().contains(each.getKey()))
                 .map(each -> observed.names().pod(each.getKey()) + " (" + each.getValue() + ")")
                 .collect(Collectors.joining(", "));
-        return new Problem(Reason.QuorumLost, "Quorum is lost: " + membership.quorum() + " of "
-                + membership.voters().size() + " voters must be running with their data, and only " + left
-                + " can. Bring back at least " + (membership.quorum() - left) + " of " + missing + ". "
-                + QuorumRecovery.advice(observed, membership, lost));
+        return new Problem(
+                Reason.QuorumLost,
+                "Quorum is lost: " + membership.quorum() + " of "
+                        + membership.voters().size() + " voters must be running with their data, and only " + left
+                        + " can. Bring back at least " + (membership.quorum() - left) + " of " + missing + ". "
+                        + QuorumRecovery.advice(observed, membership, lost));
     }
 
     private static long left(Membership membership, SortedMap<Integer, String> lost) {
@@ -63,12 +66,14 @@ final class QuorumLoss {
         if (pod == null) {
             return nodeProblem(pvc);
         }
-        MemberReport.QuarantinedData quarantined = observed.report(id).map(MemberReport::quarantined).orElse(null);
+        MemberReport.QuarantinedData quarantined =
+                observed.report(id).map(MemberReport::quarantined).orElse(null);
         if (quarantined != null) {
-            return "its volume is a copy or was restored from a backup" + (quarantined.damaged() ? ", and is damaged"
-                    : "");
+            return "its volume is a copy or was restored from a backup"
+                    + (quarantined.damaged() ? ", and is damaged" : "");
         }
-        String exclusion = observed.report(id).map(MemberReport::exclusionReason).orElse(null);
+        String exclusion =
+                observed.report(id).map(MemberReport::exclusionReason).orElse(null);
         if (exclusion != null) {
             return "it is excluded from the quorum: " + exclusion;
         }

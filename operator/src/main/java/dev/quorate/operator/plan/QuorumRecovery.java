@@ -3,8 +3,8 @@ package dev.quorate.operator.plan;
 import dev.quorate.operator.desired.DesiredState;
 import dev.quorate.operator.plan.state.MemberReport;
 import dev.quorate.operator.plan.state.Membership;
-import dev.quorate.operator.plan.state.ObservedState;
 import dev.quorate.operator.plan.state.ObservedPod;
+import dev.quorate.operator.plan.state.ObservedState;
 import dev.quorate.operator.plan.step.Step;
 import java.util.Comparator;
 import java.util.List;
@@ -27,10 +27,14 @@ final class QuorumRecovery {
     /** Starts the recovery once the spec names exactly the lost members and all other members respond. */
     static Optional<Step> recover(ObservedState observed, DesiredState desired, Membership membership) {
         SortedMap<Integer, String> lost = QuorumLoss.lost(observed, membership);
-        boolean authorized = !lost.isEmpty() && named(observed, membership).equals(lost.keySet())
-                && !isLeftOver(observed, membership, lost) && silent(observed, membership, lost).isEmpty();
+        boolean authorized = !lost.isEmpty()
+                && named(observed, membership).equals(lost.keySet())
+                && !isLeftOver(observed, membership, lost)
+                && silent(observed, membership, lost).isEmpty();
         return authorized
-                ? newest(observed, membership, lost).or(() -> restored(observed, lost)).flatMap(MemberContacts::of)
+                ? newest(observed, membership, lost)
+                        .or(() -> restored(observed, lost))
+                        .flatMap(MemberContacts::of)
                         .map(member -> new Step.RecoverQuorum(member, membersToRemove(observed, membership, lost)))
                 : Optional.empty();
     }
@@ -41,15 +45,20 @@ final class QuorumRecovery {
      * apply to restored data, whose membership is known only after the recovery is authorized.
      */
     private static boolean isLeftOver(ObservedState observed, Membership membership, SortedMap<Integer, String> lost) {
-        return newest(observed, membership, lost).isPresent() && observed.spec().lostMembers().stream()
-                .anyMatch(id -> id <= membership.highestId() && !membership.running().contains(id));
+        return newest(observed, membership, lost).isPresent()
+                && observed.spec().lostMembers().stream()
+                        .anyMatch(id -> id <= membership.highestId()
+                                && !membership.running().contains(id));
     }
 
     /** Returns the members to remove. If recovery uses restored data, all restored members stay and resynchronize. */
-    private static List<Integer> membersToRemove(ObservedState observed, Membership membership, SortedMap<Integer, String> lost) {
+    private static List<Integer> membersToRemove(
+            ObservedState observed, Membership membership, SortedMap<Integer, String> lost) {
         boolean restored = newest(observed, membership, lost).isEmpty();
-        return lost.keySet().stream().filter(id -> !awaitsReadmission(observed, id))
-                .filter(id -> !restored || quarantined(observed, id).isEmpty()).toList();
+        return lost.keySet().stream()
+                .filter(id -> !awaitsReadmission(observed, id))
+                .filter(id -> !restored || quarantined(observed, id).isEmpty())
+                .toList();
     }
 
     /**
@@ -69,10 +78,15 @@ final class QuorumRecovery {
      * that has already been adopted comes first, because members refuse to adopt a second one.
      */
     private static Optional<ObservedPod> restored(ObservedState observed, SortedMap<Integer, String> lost) {
-        return lost.keySet().stream().filter(id -> quarantined(observed, id).filter(data -> !data.damaged()).isPresent())
+        return lost.keySet().stream()
+                .filter(id -> quarantined(observed, id)
+                        .filter(data -> !data.damaged())
+                        .isPresent())
                 .max(Comparator.<Integer>comparingInt(id -> report(observed, id).epoch() > 0 ? 1 : 0)
-                        .thenComparingLong(id -> quarantined(observed, id).orElseThrow().epoch())
-                        .thenComparing(id -> quarantined(observed, id).orElseThrow().lastZxid(), Long::compareUnsigned)
+                        .thenComparingLong(
+                                id -> quarantined(observed, id).orElseThrow().epoch())
+                        .thenComparing(
+                                id -> quarantined(observed, id).orElseThrow().lastZxid(), Long::compareUnsigned)
                         .thenComparingInt(id -> id))
                 .map(id -> Objects.requireNonNull(observed.pods().get(id)));
     }
@@ -117,14 +131,16 @@ final class QuorumRecovery {
      * Warns if a restored volume has later writes than the best survivor. Restored members may have formed their own
      * quorum for a long time, or the survivor may have been lagging.
      */
-    private static String laterWritesWarning(ObservedState observed, Membership membership, SortedMap<Integer, String> lost) {
+    private static String laterWritesWarning(
+            ObservedState observed, Membership membership, SortedMap<Integer, String> lost) {
         ObservedPod left = newest(observed, membership, lost).orElse(null);
         ObservedPod restored = restored(observed, lost).orElse(null);
         if (left == null || restored == null) {
             return "";
         }
         long own = report(observed, left.id()).lastLoggedZxid();
-        long quarantinedZxid = quarantined(observed, restored.id()).orElseThrow().lastZxid();
+        long quarantinedZxid =
+                quarantined(observed, restored.id()).orElseThrow().lastZxid();
         if (quarantinedZxid <= own) {
             return "";
         }
@@ -137,7 +153,8 @@ final class QuorumRecovery {
     /** Warns against deleting PVCs of members that cannot run at the moment but still have their data. */
     private static String intactPvcsWarning(ObservedState observed, SortedMap<Integer, String> lost) {
         var intactPvcsWarning = new TreeSet<>(lost.keySet());
-        intactPvcsWarning.removeIf(id -> !observed.pvcs().containsKey(id) || observed.pvcs().get(id).terminating()
+        intactPvcsWarning.removeIf(id -> !observed.pvcs().containsKey(id)
+                || observed.pvcs().get(id).terminating()
                 || observed.report(id).isPresent());
         return intactPvcsWarning.isEmpty()
                 ? "No member is left to recover from: "
@@ -159,7 +176,8 @@ final class QuorumRecovery {
     }
 
     /** Returns the members that are not lost but have not reported. They may hold the newest data. */
-    private static SortedSet<Integer> silent(ObservedState observed, Membership membership, SortedMap<Integer, String> lost) {
+    private static SortedSet<Integer> silent(
+            ObservedState observed, Membership membership, SortedMap<Integer, String> lost) {
         var silent = new TreeSet<>(membership.running());
         silent.removeIf(id -> lost.containsKey(id) || observed.report(id).isPresent());
         return silent;
@@ -169,12 +187,15 @@ final class QuorumRecovery {
      * Returns the surviving voter or observer with the newest data, in the order that the members themselves enforce. A
      * member whose own configuration does not include it has no usable data.
      */
-    private static Optional<ObservedPod> newest(ObservedState observed, Membership membership, SortedMap<Integer, String> lost) {
+    private static Optional<ObservedPod> newest(
+            ObservedState observed, Membership membership, SortedMap<Integer, String> lost) {
         return membership.all().stream()
-                .filter(id -> awaitsReadmission(observed, id) || (!lost.containsKey(id) && observed.report(id).isPresent()))
-                .filter(id -> report(observed, id).committed().contains(id) && report(observed, id).epoch() > 0)
-                .max(Comparator
-                        .<Integer>comparingLong(id -> report(observed, id).epoch())
+                .filter(id -> awaitsReadmission(observed, id)
+                        || (!lost.containsKey(id) && observed.report(id).isPresent()))
+                .filter(id -> report(observed, id).committed().contains(id)
+                        && report(observed, id).epoch() > 0)
+                .max(Comparator.<Integer>comparingLong(
+                                id -> report(observed, id).epoch())
                         .thenComparing(id -> report(observed, id).lastLoggedZxid(), Long::compareUnsigned)
                         .thenComparingInt(id -> id))
                 .map(id -> Objects.requireNonNull(observed.pods().get(id)));

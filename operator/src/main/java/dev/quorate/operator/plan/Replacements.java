@@ -1,9 +1,9 @@
 package dev.quorate.operator.plan;
 
 import dev.quorate.operator.plan.state.Membership;
-import dev.quorate.operator.plan.state.ObservedState;
 import dev.quorate.operator.plan.state.ObservedPod;
 import dev.quorate.operator.plan.state.ObservedPvc;
+import dev.quorate.operator.plan.state.ObservedState;
 import java.util.Comparator;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -32,10 +32,13 @@ final class Replacements {
         }
         // A joining member is replaced only on request. If no new member can start, each automatic attempt would leave
         // another PVC behind.
-        membership.joining().stream().filter(id -> observed.planningInputs().replace().contains(id))
+        membership.joining().stream()
+                .filter(id -> observed.planningInputs().replace().contains(id))
                 .forEach(id -> replaced.put(id, requestReason(observed, id).orElseThrow()));
         if (replaced.isEmpty()) {
-            next(observed, membership).ifPresent(id -> replaced.put(id, requestReason(observed, id).orElseThrow()));
+            next(observed, membership)
+                    .ifPresent(
+                            id -> replaced.put(id, requestReason(observed, id).orElseThrow()));
         }
         return replaced;
     }
@@ -58,10 +61,11 @@ final class Replacements {
             return requestReason(observed, id);
         }
         Integer limitSeconds = observed.spec().heal().replaceAfterSeconds();
-        return limitSeconds == null || observed.planningInputs().steadyMs(id) < limitSeconds * 1000L
-                || comesBack(observed, membership, id, limitSeconds * 1000L)
-                        ? Optional.empty()
-                        : Optional.of("it has not served for " + limitSeconds + " s");
+        return limitSeconds == null
+                        || observed.planningInputs().steadyMs(id) < limitSeconds * 1000L
+                        || comesBack(observed, membership, id, limitSeconds * 1000L)
+                ? Optional.empty()
+                : Optional.of("it has not served for " + limitSeconds + " s");
     }
 
     /**
@@ -70,9 +74,14 @@ final class Replacements {
      */
     private static boolean comesBack(ObservedState observed, Membership membership, int id, long limitMs) {
         ObservedPod pod = observed.pods().get(id);
-        boolean runs = observed.report(id).filter(report -> report.exclusionReason() == null).isPresent();
+        boolean runs = observed.report(id)
+                .filter(report -> report.exclusionReason() == null)
+                .isPresent();
         boolean learns = runs && observed.planningInputs().cutOffMs(id) < limitMs;
-        return learns || (pod != null && RollingUpdate.isCanary(observed, membership, pod) && (runs || RollingUpdate.isFailing(pod)));
+        return learns
+                || (pod != null
+                        && RollingUpdate.isCanary(observed, membership, pod)
+                        && (runs || RollingUpdate.isFailing(pod)));
     }
 
     /**
@@ -83,7 +92,8 @@ final class Replacements {
     private static Optional<Integer> next(ObservedState observed, Membership membership) {
         boolean begun = membership.running().size() > observed.spec().replicas();
         return membership.all().stream()
-                .filter(id -> Diagnosis.serves(observed, id) && isRequested(observed, id)
+                .filter(id -> Diagnosis.serves(observed, id)
+                        && isRequested(observed, id)
                         && (begun || mayBegin(observed, membership, id)))
                 .min(Comparator.<Integer>comparingInt(id -> MemberContacts.isLeader(observed, id) ? 1 : 0)
                         .thenComparingInt(id -> membership.voters().contains(id) ? 1 : 0)
@@ -91,7 +101,8 @@ final class Replacements {
     }
 
     private static boolean mayBegin(ObservedState observed, Membership membership, int id) {
-        return !membership.changing() && Diagnosis.areReady(observed, membership, id)
+        return !membership.changing()
+                && Diagnosis.areReady(observed, membership, id)
                 && (MaintenanceWindows.isOpen(observed) || losesVolume(observed, id));
     }
 

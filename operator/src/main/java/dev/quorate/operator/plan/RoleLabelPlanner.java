@@ -3,8 +3,8 @@ package dev.quorate.operator.plan;
 import dev.quorate.operator.desired.Labels;
 import dev.quorate.operator.plan.state.MemberReport;
 import dev.quorate.operator.plan.state.MemberReport.Role;
-import dev.quorate.operator.plan.state.ObservedState;
 import dev.quorate.operator.plan.state.ObservedPod;
+import dev.quorate.operator.plan.state.ObservedState;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -25,7 +25,11 @@ public final class RoleLabelPlanner {
      * @param wasLeader whether the Pod currently has the leader label
      * @param role the new value, or null to remove the label
      */
-    public record Change(String pod, String uid, boolean wasLeader, @Nullable String role) {}
+    public record Change(
+            String pod,
+            String uid,
+            boolean wasLeader,
+            @Nullable String role) {}
 
     private RoleLabelPlanner() {}
 
@@ -34,7 +38,9 @@ public final class RoleLabelPlanner {
         int leader = leader(observed);
         var changes = new ArrayList<Change>();
         for (ObservedPod pod : observed.pods().values()) {
-            String role = observed.report(pod.id()).flatMap(report -> role(report, pod.id() == leader)).orElse(null);
+            String role = observed.report(pod.id())
+                    .flatMap(report -> role(report, pod.id() == leader))
+                    .orElse(null);
             if (pod.ours() && !Objects.equals(role, pod.roleLabel())) {
                 changes.add(new Change(pod.name(), pod.uid(), Labels.LEADER.equals(pod.roleLabel()), role));
             }
@@ -46,15 +52,19 @@ public final class RoleLabelPlanner {
     /** A deposed leader may not know it yet, so the highest epoch wins. */
     private static int leader(ObservedState observed) {
         return observed.pods().keySet().stream()
-                .filter(id -> observed.report(id).filter(report -> report.role() == Role.LEADER && report.inSync())
+                .filter(id -> observed.report(id)
+                        .filter(report -> report.role() == Role.LEADER && report.inSync())
                         .isPresent())
-                .max(Comparator.comparingLong(id -> observed.report(id).map(MemberReport::epoch).orElse(0L))).orElse(0);
+                .max(Comparator.comparingLong(
+                        id -> observed.report(id).map(MemberReport::epoch).orElse(0L)))
+                .orElse(0);
     }
 
     private static Optional<String> role(MemberReport report, boolean leads) {
         return switch (report.role()) {
             case LEADER -> leads ? Optional.of(Labels.LEADER) : Optional.empty();
-            case FOLLOWER, OBSERVER -> report.inSync() ? Optional.of(report.role().text()) : Optional.empty();
+            case FOLLOWER, OBSERVER ->
+                report.inSync() ? Optional.of(report.role().text()) : Optional.empty();
             case LOOKING, FOUNDING, STOPPED, UNKNOWN -> Optional.empty();
         };
     }

@@ -1,9 +1,9 @@
 package dev.quorate.operator.plan;
 
 import dev.quorate.operator.plan.state.Membership;
-import dev.quorate.operator.plan.state.ObservedState;
 import dev.quorate.operator.plan.state.ObservedPod;
 import dev.quorate.operator.plan.state.ObservedPvc;
+import dev.quorate.operator.plan.state.ObservedState;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -21,7 +21,8 @@ final class RollingUpdate {
 
     /** Returns the member Pods that have the current spec and can show whether it works. */
     static List<ObservedPod> updated(ObservedState observed, Membership membership) {
-        return pods(observed, membership, true).stream().filter(pod -> !waitsForCapacity(observed, membership, pod.id()))
+        return pods(observed, membership, true).stream()
+                .filter(pod -> !waitsForCapacity(observed, membership, pod.id()))
                 .toList();
     }
 
@@ -38,15 +39,17 @@ final class RollingUpdate {
     /** If no member reports the configuration, a member that has never been Ready counts as joining. */
     private static boolean isNewcomer(ObservedState observed, Membership membership, int id) {
         ObservedPvc pvc = observed.pvcs().get(id);
-        return membership.joining().contains(id) || (membership.isGuess() && Diagnosis.isBootstrapped(observed)
-                && pvc != null && pvc.inputs() == null);
+        return membership.joining().contains(id)
+                || (membership.isGuess() && Diagnosis.isBootstrapped(observed) && pvc != null && pvc.inputs() == null);
     }
 
     private static List<ObservedPod> pods(ObservedState observed, Membership membership, boolean updated) {
         String hash = observed.inputHash();
-        return membership.running().stream().filter(id -> observed.pods().containsKey(id))
+        return membership.running().stream()
+                .filter(id -> observed.pods().containsKey(id))
                 .map(id -> Objects.requireNonNull(observed.pods().get(id)))
-                .filter(pod -> pod.ours() && hash.equals(pod.inputHash()) == updated).toList();
+                .filter(pod -> pod.ours() && hash.equals(pod.inputHash()) == updated)
+                .toList();
     }
 
     /** Whether every member is Ready according to a recent report, and no membership change is in progress. */
@@ -59,10 +62,13 @@ final class RollingUpdate {
      * any scaling that is still pending here cannot make progress now.
      */
     static boolean areInSync(ObservedState observed, Membership membership) {
-        return membership.known() && !membership.changing() && !observed.spec().paused()
+        return membership.known()
+                && !membership.changing()
+                && !observed.spec().paused()
                 && membership.joining().stream()
                         .allMatch(id -> Diagnosis.isReady(observed, id) || waitsForCapacity(observed, membership, id))
-                && membership.all().stream().allMatch(id -> observed.hasRecentReport(id) && Diagnosis.isInSync(observed, id));
+                && membership.all().stream()
+                        .allMatch(id -> observed.hasRecentReport(id) && Diagnosis.isInSync(observed, id));
     }
 
     /** Returns the Pod that halts the rolling update because it has the new spec and is not becoming Ready. */
@@ -79,7 +85,8 @@ final class RollingUpdate {
 
     /** Whether the Pod has the new spec while others still have the old one. */
     static boolean isCanary(ObservedState observed, Membership membership, ObservedPod pod) {
-        return observed.inputHash().equals(pod.inputHash()) && !outdated(observed, membership).isEmpty();
+        return observed.inputHash().equals(pod.inputHash())
+                && !outdated(observed, membership).isEmpty();
     }
 
     /** Whether the Pod cannot start or keeps crashing. */

@@ -4,8 +4,8 @@ import dev.quorate.operator.desired.DesiredState;
 import dev.quorate.operator.desired.Labels;
 import dev.quorate.operator.plan.state.MemberReport;
 import dev.quorate.operator.plan.state.Membership;
-import dev.quorate.operator.plan.state.ObservedState;
 import dev.quorate.operator.plan.state.ObservedPod;
+import dev.quorate.operator.plan.state.ObservedState;
 import dev.quorate.operator.plan.step.Step;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.util.Comparator;
@@ -33,41 +33,52 @@ final class RollingUpdateRules {
         if (observed.spec().paused()) {
             return Optional.empty();
         }
-        boolean halted = RollingUpdate.updated(observed, membership).stream().anyMatch(pod -> !Diagnosis.isReady(observed, pod.id()))
+        boolean halted = RollingUpdate.updated(observed, membership).stream()
+                        .anyMatch(pod -> !Diagnosis.isReady(observed, pod.id()))
                 && MemberContacts.leader(observed).isPresent();
         return RollingUpdate.outdated(observed, membership).stream()
-                .filter(pod -> isBroken(observed, membership, pod) && !pod.terminating() && !pod.terminal()
+                .filter(pod -> isBroken(observed, membership, pod)
+                        && !pod.terminating()
+                        && !pod.terminal()
                         && (!Replacements.losesVolume(observed, pod.id()) || hasNeverRun(observed, pod))
-                        && (!halted || membership.joining().contains(pod.id())
+                        && (!halted
+                                || membership.joining().contains(pod.id())
                                 || StartupSpecSelector.wasReadyWithCurrentSpec(observed, desired, pod.id()))
                         && mayRestart(observed, desired, membership, pod))
                 .flatMap(pod -> successor(observed, desired, membership, pod).stream()
-                        .map(next -> (Step) new Step.RestartBroken(pod.id(), pod.name(), pod.uid(),
-                                membership.joining().contains(pod.id()), next)))
+                        .map(next -> (Step) new Step.RestartBroken(
+                                pod.id(),
+                                pod.name(),
+                                pod.uid(),
+                                membership.joining().contains(pod.id()),
+                                next)))
                 .findFirst();
     }
 
     /** Returns the Pod that would replace this one, or empty if it would have the same inputs. */
-    private static Optional<Pod> successor(ObservedState observed, DesiredState desired, Membership membership, ObservedPod pod) {
+    private static Optional<Pod> successor(
+            ObservedState observed, DesiredState desired, Membership membership, ObservedPod pod) {
         return Optional.ofNullable(observed.pvcs().get(pod.id()))
                 .map(pvc -> StartupSpecSelector.of(observed.without(pod.id()), desired, membership, pod.id(), true)
                         .pod(pod.id(), pvc.uid(), Diagnosis.isBootstrapped(observed), List.of()))
-                .filter(next -> !Objects.equals(next.getMetadata().getAnnotations().get(Labels.INPUT_HASH),
-                        pod.inputHash()));
+                .filter(next ->
+                        !Objects.equals(next.getMetadata().getAnnotations().get(Labels.INPUT_HASH), pod.inputHash()));
     }
 
     /** The ensemble does not depend on a joining member, so that one counts as broken even if it is in sync. */
     private static boolean isBroken(ObservedState observed, Membership membership, ObservedPod pod) {
-        return !pod.ready() && (membership.joining().contains(pod.id())
-                || !Diagnosis.isInSync(observed, pod.id()));
+        return !pod.ready() && (membership.joining().contains(pod.id()) || !Diagnosis.isInSync(observed, pod.id()));
     }
 
     /** Whether the member has never run, so that its volume is empty. */
     private static boolean hasNeverRun(ObservedState observed, ObservedPod pod) {
-        return !Diagnosis.isBootstrapped(observed) && pod.exitCode() == null && observed.report(pod.id()).isEmpty();
+        return !Diagnosis.isBootstrapped(observed)
+                && pod.exitCode() == null
+                && observed.report(pod.id()).isEmpty();
     }
 
-    private static boolean mayRestart(ObservedState observed, DesiredState desired, Membership membership, ObservedPod pod) {
+    private static boolean mayRestart(
+            ObservedState observed, DesiredState desired, Membership membership, ObservedPod pod) {
         if (RollingUpdate.isFailing(pod) || membership.joining().contains(pod.id())) {
             return true;
         }
@@ -77,9 +88,12 @@ final class RollingUpdateRules {
         // Give an election time to finish. If no Pod is Ready after that, a restart risks nothing. Each member follows
         // as soon as the previous one responds, so that they can bootstrap together.
         long limitMs = observed.spec().readyTimeoutSeconds() * 1000L;
-        return pod.unreadyMs() > ELECTION_MS && observed.pods().values().stream().noneMatch(ObservedPod::ready)
-                && (StartupSpecSelector.wasReadyWithCurrentSpec(observed, desired, pod.id()) || RollingUpdate.updated(observed, membership).stream()
-                        .allMatch(other -> observed.report(other.id()).isPresent() || other.unreadyMs() > limitMs));
+        return pod.unreadyMs() > ELECTION_MS
+                && observed.pods().values().stream().noneMatch(ObservedPod::ready)
+                && (StartupSpecSelector.wasReadyWithCurrentSpec(observed, desired, pod.id())
+                        || RollingUpdate.updated(observed, membership).stream()
+                                .allMatch(other ->
+                                        observed.report(other.id()).isPresent() || other.unreadyMs() > limitMs));
     }
 
     /**
@@ -87,11 +101,16 @@ final class RollingUpdateRules {
      * voters count as in sync unless they have just been restarted.
      */
     private static boolean isQuorumWithout(ObservedState observed, Membership membership, int silent) {
-        List<Integer> outdated = RollingUpdate.outdated(observed, membership).stream().filter(pod -> !pod.terminating())
-                .map(ObservedPod::id).toList();
-        return membership.voters().stream().filter(id -> id != silent).filter(
-                id -> observed.report(id).map(MemberReport::inSync).orElse(outdated.contains(id)))
-                .count() >= membership.quorum();
+        List<Integer> outdated = RollingUpdate.outdated(observed, membership).stream()
+                .filter(pod -> !pod.terminating())
+                .map(ObservedPod::id)
+                .toList();
+        return membership.voters().stream()
+                        .filter(id -> id != silent)
+                        .filter(id ->
+                                observed.report(id).map(MemberReport::inSync).orElse(outdated.contains(id)))
+                        .count()
+                >= membership.quorum();
     }
 
     /**
@@ -108,17 +127,21 @@ final class RollingUpdateRules {
         if (next == null || next.terminating() || !RollingUpdate.areInSync(observed, membership)) {
             return Optional.empty();
         }
-        Optional<Step> restart = MaintenanceWindows.isOpen(observed) && Diagnosis.areReady(observed, membership, next.id())
-                ? evict(observed, desired, next)
-                : restartUnready(observed, desired, membership, next);
-        return restart.isPresent() && MemberContacts.isLeader(observed, next.id()) && membership.voters().size() > 1
+        Optional<Step> restart =
+                MaintenanceWindows.isOpen(observed) && Diagnosis.areReady(observed, membership, next.id())
+                        ? evict(observed, desired, next)
+                        : restartUnready(observed, desired, membership, next);
+        return restart.isPresent()
+                        && MemberContacts.isLeader(observed, next.id())
+                        && membership.voters().size() > 1
                 ? MemberContacts.leader(observed).map(Step.HandOverLeader::new)
                 : restart;
     }
 
     private static Optional<Step> evict(ObservedState observed, DesiredState desired, ObservedPod next) {
-        return Optional.ofNullable(observed.pvcs().get(next.id())).map(pvc -> new Step.EvictMember(next.id(),
-                next.name(), next.uid(), desired.pod(next.id(), pvc.uid(), true, List.of())));
+        return Optional.ofNullable(observed.pvcs().get(next.id()))
+                .map(pvc -> new Step.EvictMember(
+                        next.id(), next.name(), next.uid(), desired.pod(next.id(), pvc.uid(), true, List.of())));
     }
 
     /**
@@ -129,10 +152,13 @@ final class RollingUpdateRules {
      * this Pod. Outside a maintenance window, {@link StartupSpecSelector} gives the new spec only to a member that
      * cannot become Ready without it.
      */
-    private static Optional<Step> restartUnready(ObservedState observed, DesiredState desired, Membership membership,
-            ObservedPod next) {
-        List<Step.Contact> others = membership.all().stream().filter(id -> id != next.id())
-                .flatMap(id -> MemberContacts.of(Objects.requireNonNull(observed.pods().get(id))).stream()).toList();
+    private static Optional<Step> restartUnready(
+            ObservedState observed, DesiredState desired, Membership membership, ObservedPod next) {
+        List<Step.Contact> others = membership.all().stream()
+                .filter(id -> id != next.id())
+                .flatMap(id ->
+                        MemberContacts.of(Objects.requireNonNull(observed.pods().get(id))).stream())
+                .toList();
         return next.ready()
                 ? Optional.empty()
                 : successor(observed, desired, membership, next)

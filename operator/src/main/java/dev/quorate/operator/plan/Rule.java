@@ -20,8 +20,13 @@ import java.util.function.Function;
  * @param runsOnInvalidSpec whether the rule runs, with the last valid spec, while the current spec is invalid
  * @param runsWithoutCredentials whether the rule runs while the credentials Secret is missing or incomplete
  */
-record Rule<I>(String name, Function<I, Optional<? extends Step>> function, boolean isDispensable,
-        boolean isIndependent, boolean runsOnInvalidSpec, boolean runsWithoutCredentials) {
+record Rule<I>(
+        String name,
+        Function<I, Optional<? extends Step>> function,
+        boolean isDispensable,
+        boolean isIndependent,
+        boolean runsOnInvalidSpec,
+        boolean runsWithoutCredentials) {
     /** The input of a rule that needs to know the ensemble's identity. */
     record Input(ObservedState observed, DesiredState desired, Membership membership) {}
 
@@ -33,8 +38,13 @@ record Rule<I>(String name, Function<I, Optional<? extends Step>> function, bool
 
     /** Creates a rule that needs the ensemble's identity. */
     static Rule<Input> rule(String name, Evaluator evaluator) {
-        return new Rule<>(name, input -> evaluator.evaluate(input.observed(), input.desired(), input.membership()), false,
-                false, false, false);
+        return new Rule<>(
+                name,
+                input -> evaluator.evaluate(input.observed(), input.desired(), input.membership()),
+                false,
+                false,
+                false,
+                false);
     }
 
     /** Creates a rule that looks only at Pods and PVCs, and works even if the ensemble's identity is unknown. */

@@ -1,12 +1,12 @@
 package dev.quorate.operator.plan;
 
-import dev.quorate.operator.plan.state.VoterBudget;
 import dev.quorate.crds.StorageSpec.ClaimPolicy;
 import dev.quorate.operator.desired.DesiredState;
 import dev.quorate.operator.plan.state.Membership;
-import dev.quorate.operator.plan.state.ObservedState;
 import dev.quorate.operator.plan.state.ObservedPvc;
 import dev.quorate.operator.plan.state.ObservedPvc.NodeState;
+import dev.quorate.operator.plan.state.ObservedState;
+import dev.quorate.operator.plan.state.VoterBudget;
 import dev.quorate.operator.plan.step.Step;
 import dev.quorate.operator.plan.step.Step.ChangeMembers;
 import dev.quorate.operator.plan.step.Step.Contact;
@@ -34,9 +34,9 @@ final class ScaleRules {
         List<Integer> newcomers = TargetMembership.of(observed, membership).newcomers();
         return newcomers.isEmpty()
                 ? Optional.empty()
-                : Optional
-                        .of(new Step.AddLearners(desired.identity(),
-                                newcomers.stream().map(desired::learnerPvc).toList()));
+                : Optional.of(new Step.AddLearners(
+                        desired.identity(),
+                        newcomers.stream().map(desired::learnerPvc).toList()));
     }
 
     /**
@@ -49,11 +49,16 @@ final class ScaleRules {
         }
         TargetMembership target = TargetMembership.of(observed, membership);
         Optional<Contact> leader = MemberContacts.leader(observed);
-        return leader.map(contact -> new ChangeMembers(membership.version(),
+        return leader.map(contact -> new ChangeMembers(
+                membership.version(),
                 target.changed(membership).stream()
-                        .map(id -> desired.memberLine(id, target.voters().contains(id))).toList(),
-                joiners(target, membership).stream().map(id -> observed.names().pvc(id)).toList(),
-                target.leaving(membership), contact));
+                        .map(id -> desired.memberLine(id, target.voters().contains(id)))
+                        .toList(),
+                joiners(target, membership).stream()
+                        .map(id -> observed.names().pvc(id))
+                        .toList(),
+                target.leaving(membership),
+                contact));
     }
 
     private static List<Integer> joiners(TargetMembership target, Membership membership) {
@@ -62,9 +67,10 @@ final class ScaleRules {
 
     /** Asks a leader that is about to be removed to hand over first, which is faster than detecting its absence. */
     static Optional<Step> handOverBefore(ObservedState observed, DesiredState desired, Membership membership) {
-        boolean leads = isDue(observed, membership) && membership.voters().size() > 1
-                && TargetMembership.of(observed, membership)
-                        .leaving(membership).stream().anyMatch(id -> MemberContacts.isLeader(observed, id));
+        boolean leads = isDue(observed, membership)
+                && membership.voters().size() > 1
+                && TargetMembership.of(observed, membership).leaving(membership).stream()
+                        .anyMatch(id -> MemberContacts.isLeader(observed, id));
         return leads ? MemberContacts.leader(observed).map(Step.HandOverLeader::new) : Optional.empty();
     }
 
@@ -74,8 +80,11 @@ final class ScaleRules {
             return false;
         }
         TargetMembership target = TargetMembership.of(observed, membership);
-        long inSync = target.voters().stream().filter(id -> isFit(observed, membership, id)).count();
-        return !target.isReached(membership) && target.newcomers().isEmpty()
+        long inSync = target.voters().stream()
+                .filter(id -> isFit(observed, membership, id))
+                .count();
+        return !target.isReached(membership)
+                && target.newcomers().isEmpty()
                 && target.needingSync(membership).stream().allMatch(id -> isFit(observed, membership, id))
                 && inSync > target.voters().size() / 2;
     }
@@ -104,27 +113,34 @@ final class ScaleRules {
         if (isDue(observed, membership)) {
             voters.addAll(TargetMembership.of(observed, membership).voters());
         }
-        observed.pods().values().stream().filter(pod -> pod.isLabeledVoter() && !pod.terminating())
+        observed.pods().values().stream()
+                .filter(pod -> pod.isLabeledVoter() && !pod.terminating())
                 .forEach(pod -> voters.add(pod.id()));
         return voters.size();
     }
 
     /** Returns the number of voters that the live budget covers. It is kept while the membership is unknown. */
     private static Optional<Integer> liveBudget(ObservedState observed) {
-        return observed.live("PodDisruptionBudget", observed.names().disruptionBudget()).flatMap(VoterBudget::voters);
+        return observed.live("PodDisruptionBudget", observed.names().disruptionBudget())
+                .flatMap(VoterBudget::voters);
     }
 
     /** Whether the member votes or is about to, so that the PodDisruptionBudget must count it. */
     static boolean isVoterSoon(ObservedState observed, Membership membership, int id) {
         return membership.voters().contains(id)
-                || (isDue(observed, membership) && TargetMembership.of(observed, membership).voters().contains(id));
+                || (isDue(observed, membership)
+                        && TargetMembership.of(observed, membership).voters().contains(id));
     }
 
     /** Clears the removal mark from a PVC that was marked in a race although its member is in the configuration. */
     static Optional<Step> keepPvcs(ObservedState observed, DesiredState desired, Membership membership) {
         List<String> pvcs = membership.known()
-                ? observed.pvcs().values().stream().filter(pvc -> pvc.removed() && !pvc.terminating()
-                        && membership.all().contains(pvc.id())).map(ObservedPvc::name).toList()
+                ? observed.pvcs().values().stream()
+                        .filter(pvc -> pvc.removed()
+                                && !pvc.terminating()
+                                && membership.all().contains(pvc.id()))
+                        .map(ObservedPvc::name)
+                        .toList()
                 : List.of();
         return pvcs.isEmpty() ? Optional.empty() : Optional.of(new Step.UnmarkPvcs(pvcs));
     }
@@ -138,15 +154,22 @@ final class ScaleRules {
         if (retired.isEmpty() || leader.isEmpty()) {
             return Optional.empty();
         }
-        List<ObservedPvc> unmarked = retired.stream().flatMap(id -> pvc(observed, id).stream())
-                .filter(pvc -> !pvc.removed() && !pvc.terminating()).toList();
+        List<ObservedPvc> unmarked = retired.stream()
+                .flatMap(id -> pvc(observed, id).stream())
+                .filter(pvc -> !pvc.removed() && !pvc.terminating())
+                .toList();
         if (!unmarked.isEmpty()) {
-            return Optional.of(new Step.MarkPvcsRemoved(unmarked.stream().map(ObservedPvc::name).toList(),
+            return Optional.of(new Step.MarkPvcsRemoved(
+                    unmarked.stream().map(ObservedPvc::name).toList(),
                     unmarked.stream().map(ObservedPvc::id).toList(),
-                    observed.spec().storage().claimPolicy() == ClaimPolicy.Retain, leader.get()));
+                    observed.spec().storage().claimPolicy() == ClaimPolicy.Retain,
+                    leader.get()));
         }
-        Optional<Step> pod = retired.stream().filter(id -> observed.pods().containsKey(id))
-                .map(id -> Objects.requireNonNull(observed.pods().get(id))).filter(each -> !each.terminating()).findFirst()
+        Optional<Step> pod = retired.stream()
+                .filter(id -> observed.pods().containsKey(id))
+                .map(id -> Objects.requireNonNull(observed.pods().get(id)))
+                .filter(each -> !each.terminating())
+                .findFirst()
                 .map(each -> new Step.DeleteRemovedPod(each.id(), each.name(), each.uid(), leader.get()));
         return pod.or(() -> unusedPvc(observed, retired)
                 .map(pvc -> new Step.DeletePvc(pvc.name(), pvc.uid(), pvc.id(), leader.get())));
@@ -154,9 +177,13 @@ final class ScaleRules {
 
     private static Optional<ObservedPvc> unusedPvc(ObservedState observed, List<Integer> retired) {
         return observed.spec().storage().claimPolicy() == ClaimPolicy.Delete
-                ? retired.stream().filter(id -> !observed.pods().containsKey(id)).flatMap(id -> pvc(observed, id).stream())
-                        .filter(pvc -> pvc.toDelete() && !pvc.terminating()
-                                && (pvc.node() == null || pvc.nodeState() == NodeState.READY
+                ? retired.stream()
+                        .filter(id -> !observed.pods().containsKey(id))
+                        .flatMap(id -> pvc(observed, id).stream())
+                        .filter(pvc -> pvc.toDelete()
+                                && !pvc.terminating()
+                                && (pvc.node() == null
+                                        || pvc.nodeState() == NodeState.READY
                                         || pvc.nodeState() == NodeState.GONE))
                         .findFirst()
                 : Optional.empty();

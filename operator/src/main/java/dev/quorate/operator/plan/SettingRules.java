@@ -4,8 +4,8 @@ import dev.quorate.operator.desired.DesiredState;
 import dev.quorate.operator.desired.ServerSettings;
 import dev.quorate.operator.plan.state.MemberReport;
 import dev.quorate.operator.plan.state.Membership;
-import dev.quorate.operator.plan.state.ObservedState;
 import dev.quorate.operator.plan.state.ObservedPod;
+import dev.quorate.operator.plan.state.ObservedState;
 import dev.quorate.operator.plan.step.Step;
 import dev.quorate.operator.plan.step.Step.Contact;
 import java.util.List;
@@ -23,8 +23,9 @@ final class SettingRules {
      */
     static Optional<Step> change(ObservedState observed, DesiredState desired, Membership membership) {
         SortedMap<String, String> settings = ServerSettings.live(observed.spec());
-        List<Contact> members = Stream
-                .concat(RollingUpdate.updated(observed, membership).stream(), RollingUpdate.outdated(observed, membership).stream())
+        List<Contact> members = Stream.concat(
+                        RollingUpdate.updated(observed, membership).stream(),
+                        RollingUpdate.outdated(observed, membership).stream())
                 .filter(pod -> !pod.terminating() && differs(observed, pod, settings))
                 .flatMap(pod -> MemberContacts.of(pod).stream())
                 .toList();
@@ -32,6 +33,9 @@ final class SettingRules {
     }
 
     private static boolean differs(ObservedState observed, ObservedPod pod, SortedMap<String, String> settings) {
-        return observed.report(pod.id()).map(MemberReport::settings).filter(given -> !given.equals(settings)).isPresent();
+        return observed.report(pod.id())
+                .map(MemberReport::settings)
+                .filter(given -> !given.equals(settings))
+                .isPresent();
     }
 }

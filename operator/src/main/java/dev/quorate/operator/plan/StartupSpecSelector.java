@@ -5,9 +5,9 @@ import dev.quorate.operator.desired.InputHash;
 import dev.quorate.operator.desired.PodInputs;
 import dev.quorate.operator.desired.SpecCheck;
 import dev.quorate.operator.plan.state.Membership;
-import dev.quorate.operator.plan.state.ObservedState;
 import dev.quorate.operator.plan.state.ObservedPod;
 import dev.quorate.operator.plan.state.ObservedPvc;
+import dev.quorate.operator.plan.state.ObservedState;
 import dev.quorate.operator.plan.step.Step;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -45,7 +45,9 @@ final class StartupSpecSelector {
      */
     private static boolean isHeldBack(ObservedState observed, Membership membership, int id) {
         return observed.spec().paused()
-                || (!MaintenanceWindows.isOpen(observed) && (membership.joining().contains(id) || ranWith(observed, id).isPresent()));
+                || (!MaintenanceWindows.isOpen(observed)
+                        && (membership.joining().contains(id)
+                                || ranWith(observed, id).isPresent()));
     }
 
     /**
@@ -70,25 +72,38 @@ final class StartupSpecSelector {
      * recorded. The result is only suitable for recreating Pods.
      */
     static Optional<ObservedState> withLastValidSpec(ObservedState observed) {
-        Stream<PodInputs> run = observed.pods().values().stream().filter(ObservedPod::ours)
-                .sorted(Comparator.comparing(ObservedPod::ready).reversed()).map(ObservedPod::inputs);
-        return Stream.concat(run, observed.memberPvcs().stream().map(ObservedPvc::inputs)).filter(Objects::nonNull)
-                .findFirst().map(inputs -> observed.with(inputs.intoPaused(observed.spec())))
+        Stream<PodInputs> run = observed.pods().values().stream()
+                .filter(ObservedPod::ours)
+                .sorted(Comparator.comparing(ObservedPod::ready).reversed())
+                .map(ObservedPod::inputs);
+        return Stream.concat(run, observed.memberPvcs().stream().map(ObservedPvc::inputs))
+                .filter(Objects::nonNull)
+                .findFirst()
+                .map(inputs -> observed.with(inputs.intoPaused(observed.spec())))
                 .filter(valid -> SpecCheck.problems(valid.spec()).isEmpty());
     }
 
     /** Returns a spec other than the current one: the member's own previous spec, or else that of another member. */
     static Optional<DesiredState> former(ObservedState observed, DesiredState desired, Membership membership, int id) {
-        return before(observed, desired, membership, id).filter(other -> !other.equals(desired)).findFirst();
+        return before(observed, desired, membership, id)
+                .filter(other -> !other.equals(desired))
+                .findFirst();
     }
 
-    private static Stream<DesiredState> before(ObservedState observed, DesiredState desired, Membership membership, int id) {
-        Stream<PodInputs> others = Stream
-                .concat(RollingUpdate.outdated(observed, membership).stream(), RollingUpdate.updated(observed, membership).stream())
-                .filter(pod -> !RollingUpdate.isFailing(pod)).sorted(Comparator.comparing(ObservedPod::ready).reversed())
-                .map(ObservedPod::inputs).filter(Objects::nonNull);
-        return Stream.of(ranWith(observed, id).stream(), others,
-                membership.all().stream().flatMap(other -> ranWith(observed, other).stream())).flatMap(inputs -> inputs)
+    private static Stream<DesiredState> before(
+            ObservedState observed, DesiredState desired, Membership membership, int id) {
+        Stream<PodInputs> others = Stream.concat(
+                        RollingUpdate.outdated(observed, membership).stream(),
+                        RollingUpdate.updated(observed, membership).stream())
+                .filter(pod -> !RollingUpdate.isFailing(pod))
+                .sorted(Comparator.comparing(ObservedPod::ready).reversed())
+                .map(ObservedPod::inputs)
+                .filter(Objects::nonNull);
+        return Stream.of(
+                        ranWith(observed, id).stream(),
+                        others,
+                        membership.all().stream().flatMap(other -> ranWith(observed, other).stream()))
+                .flatMap(inputs -> inputs)
                 .map(desired::with)
                 .map(other -> InputHash.of(other.spec()).equals(observed.inputHash()) ? desired : other);
     }
@@ -99,8 +114,10 @@ final class StartupSpecSelector {
 
     /** Whether the member was last Ready with the current spec, so that returning to it cannot make things worse. */
     static boolean wasReadyWithCurrentSpec(ObservedState observed, DesiredState desired, int id) {
-        return ranWith(observed, id).map(desired::with)
-                .filter(before -> InputHash.of(before.spec()).equals(observed.inputHash())).isPresent();
+        return ranWith(observed, id)
+                .map(desired::with)
+                .filter(before -> InputHash.of(before.spec()).equals(observed.inputHash()))
+                .isPresent();
     }
 
     /**
@@ -130,8 +147,12 @@ final class StartupSpecSelector {
      */
     private static boolean needsChange(ObservedState observed, ObservedPod pod) {
         boolean late = pod.unreadyMs() > observed.spec().readyTimeoutSeconds() * 1000L;
-        return !observed.spec().paused() && !pod.ready() && !observed.inputHash().equals(pod.inputHash())
+        return !observed.spec().paused()
+                && !pod.ready()
+                && !observed.inputHash().equals(pod.inputHash())
                 && ((RollingUpdate.isFailing(pod) && pod.node() != null)
-                        || (late && (Diagnosis.isInSync(observed, pod.id()) || MemberContacts.leader(observed).isEmpty())));
+                        || (late
+                                && (Diagnosis.isInSync(observed, pod.id())
+                                        || MemberContacts.leader(observed).isEmpty())));
     }
 }

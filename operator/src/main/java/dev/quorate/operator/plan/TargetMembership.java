@@ -1,8 +1,8 @@
 package dev.quorate.operator.plan;
 
 import dev.quorate.operator.plan.state.Membership;
-import dev.quorate.operator.plan.state.ObservedState;
 import dev.quorate.operator.plan.state.ObservedPod;
+import dev.quorate.operator.plan.state.ObservedState;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -37,24 +37,32 @@ record TargetMembership(List<Integer> voters, List<Integer> observers, List<Inte
     static TargetMembership wanted(ObservedState observed, Membership membership) {
         int replicas = observed.spec().replicas();
         Set<Integer> replaced = Replacements.of(observed, membership).keySet();
-        List<Integer> running = membership.running().stream().filter(id -> !replaced.contains(id)).toList();
-        List<Integer> kept = choose(observed, running, replicas, Comparator
-                .<Integer>comparingInt(id -> MemberContacts.isLeader(observed, id) ? 0 : 1)
-                .thenComparingInt(id -> Replacements.isExpendable(observed, id) ? 1 : 0)
-                .thenComparingInt(id -> membership.joining().contains(id) ? 1 : 0)
-                .thenComparingInt(id -> rank(observed, id)),
+        List<Integer> running = membership.running().stream()
+                .filter(id -> !replaced.contains(id))
+                .toList();
+        List<Integer> kept = choose(
+                observed,
+                running,
+                replicas,
+                Comparator.<Integer>comparingInt(id -> MemberContacts.isLeader(observed, id) ? 0 : 1)
+                        .thenComparingInt(id -> Replacements.isExpendable(observed, id) ? 1 : 0)
+                        .thenComparingInt(id -> membership.joining().contains(id) ? 1 : 0)
+                        .thenComparingInt(id -> rank(observed, id)),
                 Comparator.comparingInt(id -> membership.voters().contains(id) ? 0 : 1));
         List<Integer> newcomers = newcomers(observed, membership, replicas - kept.size());
         var all = new ArrayList<>(kept);
         all.addAll(newcomers);
         // Current voters keep their vote as long as the number of voters allows.
-        List<Integer> voters = choose(observed, all, observed.spec().voters(), Comparator
-                .<Integer>comparingInt(id -> MemberContacts.isLeader(observed, id) ? 0 : 1)
-                .thenComparingInt(id -> membership.voters().contains(id) ? 0 : 1)
-                .thenComparingInt(id -> rank(observed, id)),
+        List<Integer> voters = choose(
+                observed,
+                all,
+                observed.spec().voters(),
+                Comparator.<Integer>comparingInt(id -> MemberContacts.isLeader(observed, id) ? 0 : 1)
+                        .thenComparingInt(id -> membership.voters().contains(id) ? 0 : 1)
+                        .thenComparingInt(id -> rank(observed, id)),
                 Comparator.comparingInt(id -> membership.observers().contains(id) ? 0 : 1));
-        return new TargetMembership(voters, all.stream().filter(id -> !voters.contains(id)).sorted().toList(),
-                newcomers);
+        return new TargetMembership(
+                voters, all.stream().filter(id -> !voters.contains(id)).sorted().toList(), newcomers);
     }
 
     /** Lower ranks are kept first: members with an unsupported admin API, which may be healthy, then Ready members. */
@@ -69,12 +77,17 @@ record TargetMembership(List<Integer> voters, List<Integer> observers, List<Inte
      *
      * @param tieBreaker decides the remaining ties
      */
-    private static List<Integer> choose(ObservedState observed, List<Integer> ids, int count, Comparator<Integer> order,
+    private static List<Integer> choose(
+            ObservedState observed,
+            List<Integer> ids,
+            int count,
+            Comparator<Integer> order,
             Comparator<Integer> tieBreaker) {
         var left = new TreeSet<>(ids);
         var chosen = new TreeSet<Integer>();
         while (chosen.size() < count && !left.isEmpty()) {
-            Integer next = Collections.min(left,
+            Integer next = Collections.min(
+                    left,
                     order.thenComparingLong(id -> sharing(each -> zone(observed, each), chosen, id))
                             .thenComparingLong(id -> sharing(each -> node(observed, each), chosen, id))
                             .thenComparing(tieBreaker));
@@ -87,7 +100,11 @@ record TargetMembership(List<Integer> voters, List<Integer> observers, List<Inte
     /** Counts the other members in the same zone or on the same node. */
     private static long sharing(Function<Integer, @Nullable String> places, Set<Integer> others, int id) {
         String place = places.apply(id);
-        return place == null ? 0 : others.stream().filter(other -> place.equals(places.apply(other))).count();
+        return place == null
+                ? 0
+                : others.stream()
+                        .filter(other -> place.equals(places.apply(other)))
+                        .count();
     }
 
     private static @Nullable String zone(ObservedState observed, int id) {
@@ -117,8 +134,11 @@ record TargetMembership(List<Integer> voters, List<Integer> observers, List<Inte
 
     /** Returns the target members that are new or change their role. */
     List<Integer> changed(Membership membership) {
-        return Stream.concat(voters.stream().filter(id -> !membership.voters().contains(id)),
-                observers.stream().filter(id -> !membership.observers().contains(id))).sorted().toList();
+        return Stream.concat(
+                        voters.stream().filter(id -> !membership.voters().contains(id)),
+                        observers.stream().filter(id -> !membership.observers().contains(id)))
+                .sorted()
+                .toList();
     }
 
     /**
@@ -126,7 +146,8 @@ record TargetMembership(List<Integer> voters, List<Integer> observers, List<Inte
      */
     List<Integer> needingSync(Membership membership) {
         return changed(membership).stream()
-                .filter(id -> voters.contains(id) || membership.joining().contains(id)).toList();
+                .filter(id -> voters.contains(id) || membership.joining().contains(id))
+                .toList();
     }
 
     /**
@@ -134,10 +155,15 @@ record TargetMembership(List<Integer> voters, List<Integer> observers, List<Inte
      * replacement.
      */
     private static List<Integer> newcomers(ObservedState observed, Membership membership, int count) {
-        int highest = Math.max(membership.highestId(), Math.max(
-                observed.pvcs().isEmpty() ? 0 : observed.pvcs().lastKey(),
-                observed.pods().isEmpty() ? 0 : observed.pods().lastKey()));
-        return IntStream.iterate(highest + 1, id -> id + 1).filter(id -> !observed.planningInputs().replace().contains(id))
-                .limit(Math.max(0, count)).boxed().toList();
+        int highest = Math.max(
+                membership.highestId(),
+                Math.max(
+                        observed.pvcs().isEmpty() ? 0 : observed.pvcs().lastKey(),
+                        observed.pods().isEmpty() ? 0 : observed.pods().lastKey()));
+        return IntStream.iterate(highest + 1, id -> id + 1)
+                .filter(id -> !observed.planningInputs().replace().contains(id))
+                .limit(Math.max(0, count))
+                .boxed()
+                .toList();
     }
 }

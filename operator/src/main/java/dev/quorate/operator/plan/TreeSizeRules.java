@@ -11,6 +11,7 @@ import java.util.Optional;
 final class TreeSizeRules {
     /** The feature level from which members enforce the limit. */
     private static final int LIMIT_LEVEL = 2;
+
     private static final String REMEDY = "Delete znodes, or raise spec.resources.limits.memory";
 
     private TreeSizeRules() {}
@@ -18,17 +19,22 @@ final class TreeSizeRules {
     /** Returns a problem if the ensemble refuses writes that grow the tree, or soon will. */
     static Optional<Problem> full(ObservedState observed, Membership membership) {
         return membership.level() >= LIMIT_LEVEL && isFull(observed)
-                ? Optional.of(new Problem(Reason.TreeFull, "The tree has reached 90% of its size limit. Writes that "
-                        + "would exceed the limit fail with QuotaExceeded. " + REMEDY))
+                ? Optional.of(new Problem(
+                        Reason.TreeFull,
+                        "The tree has reached 90% of its size limit. Writes that "
+                                + "would exceed the limit fail with QuotaExceeded. " + REMEDY))
                 : Optional.empty();
     }
 
     /** Returns a problem if the next feature level would make the ensemble refuse writes that it accepts now. */
     static Optional<Problem> blocksNextLevel(ObservedState observed, Membership membership) {
         return membership.level() + 1 == LIMIT_LEVEL && isFull(observed)
-                ? Optional.of(new Problem(Reason.TreeTooLargeForLevel, "The operator does not activate feature level "
-                        + LIMIT_LEVEL + ", because the tree is near or above the size limit that this level enforces. "
-                        + REMEDY))
+                ? Optional.of(new Problem(
+                        Reason.TreeTooLargeForLevel,
+                        "The operator does not activate feature level "
+                                + LIMIT_LEVEL
+                                + ", because the tree is near or above the size limit that this level enforces. "
+                                + REMEDY))
                 : Optional.empty();
     }
 

@@ -2,8 +2,8 @@ package dev.quorate.operator.plan;
 
 import dev.quorate.operator.desired.DesiredState;
 import dev.quorate.operator.plan.state.Membership;
-import dev.quorate.operator.plan.state.ObservedState;
 import dev.quorate.operator.plan.state.ObservedPvc;
+import dev.quorate.operator.plan.state.ObservedState;
 import dev.quorate.operator.plan.state.Problem;
 import dev.quorate.operator.plan.state.Problem.Reason;
 import dev.quorate.operator.plan.step.Step;
@@ -30,13 +30,15 @@ final class VolumeRules {
         return due(observed, membership).stream()
                 .min(Comparator.<ObservedPvc>comparingInt(pvc -> isUrgent(observed, pvc.id()) ? 0 : 1)
                         .thenComparingInt(ObservedPvc::id))
-                .map(pvc -> new Step.ExpandPvc(pvc.name(), pvc.uid(), observed.spec().storage().size()));
+                .map(pvc -> new Step.ExpandPvc(
+                        pvc.name(), pvc.uid(), observed.spec().storage().size()));
     }
 
     /** Returns the member PVCs that request less than the spec. */
     static List<ObservedPvc> undersized(ObservedState observed, Membership membership) {
         return pvcs(observed, membership).stream()
-                .filter(pvc -> isLess(pvc.size(), observed.spec().storage().size())).toList();
+                .filter(pvc -> isLess(pvc.size(), observed.spec().storage().size()))
+                .toList();
     }
 
     /**
@@ -44,7 +46,8 @@ final class VolumeRules {
      */
     static List<ObservedPvc> due(ObservedState observed, Membership membership) {
         return undersized(observed, membership).stream()
-                .filter(pvc -> MaintenanceWindows.isOpen(observed) || isUrgent(observed, pvc.id())).toList();
+                .filter(pvc -> MaintenanceWindows.isOpen(observed) || isUrgent(observed, pvc.id()))
+                .toList();
     }
 
     private static boolean isUrgent(ObservedState observed, int id) {
@@ -60,26 +63,33 @@ final class VolumeRules {
      * time.
      */
     static Optional<Problem> lowDiskSpace(ObservedState observed) {
-        String members = observed.pods().keySet().stream().filter(id -> isLowOnSpace(observed, id)).map(observed.names()::pod)
+        String members = observed.pods().keySet().stream()
+                .filter(id -> isLowOnSpace(observed, id))
+                .map(observed.names()::pod)
                 .collect(Collectors.joining(", "));
         if (members.isEmpty()) {
             return Optional.empty();
         }
-        boolean refused = observed.freshReports().stream().anyMatch(report -> report.disk().refusesWrites());
-        return Optional.of(new Problem(Reason.DiskShort, "Disk space is low on " + members + (refused
-                ? ", and writes that grow the data are rejected" : "") + ". Raise spec.storage.size (now "
-                + observed.spec().storage().size() + "), or delete data that is not needed"));
+        boolean refused = observed.freshReports().stream()
+                .anyMatch(report -> report.disk().refusesWrites());
+        return Optional.of(new Problem(
+                Reason.DiskShort,
+                "Disk space is low on " + members + (refused ? ", and writes that grow the data are rejected" : "")
+                        + ". Raise spec.storage.size (now "
+                        + observed.spec().storage().size() + "), or delete data that is not needed"));
     }
 
     /** Returns the member PVCs whose capacity is still below their request. */
     private static List<ObservedPvc> growing(ObservedState observed, Membership membership) {
         return pvcs(observed, membership).stream()
-                .filter(pvc -> pvc.capacity() != null && isLess(pvc.capacity(), pvc.size())).toList();
+                .filter(pvc -> pvc.capacity() != null && isLess(pvc.capacity(), pvc.size()))
+                .toList();
     }
 
     private static List<ObservedPvc> pvcs(ObservedState observed, Membership membership) {
         return observed.memberPvcs().stream()
-                .filter(pvc -> membership.running().contains(pvc.id()) && !pvc.terminating()).toList();
+                .filter(pvc -> membership.running().contains(pvc.id()) && !pvc.terminating())
+                .toList();
     }
 
     /** Reports the expansions that are in progress or pending. */
@@ -89,26 +99,37 @@ final class VolumeRules {
         if (growing.isEmpty() && due.isEmpty()) {
             return Optional.empty();
         }
-        String now = growing.stream().map(pvc -> pvc.name() + " from " + pvc.capacity() + " to " + pvc.size())
+        String now = growing.stream()
+                .map(pvc -> pvc.name() + " from " + pvc.capacity() + " to " + pvc.size())
                 .collect(Collectors.joining(", "));
-        return Optional.of(new Problem(Reason.VolumesGrowing, "Expanding PVCs to " + observed.spec().storage().size()
-                + ", one at a time" + (now.isEmpty() ? "" : ". Waiting for the storage provider to expand " + now)
-                + (due.isEmpty() ? "" : ". Remaining: " + names(due))));
+        return Optional.of(new Problem(
+                Reason.VolumesGrowing,
+                "Expanding PVCs to " + observed.spec().storage().size()
+                        + ", one at a time"
+                        + (now.isEmpty() ? "" : ". Waiting for the storage provider to expand " + now)
+                        + (due.isEmpty() ? "" : ". Remaining: " + names(due))));
     }
 
     /** Reports PVCs that are larger than the spec. */
     static Optional<Problem> oversized(ObservedState observed) {
         String size = observed.spec().storage().size();
-        List<ObservedPvc> larger = observed.memberPvcs().stream().filter(pvc -> isLess(size, pvc.size())).toList();
+        List<ObservedPvc> larger = observed.memberPvcs().stream()
+                .filter(pvc -> isLess(size, pvc.size()))
+                .toList();
         return larger.isEmpty()
                 ? Optional.empty()
-                : Optional.of(new Problem(Reason.StorageDiffers, "spec.storage.size is " + size
-                        + ", but these PVCs are larger: "
-                        + larger.stream().map(pvc -> pvc.name() + " (" + pvc.size() + ")")
-                                .collect(Collectors.joining(", "))
-                        + ". A PVC cannot shrink. Set the size back, or replace the member with one that has a smaller "
-                        + "PVC: " + observed.names().kubectl() + "annotate ensemble " + observed.names().ensemble()
-                        + " --overwrite quorate.dev/replace=" + larger.getFirst().id()));
+                : Optional.of(new Problem(
+                        Reason.StorageDiffers,
+                        "spec.storage.size is " + size
+                                + ", but these PVCs are larger: "
+                                + larger.stream()
+                                        .map(pvc -> pvc.name() + " (" + pvc.size() + ")")
+                                        .collect(Collectors.joining(", "))
+                                + ". A PVC cannot shrink. Set the size back, or replace the member with one that has a smaller "
+                                + "PVC: " + observed.names().kubectl() + "annotate ensemble "
+                                + observed.names().ensemble()
+                                + " --overwrite quorate.dev/replace="
+                                + larger.getFirst().id()));
     }
 
     private static String names(List<ObservedPvc> pvcs) {

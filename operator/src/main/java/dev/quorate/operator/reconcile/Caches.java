@@ -27,8 +27,13 @@ import java.util.TreeMap;
  * ensemble. A lookup that misses the cache goes to the API server, because the object may be new or lack the label.
  */
 final class Caches {
-    private static final List<Class<? extends HasMetadata>> KINDS = List.of(Pod.class, PersistentVolumeClaim.class,
-            Service.class, ConfigMap.class, ServiceAccount.class, PodDisruptionBudget.class);
+    private static final List<Class<? extends HasMetadata>> KINDS = List.of(
+            Pod.class,
+            PersistentVolumeClaim.class,
+            Service.class,
+            ConfigMap.class,
+            ServiceAccount.class,
+            PodDisruptionBudget.class);
 
     private final KubernetesClient client;
     private final Map<String, InformerEventSource<? extends HasMetadata, Ensemble>> sources = new TreeMap<>();
@@ -38,15 +43,20 @@ final class Caches {
         KINDS.forEach(kind -> sources.put(HasMetadata.getKind(kind), source(kind, context)));
     }
 
-    private static <T extends HasMetadata> InformerEventSource<T, Ensemble> source(Class<T> kind,
-            EventSourceContext<Ensemble> context) {
-        return new InformerEventSource<>(InformerEventSourceConfiguration.from(kind, Ensemble.class)
-                .withName(HasMetadata.getKind(kind)).withLabelSelector(Labels.ENSEMBLE)
-                .withSecondaryToPrimaryMapper(Caches::ensembleOf).build(), context);
+    private static <T extends HasMetadata> InformerEventSource<T, Ensemble> source(
+            Class<T> kind, EventSourceContext<Ensemble> context) {
+        return new InformerEventSource<>(
+                InformerEventSourceConfiguration.from(kind, Ensemble.class)
+                        .withName(HasMetadata.getKind(kind))
+                        .withLabelSelector(Labels.ENSEMBLE)
+                        .withSecondaryToPrimaryMapper(Caches::ensembleOf)
+                        .build(),
+                context);
     }
 
     private static Set<ResourceID> ensembleOf(HasMetadata object) {
-        return Set.of(new ResourceID(object.getMetadata().getLabels().get(Labels.ENSEMBLE),
+        return Set.of(new ResourceID(
+                object.getMetadata().getLabels().get(Labels.ENSEMBLE),
                 object.getMetadata().getNamespace()));
     }
 
@@ -56,13 +66,20 @@ final class Caches {
 
     /** Returns the cached objects of one kind that have the ensemble's label. */
     <T extends HasMetadata> List<T> all(Class<T> kind, Ensemble ensemble) {
-        return source(kind).getSecondaryResources(ensemble).stream().map(kind::cast).toList();
+        return source(kind).getSecondaryResources(ensemble).stream()
+                .map(kind::cast)
+                .toList();
     }
 
     /** Returns an object of a watched kind from the cache, or else from the API server. */
     <T extends HasMetadata> Optional<T> find(Class<T> kind, String namespace, String name) {
-        return source(kind).get(new ResourceID(name, namespace)).<T>map(kind::cast)
-                .or(() -> Optional.ofNullable(client.resources(kind).inNamespace(namespace).withName(name).get()));
+        return source(kind)
+                .get(new ResourceID(name, namespace))
+                .<T>map(kind::cast)
+                .or(() -> Optional.ofNullable(client.resources(kind)
+                        .inNamespace(namespace)
+                        .withName(name)
+                        .get()));
     }
 
     private InformerEventSource<? extends HasMetadata, Ensemble> source(Class<? extends HasMetadata> kind) {

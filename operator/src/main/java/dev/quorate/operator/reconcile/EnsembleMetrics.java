@@ -6,8 +6,8 @@ import dev.quorate.operator.desired.ResourceNames;
 import dev.quorate.operator.plan.state.IdentityResolver;
 import dev.quorate.operator.plan.state.MemberReport;
 import dev.quorate.operator.plan.state.Membership;
-import dev.quorate.operator.plan.state.ObservedState;
 import dev.quorate.operator.plan.state.ObservedPod;
+import dev.quorate.operator.plan.state.ObservedState;
 import dev.quorate.operator.plan.state.Problem;
 import dev.quorate.operator.plan.step.Decision;
 import io.prometheus.client.Collector;
@@ -40,10 +40,14 @@ final class EnsembleMetrics extends Collector implements Collector.Describable {
     private static final List<Gauge> GAUGES = List.of(
             new Gauge("desired_members", "Number of members that the spec requests.", View::desired),
             new Gauge("members", "Number of members, including those that are joining.", View::members),
-            new Gauge("ready_members", "Number of members that are in sync with a quorum and whose Pod is Ready.", View::ready),
+            new Gauge(
+                    "ready_members",
+                    "Number of members that are in sync with a quorum and whose Pod is Ready.",
+                    View::ready),
             new Gauge("in_sync_members", "Number of members that report being in sync with a quorum.", View::inSync),
             new Gauge("voters", "Number of voters.", View::voters),
-            new Gauge("updated_members",
+            new Gauge(
+                    "updated_members",
                     "Number of members that run the current spec. It is below the number of members during a rolling update.",
                     View::updated),
             new Gauge("leader_id", "Id of the leader, or 0 if there is none.", View::leader));
@@ -56,9 +60,21 @@ final class EnsembleMetrics extends Collector implements Collector.Describable {
      * @param sinceMs when the planner first selected the current rule
      * @param error the reason of the last problem that prevented a step
      */
-    private record View(int desired, int members, int ready, int inSync, int voters, int updated, int leader,
-            int lastLeader, long leaderChanges, String rule, long sinceMs, Map<String, Double> conditions,
-            @Nullable String error, double errorAtSeconds) {}
+    private record View(
+            int desired,
+            int members,
+            int ready,
+            int inSync,
+            int voters,
+            int updated,
+            int leader,
+            int lastLeader,
+            long leaderChanges,
+            String rule,
+            long sinceMs,
+            Map<String, Double> conditions,
+            @Nullable String error,
+            double errorAtSeconds) {}
 
     private final Map<ResourceNames, View> views = new ConcurrentHashMap<>();
     private final LongSupplier clockMs;
@@ -73,18 +89,28 @@ final class EnsembleMetrics extends Collector implements Collector.Describable {
      *
      * @param failure why the step was not executed, or empty
      */
-    void report(ObservedState observed, Decision decision, EnsembleStatus status, Optional<Problem> failure, Instant now) {
+    void report(
+            ObservedState observed, Decision decision, EnsembleStatus status, Optional<Problem> failure, Instant now) {
         views.compute(observed.names(), (names, before) -> {
             int leader = leader(observed, status);
             int lastLeader = before == null ? 0 : before.lastLeader();
             boolean leaderChanged = leader != 0 && lastLeader != 0 && leader != lastLeader;
             boolean sameRule = before != null && before.rule().equals(decision.rule());
-            return new View(observed.spec().replicas(), status.replicas(), status.readyMembers(),
-                    (int) observed.freshReports().stream().filter(MemberReport::inSync).count(), voters(observed),
+            return new View(
+                    observed.spec().replicas(),
+                    status.replicas(),
+                    status.readyMembers(),
+                    (int) observed.freshReports().stream()
+                            .filter(MemberReport::inSync)
+                            .count(),
+                    voters(observed),
                     updated(observed),
-                    leader, leader == 0 ? lastLeader : leader,
-                    (before == null ? 0 : before.leaderChanges()) + (leaderChanged ? 1 : 0), decision.rule(),
-                    before != null && sameRule ? before.sinceMs() : observed.nowMs(), conditions(status),
+                    leader,
+                    leader == 0 ? lastLeader : leader,
+                    (before == null ? 0 : before.leaderChanges()) + (leaderChanged ? 1 : 0),
+                    decision.rule(),
+                    before != null && sameRule ? before.sinceMs() : observed.nowMs(),
+                    conditions(status),
                     failure.map(problem -> problem.reason().name()).orElse(before == null ? null : before.error()),
                     failure.map(problem -> now.toEpochMilli() / MS_PER_SECOND)
                             .orElse(before == null ? 0.0 : before.errorAtSeconds()));
@@ -92,27 +118,35 @@ final class EnsembleMetrics extends Collector implements Collector.Describable {
     }
 
     private static int leader(ObservedState observed, EnsembleStatus status) {
-        return observed.pods().values().stream().filter(pod -> pod.name().equals(status.leader())).map(ObservedPod::id)
-                .findFirst().orElse(0);
+        return observed.pods().values().stream()
+                .filter(pod -> pod.name().equals(status.leader()))
+                .map(ObservedPod::id)
+                .findFirst()
+                .orElse(0);
     }
 
     private static int voters(ObservedState observed) {
-        return IdentityResolver.of(observed).map(identity -> Membership.of(observed, identity).voters().size()).orElse(0);
+        return IdentityResolver.of(observed)
+                .map(identity -> Membership.of(observed, identity).voters().size())
+                .orElse(0);
     }
 
     private static int updated(ObservedState observed) {
-        return (int) observed.pods().values().stream().filter(pod -> pod.ours() && observed.inputHash().equals(pod.inputHash()))
+        return (int) observed.pods().values().stream()
+                .filter(pod -> pod.ours() && observed.inputHash().equals(pod.inputHash()))
                 .count();
     }
 
     private static Map<String, Double> conditions(EnsembleStatus status) {
         var conditions = new TreeMap<String, Double>();
         for (Condition condition : status.conditions()) {
-            conditions.put(condition.type(), switch (condition.status()) {
-                case True -> 1.0;
-                case False -> 0.0;
-                case Unknown -> -1.0;
-            });
+            conditions.put(
+                    condition.type(),
+                    switch (condition.status()) {
+                        case True -> 1.0;
+                        case False -> 0.0;
+                        case Unknown -> -1.0;
+                    });
         }
         return conditions;
     }
@@ -133,7 +167,8 @@ final class EnsembleMetrics extends Collector implements Collector.Describable {
     }
 
     private Map<ResourceNames, View> sorted() {
-        var sorted = new TreeMap<ResourceNames, View>(Comparator.comparing(ResourceNames::namespace).thenComparing(ResourceNames::ensemble));
+        var sorted = new TreeMap<ResourceNames, View>(
+                Comparator.comparing(ResourceNames::namespace).thenComparing(ResourceNames::ensemble));
         sorted.putAll(views);
         return sorted;
     }
@@ -142,15 +177,22 @@ final class EnsembleMetrics extends Collector implements Collector.Describable {
         var families = new ArrayList<MetricFamilySamples>();
         for (Gauge gauge : GAUGES) {
             var family = new GaugeMetricFamily(PREFIX + gauge.name(), gauge.help(), LABELS);
-            byEnsemble.forEach((names, view) -> family.addMetric(labels(names), gauge.value().applyAsDouble(view)));
+            byEnsemble.forEach((names, view) ->
+                    family.addMetric(labels(names), gauge.value().applyAsDouble(view)));
             families.add(family);
         }
-        var changes = new CounterMetricFamily(PREFIX + "leader_changes",
-                "Number of leader changes that this operator process has observed.", LABELS);
-        var conditions = gaugeWithLabel("condition", "1 if the condition is True, 0 if False, -1 if Unknown.", "condition");
-        var step = gaugeWithLabel("step_seconds", "Seconds since the planner selected the current rule, including the rules wait and done.", "rule");
-        var error = gaugeWithLabel("last_error_timestamp_seconds",
-                "Time of the last step that failed or was refused, in seconds since the Unix epoch.", "reason");
+        var changes = new CounterMetricFamily(
+                PREFIX + "leader_changes", "Number of leader changes that this operator process has observed.", LABELS);
+        var conditions =
+                gaugeWithLabel("condition", "1 if the condition is True, 0 if False, -1 if Unknown.", "condition");
+        var step = gaugeWithLabel(
+                "step_seconds",
+                "Seconds since the planner selected the current rule, including the rules wait and done.",
+                "rule");
+        var error = gaugeWithLabel(
+                "last_error_timestamp_seconds",
+                "Time of the last step that failed or was refused, in seconds since the Unix epoch.",
+                "reason");
         byEnsemble.forEach((names, view) -> {
             changes.addMetric(labels(names), (double) view.leaderChanges());
             view.conditions().forEach((type, value) -> conditions.addMetric(labels(names, type), value));

@@ -3,18 +3,18 @@ package dev.quorate.operator.reconcile;
 import dev.quorate.crds.Ensemble;
 import dev.quorate.crds.StorageSpec.ClaimPolicy;
 import dev.quorate.operator.act.Nodes;
-import dev.quorate.operator.desired.DesiredState;
 import dev.quorate.operator.desired.ClusterIdentity;
+import dev.quorate.operator.desired.DesiredState;
 import dev.quorate.operator.desired.Labels;
-import dev.quorate.operator.desired.ResourceNames;
 import dev.quorate.operator.desired.Owner;
+import dev.quorate.operator.desired.ResourceNames;
 import dev.quorate.operator.plan.Diagnosis;
 import dev.quorate.operator.plan.state.IdentityResolver;
 import dev.quorate.operator.plan.state.Membership;
-import dev.quorate.operator.plan.state.ObservedState;
-import dev.quorate.operator.plan.state.ObservedState.PlanningInputs;
 import dev.quorate.operator.plan.state.ObservedPod;
 import dev.quorate.operator.plan.state.ObservedPvc;
+import dev.quorate.operator.plan.state.ObservedState;
+import dev.quorate.operator.plan.state.ObservedState.PlanningInputs;
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
@@ -47,9 +47,14 @@ final class EnsembleObserver {
      * @param clockMs the monotonic clock that timestamps reports
      * @param wallMs the wall clock, for maintenance windows
      */
-    EnsembleObserver(KubernetesClient client, Caches caches, SecretCache secrets, MemberPoller poller,
+    EnsembleObserver(
+            KubernetesClient client,
+            Caches caches,
+            SecretCache secrets,
+            MemberPoller poller,
             MemberStateTimers timers,
-            LongSupplier clockMs, LongSupplier wallMs) {
+            LongSupplier clockMs,
+            LongSupplier wallMs) {
         this.secrets = secrets;
         this.timers = timers;
         this.wallMs = wallMs;
@@ -60,24 +65,43 @@ final class EnsembleObserver {
     }
 
     ObservedState observe(Ensemble ensemble) {
-        var names = new ResourceNames(ensemble.getMetadata().getNamespace(), ensemble.getMetadata().getName());
+        var names = new ResourceNames(
+                ensemble.getMetadata().getNamespace(), ensemble.getMetadata().getName());
         var owner = new Owner(names.ensemble(), ensemble.getMetadata().getUid());
         String rebootstrapToken = ObservedStateMapper.annotation(ensemble, Labels.FOUND_AGAIN);
         SortedMap<Integer, ObservedPvc> pvcs = pvcs(ensemble, names, owner);
-        Optional<ClusterIdentity> identity = IdentityResolver.of(ensemble.getSpec(), owner, rebootstrapToken, pvcs.values());
-        SortedMap<Integer, ObservedPod> pods = pods(ensemble, names, owner,
-                pvcs.values().stream().filter(pvc -> !pvc.removed()).map(ObservedPvc::id).toList());
-        var partial = new ObservedState(clockMs.getAsLong(), names, owner, ensemble.getSpec(),
-                ObservedStateMapper.annotation(ensemble, Labels.FOUNDED), rebootstrapToken, pvcs, pods,
-                poller.latestReports(ResourceID.fromResource(ensemble), pods.values()), configMaps(ensemble, names, pods));
+        Optional<ClusterIdentity> identity =
+                IdentityResolver.of(ensemble.getSpec(), owner, rebootstrapToken, pvcs.values());
+        SortedMap<Integer, ObservedPod> pods = pods(
+                ensemble,
+                names,
+                owner,
+                pvcs.values().stream()
+                        .filter(pvc -> !pvc.removed())
+                        .map(ObservedPvc::id)
+                        .toList());
+        var partial = new ObservedState(
+                clockMs.getAsLong(),
+                names,
+                owner,
+                ensemble.getSpec(),
+                ObservedStateMapper.annotation(ensemble, Labels.FOUNDED),
+                rebootstrapToken,
+                pvcs,
+                pods,
+                poller.latestReports(ResourceID.fromResource(ensemble), pods.values()),
+                configMaps(ensemble, names, pods));
         return identity.map(known -> complete(partial, ensemble, known).with(planningInputs(partial, ensemble, known)))
                 .orElse(partial);
     }
 
     private PlanningInputs planningInputs(ObservedState observed, Ensemble ensemble, ClusterIdentity identity) {
-        return new PlanningInputs(Instant.ofEpochMilli(wallMs.getAsLong()), ObservedStateMapper.membersToReplace(ensemble),
+        return new PlanningInputs(
+                Instant.ofEpochMilli(wallMs.getAsLong()),
+                ObservedStateMapper.membersToReplace(ensemble),
                 timers.steadyMs(ResourceID.fromResource(ensemble), observed, identity),
-                timers.cutOffMs(ResourceID.fromResource(ensemble), observed), zones(observed));
+                timers.cutOffMs(ResourceID.fromResource(ensemble), observed),
+                zones(observed));
     }
 
     private SortedMap<String, String> zones(ObservedState observed) {
@@ -95,9 +119,11 @@ final class EnsembleObserver {
     private ObservedState complete(ObservedState observed, Ensemble ensemble, ClusterIdentity identity) {
         Membership membership = Membership.of(observed, identity);
         boolean missing = membership.running().stream()
-                .anyMatch(id -> !hasPod(observed, id) || !observed.pvcs().containsKey(id))
+                        .anyMatch(
+                                id -> !hasPod(observed, id) || !observed.pvcs().containsKey(id))
                 || (!membership.known() && Diagnosis.isBootstrapped(observed));
-        SortedMap<Integer, ObservedPvc> pvcs = missing || isPvcDeletionPending(observed) ? withNodeStates(observed) : observed.pvcs();
+        SortedMap<Integer, ObservedPvc> pvcs =
+                missing || isPvcDeletionPending(observed) ? withNodeStates(observed) : observed.pvcs();
         return with(observed, pvcs, objects(observed, ensemble, identity));
     }
 
@@ -114,16 +140,25 @@ final class EnsembleObserver {
                 && observed.pvcs().values().stream().anyMatch(ObservedPvc::removed);
     }
 
-    private static ObservedState with(ObservedState observed, SortedMap<Integer, ObservedPvc> pvcs, List<HasMetadata> objects) {
-        return new ObservedState(observed.nowMs(), observed.names(), observed.owner(), observed.spec(), observed.bootstrappedClusterId(), observed.rebootstrapToken(),
-                pvcs, observed.pods(), observed.reports(), objects);
+    private static ObservedState with(
+            ObservedState observed, SortedMap<Integer, ObservedPvc> pvcs, List<HasMetadata> objects) {
+        return new ObservedState(
+                observed.nowMs(),
+                observed.names(),
+                observed.owner(),
+                observed.spec(),
+                observed.bootstrappedClusterId(),
+                observed.rebootstrapToken(),
+                pvcs,
+                observed.pods(),
+                observed.reports(),
+                objects);
     }
 
     private SortedMap<Integer, ObservedPvc> pvcs(Ensemble ensemble, ResourceNames names, Owner owner) {
         var pvcs = new TreeMap<Integer, ObservedPvc>();
         for (PersistentVolumeClaim pvc : caches.all(PersistentVolumeClaim.class, ensemble)) {
-            Labels.memberId(pvc, names::pvc)
-                    .ifPresent(id -> pvcs.put(id, ObservedStateMapper.pvc(id, pvc, owner)));
+            Labels.memberId(pvc, names::pvc).ifPresent(id -> pvcs.put(id, ObservedStateMapper.pvc(id, pvc, owner)));
         }
         // A bootstrap would create these PVCs, and the cache may not have them yet.
         boolean bootstrapped = ObservedStateMapper.annotation(ensemble, Labels.FOUNDED) != null;
@@ -137,7 +172,8 @@ final class EnsembleObserver {
         return pvcs;
     }
 
-    private SortedMap<Integer, ObservedPod> pods(Ensemble ensemble, ResourceNames names, Owner owner, List<Integer> ids) {
+    private SortedMap<Integer, ObservedPod> pods(
+            Ensemble ensemble, ResourceNames names, Owner owner, List<Integer> ids) {
         var pods = new TreeMap<Integer, ObservedPod>();
         for (Pod pod : caches.all(Pod.class, ensemble)) {
             Labels.memberId(pod, names::pod).ifPresent(id -> pods.put(id, pod(id, pod, ensemble, owner)));
@@ -152,8 +188,8 @@ final class EnsembleObserver {
     }
 
     private ObservedPod pod(int id, Pod pod, Ensemble ensemble, Owner owner) {
-        return ObservedStateMapper.pod(id, pod, owner,
-                timers.unreadyMs(ResourceID.fromResource(ensemble), pod, clockMs.getAsLong()));
+        return ObservedStateMapper.pod(
+                id, pod, owner, timers.unreadyMs(ResourceID.fromResource(ensemble), pod, clockMs.getAsLong()));
     }
 
     /** Adds the node state to the PVCs of members that have no fresh report. */
@@ -170,7 +206,8 @@ final class EnsembleObserver {
 
     private @Nullable String volume(ResourceNames names, ObservedPvc pvc) {
         return caches.find(PersistentVolumeClaim.class, names.namespace(), pvc.name())
-                .map(live -> live.getSpec().getVolumeName()).orElse(null);
+                .map(live -> live.getSpec().getVolumeName())
+                .orElse(null);
     }
 
     /**
@@ -179,10 +216,14 @@ final class EnsembleObserver {
      */
     private List<HasMetadata> configMaps(Ensemble ensemble, ResourceNames names, SortedMap<Integer, ObservedPod> pods) {
         var maps = new ArrayList<HasMetadata>(caches.all(ConfigMap.class, ensemble));
-        Set<String> known = maps.stream().map(map -> map.getMetadata().getName()).collect(Collectors.toSet());
-        pods.values().stream().filter(pod -> pod.node() != null).map(ObservedPod::admission)
+        Set<String> known =
+                maps.stream().map(map -> map.getMetadata().getName()).collect(Collectors.toSet());
+        pods.values().stream()
+                .filter(pod -> pod.node() != null)
+                .map(ObservedPod::admission)
                 .filter(admission -> admission != null && !known.contains(admission))
-                .forEach(admission -> caches.find(ConfigMap.class, names.namespace(), admission).ifPresent(maps::add));
+                .forEach(admission -> caches.find(ConfigMap.class, names.namespace(), admission)
+                        .ifPresent(maps::add));
         return maps;
     }
 
@@ -190,13 +231,21 @@ final class EnsembleObserver {
         DesiredState desired = Diagnosis.desired(observed, identity, Membership.of(observed, identity));
         var objects = new ArrayList<>(observed.objects());
         Stream.concat(desired.prerequisites().stream(), desired.supportingObjects(1).stream())
-                .filter(expected -> objects.stream().noneMatch(
-                        object -> object.getMetadata().getName().equals(expected.getMetadata().getName())
+                .filter(expected -> objects.stream()
+                        .noneMatch(object -> object.getMetadata()
+                                        .getName()
+                                        .equals(expected.getMetadata().getName())
                                 && object.getKind().equals(expected.getKind())))
-                .flatMap(expected -> caches
-                        .find(expected.getClass(), observed.names().namespace(), expected.getMetadata().getName()).stream())
+                .flatMap(
+                        expected -> caches
+                                .find(
+                                        expected.getClass(),
+                                        observed.names().namespace(),
+                                        expected.getMetadata().getName())
+                                .stream())
                 .forEach(objects::add);
-        boolean settled = !observed.pods().isEmpty() && observed.pods().size() >= observed.memberPvcs().size()
+        boolean settled = !observed.pods().isEmpty()
+                && observed.pods().size() >= observed.memberPvcs().size()
                 && observed.pods().values().stream().allMatch(ObservedPod::ready);
         objects.addAll(secrets.of(ensemble, observed.names(), settled));
         return objects;

@@ -40,7 +40,9 @@ import org.slf4j.LoggerFactory;
  * Reconciles an Ensemble: observes its state, plans and executes the next step, and writes the status. The next
  * reconciliation follows an event or a delay.
  */
-@ControllerConfiguration(name = EnsembleReconciler.NAME, generationAwareEventProcessing = false,
+@ControllerConfiguration(
+        name = EnsembleReconciler.NAME,
+        generationAwareEventProcessing = false,
         fieldManager = Actuator.FIELD_MANAGER)
 public final class EnsembleReconciler implements Reconciler<Ensemble>, AutoCloseable {
     /** The name of the controller. */
@@ -69,20 +71,21 @@ public final class EnsembleReconciler implements Reconciler<Ensemble>, AutoClose
      * @param busyPoll how often members are polled while an ensemble is changing
      * @param settledPoll how often they are polled otherwise
      */
-    public EnsembleReconciler(KubernetesClient client, CollectorRegistry registry, Duration busyPoll,
-            Duration settledPoll) {
+    public EnsembleReconciler(
+            KubernetesClient client, CollectorRegistry registry, Duration busyPoll, Duration settledPoll) {
         this.client = client;
-        this.secrets = new SecretCache((namespace, name) -> Optional.ofNullable(
-                client.secrets().inNamespace(namespace).withName(name).get()), EnsembleReconciler::monotonicMs);
+        this.secrets = new SecretCache(
+                (namespace, name) -> Optional.ofNullable(
+                        client.secrets().inNamespace(namespace).withName(name).get()),
+                EnsembleReconciler::monotonicMs);
         var admin = new AdminClient();
         this.roles = new RoleLabels(client);
         this.events = new Events(client);
         this.metrics = new OperatorMetrics(registry);
         this.steps = new StepRunner(new Actuator(client, admin), metrics);
         this.ensembles = new EnsembleMetrics(EnsembleReconciler::monotonicMs).register(registry);
-        this.poller = new MemberPoller(admin, EnsembleReconciler::monotonicMs,
-                new MemberPoller.Periods(busyPoll, settledPoll),
-                this::forget);
+        this.poller = new MemberPoller(
+                admin, EnsembleReconciler::monotonicMs, new MemberPoller.Periods(busyPoll, settledPoll), this::forget);
     }
 
     /** Stops polling members. Stopping the event sources has the same effect. */
@@ -98,7 +101,8 @@ public final class EnsembleReconciler implements Reconciler<Ensemble>, AutoClose
     }
 
     private static ResourceNames names(Ensemble ensemble) {
-        return new ResourceNames(ensemble.getMetadata().getNamespace(), ensemble.getMetadata().getName());
+        return new ResourceNames(
+                ensemble.getMetadata().getNamespace(), ensemble.getMetadata().getName());
     }
 
     private static long monotonicMs() {
@@ -108,8 +112,8 @@ public final class EnsembleReconciler implements Reconciler<Ensemble>, AutoClose
     @Override
     public List<EventSource<?, Ensemble>> prepareEventSources(EventSourceContext<Ensemble> context) {
         var caches = new Caches(context);
-        observer = new EnsembleObserver(client, caches, secrets, poller, timers, EnsembleReconciler::monotonicMs,
-                System::currentTimeMillis);
+        observer = new EnsembleObserver(
+                client, caches, secrets, poller, timers, EnsembleReconciler::monotonicMs, System::currentTimeMillis);
         var sources = new ArrayList<>(caches.eventSources());
         sources.add(poller);
         return sources;
@@ -120,7 +124,8 @@ public final class EnsembleReconciler implements Reconciler<Ensemble>, AutoClose
         Histogram.Timer timer = metrics.startReconciliation();
         try {
             var id = ResourceID.fromResource(ensemble);
-            ObservedState observed = Objects.requireNonNull(observer, "Event sources are not prepared").observe(ensemble);
+            ObservedState observed = Objects.requireNonNull(observer, "Event sources are not prepared")
+                    .observe(ensemble);
             if (!poller.hasInitialReports(id, observed.pods().values())) {
                 forgetIfDeleted(ensemble, context);
                 return UpdateControl.<Ensemble>noUpdate().rescheduleAfter(CACHE_DELAY);
@@ -128,9 +133,15 @@ public final class EnsembleReconciler implements Reconciler<Ensemble>, AutoClose
             boolean labeled = roles.write(RoleLabelPlanner.changes(observed), observed.names());
             Outcome outcome = steps.runNext(observed);
             Instant now = Instant.now().truncatedTo(ChronoUnit.SECONDS);
-            EnsembleStatus status = StatusWriter.status(observed, outcome.reported(), outcome.problem(),
-                    ensemble.getStatus(), ensemble.getMetadata().getGeneration(), now);
-            poller.track(id, observed.pods().values(), isSettled(outcome.decision().step()));
+            EnsembleStatus status = StatusWriter.status(
+                    observed,
+                    outcome.reported(),
+                    outcome.problem(),
+                    ensemble.getStatus(),
+                    ensemble.getMetadata().getGeneration(),
+                    now);
+            poller.track(
+                    id, observed.pods().values(), isSettled(outcome.decision().step()));
             ensembles.report(observed, outcome.decision(), status, outcome.problem(), now);
             forgetIfDeleted(ensemble, context);
             boolean written = update(ensemble, status, context);
@@ -159,9 +170,10 @@ public final class EnsembleReconciler implements Reconciler<Ensemble>, AutoClose
 
     /** Returns whether nothing will change until a user acts or a maintenance window opens. */
     private static boolean isSettled(Step step) {
-        return step instanceof Step.Done || (step instanceof Step.Wait wait
-                && (wait.until().severity() == Problem.Severity.DEFERRED
-                        || wait.until().severity() == Problem.Severity.NEEDS_ACTION));
+        return step instanceof Step.Done
+                || (step instanceof Step.Wait wait
+                        && (wait.until().severity() == Problem.Severity.DEFERRED
+                                || wait.until().severity() == Problem.Severity.NEEDS_ACTION));
     }
 
     private static Duration min(Duration one, Duration other) {
@@ -180,15 +192,20 @@ public final class EnsembleReconciler implements Reconciler<Ensemble>, AutoClose
         }
         var update = new Ensemble();
         // The UID prevents writing the status to a newer Ensemble of the same name.
-        update.setMetadata(new ObjectMetaBuilder().withName(ensemble.getMetadata().getName())
-                .withNamespace(ensemble.getMetadata().getNamespace()).withUid(ensemble.getMetadata().getUid()).build());
+        update.setMetadata(new ObjectMetaBuilder()
+                .withName(ensemble.getMetadata().getName())
+                .withNamespace(ensemble.getMetadata().getNamespace())
+                .withUid(ensemble.getMetadata().getUid())
+                .build());
         update.setStatus(status);
         try {
             context.resourceOperations().serverSideApplyPrimaryStatus(update);
         } catch (KubernetesClientException e) {
             if (e.getCode() == HttpURLConnection.HTTP_NOT_FOUND || e.getCode() == HttpURLConnection.HTTP_CONFLICT) {
-                LOG.info("{}/{}: Status not written, because the Ensemble was deleted or changed concurrently",
-                        update.getMetadata().getNamespace(), update.getMetadata().getName());
+                LOG.info(
+                        "{}/{}: Status not written, because the Ensemble was deleted or changed concurrently",
+                        update.getMetadata().getNamespace(),
+                        update.getMetadata().getName());
                 return e.getCode() == HttpURLConnection.HTTP_NOT_FOUND;
             }
             throw e;

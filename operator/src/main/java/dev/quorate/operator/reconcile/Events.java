@@ -26,8 +26,14 @@ import org.slf4j.LoggerFactory;
  */
 final class Events {
     private static final Logger LOG = LoggerFactory.getLogger(Events.class);
-    private static final Set<String> EXPECTED_REASONS = Stream.of(Reason.Scaling, Reason.Rolling, Reason.VolumesGrowing,
-            Reason.MaintenanceWindow, Reason.LevelSettling).map(Reason::name).collect(Collectors.toUnmodifiableSet());
+    private static final Set<String> EXPECTED_REASONS = Stream.of(
+                    Reason.Scaling,
+                    Reason.Rolling,
+                    Reason.VolumesGrowing,
+                    Reason.MaintenanceWindow,
+                    Reason.LevelSettling)
+            .map(Reason::name)
+            .collect(Collectors.toUnmodifiableSet());
 
     private final KubernetesClient client;
 
@@ -40,7 +46,9 @@ final class Events {
         for (Condition condition : after.conditions()) {
             Optional<Condition> old = before == null
                     ? Optional.empty()
-                    : before.conditions().stream().filter(other -> other.type().equals(condition.type())).findFirst();
+                    : before.conditions().stream()
+                            .filter(other -> other.type().equals(condition.type()))
+                            .findFirst();
             if (shouldPublish(old, condition)) {
                 write(ensemble, condition, now);
             }
@@ -51,17 +59,23 @@ final class Events {
         // The reason of Progressing changes with every step, and the log has the steps. Only its end is published.
         boolean inProgress = condition.type().equals("Progressing") && condition.status() == Status.True;
         // Available is not published until it becomes True, however often its reason changes.
-        boolean stillUnavailable = condition.type().equals("Available") && condition.status() != Status.True
+        boolean stillUnavailable = condition.type().equals("Available")
+                && condition.status() != Status.True
                 && old.filter(before -> before.status() == Status.True).isEmpty();
-        return !inProgress && !stillUnavailable && (old.isEmpty()
-                ? condition.status() == Status.True
-                : old.get().status() != condition.status() || !old.get().reason().equals(condition.reason()));
+        return !inProgress
+                && !stillUnavailable
+                && (old.isEmpty()
+                        ? condition.status() == Status.True
+                        : old.get().status() != condition.status()
+                                || !old.get().reason().equals(condition.reason()));
     }
 
     private void write(Ensemble ensemble, Condition condition, Instant now) {
         try {
             Event event = event(ensemble, condition, now);
-            var resource = client.v1().events().inNamespace(event.getMetadata().getNamespace())
+            var resource = client.v1()
+                    .events()
+                    .inNamespace(event.getMetadata().getNamespace())
                     .withName(event.getMetadata().getName());
             try {
                 client.resource(event).create();
@@ -69,29 +83,49 @@ final class Events {
                 if (e.getCode() != HttpURLConnection.HTTP_CONFLICT) {
                     throw e;
                 }
-                resource.edit(old -> new EventBuilder(old).withCount(old.getCount() == null ? 2 : old.getCount() + 1)
-                        .withMessage(event.getMessage()).withLastTimestamp(now.toString()).build());
+                resource.edit(old -> new EventBuilder(old)
+                        .withCount(old.getCount() == null ? 2 : old.getCount() + 1)
+                        .withMessage(event.getMessage())
+                        .withLastTimestamp(now.toString())
+                        .build());
             }
         } catch (KubernetesClientException e) {
-            LOG.warn("Failed to write Event {} for Ensemble {}: {}", condition.reason(),
-                    ensemble.getMetadata().getName(), e.getMessage());
+            LOG.warn(
+                    "Failed to write Event {} for Ensemble {}: {}",
+                    condition.reason(),
+                    ensemble.getMetadata().getName(),
+                    e.getMessage());
         }
     }
 
     private static Event event(Ensemble ensemble, Condition condition, Instant now) {
-        String key = InputHash.ofText(ensemble.getMetadata().getUid() + condition.type() + condition.status()
-                + condition.reason());
-        return new EventBuilder().withNewMetadata().withName(ensemble.getMetadata().getName() + "." + key)
-                .withNamespace(ensemble.getMetadata().getNamespace()).endMetadata()
-                .withType(type(condition)).withReason(condition.reason())
+        String key = InputHash.ofText(
+                ensemble.getMetadata().getUid() + condition.type() + condition.status() + condition.reason());
+        return new EventBuilder()
+                .withNewMetadata()
+                .withName(ensemble.getMetadata().getName() + "." + key)
+                .withNamespace(ensemble.getMetadata().getNamespace())
+                .endMetadata()
+                .withType(type(condition))
+                .withReason(condition.reason())
                 .withMessage(condition.type() + " is " + condition.status() + ": " + condition.message())
-                .withCount(1).withFirstTimestamp(now.toString()).withLastTimestamp(now.toString())
-                .withNewSource().withComponent("quorate-operator").endSource()
-                .withReportingComponent("quorate.dev/operator").withReportingInstance("quorate-operator")
-                .withAction("Report").withNewInvolvedObject().withApiVersion(ensemble.getApiVersion())
-                .withKind(Ensemble.KIND).withName(ensemble.getMetadata().getName())
-                .withNamespace(ensemble.getMetadata().getNamespace()).withUid(ensemble.getMetadata().getUid())
-                .endInvolvedObject().build();
+                .withCount(1)
+                .withFirstTimestamp(now.toString())
+                .withLastTimestamp(now.toString())
+                .withNewSource()
+                .withComponent("quorate-operator")
+                .endSource()
+                .withReportingComponent("quorate.dev/operator")
+                .withReportingInstance("quorate-operator")
+                .withAction("Report")
+                .withNewInvolvedObject()
+                .withApiVersion(ensemble.getApiVersion())
+                .withKind(Ensemble.KIND)
+                .withName(ensemble.getMetadata().getName())
+                .withNamespace(ensemble.getMetadata().getNamespace())
+                .withUid(ensemble.getMetadata().getUid())
+                .endInvolvedObject()
+                .build();
     }
 
     /** Returns the Event type. Warnings often page someone, so requested changes and expected waits are Normal. */

@@ -4,8 +4,8 @@ import dev.quorate.admin.AdminClient;
 import dev.quorate.crds.Ensemble;
 import dev.quorate.operator.act.MemberStatusMapper;
 import dev.quorate.operator.desired.DesiredState;
-import dev.quorate.operator.plan.state.MemberReport.Role;
 import dev.quorate.operator.plan.state.MemberReport;
+import dev.quorate.operator.plan.state.MemberReport.Role;
 import dev.quorate.operator.plan.state.ObservedPod;
 import io.javaoperatorsdk.operator.processing.event.Event;
 import io.javaoperatorsdk.operator.processing.event.ResourceID;
@@ -58,8 +58,8 @@ final class MemberPoller extends AbstractEventSource<MemberReport, Ensemble> imp
     private final Periods periods;
     private final Consumer<Ensemble> onDeleted;
     private final Map<ResourceID, PolledEnsemble> ensembles = new ConcurrentHashMap<>();
-    private final ScheduledExecutorService timer = Executors
-            .newSingleThreadScheduledExecutor(Thread.ofPlatform().name("member-poller").daemon().factory());
+    private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(
+            Thread.ofPlatform().name("member-poller").daemon().factory());
 
     /** @param onDeleted called for each deleted Ensemble */
     MemberPoller(AdminClient admin, LongSupplier clockMs, Periods periods, Consumer<Ensemble> onDeleted) {
@@ -86,7 +86,8 @@ final class MemberPoller extends AbstractEventSource<MemberReport, Ensemble> imp
 
     @Override
     public Set<MemberReport> getSecondaryResources(Ensemble primary) {
-        return Set.copyOf(latestReports(ResourceID.fromResource(primary), List.of()).values());
+        return Set.copyOf(
+                latestReports(ResourceID.fromResource(primary), List.of()).values());
     }
 
     @Override
@@ -139,7 +140,8 @@ final class MemberPoller extends AbstractEventSource<MemberReport, Ensemble> imp
             long nowMs = clockMs.getAsLong();
             ensembles.forEach((id, polled) -> {
                 boolean leaderDue = nowMs - polled.leaderPolledAtMs >= LEADER_PERIOD_MS;
-                if (!polled.settled || nowMs - polled.polledAtMs >= periods.settled().toMillis()
+                if (!polled.settled
+                        || nowMs - polled.polledAtMs >= periods.settled().toMillis()
                         || (leaderDue && polled.isLeaderUncertain())) {
                     polled.polledAtMs = nowMs;
                     polled.leaderPolledAtMs = nowMs;
@@ -172,7 +174,8 @@ final class MemberPoller extends AbstractEventSource<MemberReport, Ensemble> imp
                         polled.leaderPolledAtMs = LONG_AGO_MS; // The other members may already know a new leader.
                     }
                     if (polled.update(pod.id(), report) && ensembles.get(id) == polled && isRunning()) {
-                        polled.polledAtMs = LONG_AGO_MS; // If one member's state has changed, the others' may change too.
+                        polled.polledAtMs =
+                                LONG_AGO_MS; // If one member's state has changed, the others' may change too.
                         getEventHandler().handleEvent(new Event(id));
                     }
                     return null;
@@ -197,21 +200,27 @@ final class MemberPoller extends AbstractEventSource<MemberReport, Ensemble> imp
 
         /** Returns whether a Pod has responded, has failed repeatedly, or has no IP address. */
         boolean wasPolled(ObservedPod pod) {
-            return pod.ip() == null || reports.containsKey(pod.id())
+            return pod.ip() == null
+                    || reports.containsKey(pod.id())
                     || failures.getOrDefault(pod.id(), 0) >= MAX_FAILURES;
         }
 
         /** Returns the Pod of a member whose latest report has the role leader. */
         Optional<ObservedPod> leader() {
-            return pods.stream().filter(pod -> {
-                MemberReport report = reports.get(pod.id());
-                return report != null && report.role() == Role.LEADER && report.podUid().equals(pod.uid());
-            }).findFirst();
+            return pods.stream()
+                    .filter(pod -> {
+                        MemberReport report = reports.get(pod.id());
+                        return report != null
+                                && report.role() == Role.LEADER
+                                && report.podUid().equals(pod.uid());
+                    })
+                    .findFirst();
         }
 
         /** Returns whether no leader is known, or its last poll has failed or is still in flight. */
         boolean isLeaderUncertain() {
-            return leader().filter(pod -> !failures.containsKey(pod.id()) && !inFlight.contains(pod.uid())).isEmpty();
+            return leader().filter(pod -> !failures.containsKey(pod.id()) && !inFlight.contains(pod.uid()))
+                    .isEmpty();
         }
 
         @Nullable

@@ -3,8 +3,8 @@ package dev.quorate.operator.reconcile;
 import dev.quorate.operator.desired.ClusterIdentity;
 import dev.quorate.operator.plan.Diagnosis;
 import dev.quorate.operator.plan.state.Membership;
-import dev.quorate.operator.plan.state.ObservedState;
 import dev.quorate.operator.plan.state.ObservedPod;
+import dev.quorate.operator.plan.state.ObservedState;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.javaoperatorsdk.operator.processing.event.ResourceID;
 import java.util.HashMap;
@@ -49,8 +49,11 @@ final class MemberStateTimers {
      */
     SortedMap<Integer, Long> steadyMs(ResourceID ensemble, ObservedState observed, ClusterIdentity identity) {
         Membership membership = Membership.of(observed, identity);
-        unreadySinceMs.getOrDefault(ensemble, new HashMap<>()).keySet()
-                .retainAll(observed.pods().values().stream().map(ObservedPod::uid).toList());
+        unreadySinceMs
+                .getOrDefault(ensemble, new HashMap<>())
+                .keySet()
+                .retainAll(
+                        observed.pods().values().stream().map(ObservedPod::uid).toList());
         Map<Integer, Period> periods = ensembles.computeIfAbsent(ensemble, unknown -> new ConcurrentHashMap<>());
         if (membership.known()) {
             periods.keySet().retainAll(membership.running());
@@ -74,8 +77,10 @@ final class MemberStateTimers {
         Map<Integer, Long> since = cutOffSinceMs.computeIfAbsent(ensemble, unknown -> new ConcurrentHashMap<>());
         since.keySet().removeIf(id -> !Diagnosis.isCutOff(observed, id));
         var cutOffMs = new TreeMap<Integer, Long>();
-        observed.pods().keySet().stream().filter(id -> Diagnosis.isCutOff(observed, id)).forEach(
-                id -> cutOffMs.put(id, observed.nowMs() - since.computeIfAbsent(id, unknown -> observed.nowMs())));
+        observed.pods().keySet().stream()
+                .filter(id -> Diagnosis.isCutOff(observed, id))
+                .forEach(id ->
+                        cutOffMs.put(id, observed.nowMs() - since.computeIfAbsent(id, unknown -> observed.nowMs())));
         return cutOffMs;
     }
 

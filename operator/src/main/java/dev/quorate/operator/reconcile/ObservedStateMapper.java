@@ -1,14 +1,14 @@
 package dev.quorate.operator.reconcile;
 
-import dev.quorate.operator.desired.DesiredState;
 import dev.quorate.operator.desired.ClusterIdentity;
+import dev.quorate.operator.desired.DesiredState;
 import dev.quorate.operator.desired.Labels;
 import dev.quorate.operator.desired.Owner;
 import dev.quorate.operator.desired.PodInputs;
 import dev.quorate.operator.plan.state.ObservedPod;
 import dev.quorate.operator.plan.state.ObservedPvc;
-import dev.quorate.operator.plan.state.ObservedPvc.PvcOwner;
 import dev.quorate.operator.plan.state.ObservedPvc.NodeState;
+import dev.quorate.operator.plan.state.ObservedPvc.PvcOwner;
 import io.fabric8.kubernetes.api.model.ContainerState;
 import io.fabric8.kubernetes.api.model.ContainerStateTerminated;
 import io.fabric8.kubernetes.api.model.ContainerStatus;
@@ -37,10 +37,12 @@ final class ObservedStateMapper {
 
     /** A Pod that has not started after this time is stuck. Pulling a large image can take almost as long. */
     private static final long STUCK_MS = 300_000;
+
     private static final int CRASH_LOOP_RESTARTS = 2;
 
     /** After a container has run this long, Kubernetes also resets its crash back-off. */
     private static final Duration STABLE_RUN_TIME = Duration.ofMinutes(10);
+
     private static final Pattern NUMBER = Pattern.compile("[1-9][0-9]{0,8}");
 
     private ObservedStateMapper() {}
@@ -49,7 +51,8 @@ final class ObservedStateMapper {
     static SortedSet<Integer> membersToReplace(HasMetadata ensemble) {
         var ids = new TreeSet<Integer>();
         String pod = ensemble.getMetadata().getName() + "-";
-        for (String member : Objects.requireNonNullElse(annotation(ensemble, Labels.REPLACE), "").split(",")) {
+        for (String member : Objects.requireNonNullElse(annotation(ensemble, Labels.REPLACE), "")
+                .split(",")) {
             String id = member.strip().startsWith(pod) ? member.strip().substring(pod.length()) : member.strip();
             if (NUMBER.matcher(id).matches()) {
                 ids.add(Integer.valueOf(id));
@@ -59,14 +62,23 @@ final class ObservedStateMapper {
     }
 
     static ObservedPvc pvc(int id, PersistentVolumeClaim pvc, Owner owner) {
-        return new ObservedPvc(id, pvc.getMetadata().getName(), pvc.getMetadata().getUid(),
-                pvc.getMetadata().getResourceVersion(), ClusterIdentity.of(pvc), annotation(pvc, Labels.FOUNDED),
+        return new ObservedPvc(
+                id,
+                pvc.getMetadata().getName(),
+                pvc.getMetadata().getUid(),
+                pvc.getMetadata().getResourceVersion(),
+                ClusterIdentity.of(pvc),
+                annotation(pvc, Labels.FOUNDED),
                 annotation(pvc, Labels.REMOVED) != null,
                 Labels.TO_DELETE.equals(annotation(pvc, Labels.REMOVED)),
                 pvc.getMetadata().getDeletionTimestamp() != null,
-                pvcOwner(pvc, owner), Labels.node(pvc), NodeState.NOT_READY,
-                Objects.toString(pvc.getSpec().getResources().getRequests().get("storage"), "0"), capacity(pvc),
-                className(pvc), owner.uid().equals(annotation(pvc, Labels.INPUTS_OF))
+                pvcOwner(pvc, owner),
+                Labels.node(pvc),
+                NodeState.NOT_READY,
+                Objects.toString(pvc.getSpec().getResources().getRequests().get("storage"), "0"),
+                capacity(pvc),
+                className(pvc),
+                owner.uid().equals(annotation(pvc, Labels.INPUTS_OF))
                         ? PodInputs.parse(annotation(pvc, Labels.INPUTS)).orElse(null)
                         : null);
     }
@@ -83,10 +95,23 @@ final class ObservedStateMapper {
     }
 
     static ObservedPvc withNode(ObservedPvc pvc, NodeState node) {
-        return new ObservedPvc(pvc.id(), pvc.name(), pvc.uid(), pvc.resourceVersion(), pvc.identity(),
-                pvc.bootstrapMark(), pvc.removed(), pvc.toDelete(), pvc.terminating(), pvc.owner(),
-                pvc.node(), node,
-                pvc.size(), pvc.capacity(), pvc.className(), pvc.inputs());
+        return new ObservedPvc(
+                pvc.id(),
+                pvc.name(),
+                pvc.uid(),
+                pvc.resourceVersion(),
+                pvc.identity(),
+                pvc.bootstrapMark(),
+                pvc.removed(),
+                pvc.toDelete(),
+                pvc.terminating(),
+                pvc.owner(),
+                pvc.node(),
+                node,
+                pvc.size(),
+                pvc.capacity(),
+                pvc.className(),
+                pvc.inputs());
     }
 
     private static PvcOwner pvcOwner(PersistentVolumeClaim pvc, Owner owner) {
@@ -100,14 +125,29 @@ final class ObservedStateMapper {
     static ObservedPod pod(int id, Pod pod, Owner owner, long unreadyMs) {
         boolean terminal = ObservedPod.isTerminal(pod);
         boolean terminating = pod.getMetadata().getDeletionTimestamp() != null;
-        return new ObservedPod(id, pod.getMetadata().getName(), pod.getMetadata().getUid(), pod.getStatus().getPodIP(),
-                pod.getSpec().getNodeName(), owner.controls(pod.getMetadata()), terminal,
-                (terminal || terminating) && isStopped(pod), terminating, isReady(pod),
-                annotation(pod, Labels.INPUT_HASH), config(pod), label(pod, Labels.VOTER), label(pod, Labels.ROLE),
-                unreadyMs, isCrashing(pod), exitCode(pod),
+        return new ObservedPod(
+                id,
+                pod.getMetadata().getName(),
+                pod.getMetadata().getUid(),
+                pod.getStatus().getPodIP(),
+                pod.getSpec().getNodeName(),
+                owner.controls(pod.getMetadata()),
+                terminal,
+                (terminal || terminating) && isStopped(pod),
+                terminating,
+                isReady(pod),
+                annotation(pod, Labels.INPUT_HASH),
+                config(pod),
+                label(pod, Labels.VOTER),
+                label(pod, Labels.ROLE),
+                unreadyMs,
+                isCrashing(pod),
+                exitCode(pod),
                 terminating ? null : (terminal ? rejection(pod) : trouble(pod, unreadyMs)).orElse(null),
-                PodInputs.parse(annotation(pod, Labels.INPUTS)).orElse(null), DesiredState.pvcUid(pod),
-                DesiredState.admission(pod), ObservedPod.hasStarted(pod));
+                PodInputs.parse(annotation(pod, Labels.INPUTS)).orElse(null),
+                DesiredState.pvcUid(pod),
+                DesiredState.admission(pod),
+                ObservedPod.hasStarted(pod));
     }
 
     static boolean isReady(Pod pod) {
@@ -119,36 +159,51 @@ final class ObservedStateMapper {
      * since.
      */
     private static boolean isCrashing(Pod pod) {
-        Optional<Instant> unreadySince = condition(pod, "Ready", "False").map(PodCondition::getLastTransitionTime)
+        Optional<Instant> unreadySince = condition(pod, "Ready", "False")
+                .map(PodCondition::getLastTransitionTime)
                 .map(Instant::parse);
         return pod.getStatus().getContainerStatuses().stream()
                 .filter(container -> !Boolean.TRUE.equals(container.getReady())
                         && Objects.requireNonNullElse(container.getRestartCount(), 0) >= CRASH_LOOP_RESTARTS
-                        && terminations(container).findFirst().filter(ObservedStateMapper::failedSoonAfterStart).isPresent())
-                .anyMatch(container -> container.getState() == null || container.getState().getRunning() == null
+                        && terminations(container)
+                                .findFirst()
+                                .filter(ObservedStateMapper::failedSoonAfterStart)
+                                .isPresent())
+                .anyMatch(container -> container.getState() == null
+                        || container.getState().getRunning() == null
                         || unreadySince
-                                .filter(Instant.parse(container.getState().getRunning().getStartedAt())::isBefore)
+                                .filter(Instant.parse(
+                                        container.getState().getRunning().getStartedAt())::isBefore)
                                 .isEmpty());
     }
 
     /** The timestamps are missing if the node was powered off. */
     private static boolean failedSoonAfterStart(ContainerStateTerminated failure) {
-        return !Objects.equals(failure.getExitCode(), 0) && failure.getStartedAt() != null
-                && failure.getFinishedAt() != null && Instant.parse(failure.getStartedAt()).plus(STABLE_RUN_TIME)
+        return !Objects.equals(failure.getExitCode(), 0)
+                && failure.getStartedAt() != null
+                && failure.getFinishedAt() != null
+                && Instant.parse(failure.getStartedAt())
+                        .plus(STABLE_RUN_TIME)
                         .isAfter(Instant.parse(failure.getFinishedAt()));
     }
 
     /** Returns the last exit code of a container that is not ready, or null. */
     private static @Nullable Integer exitCode(Pod pod) {
         return pod.getStatus().getContainerStatuses().stream()
-                .filter(container -> !Boolean.TRUE.equals(container.getReady())).flatMap(ObservedStateMapper::terminations)
-                .map(ContainerStateTerminated::getExitCode).filter(Objects::nonNull).findFirst().orElse(null);
+                .filter(container -> !Boolean.TRUE.equals(container.getReady()))
+                .flatMap(ObservedStateMapper::terminations)
+                .map(ContainerStateTerminated::getExitCode)
+                .filter(Objects::nonNull)
+                .findFirst()
+                .orElse(null);
     }
 
     /** Returns a container's terminations, the latest first. */
     private static Stream<ContainerStateTerminated> terminations(ContainerStatus container) {
-        return Stream.of(container.getState(), container.getLastState()).filter(Objects::nonNull)
-                .map(ContainerState::getTerminated).filter(Objects::nonNull);
+        return Stream.of(container.getState(), container.getLastState())
+                .filter(Objects::nonNull)
+                .map(ContainerState::getTerminated)
+                .filter(Objects::nonNull);
     }
 
     /**
@@ -158,56 +213,74 @@ final class ObservedStateMapper {
      */
     private static boolean isStopped(Pod pod) {
         List<ContainerStatus> containers = pod.getStatus().getContainerStatuses();
-        return !containers.isEmpty() && containers.stream()
-                .allMatch(container -> container.getState() != null && container.getState().getTerminated() != null)
+        return !containers.isEmpty()
+                && containers.stream()
+                        .allMatch(container -> container.getState() != null
+                                && container.getState().getTerminated() != null)
                 && condition(pod, "DisruptionTarget", "True")
-                        .filter(disruption -> "DeletionByPodGC".equals(disruption.getReason())).isEmpty();
+                        .filter(disruption -> "DeletionByPodGC".equals(disruption.getReason()))
+                        .isEmpty();
     }
 
     private static @Nullable String config(Pod pod) {
         // Admission webhooks may add other ConfigMap volumes.
-        return pod.getSpec().getVolumes().stream().filter(volume -> "config".equals(volume.getName()))
-                .map(Volume::getConfigMap).filter(Objects::nonNull)
-                .map(config -> config.getName()).findFirst().orElse(null);
+        return pod.getSpec().getVolumes().stream()
+                .filter(volume -> "config".equals(volume.getName()))
+                .map(Volume::getConfigMap)
+                .filter(Objects::nonNull)
+                .map(config -> config.getName())
+                .findFirst()
+                .orElse(null);
     }
 
     /** Returns why the node rejected a Pod. A Pod that has run was not rejected, and is restarted at once. */
     private static Optional<String> rejection(Pod pod) {
-        boolean ran = pod.getStatus().getContainerStatuses().stream().map(ContainerStatus::getState)
-                .anyMatch(state -> state != null && (state.getRunning() != null
-                        || (state.getTerminated() != null && state.getTerminated().getStartedAt() != null)));
+        boolean ran = pod.getStatus().getContainerStatuses().stream()
+                .map(ContainerStatus::getState)
+                .anyMatch(state -> state != null
+                        && (state.getRunning() != null
+                                || (state.getTerminated() != null
+                                        && state.getTerminated().getStartedAt() != null)));
         return ran || pod.getStatus().getReason() == null
                 ? Optional.empty()
-                : Optional.of("node " + pod.getSpec().getNodeName() + " rejected the Pod (" + pod.getStatus().getReason() + "): " + pod.getStatus().getMessage());
+                : Optional.of("node " + pod.getSpec().getNodeName() + " rejected the Pod ("
+                        + pod.getStatus().getReason() + "): " + pod.getStatus().getMessage());
     }
 
     /** Returns why a Pod cannot run, if Kubernetes reports a cause. */
     private static Optional<String> trouble(Pod pod, long unreadyMs) {
-        return condition(pod, "PodScheduled", "False").map(scheduled -> "cannot be scheduled: " + scheduled.getMessage())
+        return condition(pod, "PodScheduled", "False")
+                .map(scheduled -> "cannot be scheduled: " + scheduled.getMessage())
                 .or(() -> isStuck(pod, unreadyMs)
                         ? Optional.of("node " + pod.getSpec().getNodeName() + " has not started the Pod for "
                                 + STUCK_MS / 60_000 + " minutes, often because a volume is in use elsewhere or cannot"
-                                + " be mounted. For the cause, run kubectl -n " + pod.getMetadata().getNamespace()
+                                + " be mounted. For the cause, run kubectl -n "
+                                + pod.getMetadata().getNamespace()
                                 + " describe pod " + pod.getMetadata().getName())
                         : Optional.empty())
-                .or(() -> pod.getStatus().getContainerStatuses().stream().flatMap(c -> waiting(pod, c).stream())
+                .or(() -> pod.getStatus().getContainerStatuses().stream()
+                        .flatMap(c -> waiting(pod, c).stream())
                         .findFirst());
     }
 
     /** Volumes are mounted before containers start, and only Events report why a mount fails. */
     private static boolean isStuck(Pod pod, long unreadyMs) {
-        return pod.getSpec().getNodeName() != null && unreadyMs > STUCK_MS
+        return pod.getSpec().getNodeName() != null
+                && unreadyMs > STUCK_MS
                 && pod.getStatus().getContainerStatuses().stream()
                         .allMatch(container -> Objects.requireNonNullElse(container.getRestartCount(), 0) == 0
-                                && container.getState() != null && container.getState().getWaiting() != null
-                                && NORMAL_WAITS.contains(container.getState().getWaiting().getReason()));
+                                && container.getState() != null
+                                && container.getState().getWaiting() != null
+                                && NORMAL_WAITS.contains(
+                                        container.getState().getWaiting().getReason()));
     }
 
     private static Optional<String> waiting(Pod pod, ContainerStatus container) {
         String reason = container.getState() == null || container.getState().getWaiting() == null
                 ? null
                 : container.getState().getWaiting().getReason();
-        if (reason == null || NORMAL_WAITS.contains(reason)
+        if (reason == null
+                || NORMAL_WAITS.contains(reason)
                 || Objects.toString(container.getState().getWaiting().getMessage(), "")
                         .contains(Objects.toString(DesiredState.admission(pod), "no admission"))) {
             return Optional.empty();
@@ -238,7 +311,8 @@ final class ObservedStateMapper {
 
     private static Optional<PodCondition> condition(Pod pod, String type, String status) {
         return pod.getStatus().getConditions().stream()
-                .filter(condition -> condition.getType().equals(type) && condition.getStatus().equals(status))
+                .filter(condition -> condition.getType().equals(type)
+                        && condition.getStatus().equals(status))
                 .findFirst();
     }
 

@@ -12,14 +12,22 @@ final class OperatorMetrics {
     private final Counter failures;
 
     OperatorMetrics(CollectorRegistry registry) {
-        reconciliations = Histogram.build("quorate_operator_reconcile_seconds", "Duration of reconciliations, in seconds.")
-                .buckets(0.001, 0.003, 0.01, 0.03, 0.1, 0.3, 1, 3).register(registry);
-        errors = Counter.build("quorate_operator_reconcile_errors_total",
-                "Number of reconciliations that failed. Each is retried.").register(registry);
+        reconciliations = Histogram.build(
+                        "quorate_operator_reconcile_seconds", "Duration of reconciliations, in seconds.")
+                .buckets(0.001, 0.003, 0.01, 0.03, 0.1, 0.3, 1, 3)
+                .register(registry);
+        errors = Counter.build(
+                        "quorate_operator_reconcile_errors_total",
+                        "Number of reconciliations that failed. Each is retried.")
+                .register(registry);
         steps = Counter.build("quorate_operator_steps_total", "Number of steps executed, by planner rule.")
-                .labelNames("rule").register(registry);
-        failures = Counter.build("quorate_operator_step_failures_total", "Number of steps that the API server refused, by planner rule.")
-                .labelNames("rule").register(registry);
+                .labelNames("rule")
+                .register(registry);
+        failures = Counter.build(
+                        "quorate_operator_step_failures_total",
+                        "Number of steps that the API server refused, by planner rule.")
+                .labelNames("rule")
+                .register(registry);
     }
 
     Histogram.Timer startReconciliation() {

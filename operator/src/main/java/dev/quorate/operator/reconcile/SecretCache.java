@@ -29,9 +29,10 @@ final class SecretCache {
          * again.
          */
         private boolean isHealthy() {
-            return Credentials.isComplete(secrets.getFirst()) && secrets.stream()
-                    .flatMap(secret -> secret.getMetadata().getOwnerReferences().stream())
-                    .allMatch(owner -> owner.getUid().equals(uid));
+            return Credentials.isComplete(secrets.getFirst())
+                    && secrets.stream()
+                            .flatMap(secret -> secret.getMetadata().getOwnerReferences().stream())
+                            .allMatch(owner -> owner.getUid().equals(uid));
         }
     }
 
@@ -56,11 +57,18 @@ final class SecretCache {
         long generation = ensemble.getMetadata().getGeneration();
         long nowMs = clockMs.getAsLong();
         Cached cached = ensembles.get(id);
-        if (cached == null || cached.secrets().size() < SECRETS_PER_ENSEMBLE || !cached.uid().equals(uid)
+        if (cached == null
+                || cached.secrets().size() < SECRETS_PER_ENSEMBLE
+                || !cached.uid().equals(uid)
                 || cached.generation() != generation
                 || nowMs - cached.readMs() >= (settled && cached.isHealthy() ? SETTLED_MS : BUSY_MS)) {
-            cached = new Cached(uid, generation, nowMs, Stream.of(names.credentials(), names.binding())
-                    .flatMap(name -> read.apply(names.namespace(), name).stream()).toList());
+            cached = new Cached(
+                    uid,
+                    generation,
+                    nowMs,
+                    Stream.of(names.credentials(), names.binding())
+                            .flatMap(name -> read.apply(names.namespace(), name).stream())
+                            .toList());
             ensembles.put(id, cached);
         }
         return cached.secrets();

@@ -5,16 +5,16 @@ import dev.quorate.crds.Condition;
 import dev.quorate.crds.Condition.Status;
 import dev.quorate.crds.EnsembleStatus;
 import dev.quorate.crds.MemberStatus;
-import dev.quorate.operator.desired.DesiredState;
 import dev.quorate.operator.desired.ClusterIdentity;
+import dev.quorate.operator.desired.DesiredState;
 import dev.quorate.operator.desired.Labels;
 import dev.quorate.operator.plan.Diagnosis;
 import dev.quorate.operator.plan.state.IdentityResolver;
 import dev.quorate.operator.plan.state.MemberReport;
 import dev.quorate.operator.plan.state.MemberReport.Role;
 import dev.quorate.operator.plan.state.Membership;
-import dev.quorate.operator.plan.state.ObservedState;
 import dev.quorate.operator.plan.state.ObservedPod;
+import dev.quorate.operator.plan.state.ObservedState;
 import dev.quorate.operator.plan.state.Problem;
 import dev.quorate.operator.plan.state.Problem.Severity;
 import dev.quorate.operator.plan.step.Decision;
@@ -38,8 +38,13 @@ final class StatusWriter {
     private final long generation;
     private final Instant now;
 
-    private StatusWriter(ObservedState observed, Decision decision, List<Problem> problems, @Nullable EnsembleStatus before,
-            long generation, Instant now) {
+    private StatusWriter(
+            ObservedState observed,
+            Decision decision,
+            List<Problem> problems,
+            @Nullable EnsembleStatus before,
+            long generation,
+            Instant now) {
         this.observed = observed;
         this.decision = decision;
         this.problems = problems;
@@ -54,11 +59,17 @@ final class StatusWriter {
      * @param failure why the step was not executed, or empty
      * @param before the previous status
      */
-    static EnsembleStatus status(ObservedState observed, Decision decision, Optional<Problem> failure,
-            @Nullable EnsembleStatus before, long generation, Instant now) {
+    static EnsembleStatus status(
+            ObservedState observed,
+            Decision decision,
+            Optional<Problem> failure,
+            @Nullable EnsembleStatus before,
+            long generation,
+            Instant now) {
         List<Problem> problems = new ArrayList<>(Diagnosis.of(observed));
         // A deferred problem blocks nothing, so it goes last.
-        failure.ifPresent(problem -> problems.add(problem.severity() == Severity.DEFERRED ? problems.size() : 0, problem));
+        failure.ifPresent(
+                problem -> problems.add(problem.severity() == Severity.DEFERRED ? problems.size() : 0, problem));
         return new StatusWriter(observed, decision, problems, before, generation, now).write();
     }
 
@@ -67,10 +78,19 @@ final class StatusWriter {
         List<MemberStatus> members = ids.stream().map(this::member).toList();
         int ready = (int) members.stream().filter(MemberStatus::ready).count();
         Optional<Integer> leader = leader();
-        return new EnsembleStatus(generation, identity().map(ClusterIdentity::clusterId).orElse(null),
-                leader.map(observed.names()::pod).orElse(null), ready, ids.size(), Labels.selectorText(observed.names()),
+        return new EnsembleStatus(
+                generation,
+                identity().map(ClusterIdentity::clusterId).orElse(null),
+                leader.map(observed.names()::pod).orElse(null),
+                ready,
+                ids.size(),
+                Labels.selectorText(observed.names()),
                 version(),
-                ids.stream().map(id -> DesiredState.clientEndpoint(observed.names(), id)).toList(), binding(), members,
+                ids.stream()
+                        .map(id -> DesiredState.clientEndpoint(observed.names(), id))
+                        .toList(),
+                binding(),
+                members,
                 List.of(available(leader), ready(ready, ids.size()), progressing(), degraded(), initialized()));
     }
 
@@ -93,7 +113,10 @@ final class StatusWriter {
     }
 
     private @Nullable String version() {
-        String versions = observed.freshReports().stream().map(MemberReport::version).distinct().sorted()
+        String versions = observed.freshReports().stream()
+                .map(MemberReport::version)
+                .distinct()
+                .sorted()
                 .collect(Collectors.joining(", "));
         return versions.isEmpty() ? null : versions;
     }
@@ -103,13 +126,16 @@ final class StatusWriter {
         Membership membership = membership().orElse(null);
         return membership == null
                 ? Optional.empty()
-                : membership.voters().stream().filter(id -> followers(membership, id) >= membership.quorum())
+                : membership.voters().stream()
+                        .filter(id -> followers(membership, id) >= membership.quorum())
                         .findFirst();
     }
 
     private long followers(Membership membership, int leader) {
-        return membership.voters().stream().flatMap(id -> observed.report(id).stream())
-                .filter(report -> report.inSync() && report.leader() == leader).count();
+        return membership.voters().stream()
+                .flatMap(id -> observed.report(id).stream())
+                .filter(report -> report.inSync() && report.leader() == leader)
+                .count();
     }
 
     private Condition available(Optional<Integer> leader) {
@@ -117,21 +143,35 @@ final class StatusWriter {
             // Services route clients only to Ready Pods.
             return observed.pods().keySet().stream().anyMatch(id -> Diagnosis.isReady(observed, id))
                     ? condition("Available", Status.True, StatusReason.QuorumServes.name(), "A quorum serves clients")
-                    : condition("Available", Status.False, StatusReason.NoReadyPod.name(),
-                            "A quorum is in sync, but no member's Pod is Ready, so Service " + observed.names().client() + " has no endpoints");
+                    : condition(
+                            "Available",
+                            Status.False,
+                            StatusReason.NoReadyPod.name(),
+                            "A quorum is in sync, but no member's Pod is Ready, so Service "
+                                    + observed.names().client() + " has no endpoints");
         }
         Membership membership = membership().orElse(null);
         if (membership == null) {
-            return condition("Available", Status.Unknown, StatusReason.NoContact.name(),
+            return condition(
+                    "Available",
+                    Status.Unknown,
+                    StatusReason.NoContact.name(),
                     "The members of the ensemble are unknown");
         }
-        long unreachable = membership.voters().stream().filter(this::isReadyButUnreachable).count();
-        long mostFollowers = membership.voters().stream().mapToLong(id -> followers(membership, id)).max().orElse(0);
+        long unreachable =
+                membership.voters().stream().filter(this::isReadyButUnreachable).count();
+        long mostFollowers = membership.voters().stream()
+                .mapToLong(id -> followers(membership, id))
+                .max()
+                .orElse(0);
         return unreachable + mostFollowers >= membership.quorum()
-                ? condition("Available", Status.Unknown, StatusReason.NoContact.name(),
+                ? condition(
+                        "Available",
+                        Status.Unknown,
+                        StatusReason.NoContact.name(),
                         "Members are running but do not respond to the operator, so their availability is unknown")
-                : condition("Available", Status.False, StatusReason.NoQuorum.name(),
-                        "No quorum of members serves clients");
+                : condition(
+                        "Available", Status.False, StatusReason.NoQuorum.name(), "No quorum of members serves clients");
     }
 
     /** Returns whether a member's Pod is Ready although the member does not respond to the operator. */
@@ -146,13 +186,24 @@ final class StatusWriter {
             return condition("Ready", Status.True, first.reason().name(), "All members are serving." + first.message());
         }
         if (first != null) {
-            return condition("Ready", Status.False, first.reason().name(),
-                    messages(problems.stream().filter(problem -> problem.severity() == first.severity()).toList()));
+            return condition(
+                    "Ready",
+                    Status.False,
+                    first.reason().name(),
+                    messages(problems.stream()
+                            .filter(problem -> problem.severity() == first.severity())
+                            .toList()));
         }
         return members > 0 && ready == members
-                ? condition("Ready", Status.True, StatusReason.AllMembersServe.name(),
+                ? condition(
+                        "Ready",
+                        Status.True,
+                        StatusReason.AllMembersServe.name(),
                         "All members are serving and match the spec" + lostMembersWarning())
-                : condition("Ready", Status.False, StatusReason.MembersStarting.name(),
+                : condition(
+                        "Ready",
+                        Status.False,
+                        StatusReason.MembersStarting.name(),
                         ready + " of " + members + " members are ready");
     }
 
@@ -162,10 +213,13 @@ final class StatusWriter {
      */
     private String lostMembersWarning() {
         String names = membership().map(Membership::all).orElse(List.of()).stream()
-                .filter(observed.spec().lostMembers()::contains).map(observed.names()::pod).collect(Collectors.joining(", "));
+                .filter(observed.spec().lostMembers()::contains)
+                .map(observed.names()::pod)
+                .collect(Collectors.joining(", "));
         return names.isEmpty()
                 ? ""
-                : ". However, spec.recovery.lostMembers authorizes giving up " + names + " as soon as the quorum is lost: remove them from the list";
+                : ". However, spec.recovery.lostMembers authorizes giving up " + names
+                        + " as soon as the quorum is lost: remove them from the list";
     }
 
     private Condition progressing() {
@@ -173,29 +227,33 @@ final class StatusWriter {
             case Step.Done done ->
                 condition("Progressing", Status.False, StatusReason.Settled.name(), "There is nothing to do");
             case Step.Wait wait -> waiting(wait.until());
-            case Step.Action action -> condition("Progressing", Status.True, action.reason().name(), action.summary());
+            case Step.Action action ->
+                condition("Progressing", Status.True, action.reason().name(), action.summary());
         };
     }
 
     private Condition waiting(Problem until) {
         return switch (until.severity()) {
-            case TRANSIENT, PLANNED -> condition("Progressing", Status.True, until.reason().name(), until.message());
+            case TRANSIENT, PLANNED ->
+                condition("Progressing", Status.True, until.reason().name(), until.message());
             case NEEDS_ACTION ->
                 condition("Progressing", Status.False, StatusReason.WaitsForHuman.name(), until.message());
-            case BROKEN, DEFERRED -> condition("Progressing", Status.False, until.reason().name(), until.message());
+            case BROKEN, DEFERRED ->
+                condition("Progressing", Status.False, until.reason().name(), until.message());
         };
     }
 
     /** An ensemble is degraded if it has a severe problem, or a transient one after its bootstrap. */
     private Condition degraded() {
         boolean bootstrapped = Diagnosis.isBootstrapped(observed);
-        List<Problem> severe = problems.stream().filter(problem -> problem.severity() == Severity.BROKEN
-                || (problem.severity() == Severity.TRANSIENT && bootstrapped)).toList();
+        List<Problem> severe = problems.stream()
+                .filter(problem -> problem.severity() == Severity.BROKEN
+                        || (problem.severity() == Severity.TRANSIENT && bootstrapped))
+                .toList();
         if (severe.isEmpty()) {
             return condition("Degraded", Status.False, StatusReason.Sound.name(), "Nothing is broken");
         }
-        return condition("Degraded", Status.True, severe.getFirst().reason().name(),
-                messages(severe));
+        return condition("Degraded", Status.True, severe.getFirst().reason().name(), messages(severe));
     }
 
     private static String messages(List<Problem> problems) {
@@ -204,19 +262,26 @@ final class StatusWriter {
 
     private Condition initialized() {
         if (problems.stream().anyMatch(problem -> problem.reason() == Problem.Reason.DataLost)) {
-            return condition("Initialized", Status.False, Problem.Reason.DataLost.name(), "The ensemble's data is lost");
+            return condition(
+                    "Initialized", Status.False, Problem.Reason.DataLost.name(), "The ensemble's data is lost");
         }
         return Diagnosis.isBootstrapped(observed)
                 ? condition("Initialized", Status.True, StatusReason.Founded.name(), "The ensemble is bootstrapped")
-                : condition("Initialized", Status.False, StatusReason.Founding.name(),
+                : condition(
+                        "Initialized",
+                        Status.False,
+                        StatusReason.Founding.name(),
                         "The first configuration is not committed yet");
     }
 
     private Condition condition(String type, Status status, String reason, String message) {
         String since = before == null
                 ? now.toString()
-                : before.conditions().stream().filter(old -> old.type().equals(type) && old.status() == status)
-                        .map(Condition::lastTransitionTime).findFirst().orElse(now.toString());
+                : before.conditions().stream()
+                        .filter(old -> old.type().equals(type) && old.status() == status)
+                        .map(Condition::lastTransitionTime)
+                        .findFirst()
+                        .orElse(now.toString());
         return new Condition(type, status, reason, message, since, generation);
     }
 }

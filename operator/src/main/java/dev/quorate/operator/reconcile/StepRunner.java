@@ -58,7 +58,10 @@ final class StepRunner {
      * @param problem why this step, or one before it, was not executed
      * @param failure the exception to throw, so that the reconciliation is retried with back-off
      */
-    record Outcome(Decision decision, Duration next, Optional<Problem> problem,
+    record Outcome(
+            Decision decision,
+            Duration next,
+            Optional<Problem> problem,
             @Nullable KubernetesClientException failure) {
         static Outcome of(Decision decision, Duration next) {
             return new Outcome(decision, next, Optional.empty(), null);
@@ -68,8 +71,11 @@ final class StepRunner {
             String why = e.getStatus() == null || e.getStatus().getMessage() == null
                     ? e.getMessage()
                     : e.getStatus().getMessage();
-            return new Outcome(decision, RESYNC,
-                    Optional.of(new Problem(Problem.Reason.StepFailed,
+            return new Outcome(
+                    decision,
+                    RESYNC,
+                    Optional.of(new Problem(
+                            Problem.Reason.StepFailed,
                             "The API server refused a step (" + decision.step().summary() + "): " + why)),
                     e);
         }
@@ -77,8 +83,9 @@ final class StepRunner {
         /** Returns the decision to report. A step that is blocked until a user acts is reported as waiting. */
         Decision reported() {
             return problem.filter(refused -> refused.severity() == Problem.Severity.NEEDS_ACTION
-                    || refused.reason() == Problem.Reason.InvalidSpec)
-                    .map(refused -> new Decision(decision.rule(), new Step.Wait(refused))).orElse(decision);
+                            || refused.reason() == Problem.Reason.InvalidSpec)
+                    .map(refused -> new Decision(decision.rule(), new Step.Wait(refused)))
+                    .orElse(decision);
         }
 
         boolean isRefusal() {
@@ -120,7 +127,8 @@ final class StepRunner {
     private Outcome perform(ObservedState observed, Decision decision) {
         Step step = decision.step();
         if (step instanceof Step.Wait wait) {
-            boolean soon = resolvesItself(wait.until()) || observed.pods().values().stream().anyMatch(observed::isBackingOff);
+            boolean soon = resolvesItself(wait.until())
+                    || observed.pods().values().stream().anyMatch(observed::isBackingOff);
             return Outcome.of(decision, soon ? WAITING : RESYNC);
         }
         if (step instanceof Step.Done) {
@@ -137,8 +145,11 @@ final class StepRunner {
             return Outcome.of(decision, STALE);
         } catch (StepRefusedException e) {
             LOG.info("{}: {}", ensemble, e.getMessage());
-            return new Outcome(decision, resolvesItself(e.problem()) ? REFUSED : RESYNC,
-                    Optional.of(escalate(e.problem(), decision.rule())), null);
+            return new Outcome(
+                    decision,
+                    resolvesItself(e.problem()) ? REFUSED : RESYNC,
+                    Optional.of(escalate(e.problem(), decision.rule())),
+                    null);
         } catch (KubernetesClientException e) {
             return failed(ensemble, decision, e);
         }
@@ -148,7 +159,10 @@ final class StepRunner {
     private static Problem escalate(Problem problem, String rule) {
         return problem.reason() != Problem.Reason.FieldHeld || Planner.isDispensable(rule)
                 ? problem
-                : new Problem(Problem.Reason.StepFailed, problem.message() + ". Until this is resolved, no member is added, removed or restarted for a spec change");
+                : new Problem(
+                        Problem.Reason.StepFailed,
+                        problem.message()
+                                + ". Until this is resolved, no member is added, removed or restarted for a spec change");
     }
 
     private Outcome failed(String ensemble, Decision decision, KubernetesClientException e) {

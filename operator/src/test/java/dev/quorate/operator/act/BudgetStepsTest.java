@@ -30,9 +30,17 @@ import org.junit.jupiter.api.Test;
  */
 class BudgetStepsTest {
     private static final String LEADER = "127.82.0.1";
-    private static final Step LOWER = new Step.LowerBudget(new PodDisruptionBudgetBuilder().withNewMetadata()
-            .withName("zk-members").withNamespace("ns").endMetadata().withNewSpec().withMinAvailable(new IntOrString(2))
-            .endSpec().build(), new Contact(1, "p", LEADER));
+    private static final Step LOWER = new Step.LowerBudget(
+            new PodDisruptionBudgetBuilder()
+                    .withNewMetadata()
+                    .withName("zk-members")
+                    .withNamespace("ns")
+                    .endMetadata()
+                    .withNewSpec()
+                    .withMinAvailable(new IntOrString(2))
+                    .endSpec()
+                    .build(),
+            new Contact(1, "p", LEADER));
 
     private final List<String> writes = new CopyOnWriteArrayList<>();
 
@@ -66,8 +74,11 @@ class BudgetStepsTest {
             writes.add(name);
         }
         if (path.endsWith("/pods")) {
-            return "{\"apiVersion\":\"v1\",\"kind\":\"PodList\",\"items\":[" + ids(labeled).stream()
-                    .map(id -> "{\"metadata\":{\"name\":\"zk-" + id + "\"}}").collect(Collectors.joining(",")) + "]}";
+            return "{\"apiVersion\":\"v1\",\"kind\":\"PodList\",\"items\":["
+                    + ids(labeled).stream()
+                            .map(id -> "{\"metadata\":{\"name\":\"zk-" + id + "\"}}")
+                            .collect(Collectors.joining(","))
+                    + "]}";
         }
         return path.contains("/poddisruptionbudgets/")
                 ? "{\"apiVersion\":\"policy/v1\",\"kind\":\"PodDisruptionBudget\",\"metadata\":{\"name\":\"zk-members\","
@@ -85,9 +96,11 @@ class BudgetStepsTest {
 
     @Test
     void budgetIsKeptIfMoreMembersVoteOrAreLabeled() {
-        assertThatThrownBy(() -> perform(LOWER, 5, 3)).isInstanceOf(StaleViewException.class)
+        assertThatThrownBy(() -> perform(LOWER, 5, 3))
+                .isInstanceOf(StaleViewException.class)
                 .hasMessageContaining("more voters");
-        assertThatThrownBy(() -> perform(LOWER, 3, 5)).isInstanceOf(StaleViewException.class)
+        assertThatThrownBy(() -> perform(LOWER, 3, 5))
+                .isInstanceOf(StaleViewException.class)
                 .hasMessageContaining("more voters");
         assertThat(writes).isEmpty();
     }
@@ -107,7 +120,8 @@ class BudgetStepsTest {
         var labels = new TreeMap<String, Map<String, @Nullable String>>();
         labels.put("zk-5", Collections.singletonMap(Labels.VOTER, null));
         var step = new Step.LabelPods(labels, new Contact(1, "p", LEADER));
-        assertThatThrownBy(() -> perform(step, 5, 5)).isInstanceOf(StaleViewException.class)
+        assertThatThrownBy(() -> perform(step, 5, 5))
+                .isInstanceOf(StaleViewException.class)
                 .hasMessageContaining("is a voter");
         assertThat(writes).isEmpty();
         perform(step, 4, 5);

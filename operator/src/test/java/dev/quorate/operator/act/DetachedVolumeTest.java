@@ -24,13 +24,16 @@ class DetachedVolumeTest {
 
     /** The responses by path suffix. All other paths return 404. */
     private final Map<String, Reply> responses = new TreeMap<>();
+
     private final List<String> created = new ArrayList<>();
 
     @BeforeEach
     void stubDetachedVolume() {
         responses.put("/ensembles/zk", Reply.ok(StubApiServer.ENSEMBLE));
-        responses.put("/persistentvolumeclaims/data-zk-1", Reply.ok("{\"metadata\":{\"uid\":\"c\",\"annotations\":{"
-                + "\"quorate.dev/node\":\"n\"}},\"spec\":{\"volumeName\":\"v\"}}"));
+        responses.put(
+                "/persistentvolumeclaims/data-zk-1",
+                Reply.ok("{\"metadata\":{\"uid\":\"c\",\"annotations\":{"
+                        + "\"quorate.dev/node\":\"n\"}},\"spec\":{\"volumeName\":\"v\"}}"));
         responses.put(VOLUME, Reply.ok("{\"spec\":{\"csi\":{\"driver\":\"d\",\"volumeHandle\":\"h\"}}}"));
         responses.put(DRIVER, Reply.ok("{\"spec\":{\"attachRequired\":true}}"));
         responses.put(ATTACHMENTS, attachments("v", "other"));
@@ -76,8 +79,15 @@ class DetachedVolumeTest {
     }
 
     private void start() throws IOException {
-        var pod = new PodBuilder().withNewMetadata().withName("zk-1").withNamespace("ns").endMetadata().withNewSpec()
-                .addNewContainer().endContainer().endSpec()
+        var pod = new PodBuilder()
+                .withNewMetadata()
+                .withName("zk-1")
+                .withNamespace("ns")
+                .endMetadata()
+                .withNewSpec()
+                .addNewContainer()
+                .endContainer()
+                .endSpec()
                 .build();
         try (var api = new StubApiServer(this::response)) {
             api.perform(new Step.StartMembers(List.of(new Start(pod, "data-zk-1", "c", "n", null))));
@@ -90,7 +100,10 @@ class DetachedVolumeTest {
             created.add(path);
             return Reply.ok("{}");
         }
-        return responses.entrySet().stream().filter(response -> path.endsWith(response.getKey())).map(Map.Entry::getValue)
-                .findFirst().orElse(Reply.refusal(404));
+        return responses.entrySet().stream()
+                .filter(response -> path.endsWith(response.getKey()))
+                .map(Map.Entry::getValue)
+                .findFirst()
+                .orElse(Reply.refusal(404));
     }
 }

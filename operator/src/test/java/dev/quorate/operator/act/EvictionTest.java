@@ -24,8 +24,12 @@ class EvictionTest {
     private static final String POD = "{\"kind\":\"Pod\",\"apiVersion\":\"v1\",\"metadata\":{\"name\":\"zk-1\","
             + "\"namespace\":\"ns\",\"uid\":\"u\",\"resourceVersion\":\"1\"},\"status\":{},\"spec\":{\"containers\":[{"
             + "\"resources\":{\"requests\":{\"memory\":\"256Mi\"}}}]}}";
-    private static final Pod NEXT = new PodBuilder().withNewMetadata().withName("zk-1").withNamespace("ns")
-            .endMetadata().build();
+    private static final Pod NEXT = new PodBuilder()
+            .withNewMetadata()
+            .withName("zk-1")
+            .withNamespace("ns")
+            .endMetadata()
+            .build();
     private static final Step EVICT = new Step.EvictMember(1, "zk-1", "u", NEXT);
     private static final Step RESTART = new Step.RestartBroken(1, "zk-1", "u", false, NEXT);
     private static final Reply NAME_IS_TAKEN = Reply.refusal(409);
@@ -50,23 +54,27 @@ class EvictionTest {
     }
 
     private static Reply quota(String limit) {
-        return Reply.refusal(403, "pods is forbidden: exceeded quota: some, requested: pods=1,requests.memory=512Mi, "
-                + "used: pods=3,requests.memory=768Mi, limited: pods=3,requests.memory=" + limit);
+        return Reply.refusal(
+                403,
+                "pods is forbidden: exceeded quota: some, requested: pods=1,requests.memory=512Mi, "
+                        + "used: pods=3,requests.memory=768Mi, limited: pods=3,requests.memory=" + limit);
     }
 
     @Test
     void refusedEvictionIsNotRetried() throws IOException {
-        assertThat(perform(EVICT, NAME_IS_TAKEN, Reply.refusal(429))).isInstanceOfSatisfying(
-                StepRefusedException.class,
-                e -> assertThat(e.problem().reason()).isEqualTo(Problem.Reason.EvictionRefused));
+        assertThat(perform(EVICT, NAME_IS_TAKEN, Reply.refusal(429)))
+                .isInstanceOfSatisfying(
+                        StepRefusedException.class,
+                        e -> assertThat(e.problem().reason()).isEqualTo(Problem.Reason.EvictionRefused));
         assertThat(removals).hasValue(1);
     }
 
     @Test
     void podIsKeptIfItsReplacementIsInvalid() throws IOException {
-        assertThat(perform(EVICT, Reply.refusal(422), Reply.ok(POD))).isInstanceOfSatisfying(
-                StepRefusedException.class,
-                e -> assertThat(e.problem().reason()).isEqualTo(Problem.Reason.InvalidSpec));
+        assertThat(perform(EVICT, Reply.refusal(422), Reply.ok(POD)))
+                .isInstanceOfSatisfying(
+                        StepRefusedException.class,
+                        e -> assertThat(e.problem().reason()).isEqualTo(Problem.Reason.InvalidSpec));
         assertThat(perform(RESTART, Reply.refusal(422), Reply.ok(POD))).isInstanceOf(KubernetesClientException.class);
         assertThat(removals).hasValue(0);
     }
@@ -86,8 +94,8 @@ class EvictionTest {
     @Test
     void failedDryRunIsRetriedOnce() throws IOException {
         var requests = new AtomicInteger();
-        try (var api = new StubApiServer(request -> respond(request,
-                requests.incrementAndGet() % 2 == 0 ? Reply.refusal(401) : NAME_IS_TAKEN, Reply.ok(POD)))) {
+        try (var api = new StubApiServer(request -> respond(
+                request, requests.incrementAndGet() % 2 == 0 ? Reply.refusal(401) : NAME_IS_TAKEN, Reply.ok(POD)))) {
             assertThat(catchThrowable(() -> api.perform(EVICT))).isNull();
         }
         assertThat(removals).hasValue(1);
@@ -97,8 +105,9 @@ class EvictionTest {
     @Test
     void podIsKeptUnlessTheOtherMembersAreInSync() throws IOException {
         var silent = new Step.Contact(2, "v", "127.0.0.1");
-        assertThat(perform(new Step.RestartUnready(1, "zk-1", "u", NEXT, List.of(silent)), NAME_IS_TAKEN,
-                Reply.ok(POD))).isInstanceOf(StaleViewException.class);
+        assertThat(perform(
+                        new Step.RestartUnready(1, "zk-1", "u", NEXT, List.of(silent)), NAME_IS_TAKEN, Reply.ok(POD)))
+                .isInstanceOf(StaleViewException.class);
         assertThat(removals).hasValue(0);
         assertThat(perform(new Step.RestartUnready(1, "zk-1", "u", NEXT, List.of()), NAME_IS_TAKEN, Reply.ok(POD)))
                 .isNull();
@@ -107,7 +116,9 @@ class EvictionTest {
 
     @Test
     void quotaIsEvaluatedWithoutTheReplacedPod() throws IOException {
-        assertThat(perform(EVICT, quota("1Gi"), Reply.ok(POD))).as("512 + 512 of 1024").isNull();
+        assertThat(perform(EVICT, quota("1Gi"), Reply.ok(POD)))
+                .as("512 + 512 of 1024")
+                .isNull();
         assertThat(perform(RESTART, quota("1Gi"), Reply.ok(POD))).isNull();
         assertThat(removals).hasValue(2);
         assertThat(perform(EVICT, quota("1000Mi"), Reply.ok(POD))).isInstanceOf(StepRefusedException.class);

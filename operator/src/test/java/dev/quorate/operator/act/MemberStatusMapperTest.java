@@ -25,9 +25,27 @@ class MemberStatusMapperTest {
                 {"id":5,"role":"voter","address":"e","incarnation":"5"}],
                 "inSync":true,"settings":{"snapCount":"500"},"diskShort":true,
                 "treeSize":{"bytes":95,"limitBytes":100,"full":true},"later":{}}""");
-        assertThat(report).isEqualTo(new MemberReport(7, "uid", "v1", "0.1.0", "c", Role.FOLLOWER, 1, 2, 0x200000007L,
-                new Committed(0x200000001L, 1, 5, List.of(1, 2, 3), List.of(4), true, List.of(1, 5)), true, true,
-                null, 2, new TreeMap<>(Map.of("snapCount", "500")), null, new Disk(true, false), false, true));
+        assertThat(report)
+                .isEqualTo(new MemberReport(
+                        7,
+                        "uid",
+                        "v1",
+                        "0.1.0",
+                        "c",
+                        Role.FOLLOWER,
+                        1,
+                        2,
+                        0x200000007L,
+                        new Committed(0x200000001L, 1, 5, List.of(1, 2, 3), List.of(4), true, List.of(1, 5)),
+                        true,
+                        true,
+                        null,
+                        2,
+                        new TreeMap<>(Map.of("snapCount", "500")),
+                        null,
+                        new Disk(true, false),
+                        false,
+                        true));
     }
 
     @Test
@@ -41,8 +59,7 @@ class MemberStatusMapperTest {
     @Test
     void quarantinedDataIsReported() {
         assertThat(report("""
-                {"setAside":{"reason":"copy","epoch":2,"lastZxid":"0x3","damage":"gap"}}""").quarantined())
-                .isEqualTo(new QuarantinedData(2, 3, true));
+                {"setAside":{"reason":"copy","epoch":2,"lastZxid":"0x3","damage":"gap"}}""").quarantined()).isEqualTo(new QuarantinedData(2, 3, true));
     }
 
     @Test
@@ -58,7 +75,7 @@ class MemberStatusMapperTest {
     }
 
     private static MemberReport report(String fields) {
-        return MemberStatusMapper.toReport(AdminJson.readResponse(MemberStatuses.with(fields), MemberStatus.class),
-                "uid", 7);
+        return MemberStatusMapper.toReport(
+                AdminJson.readResponse(MemberStatuses.with(fields), MemberStatus.class), "uid", 7);
     }
 }

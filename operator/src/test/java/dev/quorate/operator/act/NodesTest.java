@@ -9,13 +9,36 @@ import org.junit.jupiter.api.Test;
 class NodesTest {
     @Test
     void deletedPodsHaveStoppedIfTheNodeIsReadyOrOutOfService() {
-        var silent = new NodeBuilder().withNewSpec().endSpec().withNewStatus().addNewCondition().withType("Ready")
-                .withStatus("Unknown").endCondition().endStatus();
+        var silent = new NodeBuilder()
+                .withNewSpec()
+                .endSpec()
+                .withNewStatus()
+                .addNewCondition()
+                .withType("Ready")
+                .withStatus("Unknown")
+                .endCondition()
+                .endStatus();
         assertThat(Nodes.hasStoppedDeletedPods(silent.build())).isFalse();
-        assertThat(Nodes.hasStoppedDeletedPods(silent.editStatus().editFirstCondition().withStatus("True").endCondition()
-                .endStatus().build())).isTrue();
-        assertThat(Nodes.hasStoppedDeletedPods(silent.editStatus().editFirstCondition().withStatus("Unknown")
-                .endCondition().endStatus().editSpec().addNewTaint().withKey("node.kubernetes.io/out-of-service")
-                .withValue("nodeshutdown").withEffect("NoExecute").endTaint().endSpec().build())).isTrue();
+        assertThat(Nodes.hasStoppedDeletedPods(silent.editStatus()
+                        .editFirstCondition()
+                        .withStatus("True")
+                        .endCondition()
+                        .endStatus()
+                        .build()))
+                .isTrue();
+        assertThat(Nodes.hasStoppedDeletedPods(silent.editStatus()
+                        .editFirstCondition()
+                        .withStatus("Unknown")
+                        .endCondition()
+                        .endStatus()
+                        .editSpec()
+                        .addNewTaint()
+                        .withKey("node.kubernetes.io/out-of-service")
+                        .withValue("nodeshutdown")
+                        .withEffect("NoExecute")
+                        .endTaint()
+                        .endSpec()
+                        .build()))
+                .isTrue();
     }
 }

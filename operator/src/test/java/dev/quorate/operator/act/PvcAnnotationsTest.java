@@ -30,8 +30,8 @@ class PvcAnnotationsTest {
                     ? pvcReply
                     : Reply.ok("{\"metadata\":{\"name\":\"" + name + "\"}}");
         })) {
-            api.perform(new Step.RecordNodes(List.of(new Note("data-zk-1", "c", "n",
-                    new Waiting("zk-1", "p", "zk-admission-1")))));
+            api.perform(new Step.RecordNodes(
+                    List.of(new Note("data-zk-1", "c", "n", new Waiting("zk-1", "p", "zk-admission-1")))));
         }
     }
 

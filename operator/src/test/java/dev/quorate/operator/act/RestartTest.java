@@ -30,7 +30,12 @@ class RestartTest {
             }
         });
         member.start();
-        var next = new PodBuilder().withNewMetadata().withName("zk-1").withNamespace("ns").endMetadata().build();
+        var next = new PodBuilder()
+                .withNewMetadata()
+                .withName("zk-1")
+                .withNamespace("ns")
+                .endMetadata()
+                .build();
         try (var api = new StubApiServer(request -> {
             deleted.addAndGet(request.getRequestMethod().equals("DELETE") ? 1 : 0);
             return request.getRequestMethod().equals("POST")

@@ -10,8 +10,10 @@ import org.junit.jupiter.api.Test;
 
 /** Tests that two Pods never have the leader label at once. */
 class RoleLabelsTest {
-    private static final List<Change> CHANGES = List.of(new Change("zk-1", "u1", true, "follower"),
-            new Change("zk-2", "u2", false, "observer"), new Change("zk-3", "u3", false, "leader"));
+    private static final List<Change> CHANGES = List.of(
+            new Change("zk-1", "u1", true, "follower"),
+            new Change("zk-2", "u2", false, "observer"),
+            new Change("zk-3", "u3", false, "leader"));
 
     private final List<String> written = new ArrayList<>();
 

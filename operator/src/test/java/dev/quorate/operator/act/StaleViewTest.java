@@ -70,9 +70,15 @@ class StaleViewTest {
 
     @Test
     void budgetThatWasRaisedIsNotLowered() throws IOException {
-        assertSkipped(new Step.ApplyObjects(List.of(new PodDisruptionBudgetBuilder().withNewMetadata()
-                .withName("zk-members").withNamespace("ns").endMetadata().withNewSpec()
-                .withMinAvailable(new IntOrString(2)).endSpec().build())));
+        assertSkipped(new Step.ApplyObjects(List.of(new PodDisruptionBudgetBuilder()
+                .withNewMetadata()
+                .withName("zk-members")
+                .withNamespace("ns")
+                .endMetadata()
+                .withNewSpec()
+                .withMinAvailable(new IntOrString(2))
+                .endSpec()
+                .build())));
     }
 
     @Test
@@ -82,8 +88,15 @@ class StaleViewTest {
 
     @Test
     void memberIsNotStartedIfItsNodeHasFailed() throws IOException {
-        var pod = new PodBuilder().withNewMetadata().withName("zk-1").withNamespace("ns").endMetadata().withNewSpec()
-                .addNewContainer().endContainer().endSpec()
+        var pod = new PodBuilder()
+                .withNewMetadata()
+                .withName("zk-1")
+                .withNamespace("ns")
+                .endMetadata()
+                .withNewSpec()
+                .addNewContainer()
+                .endContainer()
+                .endSpec()
                 .build();
         assertSkipped(new Step.StartMembers(List.of(new Start(pod, "data-zk-1", "c", "n", null))));
     }

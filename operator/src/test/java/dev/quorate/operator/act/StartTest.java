@@ -22,17 +22,27 @@ class StartTest {
     private final List<String> created = new CopyOnWriteArrayList<>();
 
     private static Pod pod(String member, String kind) {
-        return new PodBuilder().withNewMetadata().withName(member).withNamespace("ns").addToLabels("as", kind)
-                .endMetadata().withNewSpec().addNewContainer().endContainer().endSpec().build();
+        return new PodBuilder()
+                .withNewMetadata()
+                .withName(member)
+                .withNamespace("ns")
+                .addToLabels("as", kind)
+                .endMetadata()
+                .withNewSpec()
+                .addNewContainer()
+                .endContainer()
+                .endSpec()
+                .build();
     }
 
     /** Rejects every Pod with the label value "refused". */
     private Reply respond(HttpExchange request) throws IOException {
         String body = new String(request.getRequestBody().readAllBytes(), StandardCharsets.UTF_8);
         if (!request.getRequestMethod().equals("POST")) {
-            return Reply.ok(request.getRequestURI().getPath().contains("/ensembles/")
-                    ? StubApiServer.ENSEMBLE
-                    : "{\"apiVersion\":\"v1\",\"kind\":\"PersistentVolumeClaim\",\"metadata\":{\"uid\":\"c\"}}");
+            return Reply.ok(
+                    request.getRequestURI().getPath().contains("/ensembles/")
+                            ? StubApiServer.ENSEMBLE
+                            : "{\"apiVersion\":\"v1\",\"kind\":\"PersistentVolumeClaim\",\"metadata\":{\"uid\":\"c\"}}");
         }
         if (body.contains("refused")) {
             return Reply.refusal(422);
@@ -51,13 +61,15 @@ class StartTest {
             }
             return Reply.ok("{\"apiVersion\":\"v1\",\"kind\":\"PersistentVolumeClaim\"}");
         })) {
-            api.perform(new Step.RecordInputs(List.of(new Step.RecordInputs.ReadyWith("data-zk-1", inputs),
+            api.perform(new Step.RecordInputs(List.of(
+                    new Step.RecordInputs.ReadyWith("data-zk-1", inputs),
                     new Step.RecordInputs.ReadyWith("data-zk-2", null))));
         }
-        assertThat(patches).containsExactly(
-                "{\"metadata\":{\"annotations\":{\"quorate.dev/inputs\":\"{\\\"image\\\":\\\"i:1\\\"}\","
-                        + "\"quorate.dev/inputs-of\":\"cr\"}}}",
-                "{\"metadata\":{\"annotations\":{\"quorate.dev/inputs\":null,\"quorate.dev/inputs-of\":null}}}");
+        assertThat(patches)
+                .containsExactly(
+                        "{\"metadata\":{\"annotations\":{\"quorate.dev/inputs\":\"{\\\"image\\\":\\\"i:1\\\"}\","
+                                + "\"quorate.dev/inputs-of\":\"cr\"}}}",
+                        "{\"metadata\":{\"annotations\":{\"quorate.dev/inputs\":null,\"quorate.dev/inputs-of\":null}}}");
     }
 
     @Test

@@ -1,8 +1,8 @@
 package dev.quorate.operator.act;
 
-import dev.quorate.admin.AdminClient;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import dev.quorate.admin.AdminClient;
 import dev.quorate.operator.desired.Owner;
 import dev.quorate.operator.desired.ResourceNames;
 import dev.quorate.operator.plan.step.Step;
@@ -16,8 +16,8 @@ import java.nio.charset.StandardCharsets;
 
 /** A stub API server with scripted responses, and an actuator that runs steps for Ensemble {@code zk} against it. */
 final class StubApiServer implements AutoCloseable {
-    static final String ENSEMBLE = "{\"apiVersion\":\"quorate.dev/v1alpha1\",\"kind\":\"Ensemble\",\"metadata\":{"
-            + "\"uid\":\"cr\"}}";
+    static final String ENSEMBLE =
+            "{\"apiVersion\":\"quorate.dev/v1alpha1\",\"kind\":\"Ensemble\",\"metadata\":{" + "\"uid\":\"cr\"}}";
 
     private final HttpServer server;
     private final KubernetesClient client;
@@ -32,8 +32,10 @@ final class StubApiServer implements AutoCloseable {
         }
 
         static Reply refusal(int code, String message) {
-            return new Reply(code, "{\"kind\":\"Status\",\"apiVersion\":\"v1\",\"status\":\"Failure\",\"message\":\""
-                    + message + "\",\"code\":" + code + "}");
+            return new Reply(
+                    code,
+                    "{\"kind\":\"Status\",\"apiVersion\":\"v1\",\"status\":\"Failure\",\"message\":\"" + message
+                            + "\",\"code\":" + code + "}");
         }
     }
 
@@ -53,8 +55,12 @@ final class StubApiServer implements AutoCloseable {
             }
         });
         server.start();
-        client = new KubernetesClientBuilder().withConfig(new ConfigBuilder().withAutoConfigure(false)
-                .withMasterUrl("http://127.0.0.1:" + server.getAddress().getPort()).build()).build();
+        client = new KubernetesClientBuilder()
+                .withConfig(new ConfigBuilder()
+                        .withAutoConfigure(false)
+                        .withMasterUrl("http://127.0.0.1:" + server.getAddress().getPort())
+                        .build())
+                .build();
     }
 
     void perform(Step step) {

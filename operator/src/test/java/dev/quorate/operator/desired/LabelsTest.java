@@ -12,8 +12,12 @@ class LabelsTest {
     private static final ResourceNames NAMES = new ResourceNames("ns", "zk");
 
     private static PersistentVolumeClaim pvc(String name, String id) {
-        return new PersistentVolumeClaimBuilder().withNewMetadata().withName(name)
-                .withLabels(Map.of(Labels.MEMBER_ID, id)).endMetadata().build();
+        return new PersistentVolumeClaimBuilder()
+                .withNewMetadata()
+                .withName(name)
+                .withLabels(Map.of(Labels.MEMBER_ID, id))
+                .endMetadata()
+                .build();
     }
 
     @Test

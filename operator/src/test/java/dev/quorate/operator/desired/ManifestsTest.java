@@ -42,21 +42,39 @@ class ManifestsTest {
 
     @Test
     void oneMemberWithAllOptionsMatchesGoldenFile() throws IOException {
-        var template = new PodTemplate(Map.of("team", "a"), Map.of("note", "b"), null,
-                List.of(new TolerationBuilder().withKey("dedicated").withOperator("Exists").build()),
-                Map.of("disk", "ssd"), List.of(), "high", null, "Always", new PodSecurityContext());
+        var template = new PodTemplate(
+                Map.of("team", "a"),
+                Map.of("note", "b"),
+                null,
+                List.of(new TolerationBuilder()
+                        .withKey("dedicated")
+                        .withOperator("Exists")
+                        .build()),
+                Map.of("disk", "ssd"),
+                List.of(),
+                "high",
+                null,
+                "Always",
+                new PodSecurityContext());
         var resources = new ResourceSpec(Map.of("cpu", "500m", "memory", "1Gi"), Map.of("memory", "1Gi"));
         golden("one-member", desired(spec(1, Map.of("tickTime", "3000"), resources, template)), false);
     }
 
     @Test
     void antiAffinityIsAddedUnlessSpreadConstraintsAreSet() {
-        Affinity own = new AffinityBuilder().withNewPodAntiAffinity()
-                .addNewRequiredDuringSchedulingIgnoredDuringExecution().withTopologyKey("kubernetes.io/hostname")
-                .withNewLabelSelector().addToMatchLabels("app", "kafka").endLabelSelector()
-                .endRequiredDuringSchedulingIgnoredDuringExecution().endPodAntiAffinity().build();
+        Affinity own = new AffinityBuilder()
+                .withNewPodAntiAffinity()
+                .addNewRequiredDuringSchedulingIgnoredDuringExecution()
+                .withTopologyKey("kubernetes.io/hostname")
+                .withNewLabelSelector()
+                .addToMatchLabels("app", "kafka")
+                .endLabelSelector()
+                .endRequiredDuringSchedulingIgnoredDuringExecution()
+                .endPodAntiAffinity()
+                .build();
         Affinity both = affinity(own, null);
-        assertThat(both.getPodAntiAffinity().getRequiredDuringSchedulingIgnoredDuringExecution()).hasSize(1);
+        assertThat(both.getPodAntiAffinity().getRequiredDuringSchedulingIgnoredDuringExecution())
+                .hasSize(1);
         assertThat(both.getPodAntiAffinity().getPreferredDuringSchedulingIgnoredDuringExecution())
                 .extracting(apart -> apart.getPodAffinityTerm().getTopologyKey())
                 .containsExactly("topology.kubernetes.io/zone", "kubernetes.io/hostname");
@@ -65,15 +83,17 @@ class ManifestsTest {
 
     private static Affinity affinity(Affinity own, @Nullable List<TopologySpreadConstraint> spread) {
         var template = new PodTemplate(null, null, own, null, null, spread, null, null, null, null);
-        return desired(spec(3, null, null, template)).pod(1, "claim", true, List.of()).getSpec().getAffinity();
+        return desired(spec(3, null, null, template))
+                .pod(1, "claim", true, List.of())
+                .getSpec()
+                .getAffinity();
     }
 
     /** Kubernetes uses a limit as the default request. */
     @Test
     void defaultRequestsApplyToResourcesWithoutLimit() {
-        var limited = desired(spec(3, null, new ResourceSpec(null, Map.of("memory", "1Gi")), null)).pod(1, "claim",
-                true,
-                List.of());
+        var limited = desired(spec(3, null, new ResourceSpec(null, Map.of("memory", "1Gi")), null))
+                .pod(1, "claim", true, List.of());
         var resources = limited.getSpec().getContainers().getFirst().getResources();
         assertThat(resources.getRequests()).isEqualTo(Map.of("cpu", new Quantity("100m")));
         assertThat(resources.getLimits()).isEqualTo(Map.of("memory", new Quantity("1Gi")));
@@ -87,10 +107,14 @@ class ManifestsTest {
     }
 
     private static @Nullable Quantity memoryLimit(String requested) {
-        var pod = desired(spec(3, null, new ResourceSpec(Map.of("memory", requested), null), null)).pod(1, "claim",
-                true,
-                List.of());
-        return pod.getSpec().getContainers().getFirst().getResources().getLimits().get("memory");
+        var pod = desired(spec(3, null, new ResourceSpec(Map.of("memory", requested), null), null))
+                .pod(1, "claim", true, List.of());
+        return pod.getSpec()
+                .getContainers()
+                .getFirst()
+                .getResources()
+                .getLimits()
+                .get("memory");
     }
 
     @Test
@@ -98,20 +122,33 @@ class ManifestsTest {
         String hash = InputHash.of(spec(3, null, null, null));
         assertThat(InputHash.of(spec(5, null, null, null))).isEqualTo(hash);
         assertThat(InputHash.of(spec(3, Map.of("tickTime", "1"), null, null))).isNotEqualTo(hash);
-        assertThat(InputHash.of(spec(3, Map.of("snapCount", "500"), null, null))).isEqualTo(hash);
+        assertThat(InputHash.of(spec(3, Map.of("snapCount", "500"), null, null)))
+                .isEqualTo(hash);
         assertThat(InputHash.of(spec(3, Map.of(), null, null))).isEqualTo(hash);
-        assertThat(InputHash.of(spec(3, null, new ResourceSpec(Map.of("cpu", "1"), null), null))).isNotEqualTo(hash);
-        assertThat(InputHash.of(spec(3, null, null,
-                new PodTemplate(Map.of("a", "b"), null, null, null, null, null, null, null, null, null))))
+        assertThat(InputHash.of(spec(3, null, new ResourceSpec(Map.of("cpu", "1"), null), null)))
+                .isNotEqualTo(hash);
+        assertThat(InputHash.of(spec(
+                        3,
+                        null,
+                        null,
+                        new PodTemplate(Map.of("a", "b"), null, null, null, null, null, null, null, null, null))))
                 .isNotEqualTo(hash);
     }
 
     @Test
     void namesStayWithinTheLimitOfADnsLabel() {
         var names = new ResourceNames("prod", "a".repeat(40));
-        assertThat(List.of(names.members(), names.client(), names.credentials(), names.leader(),
-                names.metrics(), names.binding(), names.config("0123456789"),
-                names.pod(2_000_000_000), names.pvc(2_000_000_000))).allMatch(name -> name.length() <= 63);
+        assertThat(List.of(
+                        names.members(),
+                        names.client(),
+                        names.credentials(),
+                        names.leader(),
+                        names.metrics(),
+                        names.binding(),
+                        names.config("0123456789"),
+                        names.pod(2_000_000_000),
+                        names.pvc(2_000_000_000)))
+                .allMatch(name -> name.length() <= 63);
     }
 
     private static DesiredState desired(EnsembleSpec spec) {
@@ -119,24 +156,39 @@ class ManifestsTest {
         return new DesiredState(NAMES, OWNER, spec, identity, identity.initialMembers());
     }
 
-    private static EnsembleSpec spec(int replicas, @Nullable Map<String, String> config,
+    private static EnsembleSpec spec(
+            int replicas,
+            @Nullable Map<String, String> config,
             @Nullable ResourceSpec resources,
             @Nullable PodTemplate template) {
         var storage = replicas == 1
                 ? new StorageSpec("1Gi", "fast", ClaimPolicy.Delete, AccessMode.ReadWriteOncePod)
                 : StorageSpec.of("1Gi", "fast", ClaimPolicy.Retain);
-        return new EnsembleSpec(replicas, 7, "quorate/ensemble:0.1.0", storage, resources, config, template,
-                false, 600, 0, HealSpec.defaults(), null, null);
+        return new EnsembleSpec(
+                replicas,
+                7,
+                "quorate/ensemble:0.1.0",
+                storage,
+                resources,
+                config,
+                template,
+                false,
+                600,
+                0,
+                HealSpec.defaults(),
+                null,
+                null);
     }
 
     private static void golden(String name, DesiredState desired, boolean bootstrapped) throws IOException {
         var objects = new ArrayList<HasMetadata>();
         objects.add(desired.pvc(1));
         objects.addAll(desired.prerequisites());
-        objects.addAll(desired.supportingObjects(desired.identity().initialMembers().size()));
+        objects.addAll(
+                desired.supportingObjects(desired.identity().initialMembers().size()));
         objects.add(desired.binding());
-        objects.add(DesiredState.withStartGate(desired.pod(1, "uid-of-claim", bootstrapped, List.of()),
-                "zk-admission-1"));
+        objects.add(
+                DesiredState.withStartGate(desired.pod(1, "uid-of-claim", bootstrapped, List.of()), "zk-admission-1"));
         objects.add(DesiredState.admission(NAMES, "zk-admission-1", NAMES.pod(1), "uid-of-pod"));
         objects.add(Credentials.secret(NAMES, OWNER, "key", "token"));
         String yaml = objects.stream().map(Serialization::asYaml).collect(Collectors.joining());

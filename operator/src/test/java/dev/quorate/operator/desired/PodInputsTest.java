@@ -18,16 +18,41 @@ class PodInputsTest {
     /** Otherwise the operator would rewrite the PVC's annotation on every reconciliation. */
     @Test
     void inputsSurviveRoundTripThroughJson() {
-        var affinity = new AffinityBuilder().withNewNodeAffinity()
-                .withNewRequiredDuringSchedulingIgnoredDuringExecution().addNewNodeSelectorTerm()
-                .addNewMatchExpression().withKey("zone").withOperator("In").withValues("a", "b").endMatchExpression()
-                .endNodeSelectorTerm().endRequiredDuringSchedulingIgnoredDuringExecution().endNodeAffinity().build();
-        var template = new PodTemplate(Map.of("b", "1", "a", "2"), Map.of("note", "\"quoted\""), affinity,
-                List.of(new TolerationBuilder().withKey("k").withOperator("Exists").build()), Map.of("disk", "fast"),
-                List.of(new TopologySpreadConstraintBuilder().withMaxSkew(1).withTopologyKey("zone").build()), "high",
-                List.of(new LocalObjectReference("pull")), "Always", new PodSecurityContext());
-        var given = new PodInputs("i:1", new ResourceSpec(Map.of("cpu", "1"), Map.of("memory", "1Gi")),
-                Map.of("tickTime", "2000"), template);
+        var affinity = new AffinityBuilder()
+                .withNewNodeAffinity()
+                .withNewRequiredDuringSchedulingIgnoredDuringExecution()
+                .addNewNodeSelectorTerm()
+                .addNewMatchExpression()
+                .withKey("zone")
+                .withOperator("In")
+                .withValues("a", "b")
+                .endMatchExpression()
+                .endNodeSelectorTerm()
+                .endRequiredDuringSchedulingIgnoredDuringExecution()
+                .endNodeAffinity()
+                .build();
+        var template = new PodTemplate(
+                Map.of("b", "1", "a", "2"),
+                Map.of("note", "\"quoted\""),
+                affinity,
+                List.of(new TolerationBuilder()
+                        .withKey("k")
+                        .withOperator("Exists")
+                        .build()),
+                Map.of("disk", "fast"),
+                List.of(new TopologySpreadConstraintBuilder()
+                        .withMaxSkew(1)
+                        .withTopologyKey("zone")
+                        .build()),
+                "high",
+                List.of(new LocalObjectReference("pull")),
+                "Always",
+                new PodSecurityContext());
+        var given = new PodInputs(
+                "i:1",
+                new ResourceSpec(Map.of("cpu", "1"), Map.of("memory", "1Gi")),
+                Map.of("tickTime", "2000"),
+                template);
         PodInputs read = PodInputs.parse(given.text()).orElseThrow();
         assertThat(PodInputs.parse(read.text())).contains(read);
         assertThat(read.podTemplate()).isEqualTo(template);

@@ -18,46 +18,58 @@ import org.junit.jupiter.api.Test;
 class SpecCheckTest {
     @Test
     void validSpecHasNoProblems() {
-        assertThat(
-                problems(Map.of("tickTime", "2000", "minSessionTimeout", "-1", "4lw.commands.whitelist", "ruok, mntr"),
-                        new ResourceSpec(Map.of("cpu", "0.5", "memory", "1e9"), Map.of("memory", "2Gi")), null))
+        assertThat(problems(
+                        Map.of("tickTime", "2000", "minSessionTimeout", "-1", "4lw.commands.whitelist", "ruok, mntr"),
+                        new ResourceSpec(Map.of("cpu", "0.5", "memory", "1e9"), Map.of("memory", "2Gi")),
+                        null))
                 .isEmpty();
     }
 
     @Test
     void unknownSettingIsReportedWithTheSupportedOnes() {
-        assertThat(problems(Map.of("dataDir", "/tmp"), null, null)).singleElement().asString()
+        assertThat(problems(Map.of("dataDir", "/tmp"), null, null))
+                .singleElement()
+                .asString()
                 .contains("'dataDir'", "remove it", "tickTime");
     }
 
     @Test
     void crdAcceptsEverySettingThatTheOperatorKnows() {
-        assertThat(ServerSettings.RANGES.keySet()).isNotEmpty()
+        assertThat(ServerSettings.RANGES.keySet())
+                .isNotEmpty()
                 .allMatch(key -> Ensemble.definitionYaml().contains("'" + key + "'"));
     }
 
     @Test
     void settingCannotInjectAnotherLine() {
         assertThat(problems(Map.of("tickTime", "1\ndataDir=/tmp"), null, null)).hasSize(1);
-        assertThat(problems(Map.of("4lw.commands.whitelist", "ruok\nx=y"), null, null)).hasSize(1);
+        assertThat(problems(Map.of("4lw.commands.whitelist", "ruok\nx=y"), null, null))
+                .hasSize(1);
     }
 
     @Test
     void numberOutOfRangeIsReportedWithTheRange() {
-        assertThat(problems(Map.of("jute.maxbuffer", "1"), null, null)).containsExactly("spec.config: '1' is not a "
-                + "valid value for jute.maxbuffer: use a number from 64 to 67108864 (bytes), in quotes");
+        assertThat(problems(Map.of("jute.maxbuffer", "1"), null, null))
+                .containsExactly("spec.config: '1' is not a "
+                        + "valid value for jute.maxbuffer: use a number from 64 to 67108864 (bytes), in quotes");
         assertThat(problems(Map.of("tickTime", "0", "snapCount", "1", "maxClientCnxns", "many"), null, null))
                 .hasSize(3);
-        assertThat(problems(Map.of("snapCount", "99999999999999999999"), null, null)).hasSize(1);
+        assertThat(problems(Map.of("snapCount", "99999999999999999999"), null, null))
+                .hasSize(1);
     }
 
     @Test
     void minSessionTimeoutMustNotExceedMax() {
         assertThat(problems(Map.of("minSessionTimeout", "5000", "maxSessionTimeout", "4999"), null, null))
-                .singleElement().asString().contains("minSessionTimeout (5000 ms)", "maxSessionTimeout (4999 ms)");
-        assertThat(problems(Map.of("minSessionTimeout", "5000", "maxSessionTimeout", "5000"), null, null)).isEmpty();
-        assertThat(problems(Map.of("tickTime", "100", "minSessionTimeout", "2001"), null, null)).singleElement()
-                .asString().contains("maxSessionTimeout (2000 ms)");
+                .singleElement()
+                .asString()
+                .contains("minSessionTimeout (5000 ms)", "maxSessionTimeout (4999 ms)");
+        assertThat(problems(Map.of("minSessionTimeout", "5000", "maxSessionTimeout", "5000"), null, null))
+                .isEmpty();
+        assertThat(problems(Map.of("tickTime", "100", "minSessionTimeout", "2001"), null, null))
+                .singleElement()
+                .asString()
+                .contains("maxSessionTimeout (2000 ms)");
     }
 
     @Test
@@ -69,22 +81,60 @@ class SpecCheckTest {
 
     @Test
     void operatorLabelsAreReserved() {
-        assertThat(problems(null, null, new PodTemplate(Map.of("quorate.dev/voter", "false"),
-                Map.of("app.kubernetes.io/instance", "x"), null, null, null, null, null, null, null, null))).hasSize(2);
+        assertThat(problems(
+                        null,
+                        null,
+                        new PodTemplate(
+                                Map.of("quorate.dev/voter", "false"),
+                                Map.of("app.kubernetes.io/instance", "x"),
+                                null,
+                                null,
+                                null,
+                                null,
+                                null,
+                                null,
+                                null,
+                                null)))
+                .hasSize(2);
     }
 
     @Test
     void unknownTimeZoneIsRejected() {
         var maintenance = new MaintenanceSpec("Europe/Atlantis", List.of());
-        var spec = new EnsembleSpec(3, 7, "i", StorageSpec.defaults(), null, null, null, false, 600, 0,
-                HealSpec.defaults(), maintenance, null);
-        assertThat(SpecCheck.problems(spec)).containsExactly("spec.maintenance.timeZone: 'Europe/Atlantis' is not a "
-                + "known time zone: use a name such as UTC or Europe/Berlin");
+        var spec = new EnsembleSpec(
+                3,
+                7,
+                "i",
+                StorageSpec.defaults(),
+                null,
+                null,
+                null,
+                false,
+                600,
+                0,
+                HealSpec.defaults(),
+                maintenance,
+                null);
+        assertThat(SpecCheck.problems(spec))
+                .containsExactly("spec.maintenance.timeZone: 'Europe/Atlantis' is not a "
+                        + "known time zone: use a name such as UTC or Europe/Berlin");
     }
 
-    private static List<String> problems(@Nullable Map<String, String> config, @Nullable ResourceSpec resources,
-            @Nullable PodTemplate template) {
-        return SpecCheck.problems(new EnsembleSpec(3, 7, "i", StorageSpec.defaults(), resources, config, template,
-                false, 600, 0, HealSpec.defaults(), null, null));
+    private static List<String> problems(
+            @Nullable Map<String, String> config, @Nullable ResourceSpec resources, @Nullable PodTemplate template) {
+        return SpecCheck.problems(new EnsembleSpec(
+                3,
+                7,
+                "i",
+                StorageSpec.defaults(),
+                resources,
+                config,
+                template,
+                false,
+                600,
+                0,
+                HealSpec.defaults(),
+                null,
+                null));
     }
 }

@@ -3,10 +3,10 @@ package dev.quorate.operator.plan;
 import dev.quorate.crds.EnsembleSpec;
 import dev.quorate.operator.desired.DesiredState;
 import dev.quorate.operator.desired.Labels;
-import dev.quorate.operator.desired.ResourceNames;
 import dev.quorate.operator.desired.Owner;
-import dev.quorate.operator.plan.state.ObservedState;
+import dev.quorate.operator.desired.ResourceNames;
 import dev.quorate.operator.plan.state.ObservedPvc.NodeState;
+import dev.quorate.operator.plan.state.ObservedState;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudget;
@@ -35,15 +35,19 @@ final class ClusterModel {
     static final class Member {
         final String uid;
         final Pod pod;
+
         @Nullable
         String node;
         /** Whether the Pod's process has ever run. */
         boolean started;
+
         boolean terminal;
         boolean terminating;
         long unreadySinceMs;
+
         @Nullable
         String voterLabel;
+
         SortedMap<String, String> settings;
 
         /** Creates a member's Pod with the dynamic settings from its ConfigMap. */
@@ -73,21 +77,28 @@ final class ClusterModel {
     final SortedSet<Integer> replace = new TreeSet<>();
     /** The zone of each node. */
     final SortedMap<String, String> zones = new TreeMap<>();
+
     private final ModelObserver observer = new ModelObserver(this);
     int leader;
+
     @Nullable
     String bootstrapped;
+
     final SortedMap<Integer, ModelPvc> pvcs = new TreeMap<>();
     /** The inputs with which members were last Ready, keyed by the uids of the Ensemble and the PVC. */
     final Map<String, String> inputs = new TreeMap<>();
+
     final SortedMap<Integer, Member> pods = new TreeMap<>();
     final Map<String, HasMetadata> objects = new TreeMap<>();
+
     @Nullable
     HasMetadata credentials;
+
     private final Set<String> downNodes = new TreeSet<>();
     private final Set<String> goneNodes = new TreeSet<>();
     /** Members whose Pods every node rejects. */
     final Set<Integer> rejected = new TreeSet<>();
+
     final Set<Integer> unschedulable = new TreeSet<>();
     /** Members that run but cannot reach the others. */
     final Set<Integer> cutOff = new TreeSet<>();
@@ -96,6 +107,7 @@ final class ClusterModel {
     final Set<Integer> newer = new TreeSet<>();
     /** Members that are low on disk space. */
     final Set<Integer> full = new TreeSet<>();
+
     boolean treeFull;
     private final List<String> bootstraps = new ArrayList<>();
     private final Set<String> lostPvcs = new TreeSet<>();
@@ -155,8 +167,9 @@ final class ClusterModel {
     private void begin(Member member, ModelPvc pvc) {
         if (member.node != null && !member.started && !downNodes.contains(member.node) && isAdmitted(member)) {
             check(pvc.processNode == null, "Second process on PVC " + pvc.uid);
-            check(pvc.uid.equals(DesiredState.pvcUid(member.pod)), "A member votes with the data of another PVC: "
-                    + pvc.uid);
+            check(
+                    pvc.uid.equals(DesiredState.pvcUid(member.pod)),
+                    "A member votes with the data of another PVC: " + pvc.uid);
             check(member.node.equals(pvc.node), "A member runs on a node that is not recorded on its PVC");
             member.started = true;
             pvc.processNode = member.node;
@@ -168,8 +181,11 @@ final class ClusterModel {
     }
 
     private String availableNode(int id) {
-        return IntStream.range(id, id + NODES).mapToObj(n -> "node" + n % NODES)
-                .filter(node -> !downNodes.contains(node)).findFirst().orElse("node" + id % NODES);
+        return IntStream.range(id, id + NODES)
+                .mapToObj(n -> "node" + n % NODES)
+                .filter(node -> !downNodes.contains(node))
+                .findFirst()
+                .orElse("node" + id % NODES);
     }
 
     /** Synchronizes joining members and members with an empty volume from the quorum. */
@@ -192,25 +208,35 @@ final class ClusterModel {
     /** Also collects objects that a stale decision created for a deleted Ensemble. */
     private void collectGarbage() {
         Set<String> living = pods.values().stream().map(member -> member.uid).collect(Collectors.toSet());
-        objects.values().removeIf(object -> !owner.controls(object.getMetadata()) && object.getMetadata()
-                .getOwnerReferences().stream().noneMatch(reference -> living.contains(reference.getUid())));
-        List.copyOf(pods.entrySet()).stream().filter(pod -> !owner.controls(pod.getValue().pod.getMetadata()))
+        objects.values()
+                .removeIf(object -> !owner.controls(object.getMetadata())
+                        && object.getMetadata().getOwnerReferences().stream()
+                                .noneMatch(reference -> living.contains(reference.getUid())));
+        List.copyOf(pods.entrySet()).stream()
+                .filter(pod -> !owner.controls(pod.getValue().pod.getMetadata()))
                 .forEach(pod -> deletePod(pod.getKey()));
     }
 
     private void bootstrap() {
-        ModelPvc any = pvcs.values().stream().filter(pvc -> !pvc.removed).findFirst().orElse(null);
+        ModelPvc any =
+                pvcs.values().stream().filter(pvc -> !pvc.removed).findFirst().orElse(null);
         if (any == null) {
             return;
         }
-        boolean unanimous = any.identity.initialMembers().stream().allMatch(id -> runs(id)
-                && Objects.requireNonNull(pvcs.get(id)).diskOf == null
-                && "false".equals(Objects.requireNonNull(pods.get(id)).pod.getMetadata().getAnnotations()
-                        .get(Labels.FOUNDED)));
+        boolean unanimous = any.identity.initialMembers().stream()
+                .allMatch(id -> runs(id)
+                        && Objects.requireNonNull(pvcs.get(id)).diskOf == null
+                        && "false"
+                                .equals(Objects.requireNonNull(pods.get(id))
+                                        .pod
+                                        .getMetadata()
+                                        .getAnnotations()
+                                        .get(Labels.FOUNDED)));
         if (unanimous) {
             bootstraps.add(any.identity.clusterId());
-            any.identity.initialMembers().forEach(id -> Objects.requireNonNull(pvcs.get(id)).diskOf = any.identity
-                    .clusterId());
+            any.identity
+                    .initialMembers()
+                    .forEach(id -> Objects.requireNonNull(pvcs.get(id)).diskOf = any.identity.clusterId());
             voters.addAll(any.identity.initialMembers());
             highestId = voters.last();
             configVersion = 1;
@@ -220,7 +246,10 @@ final class ClusterModel {
 
     boolean runs(int id) {
         Member member = pods.get(id);
-        return member != null && member.started && !member.terminal && !downNodes.contains(member.node)
+        return member != null
+                && member.started
+                && !member.terminal
+                && !downNodes.contains(member.node)
                 && !isBad(member);
     }
 
@@ -234,14 +263,18 @@ final class ClusterModel {
 
     /** Whether all members support the feature level. */
     boolean supports(int wanted) {
-        return members().stream().allMatch(id -> inSync(id)
-                && supportedLevel(image(Objects.requireNonNull(pods.get(id)))) >= wanted);
+        return members().stream()
+                .allMatch(id -> inSync(id) && supportedLevel(image(Objects.requireNonNull(pods.get(id)))) >= wanted);
     }
 
     /** Joining members can be in sync. Removed members cannot. */
     boolean inSync(int id) {
         ModelPvc pvc = pvcs.get(id);
-        return runs(id) && pvc != null && pvc.diskOf != null && quorumRuns() && !cutOff.contains(id)
+        return runs(id)
+                && pvc != null
+                && pvc.diskOf != null
+                && quorumRuns()
+                && !cutOff.contains(id)
                 && (isMember(id) || id > highestId);
     }
 
@@ -258,8 +291,12 @@ final class ClusterModel {
     }
 
     long upOf(Collection<Integer> ids) {
-        return ids.stream().filter(id -> runs(id) && pvcs.containsKey(id) && !cutOff.contains(id)
-                && Objects.requireNonNull(pvcs.get(id)).diskOf != null).count();
+        return ids.stream()
+                .filter(id -> runs(id)
+                        && pvcs.containsKey(id)
+                        && !cutOff.contains(id)
+                        && Objects.requireNonNull(pvcs.get(id)).diskOf != null)
+                .count();
     }
 
     /** Returns the members that are serving. */
@@ -288,18 +325,26 @@ final class ClusterModel {
 
     /** Evicts as many voters as the PodDisruptionBudget allows. */
     void drain() {
-        boolean counted = quorumRuns() && voters.stream().filter(id -> pods.containsKey(id))
-                .allMatch(id -> "true".equals(Objects.requireNonNull(pods.get(id)).voterLabel));
+        boolean counted = quorumRuns()
+                && voters.stream()
+                        .filter(id -> pods.containsKey(id))
+                        .allMatch(id -> "true".equals(Objects.requireNonNull(pods.get(id)).voterLabel));
         if (!counted || voters.size() < 3 || !objects.containsKey("PodDisruptionBudget/zk-members")) {
             return;
         }
         boolean any = true;
-        String before = "voters " + voters + " of " + pods.keySet() + ", labeled " + pods.entrySet().stream()
-                .filter(pod -> "true".equals(pod.getValue().voterLabel)).map(Map.Entry::getKey).toList() + ", "
+        String before = "voters " + voters + " of " + pods.keySet() + ", labeled "
+                + pods.entrySet().stream()
+                        .filter(pod -> "true".equals(pod.getValue().voterLabel))
+                        .map(Map.Entry::getKey)
+                        .toList()
+                + ", "
                 + objects.get("PodDisruptionBudget/zk-members");
         while (any) {
             any = List.copyOf(pods.keySet()).stream()
-                    .filter(id -> voters.contains(id) && runs(id) && evict(id)).findFirst().isPresent();
+                    .filter(id -> voters.contains(id) && runs(id) && evict(id))
+                    .findFirst()
+                    .isPresent();
         }
         check(quorumRuns(), "The budget allowed a drain to break the quorum: " + before);
     }
@@ -310,8 +355,10 @@ final class ClusterModel {
         if (budget instanceof PodDisruptionBudget limits
                 && "true".equals(Objects.requireNonNull(pods.get(id)).voterLabel)) {
             long healthy = pods.entrySet().stream()
-                    .filter(pod -> "true".equals(pod.getValue().voterLabel) && isReady(pod.getKey())).count();
-            if (healthy - (isReady(id) ? 1 : 0) < limits.getSpec().getMinAvailable().getIntVal()) {
+                    .filter(pod -> "true".equals(pod.getValue().voterLabel) && isReady(pod.getKey()))
+                    .count();
+            if (healthy - (isReady(id) ? 1 : 0)
+                    < limits.getSpec().getMinAvailable().getIntVal()) {
                 return false;
             }
         }
@@ -475,8 +522,11 @@ final class ClusterModel {
 
     @Nullable
     ModelPvc findPvc(String name) {
-        return pvcs.entrySet().stream().filter(entry -> NAMES.pvc(entry.getKey()).equals(name))
-                .map(Map.Entry::getValue).findFirst().orElse(null);
+        return pvcs.entrySet().stream()
+                .filter(entry -> NAMES.pvc(entry.getKey()).equals(name))
+                .map(Map.Entry::getValue)
+                .findFirst()
+                .orElse(null);
     }
 
     static void check(boolean condition, String message) {

@@ -45,7 +45,9 @@ class ConfigRulesTest {
 
     @Test
     void mountedConfigMapsAreRecreated() {
-        List<String> named = cluster.observe().pods().values().stream().map(pod -> "ConfigMap/" + pod.config()).distinct()
+        List<String> named = cluster.observe().pods().values().stream()
+                .map(pod -> "ConfigMap/" + pod.config())
+                .distinct()
                 .toList();
         cluster.objects.keySet().removeAll(named);
         run();

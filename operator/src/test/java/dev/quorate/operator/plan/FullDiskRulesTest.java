@@ -28,18 +28,23 @@ class FullDiskRulesTest {
         cluster.full.add(2);
         Problem one = Diagnosis.of(cluster.observe()).getFirst();
         assertThat(one.reason()).isEqualTo(Reason.DiskShort);
-        assertThat(one.message()).contains("zk-2", "spec.storage.size (now 1Gi)").doesNotContain("zk-1", "rejected");
+        assertThat(one.message())
+                .contains("zk-2", "spec.storage.size (now 1Gi)")
+                .doesNotContain("zk-1", "rejected");
         cluster.full.add(1);
-        assertThat(Diagnosis.of(cluster.observe()).getFirst().message()).contains("zk-1, zk-2",
-                "writes that grow the data are rejected");
+        assertThat(Diagnosis.of(cluster.observe()).getFirst().message())
+                .contains("zk-1, zk-2", "writes that grow the data are rejected");
     }
 
     /** Otherwise writes would be rejected until the next window. */
     @Test
     void onlyFullVolumesExpandOutsideMaintenanceWindow() {
         var night = new MaintenanceSpec("UTC", List.of(new MaintenanceWindow(null, "02:00", 60)));
-        cluster.spec = Specs.with(Specs.with(cluster.spec, StorageSpec.of("2Gi", null, ClaimPolicy.Retain)), 3600,
-                HealSpec.defaults(), night);
+        cluster.spec = Specs.with(
+                Specs.with(cluster.spec, StorageSpec.of("2Gi", null, ClaimPolicy.Retain)),
+                3600,
+                HealSpec.defaults(),
+                night);
         cluster.full.addAll(List.of(2, 3));
         run();
         assertThat(cluster.pvcs.values()).extracting(pvc -> pvc.size).containsExactly("1Gi", "2Gi", "2Gi");

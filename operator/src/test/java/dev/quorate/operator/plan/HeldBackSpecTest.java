@@ -16,8 +16,8 @@ import org.junit.jupiter.api.Test;
 
 /** Tests that a paused, deferred or invalid spec reaches no member, whichever Pods are lost in the meantime. */
 class HeldBackSpecTest {
-    private static final MaintenanceSpec NIGHT = new MaintenanceSpec("UTC",
-            List.of(new MaintenanceWindow(null, "02:00", 60)));
+    private static final MaintenanceSpec NIGHT =
+            new MaintenanceSpec("UTC", List.of(new MaintenanceWindow(null, "02:00", 60)));
 
     private final ClusterModel cluster = new ClusterModel(3, new Owner("zk", "cr"));
 
@@ -123,7 +123,8 @@ class HeldBackSpecTest {
     void inSyncMembersThatStayUnreadyDoNotWaitForWindow() {
         cluster.spec = Specs.spec(3, ClusterModel.UNREADY);
         run();
-        cluster.pods.forEach((id, member) -> cluster.inputs.put("cr" + cluster.pvc("data-zk-" + id).uid,
+        cluster.pods.forEach((id, member) -> cluster.inputs.put(
+                "cr" + cluster.pvc("data-zk-" + id).uid,
                 member.pod.getMetadata().getAnnotations().get(Labels.INPUTS))); // they were Ready earlier
         cluster.spec = atNight(3, "i:1");
         run();

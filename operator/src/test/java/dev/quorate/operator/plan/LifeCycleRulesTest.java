@@ -1,6 +1,5 @@
 package dev.quorate.operator.plan;
 
-import dev.quorate.operator.plan.state.VoterBudget;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.crds.EnsembleSpec;
@@ -13,6 +12,7 @@ import dev.quorate.operator.desired.Owner;
 import dev.quorate.operator.plan.state.ObservedPvc;
 import dev.quorate.operator.plan.state.Problem;
 import dev.quorate.operator.plan.state.Problem.Reason;
+import dev.quorate.operator.plan.state.VoterBudget;
 import dev.quorate.operator.plan.step.Step;
 import dev.quorate.operator.plan.step.Step.ChangeMembers;
 import dev.quorate.operator.plan.step.Step.EvictMember;
@@ -37,19 +37,26 @@ class LifeCycleRulesTest {
         cluster.spec = Specs.spec(3, "i:1");
         run();
         assertThat(cluster.isBootstrapped()).isFalse();
-        assertThat(stuckBootstrapMessage()).contains("capacity for zk-4, zk-5, or if the ensemble never served,",
-                "delete pvc --ignore-not-found data-zk-1 data-zk-2 data-zk-3 data-zk-4 data-zk-5,");
+        assertThat(stuckBootstrapMessage())
+                .contains(
+                        "capacity for zk-4, zk-5, or if the ensemble never served,",
+                        "delete pvc --ignore-not-found data-zk-1 data-zk-2 data-zk-3 data-zk-4 data-zk-5,");
         Objects.requireNonNull(cluster.pvcs.get(5)).capacity = null;
         assertThat(stuckBootstrapMessage()).contains("or start over, since nothing is stored yet:");
         cluster.rejected.clear();
         cluster.nowMs += 60_000; // the longest backoff
         run();
-        assertThat(cluster.serving()).as("bootstrapped with five, then scaled down").hasSize(3);
+        assertThat(cluster.serving())
+                .as("bootstrapped with five, then scaled down")
+                .hasSize(3);
     }
 
     private String stuckBootstrapMessage() {
-        return Diagnosis.of(cluster.observe()).stream().filter(problem -> problem.reason() == Reason.FoundersMissing)
-                .map(Problem::message).findFirst().orElse("");
+        return Diagnosis.of(cluster.observe()).stream()
+                .filter(problem -> problem.reason() == Reason.FoundersMissing)
+                .map(Problem::message)
+                .findFirst()
+                .orElse("");
     }
 
     @Test
@@ -57,11 +64,12 @@ class LifeCycleRulesTest {
         run();
         cluster.spec = Specs.spec(5, "i:1");
         List<Step> steps = run();
-        assertThat(steps.stream().map(LifeCycleRulesTest::name).toList()).containsSubsequence("AddLearners",
-                "StartMembers", "budget 4", "label [zk-4, zk-5]", "ChangeMembers");
-        assertThat(only(steps, ChangeMembers.class).add()).containsExactly(
-                "server.4=zk-4.zk-members.ns.svc:2888:3888:participant;2181",
-                "server.5=zk-5.zk-members.ns.svc:2888:3888:participant;2181");
+        assertThat(steps.stream().map(LifeCycleRulesTest::name).toList())
+                .containsSubsequence("AddLearners", "StartMembers", "budget 4", "label [zk-4, zk-5]", "ChangeMembers");
+        assertThat(only(steps, ChangeMembers.class).add())
+                .containsExactly(
+                        "server.4=zk-4.zk-members.ns.svc:2888:3888:participant;2181",
+                        "server.5=zk-5.zk-members.ns.svc:2888:3888:participant;2181");
         assertThat(cluster.voters).containsExactly(1, 2, 3, 4, 5);
     }
 
@@ -85,10 +93,12 @@ class LifeCycleRulesTest {
         cluster.leader = 5;
         cluster.spec = Specs.spec(3, "i:1");
         List<Step> steps = run();
-        assertThat(only(steps, ChangeMembers.class).remove()).as("2 is on the node of the leader").containsExactly(2,
-                4);
-        assertThat(steps.stream().map(LifeCycleRulesTest::name).toList()).containsSubsequence("ChangeMembers",
-                "label [zk-2, zk-4]", "budget 2", "GiveUpClaims", "EndRemoved", "EndRemoved");
+        assertThat(only(steps, ChangeMembers.class).remove())
+                .as("2 is on the node of the leader")
+                .containsExactly(2, 4);
+        assertThat(steps.stream().map(LifeCycleRulesTest::name).toList())
+                .containsSubsequence(
+                        "ChangeMembers", "label [zk-2, zk-4]", "budget 2", "GiveUpClaims", "EndRemoved", "EndRemoved");
         assertThat(cluster.voters).containsExactly(1, 3, 5);
         assertThat(cluster.observe().pvcs().get(2)).matches(ObservedPvc::removed, "kept and marked");
     }
@@ -128,11 +138,18 @@ class LifeCycleRulesTest {
     void newMemberMayShareNodeWithMemberItReplaces() {
         run();
         cluster.replace.add(2);
-        assertThat(only(run(), Step.StartMembers.class).starts().getFirst().pod().getSpec().getAffinity()
-                .getPodAntiAffinity().getPreferredDuringSchedulingIgnoredDuringExecution()).hasSize(2).allSatisfy(
-                        apart -> assertThat(apart.getPodAffinityTerm().getLabelSelector().getMatchExpressions())
-                                .containsExactly(new LabelSelectorRequirement("quorate.dev/member-id", "NotIn",
-                                        List.of("2"))));
+        assertThat(only(run(), Step.StartMembers.class)
+                        .starts()
+                        .getFirst()
+                        .pod()
+                        .getSpec()
+                        .getAffinity()
+                        .getPodAntiAffinity()
+                        .getPreferredDuringSchedulingIgnoredDuringExecution())
+                .hasSize(2)
+                .allSatisfy(apart -> assertThat(
+                                apart.getPodAffinityTerm().getLabelSelector().getMatchExpressions())
+                        .containsExactly(new LabelSelectorRequirement("quorate.dev/member-id", "NotIn", List.of("2"))));
     }
 
     @Test
@@ -185,8 +202,8 @@ class LifeCycleRulesTest {
         cluster.spec = Specs.spec(3, 7, "i:1", ClaimPolicy.Delete, false);
         run();
         cluster.spec = Specs.spec(1, 7, "i:1", ClaimPolicy.Delete, false);
-        assertThat(run().stream().map(LifeCycleRulesTest::name).toList()).containsSubsequence("EndRemoved",
-                "DeleteClaim");
+        assertThat(run().stream().map(LifeCycleRulesTest::name).toList())
+                .containsSubsequence("EndRemoved", "DeleteClaim");
         assertThat(cluster.observe().pvcs()).hasSize(1);
     }
 
@@ -197,11 +214,16 @@ class LifeCycleRulesTest {
         int leader = cluster.leader;
         cluster.spec = Specs.spec(4, "i:2");
         List<Step> steps = run();
-        assertThat(steps.stream().filter(step -> step instanceof EvictMember).map(step -> ((EvictMember) step).id())
-                .toList()).containsExactly(4, 3, 2, leader);
-        assertThat(steps.stream().map(LifeCycleRulesTest::name).filter(name -> name.matches("Evict.*|HandOver.*"))
-                .toList()).containsExactly("EvictMember", "EvictMember", "EvictMember", "HandOverLeader",
-                        "EvictMember");
+        assertThat(steps.stream()
+                        .filter(step -> step instanceof EvictMember)
+                        .map(step -> ((EvictMember) step).id())
+                        .toList())
+                .containsExactly(4, 3, 2, leader);
+        assertThat(steps.stream()
+                        .map(LifeCycleRulesTest::name)
+                        .filter(name -> name.matches("Evict.*|HandOver.*"))
+                        .toList())
+                .containsExactly("EvictMember", "EvictMember", "EvictMember", "HandOverLeader", "EvictMember");
         assertThat(only(steps, HandOverLeader.class).leader().id()).isEqualTo(leader);
         assertThat(cluster.images()).containsExactly("i:2");
     }
@@ -211,11 +233,14 @@ class LifeCycleRulesTest {
         run();
         cluster.spec = Specs.spec(3, ClusterModel.BAD);
         List<Step> steps = run();
-        assertThat(steps.stream().filter(step -> step instanceof EvictMember).toList()).hasSize(1);
-        assertThat(((Step.Wait) Planner.plan(cluster.observe()).step()).until().reason()).isEqualTo(Reason.RollHalted);
+        assertThat(steps.stream().filter(step -> step instanceof EvictMember).toList())
+                .hasSize(1);
+        assertThat(((Step.Wait) Planner.plan(cluster.observe()).step()).until().reason())
+                .isEqualTo(Reason.RollHalted);
         assertThat(cluster.serving()).hasSize(2);
         cluster.spec = Specs.spec(3, "i:1");
-        assertThat(run().stream().map(LifeCycleRulesTest::name).toList()).contains("RestartBroken")
+        assertThat(run().stream().map(LifeCycleRulesTest::name).toList())
+                .contains("RestartBroken")
                 .doesNotContain("EvictMember");
         assertThat(cluster.serving()).hasSize(3);
     }
@@ -226,7 +251,8 @@ class LifeCycleRulesTest {
         cluster.spec = Specs.spec(3, ClusterModel.UNREADY);
         assertThat(run()).filteredOn(step -> step instanceof EvictMember).hasSize(1);
         cluster.nowMs += 601_000;
-        assertThat(((Step.Wait) Planner.plan(cluster.observe()).step()).until().reason()).isEqualTo(Reason.RollHalted);
+        assertThat(((Step.Wait) Planner.plan(cluster.observe()).step()).until().reason())
+                .isEqualTo(Reason.RollHalted);
         cluster.spec = Specs.spec(3, "i:1");
         assertThat(run()).filteredOn(step -> step instanceof EvictMember).hasSize(1);
         assertThat(cluster.images()).containsExactly("i:1");
@@ -246,8 +272,9 @@ class LifeCycleRulesTest {
         run();
         cluster.spec = withConfig(Map.of("snapCount", "5000"));
         List<Step> steps = run();
-        assertThat(only(steps, Step.ChangeSettings.class).members()).extracting(Step.Contact::id).containsExactly(1, 2,
-                3);
+        assertThat(only(steps, Step.ChangeSettings.class).members())
+                .extracting(Step.Contact::id)
+                .containsExactly(1, 2, 3);
         assertThat(steps).noneMatch(step -> step instanceof EvictMember || step instanceof HandOverLeader);
         cluster.podDeleted(2);
         steps = run();
@@ -272,8 +299,20 @@ class LifeCycleRulesTest {
     }
 
     private static EnsembleSpec withConfig(Map<String, String> config) {
-        return new EnsembleSpec(3, 7, "i:1", StorageSpec.of("1Gi", null, ClaimPolicy.Retain), null, config, null,
-                false, 600, 3600, HealSpec.defaults(), null, null);
+        return new EnsembleSpec(
+                3,
+                7,
+                "i:1",
+                StorageSpec.of("1Gi", null, ClaimPolicy.Retain),
+                null,
+                config,
+                null,
+                false,
+                600,
+                3600,
+                HealSpec.defaults(),
+                null,
+                null);
     }
 
     @Test
@@ -300,7 +339,8 @@ class LifeCycleRulesTest {
         cluster.spec = Specs.spec(5, 7, "i:2", ClaimPolicy.Retain, true);
         assertThat(run().stream().map(LifeCycleRulesTest::name).toList())
                 .doesNotContain("AddLearners", "EvictMember", "HandOverLeader");
-        assertThat(((Step.Wait) Planner.plan(cluster.observe()).step()).until().reason()).isEqualTo(Reason.Paused);
+        assertThat(((Step.Wait) Planner.plan(cluster.observe()).step()).until().reason())
+                .isEqualTo(Reason.Paused);
     }
 
     @Test
@@ -308,9 +348,17 @@ class LifeCycleRulesTest {
         run();
         cluster.replace.add(2);
         List<Step> steps = run();
-        assertThat(steps.stream().map(LifeCycleRulesTest::name).toList()).containsSubsequence("AddLearners",
-                "StartMembers", "budget 3", "label [zk-4]", "ChangeMembers", "label [zk-2]", "budget 2",
-                "GiveUpClaims", "EndRemoved");
+        assertThat(steps.stream().map(LifeCycleRulesTest::name).toList())
+                .containsSubsequence(
+                        "AddLearners",
+                        "StartMembers",
+                        "budget 3",
+                        "label [zk-4]",
+                        "ChangeMembers",
+                        "label [zk-2]",
+                        "budget 2",
+                        "GiveUpClaims",
+                        "EndRemoved");
         assertThat(only(steps, ChangeMembers.class).remove()).containsExactly(2);
         assertThat(cluster.voters).containsExactly(1, 3, 4);
         assertThat(cluster.observe().pvcs().get(2)).matches(ObservedPvc::removed, "kept and marked");
@@ -320,8 +368,8 @@ class LifeCycleRulesTest {
     void leaderHandsOverBeforeItIsReplaced() {
         run();
         cluster.replace.add(cluster.leader);
-        assertThat(run().stream().map(LifeCycleRulesTest::name).toList()).containsSubsequence("AddLearners",
-                "HandOverLeader", "ChangeMembers");
+        assertThat(run().stream().map(LifeCycleRulesTest::name).toList())
+                .containsSubsequence("AddLearners", "HandOverLeader", "ChangeMembers");
     }
 
     @Test
@@ -399,7 +447,8 @@ class LifeCycleRulesTest {
         cluster.pvcs.values().forEach(pvc -> pvc.className = "old");
         cluster.spec = Specs.with(cluster.spec, StorageSpec.of("1Gi", "fast", ClaimPolicy.Retain));
         List<Step> steps = run();
-        assertThat(steps.stream().filter(step -> step instanceof ChangeMembers).toList()).hasSize(3);
+        assertThat(steps.stream().filter(step -> step instanceof ChangeMembers).toList())
+                .hasSize(3);
         assertThat(cluster.voters).containsExactly(4, 5, 6);
     }
 
@@ -407,7 +456,8 @@ class LifeCycleRulesTest {
     void volumesExpandOneAtATime() {
         run();
         cluster.spec = Specs.with(cluster.spec, StorageSpec.of("2Gi", null, ClaimPolicy.Retain));
-        assertThat(run().stream().filter(step -> step instanceof Step.ExpandPvc).toList()).hasSize(3);
+        assertThat(run().stream().filter(step -> step instanceof Step.ExpandPvc).toList())
+                .hasSize(3);
         assertThat(cluster.pvcs.values()).allMatch(pvc -> pvc.size.equals("2Gi"));
         cluster.spec = Specs.with(cluster.spec, StorageSpec.of("1Gi", null, ClaimPolicy.Retain));
         run();
@@ -418,13 +468,16 @@ class LifeCycleRulesTest {
     void disruptionsWaitForWindowButLostMembersRestart() {
         run();
         var night = new MaintenanceSpec("UTC", List.of(new MaintenanceWindow(null, "02:00", 60)));
-        cluster.spec = Specs.with(Specs.with(Specs.spec(3, "i:2"), StorageSpec.of("2Gi", null, ClaimPolicy.Retain)),
-                3600, HealSpec.defaults(), night);
+        cluster.spec = Specs.with(
+                Specs.with(Specs.spec(3, "i:2"), StorageSpec.of("2Gi", null, ClaimPolicy.Retain)),
+                3600,
+                HealSpec.defaults(),
+                night);
         cluster.replace.add(3);
         assertThat(run()).allMatch(step -> step instanceof Step.Wait || step instanceof Step.ApplyObjects);
         assertThat(problems()).containsExactly(Reason.MaintenanceWindow);
-        assertThat(Diagnosis.of(cluster.observe()).getFirst().message()).contains("02:00Z[UTC]", "zk-1", "zk-3",
-                "data-zk-2");
+        assertThat(Diagnosis.of(cluster.observe()).getFirst().message())
+                .contains("02:00Z[UTC]", "zk-1", "zk-3", "data-zk-2");
         cluster.podTerminates(1);
         assertThat(run()).anyMatch(step -> step instanceof Step.StartMembers);
         cluster.nowMs = 7_200_000;
@@ -465,13 +518,20 @@ class LifeCycleRulesTest {
         run();
         Problem problem = Diagnosis.of(cluster.observe()).getFirst();
         assertThat(problem.reason()).isEqualTo(Reason.QuorumLost);
-        assertThat(problem.message()).contains("2 of 3 voters", "1 can", "at least 1 of",
-                "zk-1 (its node node1 is no",
-                "zk-2 (its node node2 is not Ready)");
+        assertThat(problem.message())
+                .contains(
+                        "2 of 3 voters",
+                        "1 can",
+                        "at least 1 of",
+                        "zk-1 (its node node1 is no",
+                        "zk-2 (its node node2 is not Ready)");
     }
 
     private List<Reason> problems() {
-        return Diagnosis.of(cluster.observe()).stream().map(Problem::reason).distinct().toList();
+        return Diagnosis.of(cluster.observe()).stream()
+                .map(Problem::reason)
+                .distinct()
+                .toList();
     }
 
     /** Reconciles until the planner is idle and returns the steps. */
@@ -491,13 +551,24 @@ class LifeCycleRulesTest {
 
     private static String name(Step step) {
         return switch (step) {
-            case Step.ApplyObjects apply -> apply.objects().stream()
-                    .flatMap(object -> VoterBudget.voters(object).stream()).map(voters -> "budget " + (voters - 1))
-                    .findFirst().orElse("ApplyObjects");
-            case Step.LowerBudget lower -> "budget " + lower.budget().getSpec().getMinAvailable().getIntVal();
-            case Step.LabelPods label -> "label " + label.labelsByPod().entrySet().stream()
-                    .filter(pod -> pod.getValue().containsKey("quorate.dev/voter")).map(pod -> pod.getKey()).toList();
-            default -> step instanceof Step.Action action ? action.reason().name() : step.getClass().getSimpleName();
+            case Step.ApplyObjects apply ->
+                apply.objects().stream()
+                        .flatMap(object -> VoterBudget.voters(object).stream())
+                        .map(voters -> "budget " + (voters - 1))
+                        .findFirst()
+                        .orElse("ApplyObjects");
+            case Step.LowerBudget lower ->
+                "budget " + lower.budget().getSpec().getMinAvailable().getIntVal();
+            case Step.LabelPods label ->
+                "label "
+                        + label.labelsByPod().entrySet().stream()
+                                .filter(pod -> pod.getValue().containsKey("quorate.dev/voter"))
+                                .map(pod -> pod.getKey())
+                                .toList();
+            default ->
+                step instanceof Step.Action action
+                        ? action.reason().name()
+                        : step.getClass().getSimpleName();
         };
     }
 }

@@ -8,8 +8,8 @@ import dev.quorate.operator.desired.Owner;
 import dev.quorate.operator.plan.state.IdentityResolver;
 import dev.quorate.operator.plan.state.MemberReport;
 import dev.quorate.operator.plan.state.Membership;
-import dev.quorate.operator.plan.state.ObservedState;
 import dev.quorate.operator.plan.state.ObservedPod;
+import dev.quorate.operator.plan.state.ObservedState;
 import dev.quorate.operator.plan.state.Problem;
 import dev.quorate.operator.plan.state.Problem.Reason;
 import dev.quorate.operator.plan.step.Step;
@@ -157,9 +157,19 @@ class LostMemberRulesTest {
         assertThat(run()).noneMatch(step -> step instanceof Step.CreateCredentials);
         assertThat(waitsFor()).isEqualTo(Reason.CredentialsIncomplete);
         var observed = cluster.observe();
-        var unanswered = new ObservedState(observed.nowMs(), observed.names(), observed.owner(), observed.spec(), observed.bootstrappedClusterId(),
-                observed.rebootstrapToken(), observed.pvcs(), observed.pods(), new TreeMap<>(), observed.objects());
-        assertThat(Planner.plan(unanswered).step()).as("planned by an operator that has just started")
+        var unanswered = new ObservedState(
+                observed.nowMs(),
+                observed.names(),
+                observed.owner(),
+                observed.spec(),
+                observed.bootstrappedClusterId(),
+                observed.rebootstrapToken(),
+                observed.pvcs(),
+                observed.pods(),
+                new TreeMap<>(),
+                observed.objects());
+        assertThat(Planner.plan(unanswered).step())
+                .as("planned by an operator that has just started")
                 .isInstanceOf(Step.Wait.class);
         for (int id = 1; id <= 3; id++) {
             cluster.podDeleted(id);
@@ -184,7 +194,9 @@ class LostMemberRulesTest {
         int left = cluster.leader;
         cluster.podDeleted(left);
         ObservedState observed = cluster.observe();
-        assertThat(Membership.of(observed, IdentityResolver.of(observed).orElseThrow()).all()).containsExactly(left);
+        assertThat(Membership.of(observed, IdentityResolver.of(observed).orElseThrow())
+                        .all())
+                .containsExactly(left);
     }
 
     @Test
@@ -194,8 +206,10 @@ class LostMemberRulesTest {
         cluster.ensembleRecreated();
         run();
         assertThat(cluster.serving()).containsExactly(1, 3);
-        assertThat(Diagnosis.of(cluster.observe())).singleElement().matches(
-                problem -> problem.reason() == Reason.OldProcessMayRun && problem.message().contains("zk-2"));
+        assertThat(Diagnosis.of(cluster.observe()))
+                .singleElement()
+                .matches(problem -> problem.reason() == Reason.OldProcessMayRun
+                        && problem.message().contains("zk-2"));
         cluster.nodesReturn();
         run();
         assertThat(cluster.serving()).containsExactly(1, 2, 3);
@@ -206,9 +220,18 @@ class LostMemberRulesTest {
         run();
         cluster.settle();
         ObservedState observed = cluster.observe();
-        var later = new ObservedState(observed.nowMs(), observed.names(), new Owner("zk", "later"), observed.spec(), null, null,
-                observed.pvcs(), new TreeMap<>(Map.of(1, foreign(Objects.requireNonNull(observed.pods().get(1))))),
-                observed.reports(), observed.objects());
+        var later = new ObservedState(
+                observed.nowMs(),
+                observed.names(),
+                new Owner("zk", "later"),
+                observed.spec(),
+                null,
+                null,
+                observed.pvcs(),
+                new TreeMap<>(
+                        Map.of(1, foreign(Objects.requireNonNull(observed.pods().get(1))))),
+                observed.reports(),
+                observed.objects());
         assertThat(later.report(1)).isEmpty();
         assertThat(later.report(2)).isPresent();
     }
@@ -248,8 +271,9 @@ class LostMemberRulesTest {
         assertThat(cluster.serving()).containsExactly(1, 2);
         assertThat(cluster.images()).containsExactly("i:1", "i:2");
         startsWithin(20);
-        assertThat(Diagnosis.of(cluster.observe())).anyMatch(problem -> problem.reason() == Reason.RollHalted
-                && problem.message().contains("OutOfcpu"));
+        assertThat(Diagnosis.of(cluster.observe()))
+                .anyMatch(problem -> problem.reason() == Reason.RollHalted
+                        && problem.message().contains("OutOfcpu"));
     }
 
     @Test
@@ -261,10 +285,10 @@ class LostMemberRulesTest {
         stepsWithin(100);
         cluster.cutOff.retainAll(List.of(lost));
         assertThat(stepsWithin(50)).noneMatch(Step.AddLearners.class::isInstance);
-        assertThat(Diagnosis.of(cluster.observe())).singleElement()
-                .matches(
-                        problem -> problem.message().contains("zk-" + lost + " cannot find the leader, although one "
-                                + "exists"));
+        assertThat(Diagnosis.of(cluster.observe()))
+                .singleElement()
+                .matches(problem ->
+                        problem.message().contains("zk-" + lost + " cannot find the leader, although one " + "exists"));
         stepsWithin(20);
         assertThat(cluster.voters).hasSize(3).contains(4).doesNotContain(lost);
     }
@@ -279,12 +303,35 @@ class LostMemberRulesTest {
         assertThat(Diagnosis.isCutOff(observed, other)).isTrue();
         MemberReport reported = observed.report(other).orElseThrow();
         var reports = new TreeMap<>(observed.reports());
-        reports.put(other,
-                new MemberReport(reported.atMs(), reported.podUid(), reported.apiVersion(), reported.version(), reported.clusterId(),
-                        reported.role(), 0, 0, 0, reported.committed(), reported.bootstrapped(), false, null, reported.supportedLevel(),
+        reports.put(
+                other,
+                new MemberReport(
+                        reported.atMs(),
+                        reported.podUid(),
+                        reported.apiVersion(),
+                        reported.version(),
+                        reported.clusterId(),
+                        reported.role(),
+                        0,
+                        0,
+                        0,
+                        reported.committed(),
+                        reported.bootstrapped(),
+                        false,
+                        null,
+                        reported.supportedLevel(),
                         reported.settings()));
-        var loading = new ObservedState(observed.nowMs(), observed.names(), observed.owner(), observed.spec(), observed.bootstrappedClusterId(),
-                observed.rebootstrapToken(), observed.pvcs(), observed.pods(), reports, observed.objects());
+        var loading = new ObservedState(
+                observed.nowMs(),
+                observed.names(),
+                observed.owner(),
+                observed.spec(),
+                observed.bootstrappedClusterId(),
+                observed.rebootstrapToken(),
+                observed.pvcs(),
+                observed.pods(),
+                reports,
+                observed.objects());
         assertThat(Diagnosis.isCutOff(loading, other)).isFalse();
     }
 
@@ -301,7 +348,10 @@ class LostMemberRulesTest {
                 .isEqualTo(Problem.Reason.UnknownAdminApi);
         cluster.newer.remove(2);
         run();
-        assertThat(cluster.voters).as("other members are removed instead").hasSize(3).contains(3);
+        assertThat(cluster.voters)
+                .as("other members are removed instead")
+                .hasSize(3)
+                .contains(3);
         cluster.newer.clear();
         run();
         assertThat(cluster.images()).containsExactly("i:2");
@@ -329,9 +379,26 @@ class LostMemberRulesTest {
     }
 
     private static ObservedPod foreign(ObservedPod pod) {
-        return new ObservedPod(pod.id(), pod.name(), pod.uid(), pod.ip(), pod.node(), false, false, false, true, true,
+        return new ObservedPod(
+                pod.id(),
+                pod.name(),
+                pod.uid(),
+                pod.ip(),
+                pod.node(),
+                false,
+                false,
+                false,
+                true,
+                true,
                 null,
-                null, null, null, 0, false, null, null, null);
+                null,
+                null,
+                null,
+                0,
+                false,
+                null,
+                null,
+                null);
     }
 
     @Test
@@ -352,7 +419,10 @@ class LostMemberRulesTest {
         run();
         cluster.spec = Specs.spec(3, ClusterModel.BAD);
         run();
-        int lost = cluster.serving().stream().filter(id -> id != cluster.leader).findFirst().orElseThrow();
+        int lost = cluster.serving().stream()
+                .filter(id -> id != cluster.leader)
+                .findFirst()
+                .orElseThrow();
         cluster.unschedulable.add(lost);
         cluster.podDeleted(lost);
         assertThat(stepsWithin(30)).noneMatch(Step.RestartBroken.class::isInstance);
@@ -373,7 +443,8 @@ class LostMemberRulesTest {
         cluster.pvcDeleted(cluster.observe().memberPvcs().iterator().next().id());
         cluster.voters.clear();
         ObservedState observed = cluster.observe();
-        assertThat(IdentityResolver.of(observed).orElseThrow().initialMembers()).hasSize(1)
+        assertThat(IdentityResolver.of(observed).orElseThrow().initialMembers())
+                .hasSize(1)
                 .doesNotContainAnyElementsOf(observed.pvcs().keySet());
     }
 

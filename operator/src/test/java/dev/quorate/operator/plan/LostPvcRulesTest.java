@@ -100,8 +100,10 @@ class LostPvcRulesTest {
     }
 
     private Set<String> admissions() {
-        return cluster.pods.values().stream().map(member -> "ConfigMap/" + DesiredState.admission(member.pod))
-                .filter(cluster.objects::containsKey).collect(Collectors.toSet());
+        return cluster.pods.values().stream()
+                .map(member -> "ConfigMap/" + DesiredState.admission(member.pod))
+                .filter(cluster.objects::containsKey)
+                .collect(Collectors.toSet());
     }
 
     /** If a new bootstrap is authorized later, no Pod created for the old cluster may start. */

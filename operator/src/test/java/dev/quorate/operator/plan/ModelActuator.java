@@ -1,14 +1,14 @@
 package dev.quorate.operator.plan;
 
-import dev.quorate.operator.plan.state.VoterBudget;
+import dev.quorate.operator.desired.ClusterIdentity;
 import dev.quorate.operator.desired.Credentials;
 import dev.quorate.operator.desired.DesiredState;
-import dev.quorate.operator.desired.ClusterIdentity;
 import dev.quorate.operator.desired.Labels;
 import dev.quorate.operator.desired.Owner;
 import dev.quorate.operator.desired.PodInputs;
 import dev.quorate.operator.desired.ServerSettings;
 import dev.quorate.operator.plan.state.ObservedPvc.NodeState;
+import dev.quorate.operator.plan.state.VoterBudget;
 import dev.quorate.operator.plan.step.Step;
 import dev.quorate.operator.plan.step.Step.ChangeMembers;
 import dev.quorate.operator.plan.step.Step.Contact;
@@ -46,7 +46,7 @@ final class ModelActuator {
     /** Like {@link #rounds}, but the API server rejects the steps of the given rules. */
     List<Step> roundsWithout(String... refused) {
         var steps = new ArrayList<Step>();
-        for (int quiet = 0; quiet < QUIET;) {
+        for (int quiet = 0; quiet < QUIET; ) {
             ClusterModel.check(steps.size() < MAX_ROUNDS, "The planner does not converge: " + steps);
             cluster.settle();
             Step step = Planner.plan(cluster.observe(), Set.of(refused)).step();
@@ -81,8 +81,9 @@ final class ModelActuator {
                 }
             }
             case Step.CreateCredentials credentials -> {
-                cluster.credentials = new SecretBuilder(Credentials.secret(ClusterModel.NAMES, cluster.owner, "k", "t")).withData(
-                        Map.of(Credentials.PEER_KEY, "", Credentials.ADMIN_TOKEN, "")).build();
+                cluster.credentials = new SecretBuilder(Credentials.secret(ClusterModel.NAMES, cluster.owner, "k", "t"))
+                        .withData(Map.of(Credentials.PEER_KEY, "", Credentials.ADMIN_TOKEN, ""))
+                        .build();
                 put(cluster.credentials);
             }
             case Step.CreateObject create -> put(create.object());
@@ -100,20 +101,22 @@ final class ModelActuator {
                 }
             }
             case Step.RecordNodes note -> note.notes().forEach(this::note);
-            case Step.RecordInputs note -> note.notes()
-                    .forEach(each -> note(each.pvc(), each.inputs(), decidedFor));
+            case Step.RecordInputs note -> note.notes().forEach(each -> note(each.pvc(), each.inputs(), decidedFor));
             case Step.SetPvcOwners own -> own.pvcs().forEach(this::own);
             case Step.LabelPods label -> label(label);
             case Step.AddLearners add -> {
-                if (sameEnsemble && cluster.pvcs.values().stream()
-                        .allMatch(pvc -> pvc.removed || pvc.identity.equals(add.identity()))) {
+                if (sameEnsemble
+                        && cluster.pvcs.values().stream()
+                                .allMatch(pvc -> pvc.removed || pvc.identity.equals(add.identity()))) {
                     add.pvcs().forEach(pvc -> add(pvc, add.identity()));
                 }
             }
             case Step.ChangeMembers change -> change(change);
             case Step.RecoverQuorum recover -> recover(recover);
-            case Step.ChangeSettings change -> change.members().stream().filter(to -> has(to.id(), to.podUid()))
-                    .forEach(to -> Objects.requireNonNull(cluster.pods.get(to.id())).settings = change.settings());
+            case Step.ChangeSettings change ->
+                change.members().stream()
+                        .filter(to -> has(to.id(), to.podUid()))
+                        .forEach(to -> Objects.requireNonNull(cluster.pods.get(to.id())).settings = change.settings());
             case Step.HandOverLeader handOver -> handOver(handOver);
             case Step.EvictMember evict -> {
                 if (has(evict.id(), evict.uid())) {
@@ -121,14 +124,17 @@ final class ModelActuator {
                 }
             }
             case Step.RestartBroken restart -> {
-                if (has(restart.id(), restart.uid()) && !cluster.isReady(restart.id())
+                if (has(restart.id(), restart.uid())
+                        && !cluster.isReady(restart.id())
                         && (restart.newcomer() || !cluster.inSync(restart.id()))) {
                     cluster.deletePod(restart.id());
                 }
             }
             case Step.RestartUnready restart -> {
-                if (has(restart.id(), restart.uid()) && !cluster.isReady(restart.id()) && restart.others().stream()
-                        .allMatch(other -> has(other.id(), other.podUid()) && cluster.inSync(other.id()))) {
+                if (has(restart.id(), restart.uid())
+                        && !cluster.isReady(restart.id())
+                        && restart.others().stream()
+                                .allMatch(other -> has(other.id(), other.podUid()) && cluster.inSync(other.id()))) {
                     cluster.deletePod(restart.id());
                 }
             }
@@ -152,8 +158,7 @@ final class ModelActuator {
                 }
             }
             case Step.Wait wait -> ClusterModel.check(!wait.until().message().isBlank(), "A Wait step has no message");
-            case Step.Done done -> {
-            }
+            case Step.Done done -> {}
         }
         var lost = new TreeSet<>(before);
         lost.removeAll(cluster.serving());
@@ -161,11 +166,12 @@ final class ModelActuator {
         int most = restarts ? 1 : 0;
         boolean left = step instanceof ChangeMembers;
         boolean alone = restarts && cluster.voters.size() == 1;
-        ClusterModel.check(left || alone || lost.size() <= most,
+        ClusterModel.check(
+                left || alone || lost.size() <= most,
                 step + " stopped too many members: " + before + " became " + cluster.serving());
         ClusterModel.check(!quorum || cluster.quorumRuns() || alone, step + " cost the quorum");
-        ClusterModel.check(cluster.voters.isEmpty() || cluster.voters.size() % 2 == 1,
-                "Even number of voters: " + cluster.voters);
+        ClusterModel.check(
+                cluster.voters.isEmpty() || cluster.voters.size() % 2 == 1, "Even number of voters: " + cluster.voters);
     }
 
     private boolean has(int id, String podUid) {
@@ -174,14 +180,16 @@ final class ModelActuator {
     }
 
     private boolean isLeader(Contact contact) {
-        return cluster.leader == contact.id() && cluster.inSync(cluster.leader) && has(cluster.leader, contact.podUid());
+        return cluster.leader == contact.id()
+                && cluster.inSync(cluster.leader)
+                && has(cluster.leader, contact.podUid());
     }
 
     /** Applies the members' own checks: the version must match, and new voters must be in sync. */
     private void change(ChangeMembers step) {
         boolean kept = step.pvcs().stream()
-                .allMatch(name -> cluster.findPvc(name) != null && !cluster.pvc(name).removed
-                        && !cluster.pvc(name).terminating);
+                .allMatch(name ->
+                        cluster.findPvc(name) != null && !cluster.pvc(name).removed && !cluster.pvc(name).terminating);
         if (!isLeader(step.leader()) || cluster.configVersion != step.fromVersion() || !kept) {
             return;
         }
@@ -198,14 +206,17 @@ final class ModelActuator {
         }
         step.remove().forEach(nextVoters::remove);
         step.remove().forEach(nextObservers::remove);
-        ClusterModel.check(nextVoters.contains(cluster.leader) || cluster.voters.size() == 1,
+        ClusterModel.check(
+                nextVoters.contains(cluster.leader) || cluster.voters.size() == 1,
                 "The leader is removed without a hand-over");
         if (cluster.upOf(nextVoters) > nextVoters.size() / 2) {
             cluster.voters.clear();
             cluster.voters.addAll(nextVoters);
             cluster.observers.clear();
             cluster.observers.addAll(nextObservers);
-            cluster.highestId = Math.max(cluster.highestId, cluster.members().stream().max(Integer::compare).orElse(0));
+            cluster.highestId = Math.max(
+                    cluster.highestId,
+                    cluster.members().stream().max(Integer::compare).orElse(0));
             cluster.configVersion++;
         }
     }
@@ -220,8 +231,11 @@ final class ModelActuator {
         int chosen = step.member().id();
         var left = new TreeSet<>(cluster.members());
         left.removeAll(step.lost());
-        if (cluster.quorumRuns() || !cluster.isMember(chosen) || !has(chosen, step.member().podUid())
-                || step.lost().stream().anyMatch(cluster::runs) || !left.stream().allMatch(cluster::runs)
+        if (cluster.quorumRuns()
+                || !cluster.isMember(chosen)
+                || !has(chosen, step.member().podUid())
+                || step.lost().stream().anyMatch(cluster::runs)
+                || !left.stream().allMatch(cluster::runs)
                 || left.stream().anyMatch(id -> logged(id) > logged(chosen))) {
             return;
         }
@@ -239,7 +253,9 @@ final class ModelActuator {
 
     private void handOver(Step.HandOverLeader step) {
         if (isLeader(step.leader())) {
-            cluster.leader = cluster.voters.stream().filter(id -> id != cluster.leader && cluster.inSync(id)).findFirst()
+            cluster.leader = cluster.voters.stream()
+                    .filter(id -> id != cluster.leader && cluster.inSync(id))
+                    .findFirst()
                     .orElse(cluster.leader);
         }
     }
@@ -254,7 +270,10 @@ final class ModelActuator {
 
     private void deletePvc(Step.DeletePvc step) {
         ModelPvc pvc = cluster.pvcs.get(step.id());
-        if (isLeader(step.leader()) && pvc != null && pvc.uid.equals(step.uid()) && pvc.removed
+        if (isLeader(step.leader())
+                && pvc != null
+                && pvc.uid.equals(step.uid())
+                && pvc.removed
                 && !cluster.isMember(step.id())) {
             ClusterModel.check(!cluster.runs(step.id()), "The PVC of a running member is deleted");
             ClusterModel.check(pvc.toDelete, "A retained PVC is deleted");
@@ -265,7 +284,8 @@ final class ModelActuator {
     private void add(PersistentVolumeClaim wanted, ClusterIdentity identity) {
         cluster.pvcs.computeIfAbsent(id(wanted), free -> {
             var pvc = new ModelPvc(cluster.uid(), identity, false);
-            pvc.size = Objects.toString(wanted.getSpec().getResources().getRequests().get("storage"));
+            pvc.size = Objects.toString(
+                    wanted.getSpec().getResources().getRequests().get("storage"));
             pvc.className = wanted.getSpec().getStorageClassName();
             pvc.bootstrapMark = wanted.getMetadata().getAnnotations().get(Labels.FOUNDED);
             return pvc;
@@ -274,7 +294,9 @@ final class ModelActuator {
 
     private void grow(Step.ExpandPvc step) {
         ModelPvc pvc = cluster.findPvc(step.pvc());
-        if (pvc != null && pvc.uid.equals(step.uid()) && !ClusterModel.FIXED.equals(pvc.className)
+        if (pvc != null
+                && pvc.uid.equals(step.uid())
+                && !ClusterModel.FIXED.equals(pvc.className)
                 && pvc.size.compareTo(step.size()) < 0) {
             pvc.size = step.size();
         }
@@ -286,24 +308,28 @@ final class ModelActuator {
 
     private void bootstrap(Step.Bootstrap step) {
         String clusterId = step.identity().clusterId();
-        boolean old = clusterId.equals(cluster.bootstrapped) || cluster.pvcs.values().stream().anyMatch(
-                pvc -> (!pvc.removed && !pvc.identity.equals(step.identity()))
-                        || clusterId.equals(pvc.bootstrapMark));
+        boolean old = clusterId.equals(cluster.bootstrapped)
+                || cluster.pvcs.values().stream()
+                        .anyMatch(pvc -> (!pvc.removed && !pvc.identity.equals(step.identity()))
+                                || clusterId.equals(pvc.bootstrapMark));
         if (!old) {
             step.missing().forEach(missing -> add(missing, step.identity()));
         }
     }
 
     private void start(Step.StartMembers.Start start) {
-        int id = Integer.parseInt(start.pod().getMetadata().getLabels()
-                .get(Labels.MEMBER_ID));
+        int id = Integer.parseInt(start.pod().getMetadata().getLabels().get(Labels.MEMBER_ID));
         ModelPvc pvc = cluster.pvcs.get(id);
-        if (pvc != null && pvc.uid.equals(start.pvcUid()) && Objects.equals(pvc.node, start.pvcNode())
+        if (pvc != null
+                && pvc.uid.equals(start.pvcUid())
+                && Objects.equals(pvc.node, start.pvcNode())
                 && (pvc.node == null || cluster.nodeState(pvc.node) == NodeState.READY)
                 && !cluster.pods.containsKey(id)) {
             ClusterModel.check(pvc.processNode == null, "Member " + id + " is started while its old process runs");
             if (!pvc.removed) {
-                var member = new ClusterModel.Member(cluster.uid(), DesiredState.withStartGate(start.pod(), cluster.uid()),
+                var member = new ClusterModel.Member(
+                        cluster.uid(),
+                        DesiredState.withStartGate(start.pod(), cluster.uid()),
                         ServerSettings.live(cluster.spec));
                 member.unreadySinceMs = cluster.nowMs;
                 cluster.pods.put(id, member);
@@ -323,7 +349,9 @@ final class ModelActuator {
 
     private void lower(Step.LowerBudget step) {
         int counted = VoterBudget.voters(step.budget()).orElseThrow();
-        if (isLeader(step.leader()) && cluster.voters.size() <= counted && labeledVoters().size() <= counted) {
+        if (isLeader(step.leader())
+                && cluster.voters.size() <= counted
+                && labeledVoters().size() <= counted) {
             put(step.budget());
         }
     }
@@ -341,8 +369,9 @@ final class ModelActuator {
 
     private void delete(Step.DeleteObject step) {
         if (step.kind().equals("Pod")) {
-            cluster.pods.values().removeIf(
-                    member -> member.uid.equals(step.uid()) && (member.terminal || !member.started));
+            cluster.pods
+                    .values()
+                    .removeIf(member -> member.uid.equals(step.uid()) && (member.terminal || !member.started));
         } else {
             cluster.objects.remove(step.kind() + "/" + step.name());
         }
@@ -351,7 +380,8 @@ final class ModelActuator {
     private void mark(Step.MarkBootstrapped mark) {
         ClusterModel.check(cluster.isBootstrapped(), "Marked as bootstrapped before bootstrap");
         if (mark.ensemble()) {
-            cluster.pods.values()
+            cluster.pods
+                    .values()
                     .forEach(member -> member.pod.getMetadata().getAnnotations().put(Labels.FOUNDED, "true"));
             cluster.bootstrapped = mark.clusterId();
         }
@@ -377,7 +407,10 @@ final class ModelActuator {
         pvc.node = note.node();
         pvc.version++;
         if (note.waiting() != null && !pvc.terminating) {
-            put(DesiredState.admission(ClusterModel.NAMES, note.waiting().admission(), note.waiting().pod(),
+            put(DesiredState.admission(
+                    ClusterModel.NAMES,
+                    note.waiting().admission(),
+                    note.waiting().pod(),
                     note.waiting().podUid()));
         }
     }
@@ -393,25 +426,32 @@ final class ModelActuator {
         Set<String> voters = labeledVoters();
         boolean more = voters.addAll(step.voters());
         Step.Contact leader = step.leader();
-        if (leader != null && !step.formerVoters().isEmpty() && (!isLeader(leader)
-                || cluster.voters.stream().anyMatch(id -> step.formerVoters().contains("zk-" + id)))) {
+        if (leader != null
+                && !step.formerVoters().isEmpty()
+                && (!isLeader(leader)
+                        || cluster.voters.stream()
+                                .anyMatch(id -> step.formerVoters().contains("zk-" + id)))) {
             return;
         }
         if (!more
-                || VoterBudget.voters(cluster.objects.get("PodDisruptionBudget/zk-members")).orElse(0) >= voters.size()) {
+                || VoterBudget.voters(cluster.objects.get("PodDisruptionBudget/zk-members"))
+                                .orElse(0)
+                        >= voters.size()) {
             step.labelsByPod().forEach(this::label);
         }
     }
 
     private Set<String> labeledVoters() {
         var voters = new TreeSet<String>();
-        cluster.pods.values().stream().filter(pod -> !pod.terminating && "true".equals(pod.voterLabel))
+        cluster.pods.values().stream()
+                .filter(pod -> !pod.terminating && "true".equals(pod.voterLabel))
                 .forEach(pod -> voters.add(pod.pod.getMetadata().getName()));
         return voters;
     }
 
     private void label(String pod, Map<String, @Nullable String> labels) {
-        cluster.pods.values().stream().filter(member -> member.pod.getMetadata().getName().equals(pod))
+        cluster.pods.values().stream()
+                .filter(member -> member.pod.getMetadata().getName().equals(pod))
                 .forEach(member -> {
                     if (labels.containsKey(Labels.VOTER)) {
                         member.voterLabel = labels.get(Labels.VOTER);

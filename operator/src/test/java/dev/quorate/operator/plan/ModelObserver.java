@@ -8,11 +8,11 @@ import dev.quorate.operator.plan.state.MemberReport;
 import dev.quorate.operator.plan.state.MemberReport.Committed;
 import dev.quorate.operator.plan.state.MemberReport.Role;
 import dev.quorate.operator.plan.state.Membership;
-import dev.quorate.operator.plan.state.ObservedState;
 import dev.quorate.operator.plan.state.ObservedPod;
 import dev.quorate.operator.plan.state.ObservedPvc;
-import dev.quorate.operator.plan.state.ObservedPvc.PvcOwner;
 import dev.quorate.operator.plan.state.ObservedPvc.NodeState;
+import dev.quorate.operator.plan.state.ObservedPvc.PvcOwner;
+import dev.quorate.operator.plan.state.ObservedState;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -38,12 +38,26 @@ final class ModelObserver {
 
     ObservedState take() {
         var pvcs = new TreeMap<Integer, ObservedPvc>();
-        cluster.pvcs.forEach((id, pvc) -> pvcs.put(id, new ObservedPvc(id, ClusterModel.NAMES.pvc(id), pvc.uid,
-                Integer.toString(pvc.version), pvc.identity, pvc.bootstrapMark, pvc.removed, pvc.toDelete,
-                pvc.terminating,
-                pvc.owned ? PvcOwner.THIS_ENSEMBLE : PvcOwner.NONE, pvc.node,
-                cluster.nodeState(pvc.node), pvc.size, pvc.capacity, pvc.className,
-                PodInputs.parse(cluster.inputs.get(cluster.owner.uid() + pvc.uid)).orElse(null))));
+        cluster.pvcs.forEach((id, pvc) -> pvcs.put(
+                id,
+                new ObservedPvc(
+                        id,
+                        ClusterModel.NAMES.pvc(id),
+                        pvc.uid,
+                        Integer.toString(pvc.version),
+                        pvc.identity,
+                        pvc.bootstrapMark,
+                        pvc.removed,
+                        pvc.toDelete,
+                        pvc.terminating,
+                        pvc.owned ? PvcOwner.THIS_ENSEMBLE : PvcOwner.NONE,
+                        pvc.node,
+                        cluster.nodeState(pvc.node),
+                        pvc.size,
+                        pvc.capacity,
+                        pvc.className,
+                        PodInputs.parse(cluster.inputs.get(cluster.owner.uid() + pvc.uid))
+                                .orElse(null))));
         var pods = new TreeMap<Integer, ObservedPod>();
         var reports = new TreeMap<Integer, MemberReport>();
         cluster.pods.forEach((id, member) -> {
@@ -52,27 +66,53 @@ final class ModelObserver {
                 reports.put(id, report(id, member));
             }
         });
-        var observed = new ObservedState(cluster.nowMs, ClusterModel.NAMES, cluster.owner, cluster.spec, cluster.bootstrapped, null, pvcs, pods,
-                reports, List.copyOf(cluster.objects.values()));
-        return observed.with(
-                new ObservedState.PlanningInputs(Instant.EPOCH.plusMillis(cluster.nowMs), cluster.replace, steadyMs(observed),
-                        cutOffMs(observed), cluster.zones));
+        var observed = new ObservedState(
+                cluster.nowMs,
+                ClusterModel.NAMES,
+                cluster.owner,
+                cluster.spec,
+                cluster.bootstrapped,
+                null,
+                pvcs,
+                pods,
+                reports,
+                List.copyOf(cluster.objects.values()));
+        return observed.with(new ObservedState.PlanningInputs(
+                Instant.EPOCH.plusMillis(cluster.nowMs),
+                cluster.replace,
+                steadyMs(observed),
+                cutOffMs(observed),
+                cluster.zones));
     }
 
     private ObservedPod pod(int id, ClusterModel.Member member) {
         ModelPvc pvc = cluster.pvcs.get(id);
         boolean hasProcess = pvc != null && pvc.processNode != null;
         boolean ready = cluster.isReady(id);
-        return new ObservedPod(id, ClusterModel.NAMES.pod(id), member.uid, member.started ? "127.0.0.1" : null, member.node,
-                cluster.owner.controls(member.pod.getMetadata()), member.terminal,
-                (member.terminal || member.terminating) && !hasProcess, member.terminating, ready,
+        return new ObservedPod(
+                id,
+                ClusterModel.NAMES.pod(id),
+                member.uid,
+                member.started ? "127.0.0.1" : null,
+                member.node,
+                cluster.owner.controls(member.pod.getMetadata()),
+                member.terminal,
+                (member.terminal || member.terminating) && !hasProcess,
+                member.terminating,
+                ready,
                 member.pod.getMetadata().getAnnotations().get(Labels.INPUT_HASH),
-                member.pod.getSpec().getVolumes().get(1).getConfigMap().getName(), member.voterLabel,
-                null, ready ? 0 : cluster.nowMs - member.unreadySinceMs, cluster.isBad(member),
+                member.pod.getSpec().getVolumes().get(1).getConfigMap().getName(),
+                member.voterLabel,
+                null,
+                ready ? 0 : cluster.nowMs - member.unreadySinceMs,
+                cluster.isBad(member),
                 cluster.isTooOld(ClusterModel.image(member)) ? BUILD_TOO_OLD : null,
                 trouble(id, member, pvc),
-                PodInputs.parse(member.pod.getMetadata().getAnnotations().get(Labels.INPUTS)).orElse(null),
-                DesiredState.pvcUid(member.pod), DesiredState.admission(member.pod), member.started);
+                PodInputs.parse(member.pod.getMetadata().getAnnotations().get(Labels.INPUTS))
+                        .orElse(null),
+                DesiredState.pvcUid(member.pod),
+                DesiredState.admission(member.pod),
+                member.started);
     }
 
     private @Nullable String trouble(int id, ClusterModel.Member member, @Nullable ModelPvc pvc) {
@@ -82,8 +122,7 @@ final class ModelObserver {
         if (member.node == null && cluster.unschedulable.contains(id)) {
             return "cannot be scheduled: insufficient capacity";
         }
-        if (member.node == null && pvc != null && pvc.home != null
-                && cluster.nodeState(pvc.home) != NodeState.READY) {
+        if (member.node == null && pvc != null && pvc.home != null && cluster.nodeState(pvc.home) != NodeState.READY) {
             return "cannot be scheduled: its volume is on an unavailable node";
         }
         return pvc == null ? "cannot be scheduled: its PVC does not exist" : null;
@@ -91,7 +130,8 @@ final class ModelObserver {
 
     private SortedMap<Integer, Long> steadyMs(ObservedState observed) {
         var steadyMs = new TreeMap<Integer, Long>();
-        List<Integer> running = IdentityResolver.of(observed).map(identity -> Membership.of(observed, identity).running())
+        List<Integer> running = IdentityResolver.of(observed)
+                .map(identity -> Membership.of(observed, identity).running())
                 .orElse(List.of());
         for (int id : running) {
             String uid = Diagnosis.serves(observed, id) ? Objects.requireNonNull(cluster.pods.get(id)).uid : null;
@@ -107,7 +147,8 @@ final class ModelObserver {
 
     private SortedMap<Integer, Long> cutOffMs(ObservedState observed) {
         cutOffSinceMs.keySet().removeIf(id -> !Diagnosis.isCutOff(observed, id));
-        observed.pods().keySet().stream().filter(id -> Diagnosis.isCutOff(observed, id))
+        observed.pods().keySet().stream()
+                .filter(id -> Diagnosis.isCutOff(observed, id))
                 .forEach(id -> cutOffSinceMs.putIfAbsent(id, cluster.nowMs));
         var cutOffMs = new TreeMap<>(cutOffSinceMs);
         cutOffMs.replaceAll((id, sinceMs) -> cluster.nowMs - sinceMs);
@@ -121,15 +162,35 @@ final class ModelObserver {
                 ? Role.LOOKING
                 : id == cluster.leader ? Role.LEADER : cluster.voters.contains(id) ? Role.FOLLOWER : Role.OBSERVER;
         Committed committed = cluster.isMember(id) && pvc.diskOf != null
-                ? new Committed(cluster.configVersion, cluster.level, cluster.highestId, List.copyOf(cluster.voters),
-                        List.copyOf(cluster.observers), false, List.of())
+                ? new Committed(
+                        cluster.configVersion,
+                        cluster.level,
+                        cluster.highestId,
+                        List.copyOf(cluster.voters),
+                        List.copyOf(cluster.observers),
+                        false,
+                        List.of())
                 : Committed.NONE;
         String exclusion = pvc.diskOf == null && !cluster.voters.isEmpty() ? "its disk is empty" : null;
-        return new MemberReport(cluster.nowMs, member.uid, cluster.newer.contains(id) ? "v2" : "v1", "0.1.0",
-                pvc.identity.clusterId(), role,
-                inSync ? cluster.leader : 0, 1, pvc.logged, committed, pvc.diskOf != null, inSync, exclusion,
-                ClusterModel.supportedLevel(ClusterModel.image(member)), member.settings, null,
-                new MemberReport.Disk(cluster.full.contains(id), cluster.full.size() > cluster.voters.size() / 2), false,
+        return new MemberReport(
+                cluster.nowMs,
+                member.uid,
+                cluster.newer.contains(id) ? "v2" : "v1",
+                "0.1.0",
+                pvc.identity.clusterId(),
+                role,
+                inSync ? cluster.leader : 0,
+                1,
+                pvc.logged,
+                committed,
+                pvc.diskOf != null,
+                inSync,
+                exclusion,
+                ClusterModel.supportedLevel(ClusterModel.image(member)),
+                member.settings,
+                null,
+                new MemberReport.Disk(cluster.full.contains(id), cluster.full.size() > cluster.voters.size() / 2),
+                false,
                 cluster.treeFull);
     }
 }

@@ -7,26 +7,34 @@ import org.jspecify.annotations.Nullable;
 final class ModelPvc {
     final String uid;
     final ClusterIdentity identity;
+
     @Nullable
     String bootstrapMark;
+
     boolean owned;
     boolean removed;
     boolean toDelete;
     boolean terminating;
+
     @Nullable
     String node;
+
     int version;
     /** The node to which the volume is bound. */
     @Nullable
     String home;
+
     String size = "1Gi";
+
     @Nullable
     String capacity = "1Gi";
+
     @Nullable
     String className;
     /** The node on which a server process really runs on this volume, whatever the API server reports. */
     @Nullable
     String processNode;
+
     @Nullable
     String diskOf;
     /** The last logged zxid. */

@@ -45,7 +45,9 @@ class NewcomerRulesTest {
         cluster.unschedulable.remove(4);
         cluster.spec = Specs.spec(5, "i:3");
         run();
-        assertThat(cluster.images()).as("one of them is ready and waits for the other").containsExactly("i:3");
+        assertThat(cluster.images())
+                .as("one of them is ready and waits for the other")
+                .containsExactly("i:3");
         cluster.unschedulable.clear();
         run();
         assertThat(cluster.serving()).hasSize(5);
@@ -69,11 +71,13 @@ class NewcomerRulesTest {
     void rejectedNewMembersDoNotBlockRollingUpdate() {
         run();
         cluster.spec = Specs.spec(5, "i:2");
-        assertThat(Planner.plan(cluster.observe(), Set.of("add-learners")).rule()).isEqualTo("restart-next");
+        assertThat(Planner.plan(cluster.observe(), Set.of("add-learners")).rule())
+                .isEqualTo("restart-next");
         while (!Planner.plan(cluster.observe()).rule().equals("start-members")) {
             new ModelActuator(cluster).round();
         }
-        assertThat(Planner.plan(cluster.observe(), Set.of("start-members")).rule()).isEqualTo("restart-next");
+        assertThat(Planner.plan(cluster.observe(), Set.of("start-members")).rule())
+                .isEqualTo("restart-next");
     }
 
     @Test
@@ -87,7 +91,10 @@ class NewcomerRulesTest {
     }
 
     private List<Reason> problems() {
-        return Diagnosis.of(cluster.observe()).stream().map(Problem::reason).distinct().toList();
+        return Diagnosis.of(cluster.observe()).stream()
+                .map(Problem::reason)
+                .distinct()
+                .toList();
     }
 
     /** Reconciles until the planner is idle. */

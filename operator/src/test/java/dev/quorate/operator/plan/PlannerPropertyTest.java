@@ -39,6 +39,7 @@ class PlannerPropertyTest {
     private static final int SEEDS = FULL ? 1_250 : 70;
     /** Permanent quorum loss is rare. One of the first seeds from here on produces it. */
     private static final int FIRST_SEED = 200;
+
     private static final int MIN_OBSERVATIONS = FULL ? 100_000 : 5_000;
     private static final int ROUNDS = 60;
     private static final int MAX_LAG = 31;
@@ -47,8 +48,8 @@ class PlannerPropertyTest {
     private static final int HEAL_SECONDS = 3;
 
     /** A window that opens at noon. No run lasts that long. */
-    private static final MaintenanceSpec CLOSED = new MaintenanceSpec("UTC",
-            List.of(new MaintenanceWindow(null, "12:00", 1)));
+    private static final MaintenanceSpec CLOSED =
+            new MaintenanceSpec("UTC", List.of(new MaintenanceWindow(null, "12:00", 1)));
 
     /** The reasons reported for an unschedulable Pod. */
     private static final Set<Reason> UNSCHEDULABLE = Set.of(Reason.PodTrouble, Reason.FoundersMissing);
@@ -58,7 +59,8 @@ class PlannerPropertyTest {
 
     @Test
     void stepsAreSafeAndConverge() {
-        LongStream.range(FIRST_SEED, FIRST_SEED + SEEDS).parallel()
+        LongStream.range(FIRST_SEED, FIRST_SEED + SEEDS)
+                .parallel()
                 .forEach(seed -> replayable(seed, () -> play(new Random(seed))));
         assertThat(observations.sum()).isGreaterThan(MIN_OBSERVATIONS);
         assertThat(recoveries.sum()).as("recoveries from permanent quorum loss").isPositive();
@@ -80,7 +82,10 @@ class PlannerPropertyTest {
             observedStates.addFirst(cluster.observe());
             ObservedState observed = random.nextInt(4) > 0
                     ? observedStates.getFirst()
-                    : observedStates.stream().skip(lag(random, observedStates.size())).findFirst().orElseThrow();
+                    : observedStates.stream()
+                            .skip(lag(random, observedStates.size()))
+                            .findFirst()
+                            .orElseThrow();
             new ModelActuator(cluster).perform(planWithRefusals(observed, random), observed.owner());
         }
         converge(cluster, random);
@@ -98,7 +103,8 @@ class PlannerPropertyTest {
     private Step planWithRefusals(ObservedState observed, Random random) {
         var refused = new TreeSet<String>();
         Decision decision = Planner.plan(observed);
-        while (random.nextInt(5) == 0 && !(decision.step() instanceof Step.ChangeMembers)
+        while (random.nextInt(5) == 0
+                && !(decision.step() instanceof Step.ChangeMembers)
                 && refused.add(decision.rule())) {
             decision = Planner.plan(observed, refused);
         }
@@ -113,23 +119,33 @@ class PlannerPropertyTest {
     private Step checked(ObservedState observed, Set<String> refused, Decision decision) {
         observations.increment();
         assertThat(Planner.plan(observed, refused)).isEqualTo(decision);
-        assertThat(decision.step().summary()).as("readable summary").isNotBlank().doesNotContain("AnyType(");
+        assertThat(decision.step().summary())
+                .as("readable summary")
+                .isNotBlank()
+                .doesNotContain("AnyType(");
         if (decision.step() instanceof Step.EvictMember evict) {
             assertThat(observed.pvcs().get(evict.id())).matches(pvc -> !pvc.terminating(), "keeps its volume");
         }
         if (decision.step() instanceof Step.DeleteObject delete && delete.kind().equals("Pod")) {
-            assertThat(observed.pods().values()).filteredOn(pod -> pod.uid().equals(delete.uid())).singleElement()
+            assertThat(observed.pods().values())
+                    .filteredOn(pod -> pod.uid().equals(delete.uid()))
+                    .singleElement()
                     .matches(pod -> pod.terminal() || !pod.started(), "does not run");
         }
         if (decision.step() instanceof Step.ChangeMembers change) {
-            assertThat(change.add()).as("in sync before they vote").allMatch(line -> line.contains(":observer")
-                    || Diagnosis.isInSync(observed, ModelActuator.memberId(line)));
+            assertThat(change.add())
+                    .as("in sync before they vote")
+                    .allMatch(line ->
+                            line.contains(":observer") || Diagnosis.isInSync(observed, ModelActuator.memberId(line)));
         }
         if (!MaintenanceWindows.isOpen(observed)) {
-            assertThat(decision.step()).isNotInstanceOf(Step.EvictMember.class)
-                    .matches(step -> !(step instanceof Step.ExpandPvc grow) || observed.pvcs().values().stream()
-                            .noneMatch(pvc -> pvc.name().equals(grow.pvc())
-                                    && Diagnosis.serves(observed, pvc.id())),
+            assertThat(decision.step())
+                    .isNotInstanceOf(Step.EvictMember.class)
+                    .matches(
+                            step -> !(step instanceof Step.ExpandPvc grow)
+                                    || observed.pvcs().values().stream()
+                                            .noneMatch(pvc -> pvc.name().equals(grow.pvc())
+                                                    && Diagnosis.serves(observed, pvc.id())),
                             "disrupts no serving member");
         }
         return decision.step();
@@ -155,9 +171,11 @@ class PlannerPropertyTest {
             case 13 -> cluster.drain();
             case 14 -> cluster.replace.add(id);
             case 15 -> cluster.spec = Specs.with(cluster.spec, storage(cluster.spec, random));
-            case 16 -> cluster.spec = Specs.with(cluster.spec, random.nextInt(4), heal(random),
-                    random.nextInt(4) == 0 ? CLOSED : null);
-            case 18 -> cluster.spec = Specs.with(cluster.spec, random.nextBoolean() ? Map.of() : Map.of("no", "setting"));
+            case 16 ->
+                cluster.spec = Specs.with(
+                        cluster.spec, random.nextInt(4), heal(random), random.nextInt(4) == 0 ? CLOSED : null);
+            case 18 ->
+                cluster.spec = Specs.with(cluster.spec, random.nextBoolean() ? Map.of() : Map.of("no", "setting"));
             case 20 -> cluster.unschedulable.add(id);
             case 21 -> cluster.unschedulable.clear();
             case 19 -> cluster.spec = Specs.withImage(cluster.spec, ClusterModel.UNREADY);
@@ -169,15 +187,22 @@ class PlannerPropertyTest {
     private static EnsembleSpec spec(EnsembleSpec before, int replicas, Random random) {
         String image = random.nextInt(3) > 0
                 ? before.image()
-                : random.nextInt(5) == 0 ? ClusterModel.BAD : random.nextInt(4) == 0 ? ClusterModel.LATER : "i:" + random.nextInt(2);
-        var spec = Specs.spec(replicas, random.nextInt(4) == 0 ? 3 : 7, image, ClaimPolicy.Retain,
-                random.nextInt(10) == 0);
-        return Specs.with(Specs.with(spec, storage(before, random)), before.levelSettleSeconds(), before.heal(),
+                : random.nextInt(5) == 0
+                        ? ClusterModel.BAD
+                        : random.nextInt(4) == 0 ? ClusterModel.LATER : "i:" + random.nextInt(2);
+        var spec = Specs.spec(
+                replicas, random.nextInt(4) == 0 ? 3 : 7, image, ClaimPolicy.Retain, random.nextInt(10) == 0);
+        return Specs.with(
+                Specs.with(spec, storage(before, random)),
+                before.levelSettleSeconds(),
+                before.heal(),
                 before.maintenance());
     }
 
     private static StorageSpec storage(EnsembleSpec before, Random random) {
-        String size = random.nextInt(4) == 0 ? (random.nextInt(3) + 1) + "Gi" : before.storage().size();
+        String size = random.nextInt(4) == 0
+                ? (random.nextInt(3) + 1) + "Gi"
+                : before.storage().size();
         String className = random.nextInt(4) > 0
                 ? before.storage().className()
                 : random.nextInt(3) == 0 ? ClusterModel.FIXED : "other";
@@ -194,8 +219,10 @@ class PlannerPropertyTest {
         cluster.credentialsReturn();
         cluster.spec = Specs.with(cluster.spec, Map.of());
         if (cluster.spec.image().equals(ClusterModel.UNREADY)
-                || cluster.images().contains(ClusterModel.UNREADY) || (cluster.voters.isEmpty() && cluster.pods.values().stream()
-                        .anyMatch(pod -> ClusterModel.image(pod).equals(ClusterModel.UNREADY)))) {
+                || cluster.images().contains(ClusterModel.UNREADY)
+                || (cluster.voters.isEmpty()
+                        && cluster.pods.values().stream()
+                                .anyMatch(pod -> ClusterModel.image(pod).equals(ClusterModel.UNREADY)))) {
             cluster.spec = corrected(cluster.spec);
         }
         boolean nodeGone = random.nextInt(4) == 0;
@@ -203,7 +230,8 @@ class PlannerPropertyTest {
             cluster.nodeDeleted(random.nextInt(3));
             cluster.settle();
         }
-        boolean healable = cluster.quorumRuns() && !cluster.spec.paused()
+        boolean healable = cluster.quorumRuns()
+                && !cluster.spec.paused()
                 && cluster.spec.heal().replaceAfterSeconds() != null;
         Step last = converge(cluster);
         Optional<List<Integer>> given = RecoveryRulesTest.suggestedLostMembers(cluster.observe());
@@ -212,21 +240,29 @@ class PlannerPropertyTest {
             cluster.spec = Specs.withLostMembers(cluster.spec, given.get());
             last = converge(cluster);
             assertThat(cluster.quorumRuns() || isUnfit(cluster) || keepsUnfit(cluster) || anyPvcTerminating(cluster))
-                    .as("after " + given + " are declared lost: " + last).isTrue();
+                    .as("after " + given + " are declared lost: " + last)
+                    .isTrue();
         }
         boolean lost = nodeGone || cluster.anyPvcLost() || anyPvcTerminating(cluster);
         // A joining member on a lost node is replaced only on request. The operator also cannot tell whether the node
         // or the new spec keeps the first updated member from running.
-        boolean hangs = nodeGone && (!Membership.of(cluster.observe(), identity(cluster)).joining().isEmpty()
-                || (last instanceof Step.Wait wait && wait.until().reason() == Reason.RollHalted
-                        && anyPodWithoutNode(cluster)));
+        boolean hangs = nodeGone
+                && (!Membership.of(cluster.observe(), identity(cluster))
+                                .joining()
+                                .isEmpty()
+                        || (last instanceof Step.Wait wait
+                                && wait.until().reason() == Reason.RollHalted
+                                && anyPodWithoutNode(cluster)));
         checkFinalState(cluster, last, (lost && !healable) || hangs);
     }
 
     /** Returns a working spec. No member is Ready with the broken one, so the correction waits for nothing. */
     private static EnsembleSpec corrected(EnsembleSpec spec) {
-        return Specs.with(Specs.with(Specs.spec(spec.replicas(), "i:1"), spec.storage()), spec.levelSettleSeconds(),
-                spec.heal(), null);
+        return Specs.with(
+                Specs.with(Specs.spec(spec.replicas(), "i:1"), spec.storage()),
+                spec.levelSettleSeconds(),
+                spec.heal(),
+                null);
     }
 
     /** Reconciles until the planner is idle and returns the last step. */
@@ -278,27 +314,46 @@ class PlannerPropertyTest {
             if (reason == Reason.DataLost) {
                 assertThat(cluster.anyPvcLost()).as("a fault deleted the PVCs").isTrue();
             } else if (isUnfit(cluster) && !(UNSCHEDULABLE.contains(reason) && anyPodWithoutNode(cluster))) {
-                assertThat(reason).isIn(Reason.RollHalted, Reason.DowngradeRefused, Reason.MemberNotReady,
-                        Reason.Paused, Reason.ClaimLost, Reason.OldProcessMayRun, Reason.QuorumLost, Reason.Replacing,
-                        Reason.MaintenanceWindow, Reason.StorageDiffers, Reason.Scaling, Reason.ClaimTerminating);
+                assertThat(reason)
+                        .isIn(
+                                Reason.RollHalted,
+                                Reason.DowngradeRefused,
+                                Reason.MemberNotReady,
+                                Reason.Paused,
+                                Reason.ClaimLost,
+                                Reason.OldProcessMayRun,
+                                Reason.QuorumLost,
+                                Reason.Replacing,
+                                Reason.MaintenanceWindow,
+                                Reason.StorageDiffers,
+                                Reason.Scaling,
+                                Reason.ClaimTerminating);
             } else if (!lost && !isUnfit(cluster)) {
-                assertThat(reason).as(wait.until().message()).isIn(Reason.Paused, Reason.MaintenanceWindow,
-                        Reason.StorageDiffers, Reason.ClaimTerminating);
+                assertThat(reason)
+                        .as(wait.until().message())
+                        .isIn(Reason.Paused, Reason.MaintenanceWindow, Reason.StorageDiffers, Reason.ClaimTerminating);
                 boolean waitsForHuman = reason == Reason.Paused || reason == Reason.ClaimTerminating;
-                assertThat(!waitsForHuman || cluster.spec.paused()).as(wait + " " + cluster.spec + cluster.voters
-                        + cluster.observers
-                        + cluster.pvcs.entrySet().stream()
-                                .map(e -> e.getKey() + ":" + e.getValue().terminating + e.getValue().removed
-                                        + e.getValue().size + e.getValue().className + e.getValue().diskOf
-                                        + e.getValue().bootstrapMark + e.getValue().identity + e.getValue().processNode)
-                                .toList()
-                        + cluster.bootstrapped + cluster.isBootstrapped()
-                        + cluster.pods.values().stream()
-                                .map(m -> m.pod.getMetadata().getAnnotations().get(Labels.FOUNDED) + m.terminal
-                                        + m.node)
-                                .toList()
-                        + cluster.pods.keySet()).isTrue();
-                assertThat(reason != Reason.MaintenanceWindow || cluster.spec.maintenance() != null).isTrue();
+                assertThat(!waitsForHuman || cluster.spec.paused())
+                        .as(wait + " " + cluster.spec + cluster.voters
+                                + cluster.observers
+                                + cluster.pvcs.entrySet().stream()
+                                        .map(e -> e.getKey() + ":" + e.getValue().terminating + e.getValue().removed
+                                                + e.getValue().size + e.getValue().className + e.getValue().diskOf
+                                                + e.getValue().bootstrapMark + e.getValue().identity
+                                                + e.getValue().processNode)
+                                        .toList()
+                                + cluster.bootstrapped + cluster.isBootstrapped()
+                                + cluster.pods.values().stream()
+                                        .map(m -> m.pod.getMetadata()
+                                                        .getAnnotations()
+                                                        .get(Labels.FOUNDED)
+                                                + m.terminal
+                                                + m.node)
+                                        .toList()
+                                + cluster.pods.keySet())
+                        .isTrue();
+                assertThat(reason != Reason.MaintenanceWindow || cluster.spec.maintenance() != null)
+                        .isTrue();
             }
         } else if (!isRefused(cluster, last)) {
             assertThat(last).isInstanceOfAny(Step.Done.class, Step.Wait.class);
@@ -306,7 +361,10 @@ class PlannerPropertyTest {
             assertThat(cluster.voters).hasSize(cluster.spec.voters());
             assertThat(cluster.images()).containsExactly(cluster.spec.image());
             assertThat(cluster.level == ClusterModel.supportedLevel(cluster.spec.image())
-                    || cluster.spec.levelSettleSeconds() > MAX_ROUNDS || cluster.spec.paused()).as("feature level").isTrue();
+                            || cluster.spec.levelSettleSeconds() > MAX_ROUNDS
+                            || cluster.spec.paused())
+                    .as("feature level")
+                    .isTrue();
         }
     }
 }

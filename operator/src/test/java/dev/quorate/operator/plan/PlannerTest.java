@@ -5,16 +5,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.crds.EnsembleSpec;
 import dev.quorate.crds.HealSpec;
 import dev.quorate.crds.StorageSpec;
-import dev.quorate.operator.desired.DesiredState;
 import dev.quorate.operator.desired.ClusterIdentity;
+import dev.quorate.operator.desired.DesiredState;
 import dev.quorate.operator.desired.Labels;
 import dev.quorate.operator.desired.Owner;
 import dev.quorate.operator.plan.state.IdentityResolver;
-import dev.quorate.operator.plan.state.ObservedState;
 import dev.quorate.operator.plan.state.ObservedPod;
 import dev.quorate.operator.plan.state.ObservedPvc;
-import dev.quorate.operator.plan.state.ObservedPvc.PvcOwner;
 import dev.quorate.operator.plan.state.ObservedPvc.NodeState;
+import dev.quorate.operator.plan.state.ObservedPvc.PvcOwner;
+import dev.quorate.operator.plan.state.ObservedState;
 import dev.quorate.operator.plan.state.Problem;
 import dev.quorate.operator.plan.state.Problem.Reason;
 import dev.quorate.operator.plan.step.Step;
@@ -45,14 +45,21 @@ class PlannerTest {
     @Test
     void initialMembersSkipIdsListedInLostMembers() {
         var spec = Specs.withLostMembers(SPEC, List.of(1, 3));
-        assertThat(IdentityResolver.of(spec, OWNER, null, List.of()).orElseThrow().initialMembers()).containsExactly(2, 4, 5);
+        assertThat(IdentityResolver.of(spec, OWNER, null, List.of())
+                        .orElseThrow()
+                        .initialMembers())
+                .containsExactly(2, 4, 5);
     }
 
     @Test
     void existingPvcsAreAdoptedWithTheirIdentity() {
-        Step step = Planner.plan(observed(null, null, Map.of(1, pvc(1, "old", null, null, NodeState.READY)))).step();
-        assertThat(step).isInstanceOfSatisfying(Step.Bootstrap.class,
-                bootstrap -> assertThat(bootstrap.identity().clusterId()).isEqualTo("old"));
+        Step step = Planner.plan(observed(null, null, Map.of(1, pvc(1, "old", null, null, NodeState.READY))))
+                .step();
+        assertThat(step)
+                .isInstanceOfSatisfying(
+                        Step.Bootstrap.class,
+                        bootstrap ->
+                                assertThat(bootstrap.identity().clusterId()).isEqualTo("old"));
     }
 
     @Test
@@ -62,8 +69,11 @@ class PlannerTest {
 
     @Test
     void authorizedRebootstrapUsesNewClusterId() {
-        assertThat(Planner.plan(observed("cr", "sorry", Map.of())).step()).isInstanceOfSatisfying(Step.Bootstrap.class,
-                bootstrap -> assertThat(bootstrap.identity().clusterId()).isEqualTo("cr.sorry"));
+        assertThat(Planner.plan(observed("cr", "sorry", Map.of())).step())
+                .isInstanceOfSatisfying(
+                        Step.Bootstrap.class,
+                        bootstrap ->
+                                assertThat(bootstrap.identity().clusterId()).isEqualTo("cr.sorry"));
     }
 
     @Test
@@ -78,8 +88,15 @@ class PlannerTest {
 
     @Test
     void pvcsOfTwoClustersBlockPlanning() {
-        assertThat(reason(observed(null, null, Map.of(1, pvc(1, "a", null, null, NodeState.READY), 2,
-                pvc(2, "b", null, null, NodeState.READY))))).isEqualTo(Reason.ClaimsDisagree);
+        assertThat(reason(observed(
+                        null,
+                        null,
+                        Map.of(
+                                1,
+                                pvc(1, "a", null, null, NodeState.READY),
+                                2,
+                                pvc(2, "b", null, null, NodeState.READY)))))
+                .isEqualTo(Reason.ClaimsDisagree);
     }
 
     @Test
@@ -90,11 +107,13 @@ class PlannerTest {
 
     @Test
     void lostPvcIsNotRecreatedAfterBootstrap() {
-        var pvcs = Map.of(1, pvc(1, "cr", "cr", null, NodeState.READY), 2,
-                pvc(2, "cr", "cr", null, NodeState.READY));
+        var pvcs = Map.of(1, pvc(1, "cr", "cr", null, NodeState.READY), 2, pvc(2, "cr", "cr", null, NodeState.READY));
         assertThat(Planner.plan(observed("cr", null, pvcs)).step()).isNotInstanceOf(Step.Bootstrap.class);
-        assertThat(Diagnosis.of(observed("cr", null, pvcs))).as("no member has reported the configuration yet")
-                .extracting(Problem::reason).contains(Reason.MemberNotReady).doesNotContain(Reason.ClaimLost);
+        assertThat(Diagnosis.of(observed("cr", null, pvcs)))
+                .as("no member has reported the configuration yet")
+                .extracting(Problem::reason)
+                .contains(Reason.MemberNotReady)
+                .doesNotContain(Reason.ClaimLost);
     }
 
     @Test
@@ -116,8 +135,8 @@ class PlannerTest {
 
     @Test
     void memberStartsOnReadyNodeWithBootstrapMark() {
-        assertThat(Planner.plan(complete(bootstrapped(NodeState.READY))).step()).isInstanceOfSatisfying(
-                Step.StartMembers.class, start -> {
+        assertThat(Planner.plan(complete(bootstrapped(NodeState.READY))).step())
+                .isInstanceOfSatisfying(Step.StartMembers.class, start -> {
                     assertThat(start.starts()).hasSize(3);
                     assertThat(start.starts().getFirst().pod().getMetadata().getAnnotations())
                             .containsEntry(Labels.FOUNDED, "true");
@@ -126,28 +145,73 @@ class PlannerTest {
 
     @Test
     void invalidSpecBlocksPlanning() {
-        var spec = new EnsembleSpec(3, 7, "i", StorageSpec.defaults(), null, Map.of("dataDir", "/x"), null,
-                false, 600, 0, HealSpec.defaults(), null, null);
-        var observed = new ObservedState(0, ClusterModel.NAMES, OWNER, spec, null, null, new TreeMap<>(), new TreeMap<>(),
-                new TreeMap<>(), List.of());
+        var spec = new EnsembleSpec(
+                3,
+                7,
+                "i",
+                StorageSpec.defaults(),
+                null,
+                Map.of("dataDir", "/x"),
+                null,
+                false,
+                600,
+                0,
+                HealSpec.defaults(),
+                null,
+                null);
+        var observed = new ObservedState(
+                0,
+                ClusterModel.NAMES,
+                OWNER,
+                spec,
+                null,
+                null,
+                new TreeMap<>(),
+                new TreeMap<>(),
+                new TreeMap<>(),
+                List.of());
         assertThat(reason(observed)).isEqualTo(Reason.InvalidSpec);
     }
 
     @Test
     void objectWithAnotherOwnerIsNotModified() {
-        Service foreign = new ServiceBuilder().withNewMetadata().withName("zk-client").endMetadata().build();
-        var observed = new ObservedState(0, ClusterModel.NAMES, OWNER, SPEC, null, null, new TreeMap<>(), new TreeMap<>(),
-                new TreeMap<>(), List.of(foreign));
+        Service foreign = new ServiceBuilder()
+                .withNewMetadata()
+                .withName("zk-client")
+                .endMetadata()
+                .build();
+        var observed = new ObservedState(
+                0,
+                ClusterModel.NAMES,
+                OWNER,
+                SPEC,
+                null,
+                null,
+                new TreeMap<>(),
+                new TreeMap<>(),
+                new TreeMap<>(),
+                List.of(foreign));
         assertThat(reason(observed)).isEqualTo(Reason.ForeignObject);
     }
 
     @Test
     void changedSelectorIsDriftButAddedLabelIsNot() {
-        Service desired = (Service) new DesiredState(ClusterModel.NAMES, OWNER, SPEC, new ClusterIdentity("cr", List.of(1)), List.of(1))
-                .supportingObjects(1).getFirst();
-        Service labeled = new ServiceBuilder(desired).editMetadata().addToLabels("a", "b").endMetadata().build();
-        Service selecting = new ServiceBuilder(desired).editSpec().addToSelector("a", "b").endSpec().build();
-        Service without = new ServiceBuilder(desired).editSpec().withPorts().endSpec().build();
+        Service desired = (Service)
+                new DesiredState(ClusterModel.NAMES, OWNER, SPEC, new ClusterIdentity("cr", List.of(1)), List.of(1))
+                        .supportingObjects(1)
+                        .getFirst();
+        Service labeled = new ServiceBuilder(desired)
+                .editMetadata()
+                .addToLabels("a", "b")
+                .endMetadata()
+                .build();
+        Service selecting = new ServiceBuilder(desired)
+                .editSpec()
+                .addToSelector("a", "b")
+                .endSpec()
+                .build();
+        Service without =
+                new ServiceBuilder(desired).editSpec().withPorts().endSpec().build();
         assertThat(Drift.between(desired, desired)).isFalse();
         assertThat(Drift.between(desired, labeled)).isFalse();
         assertThat(Drift.between(desired, selecting)).isTrue();
@@ -167,20 +231,46 @@ class PlannerTest {
     }
 
     private static ObservedState withPod(ObservedState observed, ObservedPod pod) {
-        return new ObservedState(0, ClusterModel.NAMES, OWNER, SPEC, "cr", null, observed.pvcs(),
-                new TreeMap<>(Map.of(pod.id(), pod)), observed.reports(), observed.objects());
+        return new ObservedState(
+                0,
+                ClusterModel.NAMES,
+                OWNER,
+                SPEC,
+                "cr",
+                null,
+                observed.pvcs(),
+                new TreeMap<>(Map.of(pod.id(), pod)),
+                observed.reports(),
+                observed.objects());
     }
 
     /** Returns a Pod in a terminal phase. */
     private static ObservedPod pod(int id, @Nullable String node, boolean stopped) {
-        return new ObservedPod(id, ClusterModel.NAMES.pod(id), "p" + id, null, node, true, true, stopped, false, false, null,
+        return new ObservedPod(
+                id,
+                ClusterModel.NAMES.pod(id),
+                "p" + id,
                 null,
-                "true", null, 0, false, null, null, null);
+                node,
+                true,
+                true,
+                stopped,
+                false,
+                false,
+                null,
+                null,
+                "true",
+                null,
+                0,
+                false,
+                null,
+                null,
+                null);
     }
 
     private static Map<Integer, ObservedPvc> bootstrapped(NodeState node) {
-        return Map.of(1, pvc(1, "cr", "cr", "n", node), 2, pvc(2, "cr", "cr", "n", node), 3,
-                pvc(3, "cr", "cr", "n", node));
+        return Map.of(
+                1, pvc(1, "cr", "cr", "n", node), 2, pvc(2, "cr", "cr", "n", node), 3, pvc(3, "cr", "cr", "n", node));
     }
 
     /** Returns a state in which all objects except Pods exist. */
@@ -190,7 +280,16 @@ class PlannerTest {
         Step step = Planner.plan(bare).step();
         while (step instanceof Step.ApplyObjects || step instanceof Step.CreateCredentials) {
             new ModelActuator(cluster).perform(step);
-            bare = new ObservedState(0, ClusterModel.NAMES, OWNER, SPEC, "cr", null, bare.pvcs(), bare.pods(), bare.reports(),
+            bare = new ObservedState(
+                    0,
+                    ClusterModel.NAMES,
+                    OWNER,
+                    SPEC,
+                    "cr",
+                    null,
+                    bare.pvcs(),
+                    bare.pods(),
+                    bare.reports(),
                     cluster.observe().objects());
             step = Planner.plan(bare).step();
         }
@@ -203,18 +302,39 @@ class PlannerTest {
         return ((Step.Wait) step).until().reason();
     }
 
-    private static ObservedState observed(@Nullable String bootstrapped, @Nullable String rebootstrapToken,
-            Map<Integer, ObservedPvc> pvcs) {
+    private static ObservedState observed(
+            @Nullable String bootstrapped, @Nullable String rebootstrapToken, Map<Integer, ObservedPvc> pvcs) {
         SortedMap<Integer, ObservedPvc> sorted = new TreeMap<>(pvcs);
-        return new ObservedState(0, ClusterModel.NAMES, OWNER, SPEC, bootstrapped, rebootstrapToken, sorted, new TreeMap<>(),
-                new TreeMap<>(), List.of());
+        return new ObservedState(
+                0,
+                ClusterModel.NAMES,
+                OWNER,
+                SPEC,
+                bootstrapped,
+                rebootstrapToken,
+                sorted,
+                new TreeMap<>(),
+                new TreeMap<>(),
+                List.of());
     }
 
-    private static ObservedPvc pvc(int id, String clusterId, @Nullable String mark, @Nullable String node,
-            NodeState nodeState) {
-        return new ObservedPvc(id, ClusterModel.NAMES.pvc(id), "u"
-                + id, "1", new ClusterIdentity(clusterId, List.of(1, 2, 3)),
+    private static ObservedPvc pvc(
+            int id, String clusterId, @Nullable String mark, @Nullable String node, NodeState nodeState) {
+        return new ObservedPvc(
+                id,
+                ClusterModel.NAMES.pvc(id),
+                "u" + id,
+                "1",
+                new ClusterIdentity(clusterId, List.of(1, 2, 3)),
                 mark,
-                false, false, false, PvcOwner.NONE, node, nodeState, "1Gi", "1Gi", null);
+                false,
+                false,
+                false,
+                PvcOwner.NONE,
+                node,
+                nodeState,
+                "1Gi",
+                "1Gi",
+                null);
     }
 }

@@ -25,8 +25,8 @@ import org.junit.jupiter.api.Test;
 
 /** Tests permanent quorum loss: the messages, the required authorization, and the recovery itself. */
 class RecoveryRulesTest {
-    private static final Pattern COMMAND = Pattern
-            .compile("kubectl -n ns patch ensemble zk --type=merge -p '\\{\"spec\":"
+    private static final Pattern COMMAND =
+            Pattern.compile("kubectl -n ns patch ensemble zk --type=merge -p '\\{\"spec\":"
                     + "\\{\"recovery\":\\{\"lostMembers\":\\[([0-9,]+)]}}}'");
 
     private ClusterModel cluster = new ClusterModel(3, new Owner("zk", "cr"));
@@ -83,9 +83,14 @@ class RecoveryRulesTest {
 
     /** Returns the member ids in the recovery command that the QuorumLost message suggests. */
     static Optional<List<Integer>> suggestedLostMembers(ObservedState observed) {
-        return Diagnosis.of(observed).stream().filter(problem -> problem.reason() == Reason.QuorumLost)
-                .map(problem -> COMMAND.matcher(problem.message())).filter(Matcher::find)
-                .map(command -> Stream.of(command.group(1).split(",")).map(Integer::valueOf).toList()).findFirst();
+        return Diagnosis.of(observed).stream()
+                .filter(problem -> problem.reason() == Reason.QuorumLost)
+                .map(problem -> COMMAND.matcher(problem.message()))
+                .filter(Matcher::find)
+                .map(command -> Stream.of(command.group(1).split(","))
+                        .map(Integer::valueOf)
+                        .toList())
+                .findFirst();
     }
 
     /**
@@ -97,8 +102,10 @@ class RecoveryRulesTest {
         for (int replicas = 3; replicas <= 5; replicas++) {
             for (int set = 1; set < 1 << replicas; set++) {
                 int bits = set;
-                List<Integer> lost = IntStream.rangeClosed(1, replicas).filter(id -> (bits >> (id - 1) & 1) == 1)
-                        .boxed().toList();
+                List<Integer> lost = IntStream.rangeClosed(1, replicas)
+                        .filter(id -> (bits >> (id - 1) & 1) == 1)
+                        .boxed()
+                        .toList();
                 int voters = Specs.spec(replicas, "i:1").voters();
                 long votersLost = lost.stream().filter(id -> id <= voters).count();
                 if (votersLost > voters / 2 && lost.size() < replicas) {
@@ -117,7 +124,10 @@ class RecoveryRulesTest {
         assertThat(suggestedLostMembers(cluster.observe())).as(lost + " lost").contains(lost);
         cluster.spec = Specs.withLostMembers(cluster.spec, lost);
         List<Step> steps = run();
-        assertThat(steps).filteredOn(step -> step instanceof Step.RecoverQuorum).as(lost + " lost").hasSize(1);
+        assertThat(steps)
+                .filteredOn(step -> step instanceof Step.RecoverQuorum)
+                .as(lost + " lost")
+                .hasSize(1);
         assertThat(steps.getLast()).isEqualTo(new Step.Done());
         assertThat(cluster.serving()).hasSize(replicas).doesNotContainAnyElementsOf(lost);
         assertThat(cluster.voters).hasSize(cluster.spec.voters());
@@ -133,9 +143,14 @@ class RecoveryRulesTest {
         lose(1, 2, 3);
         cluster.nodesReturn();
         cluster.spec = Specs.withLostMembers(cluster.spec, List.of(1, 2, 3));
-        assertThat(run()).filteredOn(step -> step instanceof Step.RecoverQuorum).singleElement()
-                .isInstanceOfSatisfying(Step.RecoverQuorum.class,
-                        recover -> assertThat(recover.member().id()).as("5 is behind").isEqualTo(4));
+        assertThat(run())
+                .filteredOn(step -> step instanceof Step.RecoverQuorum)
+                .singleElement()
+                .isInstanceOfSatisfying(
+                        Step.RecoverQuorum.class,
+                        recover -> assertThat(recover.member().id())
+                                .as("5 is behind")
+                                .isEqualTo(4));
         assertThat(cluster.voters).containsExactly(4, 5, 6, 7, 8);
     }
 
@@ -202,7 +217,8 @@ class RecoveryRulesTest {
             Loss.POD_TERMINATING.strike(cluster, id);
         }
         run();
-        assertThat(message(cluster.observe())).contains("Do not delete anything: the PVCs of zk-1, zk-2, zk-3")
+        assertThat(message(cluster.observe()))
+                .contains("Do not delete anything: the PVCs of zk-1, zk-2, zk-3")
                 .doesNotContain("No member is left");
     }
 
@@ -213,9 +229,25 @@ class RecoveryRulesTest {
         cluster.spec = Specs.withLostMembers(cluster.spec, List.of(1, 2));
         cluster.settle();
         assertThat(Planner.plan(cluster.observe()).step()).isInstanceOf(Step.RecoverQuorum.class);
-        ObservedState empty = withReports(cluster.observe(), report -> new MemberReport(report.atMs(), report.podUid(),
-                report.apiVersion(), report.version(), report.clusterId(), report.role(), 0, 0, 0, Committed.NONE,
-                true, false, null, 1, null), 3);
+        ObservedState empty = withReports(
+                cluster.observe(),
+                report -> new MemberReport(
+                        report.atMs(),
+                        report.podUid(),
+                        report.apiVersion(),
+                        report.version(),
+                        report.clusterId(),
+                        report.role(),
+                        0,
+                        0,
+                        0,
+                        Committed.NONE,
+                        true,
+                        false,
+                        null,
+                        1,
+                        null),
+                3);
         assertThat(message(empty)).contains("No member is left");
         assertThat(Planner.plan(empty).step()).isNotInstanceOf(Step.RecoverQuorum.class);
     }
@@ -231,7 +263,9 @@ class RecoveryRulesTest {
         cluster.spec = Specs.withLostMembers(cluster.spec, List.of(1, 2, 3));
         assertThat(recovery(restored(0, 7, 9, 8)).member().id()).isEqualTo(2);
         assertThat(recovery(restored(0, 7, 9, 8)).lost()).isEmpty();
-        assertThat(recovery(restored(1, 7, 9, 8)).member().id()).as("it has already adopted its data").isEqualTo(1);
+        assertThat(recovery(restored(1, 7, 9, 8)).member().id())
+                .as("it has already adopted its data")
+                .isEqualTo(1);
     }
 
     @Test
@@ -242,18 +276,40 @@ class RecoveryRulesTest {
         lose(1, 2, 3);
         cluster.settle();
         var initialMembers = new Committed(1, 1, 3, List.of(1, 2, 3), List.of(), false, List.of());
-        ObservedState observed = withReports(cluster.observe(), report -> new MemberReport(report.atMs(), report.podUid(),
-                report.apiVersion(), report.version(), report.clusterId(), MemberReport.Role.LOOKING, 0, 0, 2, initialMembers,
-                true, false, "a copy", 1, null, new MemberReport.QuarantinedData(1, 9, false), MemberReport.Disk.SUFFICIENT,
-                false, false), 4);
-        assertThat(message(observed)).contains("the newest volume, that of zk-4").doesNotContain("No member is left");
+        ObservedState observed = withReports(
+                cluster.observe(),
+                report -> new MemberReport(
+                        report.atMs(),
+                        report.podUid(),
+                        report.apiVersion(),
+                        report.version(),
+                        report.clusterId(),
+                        MemberReport.Role.LOOKING,
+                        0,
+                        0,
+                        2,
+                        initialMembers,
+                        true,
+                        false,
+                        "a copy",
+                        1,
+                        null,
+                        new MemberReport.QuarantinedData(1, 9, false),
+                        MemberReport.Disk.SUFFICIENT,
+                        false,
+                        false),
+                4);
+        assertThat(message(observed))
+                .contains("the newest volume, that of zk-4")
+                .doesNotContain("No member is left");
     }
 
     @Test
     void messageWarnsOfLaterQuarantinedWrites() {
         run();
         cluster.settle();
-        assertThat(message(thirdHasItsOwn(restored(0, 7, 9, 0), 9))).contains("permanently lost")
+        assertThat(message(thirdHasItsOwn(restored(0, 7, 9, 0), 9)))
+                .contains("permanently lost")
                 .doesNotContain("Warning");
         ObservedState observed = thirdHasItsOwn(restored(0, 7, 9, 0), 8);
         assertThat(message(observed)).contains("the volume of zk-2 has later writes (up to 0x9) than zk-3 (0x8)");
@@ -271,8 +327,9 @@ class RecoveryRulesTest {
         assertThat(recovery(secondAwaitsReadmission(7, 2, 3)).member().id()).isEqualTo(3);
         assertThat(recovery(secondAwaitsReadmission(9, 2, 3)).member().id()).isEqualTo(2);
         lose(3);
-        assertThat(suggestedLostMembers(secondAwaitsReadmission(7, 2))).as("it is the only "
-                + "survivor").contains(List.of(1, 2, 3));
+        assertThat(suggestedLostMembers(secondAwaitsReadmission(7, 2)))
+                .as("it is the only " + "survivor")
+                .contains(List.of(1, 2, 3));
         cluster.spec = Specs.withLostMembers(cluster.spec, List.of(1, 2, 3));
         assertThat(recovery(secondAwaitsReadmission(7, 2)).lost()).containsExactly(1, 3);
     }
@@ -293,30 +350,76 @@ class RecoveryRulesTest {
     }
 
     private ObservedState thirdObservesSecond() {
-        return withReports(cluster.observe(), report -> new MemberReport(report.atMs(), report.podUid(), report.apiVersion(),
-                report.version(), report.clusterId(), MemberReport.Role.LOOKING, 0, 1, 1,
-                new Committed(1, 1, 3, List.of(2), List.of(3), false, List.of()), true, false, null, 1, null), 3);
+        return withReports(
+                cluster.observe(),
+                report -> new MemberReport(
+                        report.atMs(),
+                        report.podUid(),
+                        report.apiVersion(),
+                        report.version(),
+                        report.clusterId(),
+                        MemberReport.Role.LOOKING,
+                        0,
+                        1,
+                        1,
+                        new Committed(1, 1, 3, List.of(2), List.of(3), false, List.of()),
+                        true,
+                        false,
+                        null,
+                        1,
+                        null),
+                3);
     }
 
     /** Makes the given members search for a leader: member 2 with data up to {@code zxid}, the others up to zxid 8. */
     private ObservedState secondAwaitsReadmission(long zxid, Integer... ids) {
         ObservedState observed = cluster.observe();
-        return withReports(observed, report -> {
-            boolean second = report.equals(observed.report(2).orElseThrow());
-            return new MemberReport(report.atMs(), report.podUid(), report.apiVersion(), report.version(),
-                    report.clusterId(), MemberReport.Role.LOOKING, 0, 1, second ? zxid : 8, report.committed(), true,
-                    false,
-                    second ? "another disk" : null, 1, null, null, MemberReport.Disk.SUFFICIENT, second, false);
-        }, ids);
+        return withReports(
+                observed,
+                report -> {
+                    boolean second = report.equals(observed.report(2).orElseThrow());
+                    return new MemberReport(
+                            report.atMs(),
+                            report.podUid(),
+                            report.apiVersion(),
+                            report.version(),
+                            report.clusterId(),
+                            MemberReport.Role.LOOKING,
+                            0,
+                            1,
+                            second ? zxid : 8,
+                            report.committed(),
+                            true,
+                            false,
+                            second ? "another disk" : null,
+                            1,
+                            null,
+                            null,
+                            MemberReport.Disk.SUFFICIENT,
+                            second,
+                            false);
+                },
+                ids);
     }
 
     private static ObservedState thirdHasItsOwn(ObservedState observed, long zxid) {
         MemberReport third = observed.report(3).orElseThrow();
-        MemberReport own = new MemberReport(third.atMs(), third.podUid(), third.apiVersion(), third.version(),
+        MemberReport own = new MemberReport(
+                third.atMs(),
+                third.podUid(),
+                third.apiVersion(),
+                third.version(),
                 third.clusterId(),
-                MemberReport.Role.LOOKING, 0, 1, zxid,
+                MemberReport.Role.LOOKING,
+                0,
+                1,
+                zxid,
                 new Committed(1, 1, 3, List.of(1, 2, 3), List.of(), false, List.of()),
-                true, false, null, 1, null);
+                true,
+                false,
+                null,
+                1,
+                null);
         return withReports(observed, report -> report.equals(third) ? own : report, 1, 2, 3);
     }
 
@@ -325,15 +428,39 @@ class RecoveryRulesTest {
      * data.
      */
     private ObservedState restored(int adopted, long... zxids) {
-        return withReports(cluster.observe(), report -> {
-            int id = cluster.pods.entrySet().stream().filter(pod -> pod.getValue().uid.equals(report.podUid()))
-                    .findFirst().orElseThrow().getKey();
-            long own = id == adopted ? zxids[id - 1] : 0;
-            return new MemberReport(report.atMs(), report.podUid(), report.apiVersion(), report.version(),
-                    report.clusterId(), MemberReport.Role.FOUNDING, 0, own == 0 ? 0 : 1, own,
-                    new Committed(0, 0, 3, List.of(1, 2, 3), List.of(), false, List.of()), false, false, "a copy", 1,
-                    null, new MemberReport.QuarantinedData(1, zxids[id - 1], false), MemberReport.Disk.SUFFICIENT, false, false);
-        }, 1, 2, 3);
+        return withReports(
+                cluster.observe(),
+                report -> {
+                    int id = cluster.pods.entrySet().stream()
+                            .filter(pod -> pod.getValue().uid.equals(report.podUid()))
+                            .findFirst()
+                            .orElseThrow()
+                            .getKey();
+                    long own = id == adopted ? zxids[id - 1] : 0;
+                    return new MemberReport(
+                            report.atMs(),
+                            report.podUid(),
+                            report.apiVersion(),
+                            report.version(),
+                            report.clusterId(),
+                            MemberReport.Role.FOUNDING,
+                            0,
+                            own == 0 ? 0 : 1,
+                            own,
+                            new Committed(0, 0, 3, List.of(1, 2, 3), List.of(), false, List.of()),
+                            false,
+                            false,
+                            "a copy",
+                            1,
+                            null,
+                            new MemberReport.QuarantinedData(1, zxids[id - 1], false),
+                            MemberReport.Disk.SUFFICIENT,
+                            false,
+                            false);
+                },
+                1,
+                2,
+                3);
     }
 
     private static Step.RecoverQuorum recovery(ObservedState observed) {
@@ -345,10 +472,25 @@ class RecoveryRulesTest {
         run();
         lose(1, 2);
         cluster.settle();
-        ObservedState observed = withReports(cluster.observe(), report -> new MemberReport(report.atMs(), report.podUid(),
-                report.apiVersion(), report.version(), report.clusterId(), report.role(), 0, 1, 1,
-                new Committed(1, 1, 4, List.of(1, 2, 3), List.of(), true, List.of(1, 2, 4)), true, false, null, 1,
-                null), 3);
+        ObservedState observed = withReports(
+                cluster.observe(),
+                report -> new MemberReport(
+                        report.atMs(),
+                        report.podUid(),
+                        report.apiVersion(),
+                        report.version(),
+                        report.clusterId(),
+                        report.role(),
+                        0,
+                        1,
+                        1,
+                        new Committed(1, 1, 4, List.of(1, 2, 3), List.of(), true, List.of(1, 2, 4)),
+                        true,
+                        false,
+                        null,
+                        1,
+                        null),
+                3);
         assertThat(membership(observed).running()).containsExactly(1, 2, 3, 4);
         assertThat(suggestedLostMembers(observed)).contains(List.of(1, 2, 4));
     }
@@ -358,13 +500,23 @@ class RecoveryRulesTest {
     }
 
     /** Returns the same state with reports from only the given members, each transformed by {@code change}. */
-    private static ObservedState withReports(ObservedState observed, UnaryOperator<MemberReport> change, Integer... ids) {
+    private static ObservedState withReports(
+            ObservedState observed, UnaryOperator<MemberReport> change, Integer... ids) {
         var reports = new TreeMap<Integer, MemberReport>();
         for (int id : new TreeSet<>(List.of(ids))) {
             reports.put(id, change.apply(observed.report(id).orElseThrow()));
         }
-        return new ObservedState(observed.nowMs(), observed.names(), observed.owner(), observed.spec(), observed.bootstrappedClusterId(), observed.rebootstrapToken(),
-                observed.pvcs(), observed.pods(), reports, new ArrayList<>(observed.objects()));
+        return new ObservedState(
+                observed.nowMs(),
+                observed.names(),
+                observed.owner(),
+                observed.spec(),
+                observed.bootstrappedClusterId(),
+                observed.rebootstrapToken(),
+                observed.pvcs(),
+                observed.pods(),
+                reports,
+                new ArrayList<>(observed.objects()));
     }
 
     private static Membership membership(ObservedState observed) {
@@ -372,8 +524,11 @@ class RecoveryRulesTest {
     }
 
     private static String message(ObservedState observed) {
-        return Diagnosis.of(observed).stream().filter(problem -> problem.reason() == Reason.QuorumLost).findFirst()
-                .orElseThrow().message();
+        return Diagnosis.of(observed).stream()
+                .filter(problem -> problem.reason() == Reason.QuorumLost)
+                .findFirst()
+                .orElseThrow()
+                .message();
     }
 
     private List<Step> run() {

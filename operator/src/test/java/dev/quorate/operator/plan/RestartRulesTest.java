@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.crds.StorageSpec;
 import dev.quorate.crds.StorageSpec.ClaimPolicy;
 import dev.quorate.operator.desired.Owner;
-import dev.quorate.operator.plan.state.ObservedState;
 import dev.quorate.operator.plan.state.ObservedPod;
+import dev.quorate.operator.plan.state.ObservedState;
 import dev.quorate.operator.plan.step.Step;
 import java.util.List;
 import java.util.Map;
@@ -30,16 +30,45 @@ class RestartRulesTest {
         var pods = new TreeMap<>(observed.pods());
         var reports = new TreeMap<>(observed.reports());
         for (int id : ids) {
-            pods.computeIfPresent(id,
-                    (same, pod) -> new ObservedPod(pod.id(), pod.name(), pod.uid(), pod.ip(), pod.node(),
-                            true, false, false, pod.terminating(), false, pod.inputHash(), pod.config(),
+            pods.computeIfPresent(
+                    id,
+                    (same, pod) -> new ObservedPod(
+                            pod.id(),
+                            pod.name(),
+                            pod.uid(),
+                            pod.ip(),
+                            pod.node(),
+                            true,
+                            false,
+                            false,
+                            pod.terminating(),
+                            false,
+                            pod.inputHash(),
+                            pod.config(),
                             pod.voterLabel(),
-                            pod.roleLabel(), 3_000_000, false, null, null, pod.inputs(), pod.pvcUid(),
-                            pod.admission(), pod.started()));
+                            pod.roleLabel(),
+                            3_000_000,
+                            false,
+                            null,
+                            null,
+                            pod.inputs(),
+                            pod.pvcUid(),
+                            pod.admission(),
+                            pod.started()));
             reports.remove(id);
         }
-        return new ObservedState(observed.nowMs(), observed.names(), observed.owner(), observed.spec(), observed.bootstrappedClusterId(), observed.rebootstrapToken(),
-                observed.pvcs(), pods, reports, observed.objects(), observed.planningInputs());
+        return new ObservedState(
+                observed.nowMs(),
+                observed.names(),
+                observed.owner(),
+                observed.spec(),
+                observed.bootstrappedClusterId(),
+                observed.rebootstrapToken(),
+                observed.pvcs(),
+                pods,
+                reports,
+                observed.objects(),
+                observed.planningInputs());
     }
 
     /** Returns the first restart planned while the given members are unresponsive, or else the final Wait or Done. */
@@ -103,8 +132,8 @@ class RestartRulesTest {
         cluster.spec = Specs.with(cluster.spec, StorageSpec.of("1Gi", null, ClaimPolicy.Delete));
         run();
         assertThat(cluster.pvcs.values()).allMatch(pvc -> pvc.owned);
-        cluster.spec = Specs.with(Specs.with(cluster.spec, StorageSpec.of("1Gi", null, ClaimPolicy.Retain)),
-                Map.of("no", "setting"));
+        cluster.spec = Specs.with(
+                Specs.with(cluster.spec, StorageSpec.of("1Gi", null, ClaimPolicy.Retain)), Map.of("no", "setting"));
         run();
         assertThat(cluster.pvcs.values()).noneMatch(pvc -> pvc.owned);
     }

@@ -4,14 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.crds.EnsembleSpec;
 import dev.quorate.crds.StorageSpec;
-import dev.quorate.operator.desired.ResourceNames;
 import dev.quorate.operator.desired.Owner;
+import dev.quorate.operator.desired.ResourceNames;
 import dev.quorate.operator.plan.RoleLabelPlanner.Change;
 import dev.quorate.operator.plan.state.MemberReport;
 import dev.quorate.operator.plan.state.MemberReport.Committed;
 import dev.quorate.operator.plan.state.MemberReport.Role;
-import dev.quorate.operator.plan.state.ObservedState;
 import dev.quorate.operator.plan.state.ObservedPod;
+import dev.quorate.operator.plan.state.ObservedState;
 import java.util.List;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -29,25 +29,28 @@ class RoleLabelPlannerTest {
         member(2, null, true, Role.FOLLOWER, 1, true);
         member(3, "looking", true, Role.LOOKING, 1, false);
         member(4, "observer", true, Role.OBSERVER, 1, true);
-        assertThat(changes()).containsExactly(new Change("zk-2", "uid2", false, "follower"),
-                new Change("zk-3", "uid3", false, null),
-                new Change("zk-1", "uid1", false, "leader"));
+        assertThat(changes())
+                .containsExactly(
+                        new Change("zk-2", "uid2", false, "follower"),
+                        new Change("zk-3", "uid3", false, null),
+                        new Change("zk-1", "uid1", false, "leader"));
     }
 
     @Test
     void oldLeaderLosesLabelBeforeNewLeaderGetsIt() {
         member(1, "follower", true, Role.LEADER, 2, true);
         member(2, "leader", true, Role.FOLLOWER, 2, true);
-        assertThat(changes()).containsExactly(new Change("zk-2", "uid2", true, "follower"),
-                new Change("zk-1", "uid1", false, "leader"));
+        assertThat(changes())
+                .containsExactly(
+                        new Change("zk-2", "uid2", true, "follower"), new Change("zk-1", "uid1", false, "leader"));
     }
 
     @Test
     void leaderWithHigherEpochGetsLabel() {
         member(1, "leader", true, Role.LEADER, 2, true);
         member(2, "follower", true, Role.LEADER, 3, true);
-        assertThat(changes()).containsExactly(new Change("zk-1", "uid1", true, null),
-                new Change("zk-2", "uid2", false, "leader"));
+        assertThat(changes())
+                .containsExactly(new Change("zk-1", "uid1", true, null), new Change("zk-2", "uid2", false, "leader"));
     }
 
     @Test
@@ -70,16 +73,59 @@ class RoleLabelPlannerTest {
     }
 
     private List<Change> changes() {
-        return RoleLabelPlanner.changes(new ObservedState(nowMs, new ResourceNames("ns", "zk"), new Owner("zk", "cr"),
-                EnsembleSpec.of(3, "i", StorageSpec.defaults()), "cr", null, new TreeMap<>(), pods, reports,
+        return RoleLabelPlanner.changes(new ObservedState(
+                nowMs,
+                new ResourceNames("ns", "zk"),
+                new Owner("zk", "cr"),
+                EnsembleSpec.of(3, "i", StorageSpec.defaults()),
+                "cr",
+                null,
+                new TreeMap<>(),
+                pods,
+                reports,
                 List.of()));
     }
 
     private void member(int id, @Nullable String label, boolean ours, Role role, long epoch, boolean inSync) {
-        pods.put(id, new ObservedPod(id, "zk-" + id, "uid" + id, "127.0.0.1", "n", ours, false, false, false, true, "h",
-                "config", "true", label, 0, false, null, null, null));
-        reports.put(id,
-                new MemberReport(0, "uid" + id, "v1", "0.1.0", "cr", role, inSync ? 1 : 0, epoch, 0, Committed.NONE,
-                        true, inSync, null, 1, null));
+        pods.put(
+                id,
+                new ObservedPod(
+                        id,
+                        "zk-" + id,
+                        "uid" + id,
+                        "127.0.0.1",
+                        "n",
+                        ours,
+                        false,
+                        false,
+                        false,
+                        true,
+                        "h",
+                        "config",
+                        "true",
+                        label,
+                        0,
+                        false,
+                        null,
+                        null,
+                        null));
+        reports.put(
+                id,
+                new MemberReport(
+                        0,
+                        "uid" + id,
+                        "v1",
+                        "0.1.0",
+                        "cr",
+                        role,
+                        inSync ? 1 : 0,
+                        epoch,
+                        0,
+                        Committed.NONE,
+                        true,
+                        inSync,
+                        null,
+                        1,
+                        null));
     }
 }

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.operator.desired.Owner;
 import dev.quorate.operator.plan.state.IdentityResolver;
 import dev.quorate.operator.plan.state.Membership;
-import dev.quorate.operator.plan.state.ObservedState;
 import dev.quorate.operator.plan.state.ObservedPod;
+import dev.quorate.operator.plan.state.ObservedState;
 import dev.quorate.operator.plan.state.Problem.Reason;
 import dev.quorate.operator.plan.step.Step;
 import java.util.List;
@@ -27,10 +27,13 @@ class RollingUpdateRulesTest {
         int leader = cluster.leader;
         cluster.spec = Specs.spec(3, "i:1");
         List<Step> steps = run();
-        assertThat(steps).filteredOn(step -> step instanceof Step.RestartUnready).hasSize(2)
+        assertThat(steps)
+                .filteredOn(step -> step instanceof Step.RestartUnready)
+                .hasSize(2)
                 .noneMatch(step -> ((Step.RestartUnready) step).id() == leader);
-        assertThat(steps).as("the last one, whose eviction the budget "
-                + "allows").filteredOn(Step.EvictMember.class::isInstance)
+        assertThat(steps)
+                .as("the last one, whose eviction the budget " + "allows")
+                .filteredOn(Step.EvictMember.class::isInstance)
                 .hasSize(1);
         assertThat(cluster.serving()).hasSize(3).allMatch(cluster::isReady);
     }
@@ -40,7 +43,9 @@ class RollingUpdateRulesTest {
         cluster.spec = Specs.spec(3, ClusterModel.UNREADY);
         run();
         cluster.spec = Specs.with(cluster.spec, Map.of("tickTime", "4000"));
-        assertThat(run()).filteredOn(step -> step instanceof Step.RestartUnready).hasSize(1);
+        assertThat(run())
+                .filteredOn(step -> step instanceof Step.RestartUnready)
+                .hasSize(1);
         cluster.nowMs += 601_000;
         assertThat(Diagnosis.of(cluster.observe())).anyMatch(problem -> problem.reason() == Reason.RollHalted);
     }
@@ -67,14 +72,42 @@ class RollingUpdateRulesTest {
         ObservedState observed = cluster.observe();
         var pods = new TreeMap<>(observed.pods());
         pods.computeIfPresent(id, (same, pod) -> unready(pod));
-        var now = new ObservedState(observed.nowMs(), observed.names(), observed.owner(), observed.spec(), observed.bootstrappedClusterId(),
-                observed.rebootstrapToken(), observed.pvcs(), pods, observed.reports(), observed.objects(), observed.planningInputs());
-        return Replacements.of(now, Membership.of(now, IdentityResolver.of(now).orElseThrow())).keySet();
+        var now = new ObservedState(
+                observed.nowMs(),
+                observed.names(),
+                observed.owner(),
+                observed.spec(),
+                observed.bootstrappedClusterId(),
+                observed.rebootstrapToken(),
+                observed.pvcs(),
+                pods,
+                observed.reports(),
+                observed.objects(),
+                observed.planningInputs());
+        return Replacements.of(now, Membership.of(now, IdentityResolver.of(now).orElseThrow()))
+                .keySet();
     }
 
     private static ObservedPod unready(ObservedPod pod) {
-        return new ObservedPod(pod.id(), pod.name(), pod.uid(), pod.ip(), pod.node(), true, false, false, false, false,
-                pod.inputHash(), pod.config(), pod.voterLabel(), pod.roleLabel(), 60_000, false, null, null,
+        return new ObservedPod(
+                pod.id(),
+                pod.name(),
+                pod.uid(),
+                pod.ip(),
+                pod.node(),
+                true,
+                false,
+                false,
+                false,
+                false,
+                pod.inputHash(),
+                pod.config(),
+                pod.voterLabel(),
+                pod.roleLabel(),
+                60_000,
+                false,
+                null,
+                null,
                 pod.inputs());
     }
 

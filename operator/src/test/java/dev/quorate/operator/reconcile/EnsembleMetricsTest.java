@@ -5,19 +5,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.crds.EnsembleSpec;
 import dev.quorate.crds.EnsembleStatus;
 import dev.quorate.crds.StorageSpec;
-import dev.quorate.operator.desired.Credentials;
 import dev.quorate.operator.desired.ClusterIdentity;
+import dev.quorate.operator.desired.Credentials;
 import dev.quorate.operator.desired.InputHash;
-import dev.quorate.operator.desired.ResourceNames;
 import dev.quorate.operator.desired.Owner;
+import dev.quorate.operator.desired.ResourceNames;
 import dev.quorate.operator.plan.state.MemberReport;
 import dev.quorate.operator.plan.state.MemberReport.Committed;
 import dev.quorate.operator.plan.state.MemberReport.Role;
-import dev.quorate.operator.plan.state.ObservedState;
 import dev.quorate.operator.plan.state.ObservedPod;
 import dev.quorate.operator.plan.state.ObservedPvc;
-import dev.quorate.operator.plan.state.ObservedPvc.PvcOwner;
 import dev.quorate.operator.plan.state.ObservedPvc.NodeState;
+import dev.quorate.operator.plan.state.ObservedPvc.PvcOwner;
+import dev.quorate.operator.plan.state.ObservedState;
 import dev.quorate.operator.plan.state.Problem;
 import dev.quorate.operator.plan.step.Decision;
 import dev.quorate.operator.plan.step.Step;
@@ -98,9 +98,9 @@ class EnsembleMetricsTest {
 
     private @Nullable Double value(String name, String... label) {
         String[] names = label.length == 0
-                ? new String[]{"namespace", "ensemble"}
-                : new String[]{"namespace", "ensemble", label[0]};
-        String[] values = label.length == 0 ? new String[]{"ns", "zk"} : new String[]{"ns", "zk", label[1]};
+                ? new String[] {"namespace", "ensemble"}
+                : new String[] {"namespace", "ensemble", label[0]};
+        String[] values = label.length == 0 ? new String[] {"ns", "zk"} : new String[] {"ns", "zk", label[1]};
         return registry.getSampleValue("quorate_ensemble_" + name, names, values);
     }
 
@@ -110,22 +110,99 @@ class EnsembleMetricsTest {
         var pods = new TreeMap<Integer, ObservedPod>();
         var reports = new TreeMap<Integer, MemberReport>();
         for (int id = 1; id <= 3; id++) {
-            pvcs.put(id,
-                    new ObservedPvc(id, NAMES.pvc(id), "c" + id, "1", new ClusterIdentity("cr", List.of(1, 2, 3)), "cr",
-                            false, false, false, PvcOwner.NONE, null, NodeState.READY, "10Gi",
-                            "10Gi", null));
-            pods.put(id,
-                    new ObservedPod(id, NAMES.pod(id), "p" + id, "10.0.0." + id, "n", true, false, false, false, true,
-                            id == 3 ? "old" : InputHash.of(SPEC), "config", "true", null, 0, false, null, null, null));
-            reports.put(id, new MemberReport(nowMs, "p" + id, "v1", "0.1.0", "cr",
-                    id == leader ? Role.LEADER : Role.FOLLOWER, leader, 1, 0,
-                    new Committed(1, 1, 3, List.of(1, 2, 3), List.of(), false, List.of()), true, true, null, 1,
-                    null));
+            pvcs.put(
+                    id,
+                    new ObservedPvc(
+                            id,
+                            NAMES.pvc(id),
+                            "c" + id,
+                            "1",
+                            new ClusterIdentity("cr", List.of(1, 2, 3)),
+                            "cr",
+                            false,
+                            false,
+                            false,
+                            PvcOwner.NONE,
+                            null,
+                            NodeState.READY,
+                            "10Gi",
+                            "10Gi",
+                            null));
+            pods.put(
+                    id,
+                    new ObservedPod(
+                            id,
+                            NAMES.pod(id),
+                            "p" + id,
+                            "10.0.0." + id,
+                            "n",
+                            true,
+                            false,
+                            false,
+                            false,
+                            true,
+                            id == 3 ? "old" : InputHash.of(SPEC),
+                            "config",
+                            "true",
+                            null,
+                            0,
+                            false,
+                            null,
+                            null,
+                            null));
+            reports.put(
+                    id,
+                    new MemberReport(
+                            nowMs,
+                            "p" + id,
+                            "v1",
+                            "0.1.0",
+                            "cr",
+                            id == leader ? Role.LEADER : Role.FOLLOWER,
+                            leader,
+                            1,
+                            0,
+                            new Committed(1, 1, 3, List.of(1, 2, 3), List.of(), false, List.of()),
+                            true,
+                            true,
+                            null,
+                            1,
+                            null));
         }
-        pods.put(4, new ObservedPod(4, NAMES.pod(4), "p4", null, "lost", false, false, false, true, false,
-                InputHash.of(SPEC), "config", "true", null, 0, false, null, null, null));
-        return new ObservedState(nowMs, NAMES, new Owner("zk", "cr"), SPEC, "cr", null, pvcs, pods, reports,
+        pods.put(
+                4,
+                new ObservedPod(
+                        4,
+                        NAMES.pod(4),
+                        "p4",
+                        null,
+                        "lost",
+                        false,
+                        false,
+                        false,
+                        true,
+                        false,
+                        InputHash.of(SPEC),
+                        "config",
+                        "true",
+                        null,
+                        0,
+                        false,
+                        null,
+                        null,
+                        null));
+        return new ObservedState(
+                nowMs,
+                NAMES,
+                new Owner("zk", "cr"),
+                SPEC,
+                "cr",
+                null,
+                pvcs,
+                pods,
+                reports,
                 List.of(new SecretBuilder(Credentials.secret(NAMES, new Owner("zk", "cr"), "k", "t"))
-                        .withData(Map.of(Credentials.PEER_KEY, "", Credentials.ADMIN_TOKEN, "")).build()));
+                        .withData(Map.of(Credentials.PEER_KEY, "", Credentials.ADMIN_TOKEN, ""))
+                        .build()));
     }
 }

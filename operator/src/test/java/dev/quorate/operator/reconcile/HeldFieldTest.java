@@ -3,23 +3,23 @@ package dev.quorate.operator.reconcile;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorate.admin.AdminClient;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import dev.quorate.admin.AdminClient;
 import dev.quorate.crds.EnsembleSpec;
 import dev.quorate.crds.StorageSpec;
 import dev.quorate.operator.act.Actuator;
+import dev.quorate.operator.desired.ClusterIdentity;
 import dev.quorate.operator.desired.Credentials;
 import dev.quorate.operator.desired.DesiredState;
-import dev.quorate.operator.desired.ClusterIdentity;
 import dev.quorate.operator.desired.InputHash;
-import dev.quorate.operator.desired.ResourceNames;
 import dev.quorate.operator.desired.Owner;
-import dev.quorate.operator.plan.state.ObservedState;
+import dev.quorate.operator.desired.ResourceNames;
 import dev.quorate.operator.plan.state.ObservedPod;
 import dev.quorate.operator.plan.state.ObservedPvc;
-import dev.quorate.operator.plan.state.ObservedPvc.PvcOwner;
 import dev.quorate.operator.plan.state.ObservedPvc.NodeState;
+import dev.quorate.operator.plan.state.ObservedPvc.PvcOwner;
+import dev.quorate.operator.plan.state.ObservedState;
 import dev.quorate.operator.plan.state.Problem.Reason;
 import dev.quorate.operator.reconcile.StepRunner.Outcome;
 import io.fabric8.kubernetes.api.model.HasMetadata;
@@ -50,13 +50,16 @@ class HeldFieldTest {
     private static final Owner OWNER = new Owner("zk", "cr");
     private static final ClusterIdentity IDENTITY = new ClusterIdentity("cr", List.of(1, 2, 3));
     private static final EnsembleSpec SPEC = EnsembleSpec.of(3, "i", StorageSpec.defaults());
-    private static final DesiredState DESIRED = new DesiredState(NAMES, OWNER, SPEC, IDENTITY, IDENTITY.initialMembers());
+    private static final DesiredState DESIRED =
+            new DesiredState(NAMES, OWNER, SPEC, IDENTITY, IDENTITY.initialMembers());
 
     private final List<String> patched = new CopyOnWriteArrayList<>();
 
     @Test
     void harmlessOverrideIsReportedAndBlocksNothing() throws IOException {
-        Outcome outcome = next(budget().editSpec().withUnhealthyPodEvictionPolicy("AlwaysAllow").endSpec());
+        Outcome outcome = next(budget().editSpec()
+                .withUnhealthyPodEvictionPolicy("AlwaysAllow")
+                .endSpec());
         assertThat(patched).contains("zk-1", "zk-2", "zk-3");
         assertThat(outcome.decision().rule()).isEqualTo("labels");
         assertThat(outcome.problem()).hasValueSatisfying(problem -> {
@@ -67,7 +70,8 @@ class HeldFieldTest {
 
     @Test
     void unsafeBudgetBlocksMemberChangesAndIsReported() throws IOException {
-        Outcome outcome = next(budget().editSpec().withMinAvailable(new IntOrString(0)).endSpec());
+        Outcome outcome =
+                next(budget().editSpec().withMinAvailable(new IntOrString(0)).endSpec());
         assertThat(patched).containsOnly("zk-members");
         assertThat(outcome.problem()).hasValueSatisfying(problem -> {
             assertThat(problem.reason()).isEqualTo(Reason.StepFailed);
@@ -76,9 +80,15 @@ class HeldFieldTest {
     }
 
     private static PodDisruptionBudgetBuilder budget() {
-        PodDisruptionBudget budget = DESIRED.supportingObjects(3).stream().filter(PodDisruptionBudget.class::isInstance)
-                .map(PodDisruptionBudget.class::cast).findFirst().orElseThrow();
-        return new PodDisruptionBudgetBuilder(budget).editMetadata().withResourceVersion("1").endMetadata();
+        PodDisruptionBudget budget = DESIRED.supportingObjects(3).stream()
+                .filter(PodDisruptionBudget.class::isInstance)
+                .map(PodDisruptionBudget.class::cast)
+                .findFirst()
+                .orElseThrow();
+        return new PodDisruptionBudgetBuilder(budget)
+                .editMetadata()
+                .withResourceVersion("1")
+                .endMetadata();
     }
 
     private Outcome next(PodDisruptionBudgetBuilder held) throws IOException {
@@ -86,8 +96,10 @@ class HeldFieldTest {
         var api = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         api.createContext("/", exchange -> response(exchange, Serialization.asJson(budget)));
         api.start();
-        var config = new ConfigBuilder().withAutoConfigure(false)
-                .withMasterUrl("http://127.0.0.1:" + api.getAddress().getPort()).build();
+        var config = new ConfigBuilder()
+                .withAutoConfigure(false)
+                .withMasterUrl("http://127.0.0.1:" + api.getAddress().getPort())
+                .build();
         try (var client = new KubernetesClientBuilder().withConfig(config).build()) {
             return new StepRunner(new Actuator(client, new AdminClient()), new OperatorMetrics(new CollectorRegistry()))
                     .runNext(observed(budget));
@@ -116,19 +128,56 @@ class HeldFieldTest {
         var pvcs = new TreeMap<Integer, ObservedPvc>();
         var pods = new TreeMap<Integer, ObservedPod>();
         for (int id : IDENTITY.initialMembers()) {
-            pvcs.put(id, new ObservedPvc(id, NAMES.pvc(id), "c" + id, "1", IDENTITY, null, false, false, false,
-                    PvcOwner.NONE, "n", NodeState.READY, "10Gi", "10Gi", null));
-            pods.put(id,
-                    new ObservedPod(id, NAMES.pod(id), "p" + id, "10.0.0." + id, "n", true, false, false, false, false,
-                            InputHash.of(SPEC), DESIRED.config().getMetadata().getName(), null, null, 0, false, null,
+            pvcs.put(
+                    id,
+                    new ObservedPvc(
+                            id,
+                            NAMES.pvc(id),
+                            "c" + id,
+                            "1",
+                            IDENTITY,
+                            null,
+                            false,
+                            false,
+                            false,
+                            PvcOwner.NONE,
+                            "n",
+                            NodeState.READY,
+                            "10Gi",
+                            "10Gi",
+                            null));
+            pods.put(
+                    id,
+                    new ObservedPod(
+                            id,
+                            NAMES.pod(id),
+                            "p" + id,
+                            "10.0.0." + id,
+                            "n",
+                            true,
+                            false,
+                            false,
+                            false,
+                            false,
+                            InputHash.of(SPEC),
+                            DESIRED.config().getMetadata().getName(),
+                            null,
+                            null,
+                            0,
+                            false,
+                            null,
                             null,
                             null));
         }
         var objects = new ArrayList<HasMetadata>(DESIRED.prerequisites());
         objects.addAll(DESIRED.supportingObjects(3));
         objects.removeIf(PodDisruptionBudget.class::isInstance);
-        objects.addAll(List.of(budget, DESIRED.binding(), new SecretBuilder(Credentials.secret(NAMES, OWNER, "k", "t"))
-                .withData(Map.of(Credentials.PEER_KEY, "", Credentials.ADMIN_TOKEN, "")).build()));
+        objects.addAll(List.of(
+                budget,
+                DESIRED.binding(),
+                new SecretBuilder(Credentials.secret(NAMES, OWNER, "k", "t"))
+                        .withData(Map.of(Credentials.PEER_KEY, "", Credentials.ADMIN_TOKEN, ""))
+                        .build()));
         return new ObservedState(0, NAMES, OWNER, SPEC, null, null, pvcs, pods, new TreeMap<>(), objects);
     }
 }

@@ -3,9 +3,9 @@ package dev.quorate.operator.reconcile;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.sun.net.httpserver.HttpServer;
 import dev.quorate.admin.AdminClient;
 import dev.quorate.operator.act.MemberStatuses;
-import com.sun.net.httpserver.HttpServer;
 import dev.quorate.operator.plan.state.MemberReport;
 import dev.quorate.operator.plan.state.MemberReport.Role;
 import dev.quorate.operator.plan.state.ObservedPod;
@@ -29,9 +29,11 @@ class MemberPollerTest {
     private static final String NETWORK = "127.76." + ProcessHandle.current().pid() % 250 + ".";
 
     private final AtomicInteger events = new AtomicInteger();
-    private final MemberPoller poller = new MemberPoller(new AdminClient(),
+    private final MemberPoller poller = new MemberPoller(
+            new AdminClient(),
             () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()),
-            new MemberPoller.Periods(Duration.ofMillis(20), Duration.ofHours(1)), ensemble -> {});
+            new MemberPoller.Periods(Duration.ofMillis(20), Duration.ofHours(1)),
+            ensemble -> {});
     private final List<Member> members = List.of(new Member(1), new Member(2), new Member(3));
 
     /** A stub member whose status the test controls. */
@@ -45,8 +47,26 @@ class MemberPollerTest {
 
         Member(int id) {
             role = id == 1 ? Role.LEADER : Role.FOLLOWER;
-            pod = new ObservedPod(id, "zk-" + id, "uid" + id, NETWORK + id, "n", true, false, false, false, true, "h",
-                    "config", "true", null, 0, false, null, null, null);
+            pod = new ObservedPod(
+                    id,
+                    "zk-" + id,
+                    "uid" + id,
+                    NETWORK + id,
+                    "n",
+                    true,
+                    false,
+                    false,
+                    false,
+                    true,
+                    "h",
+                    "config",
+                    "true",
+                    null,
+                    0,
+                    false,
+                    null,
+                    null,
+                    null);
             try {
                 server = HttpServer.create(new InetSocketAddress(NETWORK + id, 8080), 0);
             } catch (IOException e) {
@@ -79,8 +99,8 @@ class MemberPollerTest {
         poller.setEventHandler(event -> events.incrementAndGet());
         poller.start();
         poller.track(ENSEMBLE, pods(), true);
-        await().atMost(LIMIT).until(() -> role(1) == Role.LEADER && role(2) == Role.FOLLOWER
-                && role(3) == Role.FOLLOWER);
+        await().atMost(LIMIT)
+                .until(() -> role(1) == Role.LEADER && role(2) == Role.FOLLOWER && role(3) == Role.FOLLOWER);
     }
 
     @AfterEach
@@ -92,10 +112,14 @@ class MemberPollerTest {
     @Test
     void newOperatorWaitsForTheFirstReportsOfAllMembers() {
         var other = new ResourceID("other", "ns");
-        assertThat(poller.hasInitialReports(new ResourceID("new", "ns"), List.of())).as("no Pod to poll").isTrue();
+        assertThat(poller.hasInitialReports(new ResourceID("new", "ns"), List.of()))
+                .as("no Pod to poll")
+                .isTrue();
         assertThat(poller.hasInitialReports(other, pods())).isFalse();
         await().atMost(LIMIT).until(() -> poller.latestReports(other, pods()).size() == 3);
-        assertThat(poller.hasInitialReports(other, pods())).as("the caller read the reports before they arrived").isFalse();
+        assertThat(poller.hasInitialReports(other, pods()))
+                .as("the caller read the reports before they arrived")
+                .isFalse();
         assertThat(poller.hasInitialReports(other, pods())).isTrue();
     }
 
@@ -133,7 +157,9 @@ class MemberPollerTest {
             await().atMost(LIMIT).until(() -> role(1) == Role.LEADER);
             int polls = member(2).polls.get();
             member(1).failing = true;
-            await().atMost(LIMIT).pollInterval(Duration.ofMillis(1)).until(() -> member(2).polls.get() > polls);
+            await().atMost(LIMIT)
+                    .pollInterval(Duration.ofMillis(1))
+                    .until(() -> member(2).polls.get() > polls);
             long tookNs = member(2).polledNs.get() - member(1).polledNs.get();
             member(1).failing = false;
             return tookNs > 0 && tookNs < TimeUnit.MILLISECONDS.toNanos(200);

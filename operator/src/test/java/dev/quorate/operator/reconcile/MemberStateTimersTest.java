@@ -26,13 +26,25 @@ class MemberStateTimersTest {
     @Test
     void timerRestartsAfterThePodWasReady() {
         timers.unreadyMs(ENSEMBLE, pod("one", "False", "2026-01-01T00:00:00Z"), 1_000);
-        assertThat(timers.unreadyMs(ENSEMBLE, pod("one", "True", "2026-01-01T00:00:05Z"), 5_000)).isZero();
-        assertThat(timers.unreadyMs(ENSEMBLE, pod("one", "False", "2026-01-01T00:00:09Z"), 9_000)).isZero();
+        assertThat(timers.unreadyMs(ENSEMBLE, pod("one", "True", "2026-01-01T00:00:05Z"), 5_000))
+                .isZero();
+        assertThat(timers.unreadyMs(ENSEMBLE, pod("one", "False", "2026-01-01T00:00:09Z"), 9_000))
+                .isZero();
     }
 
     private static Pod pod(String uid, String ready, String since) {
-        return new PodBuilder().withNewMetadata().withUid(uid).withCreationTimestamp(since).endMetadata()
-                .withNewStatus().addNewCondition().withType("Ready").withStatus(ready).withLastTransitionTime(since)
-                .endCondition().endStatus().build();
+        return new PodBuilder()
+                .withNewMetadata()
+                .withUid(uid)
+                .withCreationTimestamp(since)
+                .endMetadata()
+                .withNewStatus()
+                .addNewCondition()
+                .withType("Ready")
+                .withStatus(ready)
+                .withLastTransitionTime(since)
+                .endCondition()
+                .endStatus()
+                .build();
     }
 }

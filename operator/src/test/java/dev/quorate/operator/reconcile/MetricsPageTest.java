@@ -28,15 +28,18 @@ class MetricsPageTest {
         var text = new StringWriter();
         TextFormat.write004(text, registry.metricFamilySamples());
         String table = table(text.toString());
-        assertThat(table).contains("| `quorate_ensemble_leader_changes_total` | counter |",
-                "| `quorate_operator_reconcile_seconds` | histogram |");
+        assertThat(table)
+                .contains(
+                        "| `quorate_ensemble_leader_changes_total` | counter |",
+                        "| `quorate_operator_reconcile_seconds` | histogram |");
         var page = Files.readString(PAGE);
         int from = page.indexOf(BEGIN) + BEGIN.length();
         int to = page.indexOf(END);
         if (Boolean.getBoolean("quorate.update")) {
             Files.writeString(PAGE, page.substring(0, from) + table + page.substring(to));
         } else {
-            assertThat(page.substring(from, to)).as("stale: run with -Dtest.jvm.args=-Dquorate.update=true")
+            assertThat(page.substring(from, to))
+                    .as("stale: run with -Dtest.jvm.args=-Dquorate.update=true")
                     .isEqualTo(table);
         }
     }
@@ -44,12 +47,20 @@ class MetricsPageTest {
     private static String table(String exposition) {
         var types = new TreeMap<String, String>();
         Map<String, String> meanings = new TreeMap<>();
-        exposition.lines().map(line -> line.split(" ", 4)).filter(words -> words[0].equals("#"))
+        exposition
+                .lines()
+                .map(line -> line.split(" ", 4))
+                .filter(words -> words[0].equals("#"))
                 .forEach(words -> (words[1].equals("TYPE") ? types : meanings).put(words[2], words[3]));
         var table = new StringBuilder("| metric | type | meaning |\n|---|---|---|\n");
         types.forEach((name, type) -> {
             if (!name.endsWith("_created")) {
-                table.append("| `").append(name).append("` | ").append(type).append(" | ").append(meanings.get(name))
+                table.append("| `")
+                        .append(name)
+                        .append("` | ")
+                        .append(type)
+                        .append(" | ")
+                        .append(meanings.get(name))
                         .append(" |\n");
             }
         });

@@ -18,21 +18,31 @@ class ObservedStateMapperTest {
         ObservedPod observed = observed(running(pod("Failed", "n")));
         assertThat(observed.terminal()).isTrue();
         assertThat(observed.stopped()).isFalse();
-        assertThat(observed(pod("Failed", "n")).stopped()).as("no container status").isFalse();
+        assertThat(observed(pod("Failed", "n")).stopped())
+                .as("no container status")
+                .isFalse();
     }
 
     @Test
     void podHasStoppedWhenTheKubeletReportsIt() {
         assertThat(observed(terminated(pod("Failed", "n"))).stopped()).isTrue();
-        assertThat(observed(terminated(pod("Running", "n"))).stopped()).as("the container restarts in place").isFalse();
+        assertThat(observed(terminated(pod("Running", "n"))).stopped())
+                .as("the container restarts in place")
+                .isFalse();
         assertThat(observed(terminated(deleted(pod("Running", "n")))).stopped()).isTrue();
         assertThat(observed(running(deleted(pod("Running", "n")))).stopped()).isFalse();
     }
 
     @Test
     void reportFromALostNodeProvesNothing() {
-        var pod = terminated(pod("Failed", "n")).editStatus().addNewCondition().withType("DisruptionTarget")
-                .withStatus("True").withReason("DeletionByPodGC").endCondition().endStatus();
+        var pod = terminated(pod("Failed", "n"))
+                .editStatus()
+                .addNewCondition()
+                .withType("DisruptionTarget")
+                .withStatus("True")
+                .withReason("DeletionByPodGC")
+                .endCondition()
+                .endStatus();
         assertThat(observed(pod).stopped()).isFalse();
     }
 
@@ -45,19 +55,43 @@ class ObservedStateMapperTest {
 
     @Test
     void rejectionIsReportedOnlyForAPodThatNeverRan() {
-        var rejected = pod("Failed", "n").editStatus().withReason("OutOfcpu").withMessage("not enough cpu").endStatus();
+        var rejected = pod("Failed", "n")
+                .editStatus()
+                .withReason("OutOfcpu")
+                .withMessage("not enough cpu")
+                .endStatus();
         assertThat(observed(rejected).trouble()).contains("node n", "OutOfcpu", "not enough cpu");
-        var evicted = rejected.editStatus().addNewContainerStatus().withNewState().withNewTerminated()
-                .withStartedAt("2020-01-01T00:00:00Z").endTerminated().endState().endContainerStatus().endStatus();
+        var evicted = rejected.editStatus()
+                .addNewContainerStatus()
+                .withNewState()
+                .withNewTerminated()
+                .withStartedAt("2020-01-01T00:00:00Z")
+                .endTerminated()
+                .endState()
+                .endContainerStatus()
+                .endStatus();
         assertThat(observed(evicted).trouble()).isNull();
     }
 
     @Test
     void pvcUidAndAdmissionAreReadFromTheEnvironment() {
-        var pod = pod("Pending", "n").editSpec().addNewContainer().withName("of-a-mesh").endContainer()
-                .addNewContainer().addNewEnv().withName("QUORATE_CLAIM_UID").withValue("c").endEnv()
-                .addNewEnv().withName("QUORATE_ADMITTED").withNewValueFrom()
-                .withNewConfigMapKeyRef("k", "zk-admission-1", false).endValueFrom().endEnv().endContainer()
+        var pod = pod("Pending", "n")
+                .editSpec()
+                .addNewContainer()
+                .withName("of-a-mesh")
+                .endContainer()
+                .addNewContainer()
+                .addNewEnv()
+                .withName("QUORATE_CLAIM_UID")
+                .withValue("c")
+                .endEnv()
+                .addNewEnv()
+                .withName("QUORATE_ADMITTED")
+                .withNewValueFrom()
+                .withNewConfigMapKeyRef("k", "zk-admission-1", false)
+                .endValueFrom()
+                .endEnv()
+                .endContainer()
                 .endSpec();
         assertThat(observed(pod).pvcUid()).isEqualTo("c");
         assertThat(observed(pod).admission()).isEqualTo("zk-admission-1");
@@ -65,29 +99,67 @@ class ObservedStateMapperTest {
 
     @Test
     void waitingForAdmissionIsNotAProblem() {
-        var pod = creating().editSpec().addNewContainer().addNewEnv().withName("QUORATE_ADMITTED").withNewValueFrom()
-                .withNewConfigMapKeyRef("k", "zk-admission-1", false).endValueFrom().endEnv().endContainer().endSpec();
-        assertThat(observed(withConfigError(pod, "configmap \"zk-admission-1\" not found")).trouble()).isNull();
-        assertThat(observed(withConfigError(pod, "container has runAsNonRoot and image will run as root")).trouble())
+        var pod = creating()
+                .editSpec()
+                .addNewContainer()
+                .addNewEnv()
+                .withName("QUORATE_ADMITTED")
+                .withNewValueFrom()
+                .withNewConfigMapKeyRef("k", "zk-admission-1", false)
+                .endValueFrom()
+                .endEnv()
+                .endContainer()
+                .endSpec();
+        assertThat(observed(withConfigError(pod, "configmap \"zk-admission-1\" not found"))
+                        .trouble())
+                .isNull();
+        assertThat(observed(withConfigError(pod, "container has runAsNonRoot and image will run as root"))
+                        .trouble())
                 .isEqualTo("CreateContainerConfigError");
     }
 
     private static PodBuilder withConfigError(PodBuilder pod, String message) {
-        return new PodBuilder(pod.build()).editStatus().editFirstContainerStatus().withNewState()
-                .withNewWaiting(message, "CreateContainerConfigError").endState().endContainerStatus().endStatus();
+        return new PodBuilder(pod.build())
+                .editStatus()
+                .editFirstContainerStatus()
+                .withNewState()
+                .withNewWaiting(message, "CreateContainerConfigError")
+                .endState()
+                .endContainerStatus()
+                .endStatus();
     }
 
     private static PodBuilder creating() {
-        return pod("Pending", "n").editStatus().addNewContainerStatus().withName("member").withNewState()
-                .withNewWaiting().withReason("ContainerCreating").endWaiting().endState().endContainerStatus()
+        return pod("Pending", "n")
+                .editStatus()
+                .addNewContainerStatus()
+                .withName("member")
+                .withNewState()
+                .withNewWaiting()
+                .withReason("ContainerCreating")
+                .endWaiting()
+                .endState()
+                .endContainerStatus()
                 .endStatus();
     }
 
     @Test
     void injectedConfigMapIsNotTheMemberConfiguration() {
-        var pod = pod("Running", "n").editSpec().addNewVolume().withName("mesh").withNewConfigMap().withName("ca")
-                .endConfigMap().endVolume().addNewVolume().withName("config").withNewConfigMap().withName("zk-config")
-                .endConfigMap().endVolume().endSpec();
+        var pod = pod("Running", "n")
+                .editSpec()
+                .addNewVolume()
+                .withName("mesh")
+                .withNewConfigMap()
+                .withName("ca")
+                .endConfigMap()
+                .endVolume()
+                .addNewVolume()
+                .withName("config")
+                .withNewConfigMap()
+                .withName("zk-config")
+                .endConfigMap()
+                .endVolume()
+                .endSpec();
         assertThat(observed(pod).config()).isEqualTo("zk-config");
     }
 
@@ -108,16 +180,30 @@ class ObservedStateMapperTest {
 
     @Test
     void inputsRecordedByAnotherEnsembleAreIgnored() {
-        var pvc = new PersistentVolumeClaimBuilder(pvc(null)).editOrNewSpec().withNewResources().endResources()
-                .endSpec().editMetadata().addToAnnotations(Labels.INPUTS, "{\"image\":\"i:1\"}")
-                .addToAnnotations(Labels.INPUTS_OF, "cr").endMetadata().build();
-        assertThat(ObservedStateMapper.pvc(1, pvc, new Owner("zk", "cr")).inputs()).isNotNull();
-        assertThat(ObservedStateMapper.pvc(1, pvc, new Owner("zk", "later")).inputs()).isNull();
+        var pvc = new PersistentVolumeClaimBuilder(pvc(null))
+                .editOrNewSpec()
+                .withNewResources()
+                .endResources()
+                .endSpec()
+                .editMetadata()
+                .addToAnnotations(Labels.INPUTS, "{\"image\":\"i:1\"}")
+                .addToAnnotations(Labels.INPUTS_OF, "cr")
+                .endMetadata()
+                .build();
+        assertThat(ObservedStateMapper.pvc(1, pvc, new Owner("zk", "cr")).inputs())
+                .isNotNull();
+        assertThat(ObservedStateMapper.pvc(1, pvc, new Owner("zk", "later")).inputs())
+                .isNull();
     }
 
     private static @Nullable String observedClass(@Nullable String present, @Nullable String requested) {
-        var pvc = new PersistentVolumeClaimBuilder(pvc(null)).editOrNewSpec().withStorageClassName(present)
-                .withNewResources().endResources().endSpec().build();
+        var pvc = new PersistentVolumeClaimBuilder(pvc(null))
+                .editOrNewSpec()
+                .withStorageClassName(present)
+                .withNewResources()
+                .endResources()
+                .endSpec()
+                .build();
         if (requested != null) {
             pvc.getMetadata().getAnnotations().put(Labels.STORAGE_CLASS, requested);
         }
@@ -126,32 +212,73 @@ class ObservedStateMapperTest {
 
     @Test
     void onlyConsecutiveCrashesAreACrashLoop() {
-        assertThat(observed(crashed(2, "2020-01-01T00:01:00Z", "2020-01-01T00:00:30Z")).crashing()).isTrue();
-        assertThat(observed(crashed(1, "2020-01-01T00:01:00Z", "2020-01-01T00:00:30Z")).crashing()).isFalse();
-        assertThat(observed(crashed(2, "2020-03-01T00:00:00Z", "2020-03-01T00:00:00Z")).crashing())
-                .as("after a long run").isFalse();
-        assertThat(observed(crashed(2, "2020-01-01T00:01:00Z", "2020-03-01T00:00:00Z")).crashing())
-                .as("Ready since the last crash").isFalse();
-        var again = crashed(2, "2020-01-01T00:01:00Z", "2020-03-01T00:00:00Z").editStatus().editFirstContainerStatus()
-                .withNewState().withNewTerminated().withExitCode(1).withStartedAt("2020-01-01T00:01:00Z")
-                .withFinishedAt("2020-03-01T00:00:00Z").endTerminated().endState().endContainerStatus().endStatus();
-        assertThat(observed(again).crashing()).as("just terminated after a long run").isFalse();
+        assertThat(observed(crashed(2, "2020-01-01T00:01:00Z", "2020-01-01T00:00:30Z"))
+                        .crashing())
+                .isTrue();
+        assertThat(observed(crashed(1, "2020-01-01T00:01:00Z", "2020-01-01T00:00:30Z"))
+                        .crashing())
+                .isFalse();
+        assertThat(observed(crashed(2, "2020-03-01T00:00:00Z", "2020-03-01T00:00:00Z"))
+                        .crashing())
+                .as("after a long run")
+                .isFalse();
+        assertThat(observed(crashed(2, "2020-01-01T00:01:00Z", "2020-03-01T00:00:00Z"))
+                        .crashing())
+                .as("Ready since the last crash")
+                .isFalse();
+        var again = crashed(2, "2020-01-01T00:01:00Z", "2020-03-01T00:00:00Z")
+                .editStatus()
+                .editFirstContainerStatus()
+                .withNewState()
+                .withNewTerminated()
+                .withExitCode(1)
+                .withStartedAt("2020-01-01T00:01:00Z")
+                .withFinishedAt("2020-03-01T00:00:00Z")
+                .endTerminated()
+                .endState()
+                .endContainerStatus()
+                .endStatus();
+        assertThat(observed(again).crashing())
+                .as("just terminated after a long run")
+                .isFalse();
     }
 
     /** Returns a Pod whose container has crashed and is running again. */
     private static PodBuilder crashed(int restarts, String at, String unreadySince) {
-        return pod("Running", "n").editStatus().addNewCondition().withType("Ready").withStatus("False")
-                .withLastTransitionTime(unreadySince).endCondition()
-                .addNewContainerStatus().withName("member").withReady(false).withRestartCount(restarts)
-                .withNewState().withNewRunning().withStartedAt(at).endRunning().endState()
-                .withNewLastState().withNewTerminated().withExitCode(1)
-                .withStartedAt("2020-01-01T00:00:00Z").withFinishedAt(at).endTerminated().endLastState()
-                .endContainerStatus().endStatus();
+        return pod("Running", "n")
+                .editStatus()
+                .addNewCondition()
+                .withType("Ready")
+                .withStatus("False")
+                .withLastTransitionTime(unreadySince)
+                .endCondition()
+                .addNewContainerStatus()
+                .withName("member")
+                .withReady(false)
+                .withRestartCount(restarts)
+                .withNewState()
+                .withNewRunning()
+                .withStartedAt(at)
+                .endRunning()
+                .endState()
+                .withNewLastState()
+                .withNewTerminated()
+                .withExitCode(1)
+                .withStartedAt("2020-01-01T00:00:00Z")
+                .withFinishedAt(at)
+                .endTerminated()
+                .endLastState()
+                .endContainerStatus()
+                .endStatus();
     }
 
     private static PersistentVolumeClaim pvc(@Nullable String recordedFor) {
-        var pvc = new PersistentVolumeClaimBuilder().withNewMetadata().withUid("own")
-                .addToAnnotations(Labels.NODE, "n").endMetadata().build();
+        var pvc = new PersistentVolumeClaimBuilder()
+                .withNewMetadata()
+                .withUid("own")
+                .addToAnnotations(Labels.NODE, "n")
+                .endMetadata()
+                .build();
         if (recordedFor != null) {
             pvc.getMetadata().getAnnotations().put(Labels.NODE_CLAIM, recordedFor);
         }
@@ -167,8 +294,17 @@ class ObservedStateMapperTest {
     }
 
     private static PodBuilder pod(String phase, String node) {
-        return new PodBuilder().withNewMetadata().withName("zk-2").withUid("u").endMetadata().withNewSpec()
-                .withNodeName(node).endSpec().withNewStatus().withPhase(phase).endStatus();
+        return new PodBuilder()
+                .withNewMetadata()
+                .withName("zk-2")
+                .withUid("u")
+                .endMetadata()
+                .withNewSpec()
+                .withNodeName(node)
+                .endSpec()
+                .withNewStatus()
+                .withPhase(phase)
+                .endStatus();
     }
 
     private static PodBuilder deleted(PodBuilder pod) {
@@ -176,12 +312,26 @@ class ObservedStateMapperTest {
     }
 
     private static PodBuilder running(PodBuilder pod) {
-        return pod.editStatus().addNewContainerStatus().withName("member").withNewState().withNewRunning().endRunning()
-                .endState().endContainerStatus().endStatus();
+        return pod.editStatus()
+                .addNewContainerStatus()
+                .withName("member")
+                .withNewState()
+                .withNewRunning()
+                .endRunning()
+                .endState()
+                .endContainerStatus()
+                .endStatus();
     }
 
     private static PodBuilder terminated(PodBuilder pod) {
-        return pod.editStatus().addNewContainerStatus().withName("member").withNewState().withNewTerminated()
-                .endTerminated().endState().endContainerStatus().endStatus();
+        return pod.editStatus()
+                .addNewContainerStatus()
+                .withName("member")
+                .withNewState()
+                .withNewTerminated()
+                .endTerminated()
+                .endState()
+                .endContainerStatus()
+                .endStatus();
     }
 }

@@ -29,15 +29,26 @@ class SecretCacheTest {
     private Optional<Secret> read(String namespace, String name) {
         reads.add(namespace + "/" + name);
         return present.contains(name)
-                ? Optional.of(new SecretBuilder().withNewMetadata().withName(name).endMetadata().withData(data).build())
+                ? Optional.of(new SecretBuilder()
+                        .withNewMetadata()
+                        .withName(name)
+                        .endMetadata()
+                        .withData(data)
+                        .build())
                 : Optional.empty();
     }
 
     private List<String> secretNames(String uid, long generation, boolean settled) {
         var ensemble = new Ensemble();
-        ensemble.setMetadata(new ObjectMetaBuilder().withNamespace("default").withName("zk").withUid(uid)
-                .withGeneration(generation).build());
-        return secrets.of(ensemble, NAMES, settled).stream().map(secret -> secret.getMetadata().getName()).toList();
+        ensemble.setMetadata(new ObjectMetaBuilder()
+                .withNamespace("default")
+                .withName("zk")
+                .withUid(uid)
+                .withGeneration(generation)
+                .build());
+        return secrets.of(ensemble, NAMES, settled).stream()
+                .map(secret -> secret.getMetadata().getName())
+                .toList();
     }
 
     @Test

@@ -11,20 +11,20 @@ import dev.quorate.crds.MaintenanceSpec;
 import dev.quorate.crds.MaintenanceWindow;
 import dev.quorate.crds.RecoverySpec;
 import dev.quorate.crds.StorageSpec;
-import dev.quorate.operator.desired.Credentials;
 import dev.quorate.operator.desired.ClusterIdentity;
+import dev.quorate.operator.desired.Credentials;
 import dev.quorate.operator.desired.InputHash;
-import dev.quorate.operator.desired.ResourceNames;
 import dev.quorate.operator.desired.Owner;
+import dev.quorate.operator.desired.ResourceNames;
 import dev.quorate.operator.plan.Planner;
 import dev.quorate.operator.plan.state.MemberReport;
 import dev.quorate.operator.plan.state.MemberReport.Committed;
 import dev.quorate.operator.plan.state.MemberReport.Role;
-import dev.quorate.operator.plan.state.ObservedState;
 import dev.quorate.operator.plan.state.ObservedPod;
 import dev.quorate.operator.plan.state.ObservedPvc;
-import dev.quorate.operator.plan.state.ObservedPvc.PvcOwner;
 import dev.quorate.operator.plan.state.ObservedPvc.NodeState;
+import dev.quorate.operator.plan.state.ObservedPvc.PvcOwner;
+import dev.quorate.operator.plan.state.ObservedState;
 import dev.quorate.operator.plan.state.Problem;
 import dev.quorate.operator.plan.step.Decision;
 import dev.quorate.operator.plan.step.Step;
@@ -54,7 +54,8 @@ class StatusWriterTest {
         assertThat(status.clusterId()).isEqualTo("cr");
         assertThat(status.binding()).as("its Secret is not there").isNull();
         assertThat(status.clientEndpoints()).hasSize(3).first().isEqualTo("zk-1.zk-members.ns.svc:2181");
-        assertThat(status.members()).extracting(member -> member.role())
+        assertThat(status.members())
+                .extracting(member -> member.role())
                 .containsExactly("leader", "follower", "follower");
         assertCondition(status, "Available", Status.True, "QuorumServes");
         assertCondition(status, "Ready", Status.True, "AllMembersServe");
@@ -65,8 +66,20 @@ class StatusWriterTest {
 
     @Test
     void servingMembersListedAsLostAreMentionedInReady() {
-        var spec = new EnsembleSpec(3, 7, "i", StorageSpec.defaults(), null, null, null, false, 600, 0,
-                HealSpec.defaults(), null, new RecoverySpec(List.of(3, 9)));
+        var spec = new EnsembleSpec(
+                3,
+                7,
+                "i",
+                StorageSpec.defaults(),
+                null,
+                null,
+                null,
+                false,
+                600,
+                0,
+                HealSpec.defaults(),
+                null,
+                new RecoverySpec(List.of(3, 9)));
         EnsembleStatus status = status(observed(spec, Set.of(1, 2, 3), 0), DONE, null);
         assertCondition(status, "Ready", Status.True, "AllMembersServe");
         assertThat(condition(status, "Ready").message()).contains("lostMembers authorizes giving up zk-3 as soon as");
@@ -91,11 +104,35 @@ class StatusWriterTest {
     private static ObservedState thirdIsRemovedBy(long version) {
         ObservedState observed = observed(SPEC, Set.of(1, 2, 3), 0);
         var reports = new TreeMap<>(observed.reports());
-        reports.put(3, new MemberReport(0, "p3", "v1", "0.1.0", "cr", Role.LOOKING, 0, 1, 0,
-                new Committed(version, 1, 4, List.of(1, 2, 4), List.of(), false, List.of()), true, false, "removed", 1,
-                null));
-        return new ObservedState(observed.nowMs(), observed.names(), observed.owner(), observed.spec(), observed.bootstrappedClusterId(), null, observed.pvcs(),
-                observed.pods(), reports, observed.objects());
+        reports.put(
+                3,
+                new MemberReport(
+                        0,
+                        "p3",
+                        "v1",
+                        "0.1.0",
+                        "cr",
+                        Role.LOOKING,
+                        0,
+                        1,
+                        0,
+                        new Committed(version, 1, 4, List.of(1, 2, 4), List.of(), false, List.of()),
+                        true,
+                        false,
+                        "removed",
+                        1,
+                        null));
+        return new ObservedState(
+                observed.nowMs(),
+                observed.names(),
+                observed.owner(),
+                observed.spec(),
+                observed.bootstrappedClusterId(),
+                null,
+                observed.pvcs(),
+                observed.pods(),
+                reports,
+                observed.objects());
     }
 
     @Test
@@ -117,30 +154,60 @@ class StatusWriterTest {
 
     private static ObservedState with(ObservedState observed, Set<Integer> ready) {
         var pods = new TreeMap<>(observed.pods());
-        pods.replaceAll((id, pod) -> new ObservedPod(id, pod.name(), pod.uid(), pod.ip(), pod.node(), true, false,
+        pods.replaceAll((id, pod) -> new ObservedPod(
+                id,
+                pod.name(),
+                pod.uid(),
+                pod.ip(),
+                pod.node(),
+                true,
                 false,
-                false, ready.contains(id), pod.inputHash(), pod.config(), pod.voterLabel(), null, 0, false, null, null,
+                false,
+                false,
+                ready.contains(id),
+                pod.inputHash(),
+                pod.config(),
+                pod.voterLabel(),
+                null,
+                0,
+                false,
+                null,
+                null,
                 null));
-        return new ObservedState(observed.nowMs(), observed.names(), observed.owner(), observed.spec(), observed.bootstrappedClusterId(), null, observed.pvcs(),
-                pods, observed.reports(), observed.objects());
+        return new ObservedState(
+                observed.nowMs(),
+                observed.names(),
+                observed.owner(),
+                observed.spec(),
+                observed.bootstrappedClusterId(),
+                null,
+                observed.pvcs(),
+                pods,
+                observed.reports(),
+                observed.objects());
     }
 
     @Test
     void availabilityIsUnknownIfRunningMembersDoNotRespond() {
-        EnsembleStatus status = status(observed(SPEC, Set.of(1, 2, 3), ObservedState.REPORT_MAX_AGE_MS + 1), DONE, null);
+        EnsembleStatus status =
+                status(observed(SPEC, Set.of(1, 2, 3), ObservedState.REPORT_MAX_AGE_MS + 1), DONE, null);
         assertCondition(status, "Available", Status.Unknown, "NoContact");
         assertThat(status.members()).allMatch(member -> member.role().equals("unknown") && !member.ready());
     }
 
     @Test
     void unreachableReadyMemberMayCompleteAQuorum() {
-        assertCondition(status(with(observed(SPEC, Set.of(1), 0), Set.of(1, 2)), DONE, null), "Available", Status.Unknown, "NoContact");
+        assertCondition(
+                status(with(observed(SPEC, Set.of(1), 0), Set.of(1, 2)), DONE, null),
+                "Available",
+                Status.Unknown,
+                "NoContact");
     }
 
     @Test
     void pausedEnsembleIsAvailableButNotReady() {
-        var spec = new EnsembleSpec(5, 7, "other", StorageSpec.defaults(), null, null, null, true, 600, 0,
-                HealSpec.defaults(), null, null);
+        var spec = new EnsembleSpec(
+                5, 7, "other", StorageSpec.defaults(), null, null, null, true, 600, 0, HealSpec.defaults(), null, null);
         ObservedState observed = observed(spec, Set.of(1, 2, 3), 0);
         EnsembleStatus status = status(observed, Planner.plan(observed), null);
         assertCondition(status, "Available", Status.True, "QuorumServes");
@@ -151,19 +218,35 @@ class StatusWriterTest {
     @Test
     void waitingForAMaintenanceWindowKeepsReadyTrue() {
         var closed = new MaintenanceSpec("UTC", List.of(new MaintenanceWindow(null, "12:00", 1)));
-        var spec = new EnsembleSpec(3, 7, "other", StorageSpec.defaults(), null, null, null, false, 600, 0,
-                HealSpec.defaults(), closed, null);
+        var spec = new EnsembleSpec(
+                3,
+                7,
+                "other",
+                StorageSpec.defaults(),
+                null,
+                null,
+                null,
+                false,
+                600,
+                0,
+                HealSpec.defaults(),
+                closed,
+                null);
         ObservedState observed = observed(spec, Set.of(1, 2, 3), 0);
         EnsembleStatus status = status(observed, Planner.plan(observed), null);
         assertCondition(status, "Ready", Status.True, "MaintenanceWindow");
-        assertCondition(status(observed(spec, Set.of(1, 2), 0), Planner.plan(observed), null), "Ready", Status.False, "MemberNotReady");
+        assertCondition(
+                status(observed(spec, Set.of(1, 2), 0), Planner.plan(observed), null),
+                "Ready",
+                Status.False,
+                "MemberNotReady");
     }
 
     @Test
     void refusedStepIsReportedAsDegraded() {
         var failure = new Problem(Problem.Reason.StepFailed, "The API server refused: quota");
-        EnsembleStatus status = StatusWriter.status(observed(SPEC, Set.of(1, 2, 3), 0), DONE, Optional.of(failure), null, 1,
-                NOON);
+        EnsembleStatus status =
+                StatusWriter.status(observed(SPEC, Set.of(1, 2, 3), 0), DONE, Optional.of(failure), null, 1, NOON);
         assertCondition(status, "Degraded", Status.True, "StepFailed");
     }
 
@@ -173,18 +256,21 @@ class StatusWriterTest {
         EnsembleStatus status = StatusWriter.status(observed(SPEC, Set.of(1, 2, 3), 0), DONE, held, null, 1, NOON);
         assertCondition(status, "Ready", Status.True, "FieldHeld");
         assertCondition(status, "Degraded", Status.False, "Sound");
-        assertCondition(StatusWriter.status(observed(SPEC, Set.of(1, 2), 0), DONE, held, null, 1, NOON), "Ready", Status.False,
+        assertCondition(
+                StatusWriter.status(observed(SPEC, Set.of(1, 2), 0), DONE, held, null, 1, NOON),
+                "Ready",
+                Status.False,
                 "MemberNotReady");
     }
 
     @Test
     void transitionTimeChangesOnlyWithTheStatus() {
         EnsembleStatus before = status(observed(SPEC, Set.of(1, 2, 3), 0), DONE, null);
-        EnsembleStatus same = StatusWriter.status(observed(SPEC, Set.of(1, 2, 3), 0), DONE, Optional.empty(), before, 1,
-                NOON.plusSeconds(60));
+        EnsembleStatus same = StatusWriter.status(
+                observed(SPEC, Set.of(1, 2, 3), 0), DONE, Optional.empty(), before, 1, NOON.plusSeconds(60));
         assertThat(same).isEqualTo(before);
-        EnsembleStatus after = StatusWriter.status(observed(SPEC, Set.of(1, 2), 0), DONE, Optional.empty(), before, 1,
-                NOON.plusSeconds(60));
+        EnsembleStatus after = StatusWriter.status(
+                observed(SPEC, Set.of(1, 2), 0), DONE, Optional.empty(), before, 1, NOON.plusSeconds(60));
         assertThat(condition(after, "Ready").lastTransitionTime()).isEqualTo("2026-01-01T12:01:00Z");
         assertThat(condition(after, "Available").lastTransitionTime()).isEqualTo("2026-01-01T12:00:00Z");
     }
@@ -201,7 +287,9 @@ class StatusWriterTest {
     }
 
     private static Condition condition(EnsembleStatus status, String type) {
-        return status.conditions().stream().filter(condition -> condition.type().equals(type)).findFirst()
+        return status.conditions().stream()
+                .filter(condition -> condition.type().equals(type))
+                .findFirst()
                 .orElseThrow();
     }
 
@@ -212,24 +300,79 @@ class StatusWriterTest {
         var reports = new TreeMap<Integer, MemberReport>();
         for (int id = 1; id <= 3; id++) {
             boolean in = inSync.contains(id);
-            pvcs.put(id,
-                    new ObservedPvc(id, NAMES.pvc(id), "c" + id, "1", new ClusterIdentity("cr", List.of(1, 2, 3)), "cr",
-                            false, false, false, PvcOwner.NONE, null, NodeState.READY, "10Gi",
-                            "10Gi", null));
-            pods.put(id,
-                    new ObservedPod(id, NAMES.pod(id), "p" + id, "10.0.0." + id, "n", true, false, false, false, in,
-                            InputHash.of(SPEC), "config", "true", null, 0, false, null, null, null));
+            pvcs.put(
+                    id,
+                    new ObservedPvc(
+                            id,
+                            NAMES.pvc(id),
+                            "c" + id,
+                            "1",
+                            new ClusterIdentity("cr", List.of(1, 2, 3)),
+                            "cr",
+                            false,
+                            false,
+                            false,
+                            PvcOwner.NONE,
+                            null,
+                            NodeState.READY,
+                            "10Gi",
+                            "10Gi",
+                            null));
+            pods.put(
+                    id,
+                    new ObservedPod(
+                            id,
+                            NAMES.pod(id),
+                            "p" + id,
+                            "10.0.0." + id,
+                            "n",
+                            true,
+                            false,
+                            false,
+                            false,
+                            in,
+                            InputHash.of(SPEC),
+                            "config",
+                            "true",
+                            null,
+                            0,
+                            false,
+                            null,
+                            null,
+                            null));
             if (in) {
-                reports.put(id,
-                        new MemberReport(0, "p" + id, "v1", "0.1.0", "cr", id == 1 ? Role.LEADER : Role.FOLLOWER, 1,
-                                1, 0, new Committed(1, 1, 3, List.of(1, 2, 3), List.of(), false, List.of()), true, true,
+                reports.put(
+                        id,
+                        new MemberReport(
+                                0,
+                                "p" + id,
+                                "v1",
+                                "0.1.0",
+                                "cr",
+                                id == 1 ? Role.LEADER : Role.FOLLOWER,
+                                1,
+                                1,
+                                0,
+                                new Committed(1, 1, 3, List.of(1, 2, 3), List.of(), false, List.of()),
+                                true,
+                                true,
                                 null,
                                 1,
                                 null));
             }
         }
-        return new ObservedState(ageMs, NAMES, new Owner("zk", "cr"), spec, "cr", null, pvcs, pods, reports,
+        return new ObservedState(
+                ageMs,
+                NAMES,
+                new Owner("zk", "cr"),
+                spec,
+                "cr",
+                null,
+                pvcs,
+                pods,
+                reports,
                 List.of(new SecretBuilder(Credentials.secret(NAMES, new Owner("zk", "cr"), "k", "t"))
-                        .withData(Map.of(Credentials.PEER_KEY, "", Credentials.ADMIN_TOKEN, "")).build()));
+                        .withData(Map.of(Credentials.PEER_KEY, "", Credentials.ADMIN_TOKEN, ""))
+                        .build()));
     }
 }

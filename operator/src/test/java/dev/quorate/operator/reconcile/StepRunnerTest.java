@@ -1,18 +1,19 @@
 package dev.quorate.operator.reconcile;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import dev.quorate.admin.AdminClient;
+
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import dev.quorate.admin.AdminClient;
 import dev.quorate.crds.EnsembleSpec;
 import dev.quorate.crds.StorageSpec;
 import dev.quorate.operator.act.Actuator;
 import dev.quorate.operator.desired.ClusterIdentity;
 import dev.quorate.operator.desired.Owner;
 import dev.quorate.operator.desired.ResourceNames;
+import dev.quorate.operator.plan.state.ObservedPvc;
 import dev.quorate.operator.plan.state.ObservedPvc.NodeState;
 import dev.quorate.operator.plan.state.ObservedPvc.PvcOwner;
-import dev.quorate.operator.plan.state.ObservedPvc;
 import dev.quorate.operator.plan.state.ObservedState;
 import dev.quorate.operator.plan.state.Problem;
 import dev.quorate.operator.reconcile.StepRunner.Outcome;
@@ -64,8 +65,10 @@ class StepRunnerTest {
         var api = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         api.createContext("/", exchange -> response(exchange, refused));
         api.start();
-        var config = new ConfigBuilder().withAutoConfigure(false)
-                .withMasterUrl("http://127.0.0.1:" + api.getAddress().getPort()).build();
+        var config = new ConfigBuilder()
+                .withAutoConfigure(false)
+                .withMasterUrl("http://127.0.0.1:" + api.getAddress().getPort())
+                .build();
         try (var client = new KubernetesClientBuilder().withConfig(config).build()) {
             return new StepRunner(new Actuator(client, new AdminClient()), new OperatorMetrics(new CollectorRegistry()))
                     .runNext(observed());
@@ -93,11 +96,35 @@ class StepRunnerTest {
     private static ObservedState observed() {
         var pvcs = new TreeMap<Integer, ObservedPvc>();
         for (int id = 1; id <= 3; id++) {
-            pvcs.put(id,
-                    new ObservedPvc(id, NAMES.pvc(id), "c" + id, "1", new ClusterIdentity("cr", List.of(1, 2, 3)), "cr",
-                            false, false, false, PvcOwner.NONE, null, NodeState.READY, "10Gi", "10Gi", null));
+            pvcs.put(
+                    id,
+                    new ObservedPvc(
+                            id,
+                            NAMES.pvc(id),
+                            "c" + id,
+                            "1",
+                            new ClusterIdentity("cr", List.of(1, 2, 3)),
+                            "cr",
+                            false,
+                            false,
+                            false,
+                            PvcOwner.NONE,
+                            null,
+                            NodeState.READY,
+                            "10Gi",
+                            "10Gi",
+                            null));
         }
-        return new ObservedState(0, NAMES, new Owner("zk", "cr"), EnsembleSpec.of(3, "i", StorageSpec.defaults()), "cr",
-                null, pvcs, new TreeMap<>(), new TreeMap<>(), List.of());
+        return new ObservedState(
+                0,
+                NAMES,
+                new Owner("zk", "cr"),
+                EnsembleSpec.of(3, "i", StorageSpec.defaults()),
+                "cr",
+                null,
+                pvcs,
+                new TreeMap<>(),
+                new TreeMap<>(),
+                List.of());
     }
 }

@@ -23,9 +23,10 @@ class TroubleshootingPageTest {
         var page = Files.readString(Path.of("..", "docs", "operate", "troubleshooting.md"));
         var described = ROW.matcher(page).results().map(row -> row.group(1)).toList();
         assertThat(described).doesNotHaveDuplicates();
-        var reasons = Stream.of(names(Problem.Reason.values()), names(StatusReason.values()),
-                names(StepReason.values()))
-                .flatMap(all -> all).collect(Collectors.toCollection(TreeSet::new));
+        var reasons = Stream.of(
+                        names(Problem.Reason.values()), names(StatusReason.values()), names(StepReason.values()))
+                .flatMap(all -> all)
+                .collect(Collectors.toCollection(TreeSet::new));
         assertThat(new TreeSet<>(described))
                 .as("a row `Reason`, what it means, what to do in docs/operate/troubleshooting.md")
                 .isEqualTo(reasons);

@@ -98,18 +98,26 @@ public final class DurabilityLedger {
             onWipe();
             reinitialized = true;
         }
-        InvariantViolation.unless((reinitialized || found.dataLoss() == null) && (damaged || found.holes().isEmpty()),
-                () -> "Member %d reports missing data although its disk lost nothing durable: %s".formatted(member,
-                        found));
-        InvariantViolation.unless(found.acceptedEpoch() >= acceptedEpoch, () -> "Member %d forgot that it accepted epoch %d: now %d"
-                .formatted(member, acceptedEpoch, found.acceptedEpoch()));
-        InvariantViolation.unless(found.currentEpoch() >= currentEpoch, () -> "The current epoch of member %d fell from %d to %d"
-                .formatted(member, currentEpoch, found.currentEpoch()));
-        InvariantViolation.unless(found.acceptedEpoch() <= askedAcceptedEpoch && found.currentEpoch() <= askedCurrentEpoch,
+        InvariantViolation.unless(
+                (reinitialized || found.dataLoss() == null)
+                        && (damaged || found.holes().isEmpty()),
+                () -> "Member %d reports missing data although its disk lost nothing durable: %s"
+                        .formatted(member, found));
+        InvariantViolation.unless(
+                found.acceptedEpoch() >= acceptedEpoch,
+                () -> "Member %d forgot that it accepted epoch %d: now %d"
+                        .formatted(member, acceptedEpoch, found.acceptedEpoch()));
+        InvariantViolation.unless(
+                found.currentEpoch() >= currentEpoch,
+                () -> "The current epoch of member %d fell from %d to %d"
+                        .formatted(member, currentEpoch, found.currentEpoch()));
+        InvariantViolation.unless(
+                found.acceptedEpoch() <= askedAcceptedEpoch && found.currentEpoch() <= askedCurrentEpoch,
                 () -> "Member %d found epochs that it never wrote: %s".formatted(member, found));
-        InvariantViolation.unless(found.lastZxid() >= durableEnd,
-                () -> "Member %d lost durable entries: they ended at %s, now at %s".formatted(member,
-                        Zxid.text(durableEnd), Zxid.text(found.lastZxid())));
+        InvariantViolation.unless(
+                found.lastZxid() >= durableEnd,
+                () -> "Member %d lost durable entries: they ended at %s, now at %s"
+                        .formatted(member, Zxid.text(durableEnd), Zxid.text(found.lastZxid())));
         loading();
         dropStaged();
     }
@@ -200,8 +208,10 @@ public final class DurabilityLedger {
     /** Checks and records the last zxid that the storage reports after a load or a fence. */
     public void checkLogEnd(long zxid) {
         long last = log.isEmpty() ? zxid : log.getLast().zxid();
-        InvariantViolation.unless(zxid == last, () -> "The log of member %d ends at %s, but its loop appended entries up to %s"
-                .formatted(member, Zxid.text(zxid), Zxid.text(last)));
+        InvariantViolation.unless(
+                zxid == last,
+                () -> "The log of member %d ends at %s, but its loop appended entries up to %s"
+                        .formatted(member, Zxid.text(zxid), Zxid.text(last)));
         durableEnd = zxid;
     }
 
@@ -221,7 +231,8 @@ public final class DurabilityLedger {
     }
 
     private void checkDurable(boolean durable, Message message) {
-        InvariantViolation.unless(durable, () -> "Member %d sent a message before its state was durable: %s".formatted(member, message));
+        InvariantViolation.unless(
+                durable, () -> "Member %d sent a message before its state was durable: %s".formatted(member, message));
     }
 
     private void dropStaged() {

@@ -27,14 +27,17 @@ public final class Invariants {
     private final @Nullable DiskWatermark[] watermarks;
     /** For each established epoch, the last zxid of the history with which it began. */
     private final Map<Long, Long> epochStartZxids = new HashMap<>();
+
     private final Map<Long, String> leaderOfEpoch = new HashMap<>();
     private final Map<Long, Integer> committedAt = new HashMap<>();
     private final List<Entry> committed = new ArrayList<>();
     /** Zxids that clients were shown in the current batch. */
     private final List<Long> answered = new ArrayList<>();
+
     private final Map<Long, Long> digestAt = new HashMap<>();
     /** All committed configurations, in order. */
     private final List<ConfigurationAt> configurations = new ArrayList<>();
+
     private long starts;
 
     /** How far a running process has been checked. */
@@ -87,7 +90,8 @@ public final class Invariants {
         processes[member].nonce = starts;
         ledgers[member].recovered(found);
         long began = epochStartZxids.getOrDefault(found.currentEpoch(), Zxid.NONE);
-        InvariantViolation.unless(found.lastZxid() >= began,
+        InvariantViolation.unless(
+                found.lastZxid() >= began,
                 () -> "The disk of member %d is in epoch %d, which began with history up to %s, and ends at %s"
                         .formatted(member, found.currentEpoch(), Zxid.text(began), Zxid.text(found.lastZxid())));
         if (boot == 1) {
@@ -95,7 +99,8 @@ public final class Invariants {
         }
         DiskWatermark before = watermarks[member];
         String evidence = before == null ? null : before.evidenceAgainst(start);
-        InvariantViolation.unless(evidence == null, () -> "Member %d would be detected as rolled back: %s".formatted(member, evidence));
+        InvariantViolation.unless(
+                evidence == null, () -> "Member %d would be detected as rolled back: %s".formatted(member, evidence));
     }
 
     /** Records that the member's disk was reverted to an earlier state on purpose. */
@@ -112,9 +117,8 @@ public final class Invariants {
     /** Models an ideal peer that receives every watermark immediately and never forgets one. */
     private void recordWatermark(DiskWatermark now) {
         DiskWatermark before = watermarks[now.id()];
-        watermarks[now.id()] = before != null && before.isSameDisk(now) && before.zxid() > now.zxid()
-                ? now.at(before.zxid())
-                : now;
+        watermarks[now.id()] =
+                before != null && before.isSameDisk(now) && before.zxid() > now.zxid() ? now.at(before.zxid()) : now;
     }
 
     /** Checks a member after each batch of its loop. */
@@ -123,7 +127,8 @@ public final class Invariants {
         ProcessState process = processes[member];
         checkLeader(member, process, view);
         if (process.reachable) {
-            recordWatermark(new DiskWatermark(member, process.incarnation, process.boot, process.nonce, view.durableCommittedZxid()));
+            recordWatermark(new DiskWatermark(
+                    member, process.incarnation, process.boot, process.nonce, view.durableCommittedZxid()));
         }
         if (view.committedZxid() != process.committedZxid) {
             checkCommitted(member, process, view.committedZxid());
@@ -135,8 +140,10 @@ public final class Invariants {
             checkReadOnly(member, status);
         }
         for (long zxid : answered) {
-            InvariantViolation.unless(zxid <= lastCommitted(), () -> "Member %d replied with zxid %s, but the last committed zxid is %s"
-                    .formatted(member, Zxid.text(zxid), Zxid.text(lastCommitted())));
+            InvariantViolation.unless(
+                    zxid <= lastCommitted(),
+                    () -> "Member %d replied with zxid %s, but the last committed zxid is %s"
+                            .formatted(member, Zxid.text(zxid), Zxid.text(lastCommitted())));
         }
         answered.clear();
     }
@@ -144,9 +151,11 @@ public final class Invariants {
     /** Checks the tree from which a member in read-only mode would answer any read. */
     private void checkReadOnly(int member, Status status) {
         long zxid = status.tree().appliedZxid();
-        InvariantViolation.unless(committedAt.containsKey(zxid),
+        InvariantViolation.unless(
+                committedAt.containsKey(zxid),
                 () -> "Member %d serves the uncommitted %s in read-only mode".formatted(member, Zxid.text(zxid)));
-        InvariantViolation.unless(status.peer().exclusion() == null && !status.peer().inSync(),
+        InvariantViolation.unless(
+                status.peer().exclusion() == null && !status.peer().inSync(),
                 () -> "Member %d is in read-only mode although it is excluded or in sync".formatted(member));
     }
 
@@ -155,10 +164,12 @@ public final class Invariants {
             process.ledEpoch = view.epoch();
             String leader = member + " in boot " + process.boot;
             String other = leaderOfEpoch.putIfAbsent(view.epoch(), leader);
-            InvariantViolation.unless(other == null || other.equals(leader),
+            InvariantViolation.unless(
+                    other == null || other.equals(leader),
                     () -> "Epoch %d has two leaders: %s and %s".formatted(view.epoch(), other, leader));
             epochStartZxids.putIfAbsent(view.epoch(), endBefore(view.epoch(), ledgers[member].log()));
-            InvariantViolation.unless(mayLead(member, process.incarnation, view.configuration(), configurations),
+            InvariantViolation.unless(
+                    mayLead(member, process.incarnation, view.configuration(), configurations),
                     () -> "Member %d leads but is not a voter of %s".formatted(member, view.configuration()));
         }
     }
@@ -192,8 +203,10 @@ public final class Invariants {
 
     /** Checks that the committed histories of all members are prefixes of each other. */
     private void checkCommitted(int member, ProcessState process, long committedZxid) {
-        InvariantViolation.unless(committedZxid >= process.committedZxid, () -> "The committed zxid of member %d fell from %s to %s"
-                .formatted(member, Zxid.text(process.committedZxid), Zxid.text(committedZxid)));
+        InvariantViolation.unless(
+                committedZxid >= process.committedZxid,
+                () -> "The committed zxid of member %d fell from %s to %s"
+                        .formatted(member, Zxid.text(process.committedZxid), Zxid.text(committedZxid)));
         process.committedZxid = committedZxid;
         List<Entry> log = ledgers[member].log();
         if (process.log != ledgers[member].logVersion()) {
@@ -212,22 +225,24 @@ public final class Invariants {
 
     private void checkEntry(int member, @Nullable Entry before, Entry entry) {
         int place = committedAt.computeIfAbsent(entry.zxid(), zxid -> commit(member, entry));
-        InvariantViolation.unless(committed.get(place).equals(entry),
+        InvariantViolation.unless(
+                committed.get(place).equals(entry),
                 () -> "Member %d has a different log entry committed at %s: %s instead of %s"
                         .formatted(member, Zxid.text(entry.zxid()), entry, committed.get(place)));
         if (before != null) {
             Integer previous = committedAt.get(before.zxid());
-            InvariantViolation.unless(previous != null && previous == place - 1,
-                    () -> "Member %d has %s directly before the committed %s".formatted(member,
-                            Zxid.text(before.zxid()),
-                            Zxid.text(entry.zxid())));
+            InvariantViolation.unless(
+                    previous != null && previous == place - 1,
+                    () -> "Member %d has %s directly before the committed %s"
+                            .formatted(member, Zxid.text(before.zxid()), Zxid.text(entry.zxid())));
         }
     }
 
     /** Records a transaction that no member has committed before, and returns its index. */
     private int commit(int member, Entry entry) {
         long last = lastCommitted();
-        InvariantViolation.unless(Zxid.follows(last, entry.zxid()),
+        InvariantViolation.unless(
+                Zxid.follows(last, entry.zxid()),
                 () -> "Member %d committed %s, the ensemble's history ends at %s"
                         .formatted(member, Zxid.text(entry.zxid()), Zxid.text(last)));
         committed.add(entry);
@@ -250,14 +265,17 @@ public final class Invariants {
             return; // recovery applies the whole log, and its uncommitted tail may still be truncated
         }
         Long other = digestAt.putIfAbsent(tree.appliedZxid(), tree.digest());
-        InvariantViolation.unless(other == null || other == tree.digest(),
-                () -> "Member %d has a different tree at %s: digest %x instead of %x".formatted(member,
-                        Zxid.text(tree.appliedZxid()), tree.digest(), other));
+        InvariantViolation.unless(
+                other == null || other == tree.digest(),
+                () -> "Member %d has a different tree at %s: digest %x instead of %x"
+                        .formatted(member, Zxid.text(tree.appliedZxid()), tree.digest(), other));
     }
 
     /** The voter counts of all committed configurations that are not joint. */
     public Set<Integer> voterCounts() {
-        return configurations.stream().map(ConfigurationAt::configuration).filter(each -> !each.isJoint())
+        return configurations.stream()
+                .map(ConfigurationAt::configuration)
+                .filter(each -> !each.isJoint())
                 .map(each -> each.voters().size())
                 .collect(Collectors.toUnmodifiableSet());
     }
@@ -283,7 +301,8 @@ public final class Invariants {
         if (inForce != null && isDurable(inForce, zxid)) {
             return;
         }
-        for (Entry entry : newerThan(configurations.isEmpty() ? 0 : configurations.getLast().zxid())) {
+        for (Entry entry : newerThan(
+                configurations.isEmpty() ? 0 : configurations.getLast().zxid())) {
             if (inForce != null && isDurable(inForce, zxid)) {
                 return;
             }
@@ -291,7 +310,8 @@ public final class Invariants {
             inForce = uncommitted == null ? inForce : uncommitted;
         }
         Configuration last = inForce;
-        InvariantViolation.unless(last == null || isDurable(last, zxid),
+        InvariantViolation.unless(
+                last == null || isDurable(last, zxid),
                 () -> "Member %d acknowledges %s, which is not on a quorum of %s"
                         .formatted(member, Zxid.text(zxid), last));
     }

@@ -25,7 +25,8 @@ final class LogMatchingCheck {
         Entry last = before.isEmpty() ? null : before.getLast();
         for (Entry entry : appended) {
             Entry known = entries.putIfAbsent(entry.zxid(), entry);
-            InvariantViolation.unless(known == null || known.equals(entry),
+            InvariantViolation.unless(
+                    known == null || known.equals(entry),
                     () -> "Member %d has a different log entry at %s: %s instead of %s"
                             .formatted(member, Zxid.text(entry.zxid()), entry, known));
             if (last != null && Zxid.epoch(last.zxid()) != Zxid.epoch(entry.zxid())) {
@@ -37,7 +38,9 @@ final class LogMatchingCheck {
 
     private void beginsAfter(int member, long zxid, long beforeZxid) {
         Long known = beforeEpochs.putIfAbsent(Zxid.epoch(zxid), beforeZxid);
-        InvariantViolation.unless(known == null || known == beforeZxid, () -> "Member %d has %s before %s, others have %s"
-                .formatted(member, Zxid.text(beforeZxid), Zxid.text(zxid), Zxid.text(known)));
+        InvariantViolation.unless(
+                known == null || known == beforeZxid,
+                () -> "Member %d has %s before %s, others have %s"
+                        .formatted(member, Zxid.text(beforeZxid), Zxid.text(zxid), Zxid.text(known)));
     }
 }

@@ -34,6 +34,7 @@ public final class SessionCheck {
     private final Map<Long, Touch> touched = new HashMap<>();
     /** For each session, the zxids at which a client reattached it, ascending. */
     private final Map<Long, List<Long>> attached = new HashMap<>();
+
     private final List<SentMessage> sent = new ArrayList<>();
 
     private record Touch(int leader, long atNs) {}
@@ -54,9 +55,10 @@ public final class SessionCheck {
             Touch last = touched.get(close.sessionId());
             Integer timeout = timeoutMs.get(close.sessionId());
             if (last != null && last.leader == leader && timeout != null) {
-                InvariantViolation.unless(nowNs - last.atNs >= MIN_SHARE_AFTER_TOUCH * timeout * 1e6,
-                        () -> "Member %d expired a session (timeout %d ms, id 0x%x) %.0f ms after its last touch".formatted(leader,
-                                timeout, close.sessionId(), (nowNs - last.atNs) / 1e6));
+                InvariantViolation.unless(
+                        nowNs - last.atNs >= MIN_SHARE_AFTER_TOUCH * timeout * 1e6,
+                        () -> "Member %d expired a session (timeout %d ms, id 0x%x) %.0f ms after its last touch"
+                                .formatted(leader, timeout, close.sessionId(), (nowNs - last.atNs) / 1e6));
             }
         }
     }
@@ -75,9 +77,10 @@ public final class SessionCheck {
     public void afterBatch() {
         for (SentMessage each : sent) {
             for (long zxid : attached.getOrDefault(each.session, List.of())) {
-                InvariantViolation.unless(zxid <= each.beganZxid || zxid > each.zxid,
-                        () -> "Member %d served a client at %s although its session 0x%x had moved at %s".formatted(
-                                each.member, Zxid.text(each.zxid), each.session, Zxid.text(zxid)));
+                InvariantViolation.unless(
+                        zxid <= each.beganZxid || zxid > each.zxid,
+                        () -> "Member %d served a client at %s although its session 0x%x had moved at %s"
+                                .formatted(each.member, Zxid.text(each.zxid), each.session, Zxid.text(zxid)));
             }
         }
         sent.clear();
@@ -89,7 +92,8 @@ public final class SessionCheck {
         if (command instanceof Command.CreateSession create) {
             timeoutMs.put(entry.zxid(), create.timeoutMs());
         } else if (command instanceof Command.AttachSession attach) {
-            attached.computeIfAbsent(attach.sessionId(), unused -> new ArrayList<>()).add(entry.zxid());
+            attached.computeIfAbsent(attach.sessionId(), unused -> new ArrayList<>())
+                    .add(entry.zxid());
         } else if (command instanceof Command.CloseSession close) {
             Integer timeout = timeoutMs.remove(close.sessionId());
             if (timeout != null && close.expired()) {
@@ -101,9 +105,10 @@ public final class SessionCheck {
 
     private void checkNotEarly(long session, int timeout, long nowNs) {
         long pinged = pingedNs.getOrDefault(session, Long.MIN_VALUE / 2);
-        InvariantViolation.unless(nowNs - pinged >= MIN_SHARE_AFTER_PING * timeout * 1e6,
-                () -> "A session (timeout %d ms, id 0x%x) expired %.0f ms after an answered ping".formatted(timeout,
-                        session, (nowNs - pinged) / 1e6));
+        InvariantViolation.unless(
+                nowNs - pinged >= MIN_SHARE_AFTER_PING * timeout * 1e6,
+                () -> "A session (timeout %d ms, id 0x%x) expired %.0f ms after an answered ping"
+                        .formatted(timeout, session, (nowNs - pinged) / 1e6));
     }
 
     private static Txn decode(Entry entry) {
@@ -121,7 +126,8 @@ public final class SessionCheck {
 
     /** Records an answered ping. */
     public void onPing(int member, long session, long nowNs) {
-        InvariantViolation.unless(!expired.contains(session),
+        InvariantViolation.unless(
+                !expired.contains(session),
                 () -> "Member %d answered a ping of the expired session 0x%x".formatted(member, session));
         pingedNs.put(session, nowNs);
     }

@@ -22,20 +22,23 @@ final class CallTranslator {
         return switch (call) {
             case Call.Step step -> new Request.Write(command(step), Request.ReplyShape.PLAIN);
             case Call.Multi multi -> {
-                List<Command.Op> ops = multi.steps().stream().map(CallTranslator::command).toList();
-                List<Request.ReplyShape> shapes = ops.stream().map(op -> Request.ReplyShape.PLAIN).toList();
+                List<Command.Op> ops =
+                        multi.steps().stream().map(CallTranslator::command).toList();
+                List<Request.ReplyShape> shapes =
+                        ops.stream().map(op -> Request.ReplyShape.PLAIN).toList();
                 yield new Request.WriteMulti(new Command.Multi(ops), shapes);
             }
             case Call.SetAcl set ->
-                new Request.Write(new Command.SetAcl(set.path(), DigestUsers.acl(set.acl()), -1), Request.ReplyShape.PLAIN);
+                new Request.Write(
+                        new Command.SetAcl(set.path(), DigestUsers.acl(set.acl()), -1), Request.ReplyShape.PLAIN);
             case Call.CloseSession close -> new Request.CloseSession();
-            case Call.Expire _ -> throw new IllegalArgumentException("Only the leader expires znodes");
+            case Call.Expire unused -> throw new IllegalArgumentException("Only the leader expires znodes");
             case Call.GetData get -> new Request.GetData(get.path(), get.watch());
             case Call.Exists exists -> new Request.Exists(exists.path(), exists.watch());
             case Call.GetChildren get -> new Request.GetChildren(get.path(), get.watch(), false);
-            case Call.Watch watch -> new Request.AddWatch(watch.path(), watch.recursive()
-                    ? AddWatchMode.PERSISTENT_RECURSIVE
-                    : AddWatchMode.PERSISTENT);
+            case Call.Watch watch ->
+                new Request.AddWatch(
+                        watch.path(), watch.recursive() ? AddWatchMode.PERSISTENT_RECURSIVE : AddWatchMode.PERSISTENT);
             case Call.Sync sync -> new Request.Sync(sync.path());
         };
     }
@@ -43,7 +46,11 @@ final class CallTranslator {
     private static Command.Op command(Call.Step step) {
         return switch (step) {
             case Call.Create create ->
-                new Command.Create(create.path(), Bytes.utf8(create.data()), Acl.OPEN, mode(create),
+                new Command.Create(
+                        create.path(),
+                        Bytes.utf8(create.data()),
+                        Acl.OPEN,
+                        mode(create),
                         create.ttl() ? Call.Create.TTL_MS : Command.Create.NO_TTL);
             case Call.SetData set -> new Command.SetData(set.path(), Bytes.utf8(set.data()), set.version());
             case Call.Delete delete -> new Command.Delete(delete.path(), delete.version());
@@ -88,7 +95,8 @@ final class CallTranslator {
             case Response.StatOnly only -> new Result.Stated(stat(only.stat()));
             case Response.Data data ->
                 new Result.Data(data.data() == null ? "" : data.data().text(), stat(data.stat()));
-            case Response.Children children -> new Result.Children(children.names().list());
+            case Response.Children children ->
+                new Result.Children(children.names().list());
             case Response.Multi multi -> {
                 List<Result> results = new ArrayList<>();
                 for (Response.Part part : multi.parts()) {
@@ -101,7 +109,7 @@ final class CallTranslator {
     }
 
     private static Result.NodeStat stat(Stat stat) {
-        return new Result.NodeStat(stat.czxid(), stat.mzxid(), stat.version(), stat.ephemeralOwner(),
-                stat.numChildren());
+        return new Result.NodeStat(
+                stat.czxid(), stat.mzxid(), stat.version(), stat.ephemeralOwner(), stat.numChildren());
     }
 }

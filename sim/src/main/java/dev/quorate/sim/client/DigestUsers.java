@@ -23,19 +23,27 @@ final class DigestUsers {
     }
 
     static List<Acl> acl(List<AclEntry> grants) {
-        return grants.stream().map(grant -> new Acl(grant.perms(), identity(grant.user()))).toList();
+        return grants.stream()
+                .map(grant -> new Acl(grant.perms(), identity(grant.user())))
+                .toList();
     }
 
     static List<AclEntry> grants(List<Acl> acl) {
-        return acl.stream().map(line -> new AclEntry(user(line.identity()), line.perms())).toList();
+        return acl.stream()
+                .map(line -> new AclEntry(user(line.identity()), line.perms()))
+                .toList();
     }
 
     private static AuthIdentity identity(String user) {
-        return user.equals(AclEntry.ANYONE) ? AuthIdentity.ANYONE : new AuthIdentity(SCHEME, user + ":" + hash(secret(user)));
+        return user.equals(AclEntry.ANYONE)
+                ? AuthIdentity.ANYONE
+                : new AuthIdentity(SCHEME, user + ":" + hash(secret(user)));
     }
 
     private static String user(AuthIdentity identity) {
-        return identity.equals(AuthIdentity.ANYONE) ? AclEntry.ANYONE : identity.id().substring(0, identity.id().indexOf(':'));
+        return identity.equals(AuthIdentity.ANYONE)
+                ? AclEntry.ANYONE
+                : identity.id().substring(0, identity.id().indexOf(':'));
     }
 
     private static String secret(String user) {

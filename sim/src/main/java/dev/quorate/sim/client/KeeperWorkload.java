@@ -31,8 +31,10 @@ final class KeeperWorkload {
             case 0, 1 -> new Call.Exists(path(), random.chance(0.5));
             case 2, 3 -> new Call.GetChildren(path(), random.chance(0.5));
             case 4, 5, 6 -> new Call.Multi(List.of(write(), write(), write()));
-            case 7 -> new Call.SetAcl(path(),
-                    List.of(new AclEntry(AclEntry.ANYONE, AclEntry.ADMIN | random.below(AclEntry.ALL + 1))));
+            case 7 ->
+                new Call.SetAcl(
+                        path(),
+                        List.of(new AclEntry(AclEntry.ANYONE, AclEntry.ADMIN | random.below(AclEntry.ALL + 1))));
             case 8 -> new Call.SetAcl(path(), AclEntry.OPEN);
             default -> write();
         };

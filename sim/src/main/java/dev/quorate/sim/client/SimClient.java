@@ -5,17 +5,17 @@ import dev.quorate.ensemble.tree.model.FeatureLevel;
 import dev.quorate.ensemble.tree.model.Request;
 import dev.quorate.ensemble.tree.model.Response;
 import dev.quorate.ensemble.tree.model.WatchEvent;
+import dev.quorate.sim.history.AclEntry;
 import dev.quorate.sim.history.Call;
 import dev.quorate.sim.history.Errors;
 import dev.quorate.sim.history.FiredWatch;
-import dev.quorate.sim.history.AclEntry;
 import dev.quorate.sim.history.Op;
 import dev.quorate.sim.history.Result;
 import dev.quorate.sim.history.WatchRegistration;
 import dev.quorate.sim.kernel.SimRandom;
+import dev.quorate.sim.member.SimContext;
 import dev.quorate.sim.member.SimMember;
 import dev.quorate.sim.member.SimProcess;
-import dev.quorate.sim.member.SimContext;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -61,7 +61,12 @@ public final class SimClient implements SimClientConnection.Inbound {
 
     private record Waiting(int xid, long invokedNs, Call call) {}
 
-    public SimClient(SimContext context, List<SimMember> members, SimRandom random, ClientOptions options, int number,
+    public SimClient(
+            SimContext context,
+            List<SimMember> members,
+            SimRandom random,
+            ClientOptions options,
+            int number,
             ClientHistory history) {
         this.context = context;
         this.members = members;
@@ -243,9 +248,15 @@ public final class SimClient implements SimClientConnection.Inbound {
             }
         }
         if (!dataWatches.isEmpty() || !existWatches.isEmpty() || !childWatches.isEmpty() || watchesPersistently()) {
-            from.send(SET_WATCHES_XID,
-                    new Request.SetWatches(lastZxid, List.copyOf(dataWatches), List.copyOf(existWatches),
-                            List.copyOf(childWatches), List.copyOf(persistentWatches), List.copyOf(recursiveWatches)));
+            from.send(
+                    SET_WATCHES_XID,
+                    new Request.SetWatches(
+                            lastZxid,
+                            List.copyOf(dataWatches),
+                            List.copyOf(existWatches),
+                            List.copyOf(childWatches),
+                            List.copyOf(persistentWatches),
+                            List.copyOf(recursiveWatches)));
         }
     }
 
@@ -281,8 +292,8 @@ public final class SimClient implements SimClientConnection.Inbound {
         }
         int error = CallTranslator.error(response);
         Result result = error == 0 ? CallTranslator.result(response) : Result.NONE;
-        Op op = new Op(sessionId, history.nextOrder(), first.invokedNs, first.call,
-                new Op.Done(heardNs, zxid, error, result));
+        Op op = new Op(
+                sessionId, history.nextOrder(), first.invokedNs, first.call, new Op.Done(heardNs, zxid, error, result));
         history.add(op);
         context.trace().event(heardNs, from.process().id(), "answered", zxid, op);
         learn(first.call, error, result);
@@ -349,7 +360,13 @@ public final class SimClient implements SimClientConnection.Inbound {
                 dropped += members.stream().anyMatch(member -> member.process() == from.process() && member.isMember())
                         ? 1
                         : 0;
-                context.trace().event(context.scheduler().nowNs(), from.process().id(), "disconnected by member", sessionId, null);
+                context.trace()
+                        .event(
+                                context.scheduler().nowNs(),
+                                from.process().id(),
+                                "disconnected by member",
+                                sessionId,
+                                null);
             }
             leave(from);
         }

@@ -5,10 +5,10 @@ import dev.quorate.ensemble.member.port.ClientListener.ClientRequest;
 import dev.quorate.ensemble.tree.model.Request;
 import dev.quorate.ensemble.tree.model.Response;
 import dev.quorate.ensemble.tree.model.WatchEvent;
-import dev.quorate.sim.kernel.SimRandom;
 import dev.quorate.sim.kernel.Scheduler;
-import dev.quorate.sim.member.SimProcess;
+import dev.quorate.sim.kernel.SimRandom;
 import dev.quorate.sim.member.SimContext;
+import dev.quorate.sim.member.SimProcess;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -30,6 +30,7 @@ final class SimClientConnection implements ClientConnection {
     private final Set<Integer> writes = new HashSet<>();
     /** Xids of closeSession requests, which are answered even if the session has moved to another connection. */
     private final Set<Integer> closeXids = new HashSet<>();
+
     private List<Runnable> queued = new ArrayList<>();
     private long lastToClientNs;
     private long lastToMemberNs;
@@ -64,7 +65,9 @@ final class SimClientConnection implements ClientConnection {
     // Client to member.
 
     void open(long lastZxid, int timeoutMs, long sessionId, byte[] password) {
-        toMember("connect", sessionId,
+        toMember(
+                "connect",
+                sessionId,
                 () -> process.clients().onConnect(this, lastZxid, timeoutMs, sessionId, password));
     }
 

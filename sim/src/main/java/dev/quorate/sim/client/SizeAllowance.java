@@ -17,6 +17,7 @@ import java.util.stream.Stream;
 final class SizeAllowance {
     /** Gets no client's write, so its size is that of the system znodes and the sessions. */
     private final DataTree baseline = new DataTree(event -> {}, FeatureLevels.SUPPORTED);
+
     private final Map<Integer, Long> capacities = new HashMap<>();
 
     void apply(Entry entry, Txn txn) {
@@ -36,8 +37,12 @@ final class SizeAllowance {
             return TxnContext.UNLIMITED;
         }
         Stream<ConfigMember> next = configuration.next() == null ? Stream.empty() : configuration.next().stream();
-        return Stream.concat(configuration.members().stream(), next).filter(ConfigMember::voter)
-                .mapToLong(voter -> capacities.getOrDefault(voter.id(), 0L)).filter(capacity -> capacity > 0)
-                .map(capacity -> capacity - baseline.sizeBytes()).min().orElse(TxnContext.UNLIMITED);
+        return Stream.concat(configuration.members().stream(), next)
+                .filter(ConfigMember::voter)
+                .mapToLong(voter -> capacities.getOrDefault(voter.id(), 0L))
+                .filter(capacity -> capacity > 0)
+                .map(capacity -> capacity - baseline.sizeBytes())
+                .min()
+                .orElse(TxnContext.UNLIMITED);
     }
 }

@@ -59,18 +59,22 @@ final class TtlQuotaWorkload {
         String limits = quota + QuotaModel.LIMITS;
         String stats = quota + QuotaModel.STATS;
         return switch (random.below(10)) {
-            case 0, 1 -> new Call.Multi(List.of(new Call.Create(quota, "", false, false),
-                    new Call.Create(limits, limits(), false, false), new Call.Create(stats, "", false, false)));
-            case 2 -> new Call.Multi(
-                    List.of(new Call.Delete(stats, -1), new Call.Delete(limits, -1), new Call.Delete(quota, -1)));
+            case 0, 1 ->
+                new Call.Multi(List.of(
+                        new Call.Create(quota, "", false, false),
+                        new Call.Create(limits, limits(), false, false),
+                        new Call.Create(stats, "", false, false)));
+            case 2 ->
+                new Call.Multi(
+                        List.of(new Call.Delete(stats, -1), new Call.Delete(limits, -1), new Call.Delete(quota, -1)));
             case 3 -> new Call.SetData(limits, limits(), -1);
             default -> new Call.GetData(stats, false);
         };
     }
 
     private String limits() {
-        return "count=%d,bytes=%d=;byteHardLimit=%d;countHardLimit=%d".formatted(limit(12), limit(80), limit(80),
-                limit(12));
+        return "count=%d,bytes=%d=;byteHardLimit=%d;countHardLimit=%d"
+                .formatted(limit(12), limit(80), limit(80), limit(12));
     }
 
     private int limit(int bound) {

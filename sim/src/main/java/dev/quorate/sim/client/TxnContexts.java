@@ -21,8 +21,13 @@ final class TxnContexts {
         int level = 0;
         for (Entry entry : committed) {
             Txn txn = UnknownWriteResolver.decode(entry);
-            contexts.put(entry.zxid(),
-                    new TxnContext(entry.timeMs(), level, hasTtl(txn.command()), txn.hasFlag(TxnFlags.ENFORCE_QUOTA),
+            contexts.put(
+                    entry.zxid(),
+                    new TxnContext(
+                            entry.timeMs(),
+                            level,
+                            hasTtl(txn.command()),
+                            txn.hasFlag(TxnFlags.ENFORCE_QUOTA),
                             allowance.bytes()));
             allowance.apply(entry, txn);
             Configuration configuration = TxnCodec.configuration(entry);

@@ -10,8 +10,8 @@ import dev.quorate.ensemble.zab.Entry;
 import dev.quorate.sim.history.Call;
 import dev.quorate.sim.history.Errors;
 import dev.quorate.sim.history.HistoryChecker;
-import dev.quorate.sim.history.Op;
 import dev.quorate.sim.history.HistoryViolation;
+import dev.quorate.sim.history.Op;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -38,6 +38,7 @@ public final class UnknownWriteResolver {
     private final TreeMap<Long, Op> answered = new TreeMap<>();
     /** Zxids of writes that failed for a reason that the model does not cover. */
     private final Set<Long> refused = new HashSet<>();
+
     private final Map<Long, Integer> owners = new HashMap<>();
     private final Map<Disk, Txn> last = new HashMap<>();
     private final TreeMap<Long, Op> placed = new TreeMap<>();
@@ -85,7 +86,8 @@ public final class UnknownWriteResolver {
             }
         }
         if (!answered.isEmpty()) {
-            throw new HistoryViolation("An answered write is not in the log:\n  " + answered.firstEntry().getValue());
+            throw new HistoryViolation("An answered write is not in the log:\n  "
+                    + answered.firstEntry().getValue());
         }
         return placed;
     }
@@ -95,7 +97,9 @@ public final class UnknownWriteResolver {
         Origin origin = txn.origin();
         Disk disk = new Disk(origin.id(), origin.incarnation());
         Txn before = last.get(disk);
-        boolean isNew = origin.id() == 0 || before == null || origin.boot() > before.origin().boot()
+        boolean isNew = origin.id() == 0
+                || before == null
+                || origin.boot() > before.origin().boot()
                 || (origin.boot() == before.origin().boot() && txn.seq() > before.seq());
         if (isNew) {
             last.put(disk, txn);
@@ -107,36 +111,32 @@ public final class UnknownWriteResolver {
         switch (txn.command()) {
             case Command.CreateSession create -> owners.put(zxid, txn.origin().id());
             case Command.AttachSession attach ->
-                owners.computeIfPresent(attach.sessionId(), (id, old) -> txn.origin().id());
+                owners.computeIfPresent(
+                        attach.sessionId(), (id, old) -> txn.origin().id());
             case Command.CloseSession close -> {
                 Integer owner = owners.get(close.sessionId());
-                boolean moved = owner != null && !close.expired() && owner != txn.origin().id();
-                if (!moved && owners.remove(close.sessionId()) != null
+                boolean moved = owner != null
+                        && !close.expired()
+                        && owner != txn.origin().id();
+                if (!moved
+                        && owners.remove(close.sessionId()) != null
                         && !isAnswered(zxid, close.sessionId(), new Call.CloseSession())) {
                     placed.put(zxid, new Op(close.sessionId(), Long.MAX_VALUE, 0, new Call.CloseSession(), null));
                 }
             }
             case Command.Op op -> write(zxid, txn);
             case Command.Multi multi -> write(zxid, txn);
-            case Command.Bootstrap found -> {
-            }
+            case Command.Bootstrap found -> {}
             case Command.SetAcl set -> write(zxid, txn);
             case Command.DeleteContainer delete ->
                 placed.put(zxid, new Op(0, Long.MAX_VALUE, 0, new Call.Expire(delete.path()), null));
-            case Command.Reconfig reconfig -> {
-            }
-            case Command.AnnounceCapacity capacity -> {
-            }
-            case Command.RaiseLevel raise -> {
-            }
-            case Command.Joint joint -> {
-            }
-            case Command.Final done -> {
-            }
-            case Command.Abandon abandon -> {
-            }
-            case Command.Recover recover -> {
-            }
+            case Command.Reconfig reconfig -> {}
+            case Command.AnnounceCapacity capacity -> {}
+            case Command.RaiseLevel raise -> {}
+            case Command.Joint joint -> {}
+            case Command.Final done -> {}
+            case Command.Abandon abandon -> {}
+            case Command.Recover recover -> {}
         }
     }
 
@@ -165,8 +165,9 @@ public final class UnknownWriteResolver {
     private boolean isAnswered(long zxid, long session, Call.Write write) {
         Op op = answered.remove(zxid);
         if (op != null && (op.session() != session || !op.call().equals(write))) {
-            throw new HistoryViolation("At 0x%x the log holds another write (session 0x%x, %s) than the answered one:\n  %s"
-                    .formatted(zxid, session, write, op));
+            throw new HistoryViolation(
+                    "At 0x%x the log holds another write (session 0x%x, %s) than the answered one:\n  %s"
+                            .formatted(zxid, session, write, op));
         }
         return op != null;
     }
@@ -197,11 +198,16 @@ public final class UnknownWriteResolver {
         return switch (op) {
             case Command.Create create -> {
                 CreateMode mode = create.mode();
-                yield new Call.Create(create.path(), create.data() == null ? "" : create.data().text(),
-                        mode.isEphemeral(), mode.isSequential(), mode.hasTtl());
+                yield new Call.Create(
+                        create.path(),
+                        create.data() == null ? "" : create.data().text(),
+                        mode.isEphemeral(),
+                        mode.isSequential(),
+                        mode.hasTtl());
             }
             case Command.SetData set ->
-                new Call.SetData(set.path(), set.data() == null ? "" : set.data().text(), set.version());
+                new Call.SetData(
+                        set.path(), set.data() == null ? "" : set.data().text(), set.version());
             case Command.Delete delete -> new Call.Delete(delete.path(), delete.version());
             case Command.CheckNotExists check -> new Call.CheckNotExists(check.path(), check.version());
             case Command.CreateIfNotExists conditional ->

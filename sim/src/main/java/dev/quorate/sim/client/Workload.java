@@ -1,7 +1,7 @@
 package dev.quorate.sim.client;
 
-import dev.quorate.sim.history.Call;
 import dev.quorate.sim.history.AclEntry;
+import dev.quorate.sim.history.Call;
 import dev.quorate.sim.kernel.SimRandom;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -105,16 +105,19 @@ final class Workload {
     /** Every ACL keeps the admin permission for some client: for all on a root, and for one on a register. */
     private Call setAcl() {
         if (random.chance(0.05)) {
-            return new Call.SetAcl(random.pick(ROOTS),
+            return new Call.SetAcl(
+                    random.pick(ROOTS),
                     List.of(new AclEntry(AclEntry.ANYONE, AclEntry.ADMIN | random.below(AclEntry.ALL + 1))));
         }
         AclEntry owner = new AclEntry(user(1 + random.below(options.clients())), AclEntry.ALL);
-        return new Call.SetAcl(key(), switch (random.below(4)) {
-            case 0 -> AclEntry.OPEN;
-            case 1 -> List.of(new AclEntry(AclEntry.ANYONE, AclEntry.READ), owner);
-            case 2 -> List.of(new AclEntry(AclEntry.ANYONE, 1 + random.below(AclEntry.ALL)), owner);
-            default -> List.of(owner);
-        });
+        return new Call.SetAcl(
+                key(),
+                switch (random.below(4)) {
+                    case 0 -> AclEntry.OPEN;
+                    case 1 -> List.of(new AclEntry(AclEntry.ANYONE, AclEntry.READ), owner);
+                    case 2 -> List.of(new AclEntry(AclEntry.ANYONE, 1 + random.below(AclEntry.ALL)), owner);
+                    default -> List.of(owner);
+                });
     }
 
     /** The user name with which a client authenticates. */

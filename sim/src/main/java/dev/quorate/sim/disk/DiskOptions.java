@@ -12,5 +12,9 @@ package dev.quorate.sim.disk;
  * @param reorderNames whether a power loss may lose any unsynced directory changes, not only the most recent ones
  */
 public record DiskOptions(
-        long forceMeanNs, long writeNs, double slowChance, boolean tornSectors, boolean keepsFailed,
+        long forceMeanNs,
+        long writeNs,
+        double slowChance,
+        boolean tornSectors,
+        boolean keepsFailed,
         boolean reorderNames) {}

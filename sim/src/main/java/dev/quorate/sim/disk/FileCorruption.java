@@ -45,8 +45,13 @@ public final class FileCorruption {
         Map<Long, byte[]> records = new HashMap<>();
         for (Entry entry : entries) {
             byte[] payload = entry.payload().bytes();
-            records.put(entry.zxid(), ByteBuffer.allocate(2 * Long.BYTES + payload.length).putLong(entry.zxid())
-                    .putLong(entry.timeMs()).put(payload).array());
+            records.put(
+                    entry.zxid(),
+                    ByteBuffer.allocate(2 * Long.BYTES + payload.length)
+                            .putLong(entry.zxid())
+                            .putLong(entry.timeMs())
+                            .put(payload)
+                            .array());
         }
         Map<Long, List<RecordLocation>> places = new HashMap<>();
         disk.files().forEach((path, inode) -> {
@@ -57,13 +62,16 @@ public final class FileCorruption {
         return places;
     }
 
-    private static void find(String path, byte[] bytes, Map<Long, byte[]> records, Map<Long, List<RecordLocation>> places) {
-        long lowestZxid = records.keySet().stream().mapToLong(zxid -> zxid).min().orElse(Long.MAX_VALUE);
+    private static void find(
+            String path, byte[] bytes, Map<Long, byte[]> records, Map<Long, List<RecordLocation>> places) {
+        long lowestZxid =
+                records.keySet().stream().mapToLong(zxid -> zxid).min().orElse(Long.MAX_VALUE);
         ByteBuffer content = ByteBuffer.wrap(bytes);
         for (int at = 0; at <= bytes.length - Long.BYTES; at++) {
             long zxid = content.getLong(at);
             byte[] record = zxid < lowestZxid ? null : records.get(zxid);
-            if (record != null && at + record.length <= bytes.length
+            if (record != null
+                    && at + record.length <= bytes.length
                     && Arrays.equals(bytes, at, at + record.length, record, 0, record.length)) {
                 places.computeIfAbsent(zxid, unused -> new ArrayList<>())
                         .add(new RecordLocation(path, at - RECORD_START_BYTES, RECORD_START_BYTES + record.length));
@@ -100,8 +108,10 @@ public final class FileCorruption {
 
     /** Zeroes the tail of the newest log segment. */
     public static String zeroLogTail(SimDisk disk, SimRandom random) {
-        String path = disk.files().keySet().stream().filter(each -> each.contains("/log-"))
-                .max(Comparator.naturalOrder()).orElse("");
+        String path = disk.files().keySet().stream()
+                .filter(each -> each.contains("/log-"))
+                .max(Comparator.naturalOrder())
+                .orElse("");
         if (path.isEmpty() || inode(disk, path).writtenSize() <= Inode.SECTOR_BYTES) {
             return "no log to cut";
         }
@@ -119,7 +129,10 @@ public final class FileCorruption {
     public static String makePageUnreadable(SimDisk disk, SimRandom random) {
         List<String> paths = new ArrayList<>(disk.files().keySet());
         paths.removeIf(path -> inode(disk, path).size() <= Inode.PAGE_BYTES);
-        paths.stream().filter(path -> path.contains("/log-")).max(Comparator.naturalOrder()).ifPresent(paths::remove);
+        paths.stream()
+                .filter(path -> path.contains("/log-"))
+                .max(Comparator.naturalOrder())
+                .ifPresent(paths::remove);
         if (paths.isEmpty()) {
             return "no file to damage";
         }

@@ -17,6 +17,7 @@ final class Inode {
     static final int SECTOR_BYTES = 512;
     /** The unit in which the operating system reads. */
     static final int PAGE_BYTES = 4096;
+
     private static final long NEVER = Long.MAX_VALUE;
 
     private final @Nullable SimRandom backgroundRandom;
@@ -35,6 +36,7 @@ final class Inode {
         final long size;
         /** Damaged ranges that this write repairs once it is durable. */
         final List<long[]> repaired = new ArrayList<>();
+
         long durableNs = NEVER;
 
         Change(long startNs, long position, byte[] bytes, long size) {
@@ -175,7 +177,7 @@ final class Inode {
         int length = (int) Math.min(bytes.length, durable.size - position);
         System.arraycopy(bytes, 0, durable.bytes, (int) position, length);
         System.arraycopy(bytes, 0, cache.bytes, (int) position, length);
-        damaged.add(new long[]{position, position + length});
+        damaged.add(new long[] {position, position + length});
     }
 
     /** Whether some other page is still readable. */
@@ -185,12 +187,11 @@ final class Inode {
 
     void makeUnreadable(long page) {
         bad.add(page);
-        damaged.add(new long[]{page * PAGE_BYTES, (page + 1) * PAGE_BYTES});
+        damaged.add(new long[] {page * PAGE_BYTES, (page + 1) * PAGE_BYTES});
     }
 
     byte[] durableBytes(long position, int length) {
-        return Arrays.copyOfRange(durable.bytes, (int) position,
-                (int) Math.min(durable.size, position + length));
+        return Arrays.copyOfRange(durable.bytes, (int) position, (int) Math.min(durable.size, position + length));
     }
 
     /** Handles a failed fsync. Pending changes are never written, and stay in the cache only if {@code kept} is set. */
@@ -226,7 +227,7 @@ final class Inode {
             return;
         }
         cache = durable.copy();
-        for (Iterator<Change> all = changes.iterator(); all.hasNext();) {
+        for (Iterator<Change> all = changes.iterator(); all.hasNext(); ) {
             Change change = all.next();
             if (change.startNs > nowNs) {
                 damaged.addAll(change.repaired);

@@ -109,7 +109,7 @@ final class SimDirectory {
     void cutAt(long nowNs) {
         settle(nowNs);
         cache = new TreeMap<>(durable);
-        for (Iterator<Change> all = changes.iterator(); all.hasNext();) {
+        for (Iterator<Change> all = changes.iterator(); all.hasNext(); ) {
             Change change = all.next();
             if (change.startNs > nowNs) {
                 all.remove();

@@ -2,8 +2,8 @@ package dev.quorate.sim.disk;
 
 import dev.quorate.ensemble.storage.io.Disk;
 import dev.quorate.ensemble.storage.io.DiskFile;
-import dev.quorate.sim.kernel.SimRandom;
 import dev.quorate.sim.kernel.Scheduler;
+import dev.quorate.sim.kernel.SimRandom;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -29,9 +29,11 @@ public final class SimDisk implements Disk {
     private final TreeMap<String, SimDirectory> dirs = new TreeMap<>();
     /** Deleted directories that may reappear after a crash. */
     private final TreeMap<String, SimDirectory> deleted = new TreeMap<>();
+
     private final Set<String> locked = new HashSet<>();
     /** Set while a background task runs. */
     private @Nullable SimRandom backgroundRandom;
+
     private long busyNs;
     private double slowdown = 1;
     private @Nullable Runnable atNextForce;
@@ -69,7 +71,9 @@ public final class SimDisk implements Disk {
     /** Whether no file is missing or corrupt. */
     public boolean isIntact() {
         return !faults.hasLostFiles()
-                && dirs.values().stream().allMatch(directory -> directory.entries().values().stream().allMatch(Inode::isIntact));
+                && dirs.values().stream()
+                        .allMatch(directory ->
+                                directory.entries().values().stream().allMatch(Inode::isIntact));
     }
 
     /** Returns all files with durable content, by path, except background files. */
@@ -132,8 +136,11 @@ public final class SimDisk implements Disk {
     }
 
     private long usedBytes() {
-        return dirs.values().stream().flatMap(directory -> directory.entries().values().stream())
-                .filter(inode -> !inode.isBackground()).mapToLong(Inode::size).sum();
+        return dirs.values().stream()
+                .flatMap(directory -> directory.entries().values().stream())
+                .filter(inode -> !inode.isBackground())
+                .mapToLong(Inode::size)
+                .sum();
     }
 
     private long usableBytes() {

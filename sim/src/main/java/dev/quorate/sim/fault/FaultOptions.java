@@ -29,9 +29,16 @@ public record FaultOptions(Map<Fault, Long> meanMs) {
     /** Faults that take a member out for long are rarer, because they reduce the coverage of the others. */
     private static double weight(Fault fault) {
         return switch (fault) {
-            case FORCE_ERROR, READ_ERROR, FULL_DISK, FILLING_DISK, FLIP, MISDIRECTED_WRITE, LOST_FILE,
-                    SCATTERED_DAMAGE, LOST_END, BAD_SECTOR ->
-                0.4;
+            case FORCE_ERROR,
+                    READ_ERROR,
+                    FULL_DISK,
+                    FILLING_DISK,
+                    FLIP,
+                    MISDIRECTED_WRITE,
+                    LOST_FILE,
+                    SCATTERED_DAMAGE,
+                    LOST_END,
+                    BAD_SECTOR -> 0.4;
             case WIPED_DISK, RUIN, EMPTIED_DISK -> 0.2;
             case DISK_ROLLBACK -> 0.3;
             case RECONFIG, UPGRADE -> 0.6;
@@ -74,8 +81,8 @@ public record FaultOptions(Map<Fault, Long> meanMs) {
     @Override
     public String toString() {
         StringBuilder text = new StringBuilder("faults:");
-        meanMs.forEach((fault, mean) -> text.append(' ').append(fault.flag())
-                .append(mean == 0 ? "" : " every " + mean + " ms,"));
+        meanMs.forEach((fault, mean) ->
+                text.append(' ').append(fault.flag()).append(mean == 0 ? "" : " every " + mean + " ms,"));
         return text.toString();
     }
 }

@@ -12,6 +12,7 @@ public record AclEntry(String user, int perms) {
     public static final String ANYONE = "";
     /** The user that has all permissions. */
     public static final String SUPERUSER = "super";
+
     public static final int READ = 1;
     public static final int WRITE = 2;
     public static final int CREATE = 4;
@@ -23,7 +24,9 @@ public record AclEntry(String user, int perms) {
     public static final List<AclEntry> OPEN = List.of(new AclEntry(ANYONE, ALL));
 
     static boolean allows(List<AclEntry> list, String user, int perm) {
-        return user.equals(SUPERUSER) || list.stream().anyMatch(
-                grant -> (grant.perms & perm) != 0 && (grant.user.equals(ANYONE) || grant.user.equals(user)));
+        return user.equals(SUPERUSER)
+                || list.stream()
+                        .anyMatch(grant ->
+                                (grant.perms & perm) != 0 && (grant.user.equals(ANYONE) || grant.user.equals(user)));
     }
 }

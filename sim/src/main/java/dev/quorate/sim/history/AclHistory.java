@@ -28,9 +28,10 @@ final class AclHistory {
 
     /** Whether every ACL of the path between the two zxids allows the session to read it. */
     boolean mayReadThroughout(long session, String path, long fromZxid, long toZxid) {
-        return mayRead(session, at(path, fromZxid)) && (fromZxid >= toZxid
-                || of(path).subMap(fromZxid, false, toZxid, true).values().stream()
-                        .allMatch(list -> mayRead(session, list)));
+        return mayRead(session, at(path, fromZxid))
+                && (fromZxid >= toZxid
+                        || of(path).subMap(fromZxid, false, toZxid, true).values().stream()
+                                .allMatch(list -> mayRead(session, list)));
     }
 
     private List<AclEntry> at(String path, long zxid) {

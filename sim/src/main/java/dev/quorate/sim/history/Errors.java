@@ -7,6 +7,7 @@ public final class Errors {
     public static final int SYSTEM_ERROR = -1;
     /** The write needs a higher feature level, or a setting that its member lacks. */
     public static final int UNIMPLEMENTED = -6;
+
     public static final int NO_NODE = -101;
     public static final int NO_AUTH = -102;
     public static final int BAD_VERSION = -103;
@@ -20,8 +21,14 @@ public final class Errors {
     /** Whether the model can predict this code. Any other error means that the call had no effect. */
     static boolean decidedByTree(int error) {
         return switch (error) {
-            case OK, NO_NODE, NO_AUTH, BAD_VERSION, NO_CHILDREN_FOR_EPHEMERALS, NODE_EXISTS, NOT_EMPTY, QUOTA_EXCEEDED ->
-                true;
+            case OK,
+                    NO_NODE,
+                    NO_AUTH,
+                    BAD_VERSION,
+                    NO_CHILDREN_FOR_EPHEMERALS,
+                    NODE_EXISTS,
+                    NOT_EMPTY,
+                    QUOTA_EXCEEDED -> true;
             default -> false;
         };
     }

@@ -28,8 +28,13 @@ public final class HistoryChecker {
     private final Map<Long, String> users;
     private final Map<Long, TxnContext> contexts;
 
-    private HistoryChecker(List<Op> ops, List<FiredWatch> fired, List<WatchRegistration> watching,
-            @Nullable SortedMap<Long, Op> settled, Map<Long, String> users, Map<Long, TxnContext> contexts) {
+    private HistoryChecker(
+            List<Op> ops,
+            List<FiredWatch> fired,
+            List<WatchRegistration> watching,
+            @Nullable SortedMap<Long, Op> settled,
+            Map<Long, String> users,
+            Map<Long, TxnContext> contexts) {
         this.ops = ops;
         this.fired = fired;
         this.watching = watching;
@@ -56,7 +61,11 @@ public final class HistoryChecker {
      * @param users the user of each session, for ACLs; other sessions are anonymous
      * @throws HistoryViolation if the history is inconsistent
      */
-    public static void check(List<Op> ops, List<FiredWatch> fired, List<WatchRegistration> watching, SortedMap<Long, Op> settled,
+    public static void check(
+            List<Op> ops,
+            List<FiredWatch> fired,
+            List<WatchRegistration> watching,
+            SortedMap<Long, Op> settled,
             Map<Long, String> users) {
         check(ops, fired, watching, settled, users, Map.of());
     }
@@ -66,16 +75,22 @@ public final class HistoryChecker {
      *
      * @param contexts the context of each committed transaction, by zxid
      */
-    public static void check(List<Op> ops, List<FiredWatch> fired, List<WatchRegistration> watching,
-            SortedMap<Long, Op> settled, Map<Long, String> users, Map<Long, TxnContext> contexts) {
+    public static void check(
+            List<Op> ops,
+            List<FiredWatch> fired,
+            List<WatchRegistration> watching,
+            SortedMap<Long, Op> settled,
+            Map<Long, String> users,
+            Map<Long, TxnContext> contexts) {
         new HistoryChecker(ops, fired, watching, settled, users, contexts).run();
     }
 
     private void run() {
         checkSessions();
         IdentityHashMap<Op, Long> floors = checkRealTime();
-        List<Timeline.Placed> placed = new HistoryReplay(new Timeline(ops, floors, settled), new OpDependencies(ops),
-                new TreeModel(users, contexts)).run();
+        List<Timeline.Placed> placed = new HistoryReplay(
+                        new Timeline(ops, floors, settled), new OpDependencies(ops), new TreeModel(users, contexts))
+                .run();
         TreeChanges changes = new TreeChanges(placed, users, contexts);
         new WatchCheck(changes, ops, fired, settled != null).run();
         if (settled != null) {
@@ -112,8 +127,10 @@ public final class HistoryChecker {
      */
     private IdentityHashMap<Op, Long> checkRealTime() {
         TreeMap<Long, Op> highest = new TreeMap<>();
-        List<Op> completed = new ArrayList<>(ops.stream().filter(op -> op.done() != null).toList());
-        completed.sort(Comparator.comparingLong(op -> op.done() == null ? 0 : op.done().completedNs()));
+        List<Op> completed =
+                new ArrayList<>(ops.stream().filter(op -> op.done() != null).toList());
+        completed.sort(
+                Comparator.comparingLong(op -> op.done() == null ? 0 : op.done().completedNs()));
         long max = 0;
         for (Op op : completed) {
             Op.Done done = op.done();
@@ -133,7 +150,8 @@ public final class HistoryChecker {
             Op.Done done = op.done();
             if (done != null && isOrdered(op) && done.zxid() <= floor) {
                 throw new HistoryViolation(
-                        "A write was ordered before an operation that completed before it was sent:\n  " + before.getValue()
+                        "A write was ordered before an operation that completed before it was sent:\n  "
+                                + before.getValue()
                                 + "\n  "
                                 + op);
             }
@@ -146,6 +164,8 @@ public final class HistoryChecker {
 
     /** Whether the reply's zxid is that of the write itself. */
     public static boolean isOrdered(Op op) {
-        return op.call() instanceof Call.Write && op.done() != null && Errors.decidedByTree(op.done().error());
+        return op.call() instanceof Call.Write
+                && op.done() != null
+                && Errors.decidedByTree(op.done().error());
     }
 }

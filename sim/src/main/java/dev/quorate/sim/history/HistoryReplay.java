@@ -26,12 +26,13 @@ final class HistoryReplay {
     private final List<PendingWrite> pending;
     private final List<State> states = new ArrayList<>();
     private final List<Placed> placed = new ArrayList<>();
-    private final PriorityQueue<Choice> choices = new PriorityQueue<>(Comparator.comparingInt(Choice::at).reversed()
-            .thenComparingInt(choice -> choice.decisions.size()));
+    private final PriorityQueue<Choice> choices = new PriorityQueue<>(
+            Comparator.comparingInt(Choice::at).reversed().thenComparingInt(choice -> choice.decisions.size()));
     private final Set<List<Decision>> tried = new HashSet<>();
     private final Map<Long, Long> closedAt = new HashMap<>();
     /** The last zxid in use. */
     private long floor;
+
     private int attempts;
 
     /** The state before an item, for backtracking. */
@@ -55,7 +56,7 @@ final class HistoryReplay {
         String furthest = "";
         int reached = -1;
         List<Decision> decisions = List.of();
-        for (int at = 0; at < items.size();) {
+        for (int at = 0; at < items.size(); ) {
             String problem = tryItem(at, decisions);
             if (problem == null) {
                 at++;
@@ -126,7 +127,10 @@ final class HistoryReplay {
         long end = next.op().call() instanceof Call.Write ? next.zxid() - 1 : next.zxid();
         boolean sameEpoch = slot >>> 32 == end >>> 32;
         boolean hasFreeZxid = (sameEpoch ? slot <= end : slot < end) && slot < write.before();
-        if (!hasFreeZxid || model.apply(write.call(), write.op().session(), TreeModel.UNKNOWN_ZXID).error() != Errors.OK) {
+        if (!hasFreeZxid
+                || model.apply(write.call(), write.op().session(), TreeModel.UNKNOWN_ZXID)
+                                .error()
+                        != Errors.OK) {
             return false;
         }
         placed.add(new Placed(TreeModel.UNKNOWN_ZXID, write.op()));
@@ -137,7 +141,8 @@ final class HistoryReplay {
     private Deque<Decision> alternatives(int at, List<Decision> decisions) {
         Deque<Decision> found = new ArrayDeque<>();
         for (PendingWrite write : pending) {
-            boolean used = decisions.stream().anyMatch(decision -> decision.write.op().equals(write.op()));
+            boolean used =
+                    decisions.stream().anyMatch(decision -> decision.write.op().equals(write.op()));
             if (!used && dependencies.conflict(write.op(), items.get(at).op())) {
                 addPositions(write, at, found);
             }

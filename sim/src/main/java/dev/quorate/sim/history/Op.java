@@ -11,7 +11,12 @@ import org.jspecify.annotations.Nullable;
  * @param invokedNs when it was sent, on a clock that all clients share
  * @param done null if the outcome is unknown, in which case it took effect once or not at all
  */
-public record Op(long session, long order, long invokedNs, Call call, @Nullable Done done) {
+public record Op(
+        long session,
+        long order,
+        long invokedNs,
+        Call call,
+        @Nullable Done done) {
 
     /**
      * The reply.
@@ -27,9 +32,8 @@ public record Op(long session, long order, long invokedNs, Call call, @Nullable 
 
     @Override
     public String toString() {
-        String end = done == null
-                ? "unknown"
-                : "zxid 0x%x error %d %s".formatted(done.zxid(), done.error(), done.result());
+        String end =
+                done == null ? "unknown" : "zxid 0x%x error %d %s".formatted(done.zxid(), done.error(), done.result());
         return "session 0x%x #%d at %.6f: %s -> %s".formatted(session, order, invokedNs / 1e9, call, end);
     }
 }

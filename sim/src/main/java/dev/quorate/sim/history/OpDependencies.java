@@ -38,7 +38,10 @@ final class OpDependencies {
 
     OpDependencies(List<Op> ops) {
         for (Op op : ops) {
-            addEphemerals(op.session(), op.call(), op.done() == null ? Result.NONE : op.done().result());
+            addEphemerals(
+                    op.session(),
+                    op.call(),
+                    op.done() == null ? Result.NONE : op.done().result());
         }
     }
 
@@ -64,7 +67,8 @@ final class OpDependencies {
                     touch(step, session, found);
                 }
             }
-            case Call.CloseSession unused -> ephemerals.getOrDefault(session, Set.of()).forEach(found::createsOrDeletes);
+            case Call.CloseSession unused ->
+                ephemerals.getOrDefault(session, Set.of()).forEach(found::createsOrDeletes);
             case Call.Create create -> {
                 found.createsOrDeletes(create.path());
                 if (create.sequential()) {
@@ -90,10 +94,8 @@ final class OpDependencies {
             }
             case Call.Check check -> found.reads(check.path());
             case Call.Read read -> found.reads(read.path());
-            case Call.Watch unused -> {
-            }
-            case Call.Sync unused -> {
-            }
+            case Call.Watch unused -> {}
+            case Call.Sync unused -> {}
         }
     }
 
@@ -101,13 +103,15 @@ final class OpDependencies {
     private void addEphemerals(long session, Call call, Result result) {
         if (call instanceof Call.Multi multi) {
             for (int i = 0; i < multi.steps().size(); i++) {
-                Result of = result instanceof Result.Steps steps ? steps.results().get(i) : Result.NONE;
+                Result of =
+                        result instanceof Result.Steps steps ? steps.results().get(i) : Result.NONE;
                 addEphemerals(session, multi.steps().get(i), of);
             }
         } else if (call instanceof Call.CreateIfNotExists conditional) {
             addEphemerals(session, conditional.create(), result);
         } else if (call instanceof Call.Create create && create.ephemeral()) {
-            ephemerals.computeIfAbsent(session, key -> new HashSet<>())
+            ephemerals
+                    .computeIfAbsent(session, key -> new HashSet<>())
                     .add(result instanceof Result.Created made ? made.path() : create.path());
         }
     }

@@ -19,6 +19,7 @@ final class PersistentWatchCheck {
     private final List<Object> observations = new ArrayList<>();
     /** The persistent watches of the current session, by path. */
     private final Map<String, Watch> watches = new TreeMap<>();
+
     private final Set<Event> seen = new HashSet<>();
     private boolean connected = true;
     private long lastEvent;
@@ -32,8 +33,8 @@ final class PersistentWatchCheck {
         observations.addAll(ops.stream().filter(op -> op.done() != null).toList());
         observations.addAll(fired);
         observations.addAll(watching);
-        observations.sort(Comparator.comparingLong(PersistentWatchCheck::session)
-                .thenComparingLong(PersistentWatchCheck::order));
+        observations.sort(
+                Comparator.comparingLong(PersistentWatchCheck::session).thenComparingLong(PersistentWatchCheck::order));
     }
 
     void run() {
@@ -85,8 +86,8 @@ final class PersistentWatchCheck {
             watches.replaceAll((path, watch) -> new Watch(watch.recursive, Math.max(watch.checkedTo, done.zxid())));
         }
         if (op.call() instanceof Call.Watch watch && op.succeeded()) {
-            watches.put(watch.recursive() ? below(watch.path()) : watch.path(),
-                    new Watch(watch.recursive(), done.zxid()));
+            watches.put(
+                    watch.recursive() ? below(watch.path()) : watch.path(), new Watch(watch.recursive(), done.zxid()));
         }
     }
 
@@ -95,18 +96,26 @@ final class PersistentWatchCheck {
             return;
         }
         if (!watch.recursive) {
-            changes.ofNode(path).subMap(watch.checkedTo, false, zxid, true).keySet()
+            changes.ofNode(path)
+                    .subMap(watch.checkedTo, false, zxid, true)
+                    .keySet()
                     .forEach(at -> requireEvents(new Event(path, false, at), op));
-            changes.ofChildren(path).subMap(watch.checkedTo, false, zxid, true).keySet()
+            changes.ofChildren(path)
+                    .subMap(watch.checkedTo, false, zxid, true)
+                    .keySet()
                     .forEach(at -> requireEvents(new Event(path, true, at), op));
             return;
         }
-        changes.paths().subMap(watch.checkedTo, false, zxid, true).forEach((at, changed) -> changed.stream()
-                .filter(each -> below(each).startsWith(path)).forEach(each -> requireEvents(new Event(each, false, at), op)));
+        changes.paths()
+                .subMap(watch.checkedTo, false, zxid, true)
+                .forEach((at, changed) -> changed.stream()
+                        .filter(each -> below(each).startsWith(path))
+                        .forEach(each -> requireEvents(new Event(each, false, at), op)));
     }
 
     private boolean mayBeNotified(long session, Event event) {
-        boolean gone = !event.children && Boolean.FALSE.equals(changes.ofNode(event.path).get(event.zxid));
+        boolean gone = !event.children
+                && Boolean.FALSE.equals(changes.ofNode(event.path).get(event.zxid));
         return changes.access().mayBeNotified(session, event.path, event.zxid, gone);
     }
 
@@ -116,7 +125,8 @@ final class PersistentWatchCheck {
 
     private void requireEvents(Event event, Op op) {
         if (!seen.contains(event) && mayBeNotified(op.session(), event)) {
-            throw new HistoryViolation("A persistent watch had not fired for " + event + " when this was answered:\n  " + op);
+            throw new HistoryViolation(
+                    "A persistent watch had not fired for " + event + " when this was answered:\n  " + op);
         }
     }
 

@@ -42,13 +42,16 @@ final class ReplyMatcher {
             case Result.Created created -> created.equals(expected);
             case Result.Stated stated ->
                 expected instanceof Result.Stated model && matches(model.stat(), stated.stat());
-            case Result.Data read -> expected instanceof Result.Data model && model.data().equals(read.data())
-                    && matches(model.stat(), read.stat());
-            case Result.Children children -> expected instanceof Result.Children model
-                    && model.names().size() == children.names().size()
-                    && new TreeSet<>(model.names()).equals(new TreeSet<>(children.names()));
-            case Result.Steps steps -> expected instanceof Result.Steps model
-                    && matchAll(model.results(), steps.results());
+            case Result.Data read ->
+                expected instanceof Result.Data model
+                        && model.data().equals(read.data())
+                        && matches(model.stat(), read.stat());
+            case Result.Children children ->
+                expected instanceof Result.Children model
+                        && model.names().size() == children.names().size()
+                        && new TreeSet<>(model.names()).equals(new TreeSet<>(children.names()));
+            case Result.Steps steps ->
+                expected instanceof Result.Steps model && matchAll(model.results(), steps.results());
         };
     }
 
@@ -61,7 +64,8 @@ final class ReplyMatcher {
     }
 
     private static boolean matches(NodeStat model, NodeStat actual) {
-        return model.version() == actual.version() && model.ephemeralOwner() == actual.ephemeralOwner()
+        return model.version() == actual.version()
+                && model.ephemeralOwner() == actual.ephemeralOwner()
                 && model.children() == actual.children()
                 && (model.czxid() == TreeModel.UNKNOWN_ZXID || model.czxid() == actual.czxid())
                 && (model.mzxid() == TreeModel.UNKNOWN_ZXID || model.mzxid() == actual.mzxid());

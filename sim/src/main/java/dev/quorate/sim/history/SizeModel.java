@@ -23,18 +23,24 @@ final class SizeModel {
                 continue;
             }
             int nameLength = path.length() - path.lastIndexOf('/') - 1;
-            bytes += REGION_BYTES / (REGION_BYTES / (104 + nameLength + node.data().length()));
+            bytes += REGION_BYTES
+                    / (REGION_BYTES / (104 + nameLength + node.data().length()));
             if (node.owner() != 0) {
                 bytes += 96 + 2L * path.length();
             }
             if (!node.acl().equals(AclEntry.OPEN) && acls.add(node.acl())) {
-                bytes += 128 + node.acl().stream().mapToLong(grant -> 128 + 2L * idLength(grant)).sum();
+                bytes += 128
+                        + node.acl().stream()
+                                .mapToLong(grant -> 128 + 2L * idLength(grant))
+                                .sum();
             }
         }
         return bytes;
     }
 
     private static int idLength(AclEntry grant) {
-        return grant.user().equals(AclEntry.ANYONE) ? "anyone".length() : grant.user().length() + DIGEST_CHARS;
+        return grant.user().equals(AclEntry.ANYONE)
+                ? "anyone".length()
+                : grant.user().length() + DIGEST_CHARS;
     }
 }

@@ -50,7 +50,8 @@ final class Timeline {
         }
         items.sort(Comparator.comparingLong(Placed::zxid)
                 .thenComparingInt(item -> item.op().call() instanceof Call.Write ? 0 : 1)
-                .thenComparingLong(item -> item.op().session()).thenComparingLong(item -> item.op().order()));
+                .thenComparingLong(item -> item.op().session())
+                .thenComparingLong(item -> item.op().order()));
         pending.sort(Comparator.comparingLong(PendingWrite::after).reversed());
         checkDistinct();
     }
@@ -81,10 +82,14 @@ final class Timeline {
         for (Op op : ops) {
             // The data of a quota's znodes is not unique.
             boolean isQuota = op.call() instanceof Call.Read get && get.path().startsWith(QuotaModel.ROOT);
-            if (!isQuota && op.done() != null && op.done().result() instanceof Result.Data read && !read.data().isEmpty()) {
+            if (!isQuota
+                    && op.done() != null
+                    && op.done().result() instanceof Result.Data read
+                    && !read.data().isEmpty()) {
                 Long other = seen.put(read.data(), read.stat().mzxid());
                 if (other != null && other != read.stat().mzxid()) {
-                    throw new HistoryViolation("One write was seen at two zxids: 0x" + Long.toHexString(other) + "\n  " + op);
+                    throw new HistoryViolation(
+                            "One write was seen at two zxids: 0x" + Long.toHexString(other) + "\n  " + op);
                 }
             }
         }
@@ -148,7 +153,7 @@ final class Timeline {
                 yield null;
             }
             case Call.Delete unused -> null;
-            case Call.Expire _ -> null;
+            case Call.Expire unused -> null;
             case Call.CreateIfNotExists conditional -> observedZxid(conditional.create());
             case Call.CheckNotExists unused -> null;
             case Call.RemoveRecursive unused -> null;

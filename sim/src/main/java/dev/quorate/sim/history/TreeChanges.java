@@ -66,7 +66,9 @@ final class TreeChanges {
         paths.computeIfAbsent(zxid, key -> new ArrayList<>()).add(path);
         if (membership) {
             access.set(path, zxid, AclEntry.OPEN);
-            ofChildren.computeIfAbsent(TreeModel.parentOf(path), key -> new TreeMap<>()).put(zxid, true);
+            ofChildren
+                    .computeIfAbsent(TreeModel.parentOf(path), key -> new TreeMap<>())
+                    .put(zxid, true);
         }
     }
 }

@@ -25,7 +25,14 @@ final class TreeModel {
     private Map<String, QuotaModel.Size> headroom = Map.of();
 
     /** @param creates the number of children ever created, which is the next sequence number */
-    record Node(String data, int version, long czxid, long mzxid, long owner, int creates, List<AclEntry> acl,
+    record Node(
+            String data,
+            int version,
+            long czxid,
+            long mzxid,
+            long owner,
+            int creates,
+            List<AclEntry> acl,
             boolean ttl) {}
 
     /** A change that triggers watches. {@code membership} is true if the znode was created or deleted. */
@@ -70,7 +77,12 @@ final class TreeModel {
         Node node = nodes.get(path);
         return node == null
                 ? null
-                : new NodeStat(node.czxid, node.mzxid, node.version, node.owner, children(path).size());
+                : new NodeStat(
+                        node.czxid,
+                        node.mzxid,
+                        node.version,
+                        node.owner,
+                        children(path).size());
     }
 
     boolean isAllowed(long session, Node node, int perm) {
@@ -137,7 +149,9 @@ final class TreeModel {
 
     private Outcome expire(String path, long zxid) {
         Node node = nodes.get(path);
-        if (node == null || !node.ttl || !children(path).isEmpty()
+        if (node == null
+                || !node.ttl
+                || !children(path).isEmpty()
                 || context(zxid).timeMs() - context(node.mzxid).timeMs() <= Call.Create.TTL_MS) {
             return Outcome.failed(Errors.BAD_VERSION);
         }
@@ -200,8 +214,17 @@ final class TreeModel {
         if (QuotaModel.exceeds(headroom, path, 1, create.data().length())) {
             return Outcome.failed(Errors.QUOTA_EXCEEDED);
         }
-        put(parentPath, new Node(parent.data, parent.version, parent.czxid, parent.mzxid, parent.owner,
-                parent.creates + 1, parent.acl, parent.ttl));
+        put(
+                parentPath,
+                new Node(
+                        parent.data,
+                        parent.version,
+                        parent.czxid,
+                        parent.mzxid,
+                        parent.owner,
+                        parent.creates + 1,
+                        parent.acl,
+                        parent.ttl));
         long owner = create.ephemeral() ? session : 0;
         put(path, new Node(create.data(), 0, zxid, zxid, owner, 0, AclEntry.OPEN, create.ttl()));
         addTo(children, parentPath, path.substring(path.lastIndexOf('/') + 1));
@@ -215,15 +238,17 @@ final class TreeModel {
     private Outcome set(Call.SetData set, long session, long zxid) {
         int error = error(set.path(), set.version(), session, AclEntry.WRITE);
         Node node = nodes.get(set.path());
-        if (node != null && error != Errors.NO_AUTH
+        if (node != null
+                && error != Errors.NO_AUTH
                 && QuotaModel.exceeds(headroom, set.path(), 0, set.data().length() - node.data.length())) {
             return Outcome.failed(Errors.QUOTA_EXCEEDED);
         }
         if (error != Errors.OK || node == null) {
             return Outcome.failed(error);
         }
-        put(set.path(), new Node(set.data(), node.version + 1, node.czxid, zxid, node.owner, node.creates,
-                node.acl, node.ttl));
+        put(
+                set.path(),
+                new Node(set.data(), node.version + 1, node.czxid, zxid, node.owner, node.creates, node.acl, node.ttl));
         changes.add(new Change(set.path(), false, true));
         return stated(set.path());
     }
@@ -234,8 +259,17 @@ final class TreeModel {
         if (error != Errors.OK || node == null) {
             return Outcome.failed(error);
         }
-        put(set.path(), new Node(node.data, node.version, node.czxid, node.mzxid, node.owner, node.creates, set.acl(),
-                node.ttl));
+        put(
+                set.path(),
+                new Node(
+                        node.data,
+                        node.version,
+                        node.czxid,
+                        node.mzxid,
+                        node.owner,
+                        node.creates,
+                        set.acl(),
+                        node.ttl));
         return stated(set.path());
     }
 
@@ -259,16 +293,20 @@ final class TreeModel {
     }
 
     private Outcome checkNotExists(Call.CheckNotExists check, long session) {
-        return new Outcome(switch (error(check.path(), check.version(), session, AclEntry.READ)) {
-            case Errors.OK -> Errors.NODE_EXISTS;
-            case Errors.NO_AUTH -> Errors.NO_AUTH;
-            default -> Errors.OK;
-        }, Result.NONE);
+        return new Outcome(
+                switch (error(check.path(), check.version(), session, AclEntry.READ)) {
+                    case Errors.OK -> Errors.NODE_EXISTS;
+                    case Errors.NO_AUTH -> Errors.NO_AUTH;
+                    default -> Errors.OK;
+                },
+                Result.NONE);
     }
 
     private Outcome removeRecursive(Call.RemoveRecursive remove, long session) {
-        List<String> subtree = nodes.keySet().stream().filter(path -> (path + "/").startsWith(remove.path() + "/"))
-                .sorted(Comparator.reverseOrder()).toList();
+        List<String> subtree = nodes.keySet().stream()
+                .filter(path -> (path + "/").startsWith(remove.path() + "/"))
+                .sorted(Comparator.reverseOrder())
+                .toList();
         if (!mayDelete(remove.path(), session)) {
             return Outcome.failed(Errors.NO_AUTH);
         }

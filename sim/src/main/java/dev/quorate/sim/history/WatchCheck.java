@@ -21,6 +21,7 @@ final class WatchCheck {
     private final List<Object> observations = new ArrayList<>();
     /** The zxid at which the current session set each watch. */
     private final Map<String, Long> nodeWatches = new HashMap<>();
+
     private final Map<String, Long> childWatches = new HashMap<>();
     private final Map<String, Long> absentWatches = new HashMap<>();
     /**
@@ -30,6 +31,7 @@ final class WatchCheck {
     private final Set<String> mayBeSet = new HashSet<>();
     /** Paths with a persistent watch, which may be the source of an event. */
     private final Set<String> persistent = new HashSet<>();
+
     private final Set<String> recursive = new HashSet<>();
 
     /**
@@ -78,28 +80,33 @@ final class WatchCheck {
             wasSet |= childWatches.remove(event.path()) != null;
         }
         // After a reconnect, the data watch and the child watch each report the deletion.
-        if (firesOncePerChange && !wasSet && event.kind() != FiredWatch.Kind.DELETED && !hasPersistentWatch(event.path())) {
+        if (firesOncePerChange
+                && !wasSet
+                && event.kind() != FiredWatch.Kind.DELETED
+                && !hasPersistentWatch(event.path())) {
             throw new HistoryViolation("A watch fired that was not set: " + event);
         }
     }
 
     private boolean hasPersistentWatch(String path) {
         return persistent.contains(path)
-                || recursive.stream().anyMatch(root -> path.equals(root) || root.equals("/")
-                        || path.startsWith(root + "/"));
+                || recursive.stream()
+                        .anyMatch(root -> path.equals(root) || root.equals("/") || path.startsWith(root + "/"));
     }
 
-    private void requireEvents(Op op, long zxid, Map<String, Long> watches,
-            Function<String, NavigableMap<Long, Boolean>> changesOf) {
+    private void requireEvents(
+            Op op, long zxid, Map<String, Long> watches, Function<String, NavigableMap<Long, Boolean>> changesOf) {
         for (Map.Entry<String, Long> watch : watches.entrySet()) {
             Long first = changesOf.apply(watch.getKey()).higherKey(watch.getValue());
             // A change that the session may not read sends no event, but may still consume the watch.
-            if (first != null && first <= zxid
+            if (first != null
+                    && first <= zxid
                     && changes.access().mayReadThroughout(op.session(), watch.getKey(), watch.getValue(), zxid)) {
-                throw new HistoryViolation("The watch on " + watch.getKey() + " set at 0x" + Long.toHexString(watch.getValue())
-                        + " had not fired for the change at 0x" + Long.toHexString(first)
-                        + " when this was answered:\n  "
-                        + op);
+                throw new HistoryViolation(
+                        "The watch on " + watch.getKey() + " set at 0x" + Long.toHexString(watch.getValue())
+                                + " had not fired for the change at 0x" + Long.toHexString(first)
+                                + " when this was answered:\n  "
+                                + op);
             }
         }
     }

@@ -7,9 +7,9 @@ import dev.quorate.sim.disk.SimDisk;
 import dev.quorate.sim.fault.Fault;
 import dev.quorate.sim.fault.FaultOptions;
 import dev.quorate.sim.kernel.SimRandom;
+import dev.quorate.sim.member.SimContext;
 import dev.quorate.sim.member.SimMember;
 import dev.quorate.sim.member.SimProcess;
-import dev.quorate.sim.member.SimContext;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -30,6 +30,7 @@ public final class DiskFaults {
     private static final long MS = 1_000_000;
     /** After this much idle time, every acknowledged transaction is marked as such on disk. */
     public static final long SETTLE_NS = 1_500 * MS;
+
     public static final int MAX_SCATTERED = 50;
 
     private final SimContext context;
@@ -42,8 +43,13 @@ public final class DiskFaults {
     private final Set<SimProcess> unaware = new LinkedHashSet<>();
 
     /** @param crash stops a member's process; the flag selects a power loss */
-    DiskFaults(SimContext context, List<SimMember> members, FaultOptions options, SimRandom random,
-            BiConsumer<SimMember, Boolean> crash, ReconfigFaults changes) {
+    DiskFaults(
+            SimContext context,
+            List<SimMember> members,
+            FaultOptions options,
+            SimRandom random,
+            BiConsumer<SimMember, Boolean> crash,
+            ReconfigFaults changes) {
         this.context = context;
         this.members = members;
         this.options = options;
@@ -89,9 +95,11 @@ public final class DiskFaults {
     public boolean scatter() {
         List<SimMember> voters = voters();
         List<Entry> committed = context.invariants().committed();
-        List<Entry> last = List.copyOf(committed.subList(Math.max(0, committed.size() - MAX_SCATTERED),
-                committed.size()));
-        if (!options.has(Fault.SCATTERED_DAMAGE) || voters.size() < 3 || changes.mayBeInProgress()
+        List<Entry> last =
+                List.copyOf(committed.subList(Math.max(0, committed.size() - MAX_SCATTERED), committed.size()));
+        if (!options.has(Fault.SCATTERED_DAMAGE)
+                || voters.size() < 3
+                || changes.mayBeInProgress()
                 || !voters.stream().allMatch(member -> member.disk().isIntact() && member.isActiveVoter())) {
             return false;
         }
@@ -127,7 +135,8 @@ public final class DiskFaults {
     }
 
     /** Spares one member whose log still has the record, because a later snapshot cannot repair another log. */
-    private void scatter(Entry entry, Map<SimMember, Map<Long, List<FileCorruption.RecordLocation>>> all, double share) {
+    private void scatter(
+            Entry entry, Map<SimMember, Map<Long, List<FileCorruption.RecordLocation>>> all, double share) {
         Map<SimMember, List<FileCorruption.RecordLocation>> places = new LinkedHashMap<>();
         all.forEach((member, byZxid) -> {
             List<FileCorruption.RecordLocation> here = byZxid.get(entry.zxid());
@@ -167,7 +176,8 @@ public final class DiskFaults {
      * its build was too old may not have marked its last acknowledgment.
      */
     private boolean canBeDamaged(SimMember chosen) {
-        long intact = members.stream().filter(member -> member != chosen && member.disk().isIntact() && member.isActiveVoter())
+        long intact = members.stream()
+                .filter(member -> member != chosen && member.disk().isIntact() && member.isActiveVoter())
                 .count();
         return intact > voters().size() / 2 && !changes.mayBeInProgress() && chosen.process() != null;
     }
@@ -184,7 +194,8 @@ public final class DiskFaults {
 
     /** Replaces the member's disk with an empty one. Returns false if the other voters cannot do without it. */
     boolean empty(SimMember member) {
-        long others = members.stream().filter(other -> other != member && other.disk().isIntact() && other.isCommittedVoter())
+        long others = members.stream()
+                .filter(other -> other != member && other.disk().isIntact() && other.isCommittedVoter())
                 .count();
         if (others <= voters().size() / 2 || changes.mayBeInProgress()) {
             return false;
@@ -223,7 +234,10 @@ public final class DiskFaults {
         long committed = context.invariants().committed().getLast().zxid();
         return members.stream().anyMatch(member -> {
             SimProcess process = member.process();
-            return process != null && process.isLoaded() && member.isMember() && member.disk().isIntact()
+            return process != null
+                    && process.isLoaded()
+                    && member.isMember()
+                    && member.disk().isIntact()
                     && context.invariants().ledger(member.id()).durableEnd() >= committed;
         });
     }
@@ -235,14 +249,16 @@ public final class DiskFaults {
         while (victims.size() > voters / 2 + 1 && random.chance(0.5)) {
             victims.remove(random.below(victims.size()));
         }
-        List<SimMember> intact = victims.stream().filter(member -> member.disk().isIntact()).toList();
+        List<SimMember> intact =
+                victims.stream().filter(member -> member.disk().isIntact()).toList();
         SimMember spared = random.pick(intact.isEmpty() ? victims : intact);
         for (SimMember member : victims) {
             crash.accept(member, random.chance(0.5));
             boolean wipe = member != spared && random.chance(0.3);
             for (int i = wipe ? 0 : random.between(1, 8) > 4 ? 1 : 20; i > 0; i--) {
-                damage(member, random.pick(List.of(Fault.FLIP, Fault.MISDIRECTED_WRITE, Fault.LOST_FILE,
-                        Fault.LOST_END)));
+                damage(
+                        member,
+                        random.pick(List.of(Fault.FLIP, Fault.MISDIRECTED_WRITE, Fault.LOST_FILE, Fault.LOST_END)));
             }
             if (wipe) {
                 damage(member, Fault.WIPED_DISK);

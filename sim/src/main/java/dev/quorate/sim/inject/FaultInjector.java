@@ -4,11 +4,11 @@ import dev.quorate.ensemble.zab.Configuration;
 import dev.quorate.sim.client.SimClient;
 import dev.quorate.sim.fault.Fault;
 import dev.quorate.sim.fault.FaultOptions;
-import dev.quorate.sim.kernel.SimRandom;
 import dev.quorate.sim.kernel.Scheduler;
+import dev.quorate.sim.kernel.SimRandom;
+import dev.quorate.sim.member.SimContext;
 import dev.quorate.sim.member.SimMember;
 import dev.quorate.sim.member.SimProcess;
-import dev.quorate.sim.member.SimContext;
 import dev.quorate.sim.network.SimNetwork;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,7 +34,12 @@ public final class FaultInjector {
     private boolean isMinimalQuorum;
 
     /** @param reserve members that may join later */
-    public FaultInjector(SimContext context, List<SimMember> members, List<SimMember> reserve, List<SimClient> clients, FaultOptions options,
+    public FaultInjector(
+            SimContext context,
+            List<SimMember> members,
+            List<SimMember> reserve,
+            List<SimClient> clients,
+            FaultOptions options,
             SimRandom random) {
         this.context = context;
         this.scheduler = context.scheduler();
@@ -47,13 +52,14 @@ public final class FaultInjector {
         partitions = new PartitionFaults(context, members, options);
         reconfigs = new ReconfigFaults(context, members, reserve, this::retire);
         jointFaults = new JointConsensusFaults(context, partitions, this::crash);
-        diskFaults = new DiskFaults(context, members, options, disks, (member, power) -> crash(member, power, disks),
-                reconfigs);
+        diskFaults = new DiskFaults(
+                context, members, options, disks, (member, power) -> crash(member, power, disks), reconfigs);
         List<SimMember> allMembers = new ArrayList<>(members);
         allMembers.addAll(reserve);
         allMembers.forEach(member -> member.onMustRestart(failed -> crash(failed, false, disks)));
         allMembers.forEach(member -> member.onBatch(jointFaults));
-        upgrades = new UpgradeFaults(members, allMembers, member -> crash(member, false, disks), context.scheduler()::nowNs);
+        upgrades = new UpgradeFaults(
+                members, allMembers, member -> crash(member, false, disks), context.scheduler()::nowNs);
         for (Fault fault : Fault.values()) {
             SimRandom own = random.split();
             if (fault == Fault.UPGRADE && options.has(fault)) {
@@ -67,8 +73,8 @@ public final class FaultInjector {
             }
         }
         SimRandom rollbackRandom = random.split();
-        rollbacks = new RollbackFaults(context, members, reconfigs, rollbackRandom,
-                member -> crash(member, false, rollbackRandom));
+        rollbacks = new RollbackFaults(
+                context, members, reconfigs, rollbackRandom, member -> crash(member, false, rollbackRandom));
     }
 
     public void beginFaultPhase() {
@@ -108,8 +114,9 @@ public final class FaultInjector {
         if (!options.has(Fault.BARE_QUORUM) || current == null || reconfigs.mayBeInProgress()) {
             return List.of();
         }
-        List<SimMember> left = new ArrayList<>(members.stream().filter(member -> member.isCommittedVoter()
-                && member.disk().isIntact()).toList());
+        List<SimMember> left = new ArrayList<>(members.stream()
+                .filter(member -> member.isCommittedVoter() && member.disk().isIntact())
+                .toList());
         int quorum = current.voters().size() / 2 + 1;
         while (left.size() > quorum) {
             left.remove(starts.below(left.size()));

@@ -4,8 +4,8 @@ import dev.quorate.ensemble.zab.ConfigMember;
 import dev.quorate.ensemble.zab.Configuration;
 import dev.quorate.ensemble.zab.PeerView;
 import dev.quorate.sim.kernel.SimRandom;
-import dev.quorate.sim.member.SimMember;
 import dev.quorate.sim.member.SimContext;
+import dev.quorate.sim.member.SimMember;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -60,8 +60,10 @@ final class JointConsensusFaults implements SimMember.Observer {
         /** The voters that lose their vote, excluding the leader. */
         List<Integer> leavers() {
             List<ConfigMember> next = configuration.next() == null ? List.of() : configuration.next();
-            return configuration.voters().stream().filter(id -> id != leader.id()
-                    && next.stream().noneMatch(member -> member.id() == id && member.voter())).toList();
+            return configuration.voters().stream()
+                    .filter(id ->
+                            id != leader.id() && next.stream().noneMatch(member -> member.id() == id && member.voter()))
+                    .toList();
         }
     }
 
@@ -89,7 +91,8 @@ final class JointConsensusFaults implements SimMember.Observer {
         if (strike == null) {
             return;
         }
-        boolean leads = view.role() == PeerView.RoleName.LEADING && view.configuration().isJoint();
+        boolean leads =
+                view.role() == PeerView.RoleName.LEADING && view.configuration().isJoint();
         if (leads && (joint == null || joint.leader() != member)) {
             joint = new Joint(member, view.configuration(), view.lastLoggedZxid());
         }
@@ -110,7 +113,9 @@ final class JointConsensusFaults implements SimMember.Observer {
 
     private boolean isDurableAtTheOld(Joint seen) {
         List<Integer> leavers = seen.leavers();
-        long have = leavers.stream().filter(id -> context.invariants().ledger(id).durableEnd() >= seen.end()).count();
+        long have = leavers.stream()
+                .filter(id -> context.invariants().ledger(id).durableEnd() >= seen.end())
+                .count();
         return have >= Math.min(leavers.size(), seen.configuration().voters().size() / 2 + 1);
     }
 
@@ -119,9 +124,13 @@ final class JointConsensusFaults implements SimMember.Observer {
             return;
         }
         SimRandom random = strike.random();
-        context.trace().event(context.scheduler().nowNs(), seen.leader().id(), "fault during joint consensus",
-                seen.end(),
-                strike.stage() + " " + strike.action() + " " + seen.configuration());
+        context.trace()
+                .event(
+                        context.scheduler().nowNs(),
+                        seen.leader().id(),
+                        "fault during joint consensus",
+                        seen.end(),
+                        strike.stage() + " " + strike.action() + " " + seen.configuration());
         List<Integer> old = new ArrayList<>(seen.leavers());
         long forMs = random.logUniform(500, 10_000);
         switch (strike.action()) {

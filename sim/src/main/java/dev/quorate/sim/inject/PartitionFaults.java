@@ -3,8 +3,8 @@ package dev.quorate.sim.inject;
 import dev.quorate.sim.fault.Fault;
 import dev.quorate.sim.fault.FaultOptions;
 import dev.quorate.sim.kernel.SimRandom;
-import dev.quorate.sim.member.SimMember;
 import dev.quorate.sim.member.SimContext;
+import dev.quorate.sim.member.SimMember;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -5,9 +5,9 @@ import dev.quorate.ensemble.zab.ConfigMember;
 import dev.quorate.ensemble.zab.Configuration;
 import dev.quorate.sim.kernel.SimRandom;
 import dev.quorate.sim.member.SimAdmin;
+import dev.quorate.sim.member.SimContext;
 import dev.quorate.sim.member.SimMember;
 import dev.quorate.sim.member.SimProcess;
-import dev.quorate.sim.member.SimContext;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -67,7 +67,8 @@ public final class ReconfigFaults {
         for (SimMember member : members) {
             ConfigMember named = current.member(member.id());
             String key = "server." + member.id() + "=";
-            Optional<String> line = joining.stream().filter(each -> each.startsWith(key)).findAny();
+            Optional<String> line =
+                    joining.stream().filter(each -> each.startsWith(key)).findAny();
             boolean votes = line.map(each -> each.contains(":participant;"))
                     .orElse(named != null && named.voter() && !leaving.contains(member.id()));
             if (votes) {
@@ -78,8 +79,11 @@ public final class ReconfigFaults {
     }
 
     private boolean hasIntactMajority(Configuration current, List<Integer> voters) {
-        long intact = members.stream().filter(member -> voters.contains(member.id()) && member.disk().isIntact()
-                && (member.isCommittedVoter() || !current.voters().contains(member.id()))).count();
+        long intact = members.stream()
+                .filter(member -> voters.contains(member.id())
+                        && member.disk().isIntact()
+                        && (member.isCommittedVoter() || !current.voters().contains(member.id())))
+                .count();
         return intact > voters.size() / 2;
     }
 
@@ -105,9 +109,12 @@ public final class ReconfigFaults {
             boolean voter = kind == 4 ? !other.voter() : other.voter();
             joining.add(line(other.id(), kind == 5, voter));
         }
-        List<SimProcess> running = members.stream().map(SimMember::process)
-                .filter(process -> process != null && process.isLoaded()).toList();
-        return current.voters().size() + joining.size() <= MAX_VOTERS && joining.size() + leaving.size() > 0
+        List<SimProcess> running = members.stream()
+                .map(SimMember::process)
+                .filter(process -> process != null && process.isLoaded())
+                .toList();
+        return current.voters().size() + joining.size() <= MAX_VOTERS
+                && joining.size() + leaving.size() > 0
                 && ask(current, joining, leaving, running, random);
     }
 
@@ -147,8 +154,12 @@ public final class ReconfigFaults {
         } else {
             leaving.addAll(old);
         }
-        List<SimProcess> inSync = members.stream().map(SimMember::process)
-                .filter(process -> process != null && process.isLoaded() && process.status().peer().inSync()).toList();
+        List<SimProcess> inSync = members.stream()
+                .map(SimMember::process)
+                .filter(process -> process != null
+                        && process.isLoaded()
+                        && process.status().peer().inSync())
+                .toList();
         return ask(current, joining, leaving, inSync, random);
     }
 
@@ -158,13 +169,18 @@ public final class ReconfigFaults {
         if (current == null || current.observers().isEmpty()) {
             return false;
         }
-        List<String> lines = current.observers().stream().map(id -> line(id, false, true)).toList();
+        List<String> lines =
+                current.observers().stream().map(id -> line(id, false, true)).toList();
         SimAdmin.ask(context, asked, new Command.Reconfig(String.join(",", lines), "", null, Command.ANY_VERSION));
         return true;
     }
 
     /** @param askable the request goes to one of these */
-    private boolean ask(Configuration current, List<String> joining, List<Integer> leaving, List<SimProcess> askable,
+    private boolean ask(
+            Configuration current,
+            List<String> joining,
+            List<Integer> leaving,
+            List<SimProcess> askable,
             SimRandom random) {
         if (askable.isEmpty() || !hasIntactMajorities(current, joining, leaving)) {
             return false;
@@ -174,8 +190,8 @@ public final class ReconfigFaults {
         return true;
     }
 
-    private static Command command(Configuration current, List<String> joining, List<Integer> leaving, long from,
-            SimRandom random) {
+    private static Command command(
+            Configuration current, List<String> joining, List<Integer> leaving, long from, SimRandom random) {
         String gone = String.join(",", leaving.stream().map(String::valueOf).toList());
         if (random.chance(0.8)) {
             return new Command.Reconfig(String.join(",", joining), gone, null, from);

@@ -32,7 +32,11 @@ public final class RollbackFaults {
     private record VoterBackup(SimMember member, SimDisk.Backup disk, Configuration configuration, long lastZxid) {}
 
     /** @param kill kills a member's process and schedules its restart */
-    RollbackFaults(SimContext context, List<SimMember> members, ReconfigFaults reconfigs, SimRandom random,
+    RollbackFaults(
+            SimContext context,
+            List<SimMember> members,
+            ReconfigFaults reconfigs,
+            SimRandom random,
             Consumer<SimMember> kill) {
         this.context = context;
         this.members = members;
@@ -50,7 +54,10 @@ public final class RollbackFaults {
         SimMember member = random.pick(voters());
         SimProcess process = member.process();
         if (process != null) {
-            backup = new VoterBackup(member, member.disk().backUp(), configuration,
+            backup = new VoterBackup(
+                    member,
+                    member.disk().backUp(),
+                    configuration,
                     process.status().peer().lastLoggedZxid());
         }
     }
@@ -58,7 +65,8 @@ public final class RollbackFaults {
     /** Returns the rollback to the last backup, or null if it is outside the limits of detection. */
     public @Nullable Rollback plan() {
         VoterBackup last = backup;
-        boolean detectable = last != null && isHealthy()
+        boolean detectable = last != null
+                && isHealthy()
                 && last.configuration().equals(context.invariants().configuration())
                 && context.invariants().committed().getLast().zxid() > last.lastZxid();
         return last != null && detectable ? new Rollback(last) : null;
@@ -67,8 +75,11 @@ public final class RollbackFaults {
     private boolean isHealthy() {
         Configuration configuration = context.invariants().configuration();
         List<SimMember> voters = voters();
-        return configuration != null && voters.size() >= 3 && voters.size() == configuration.voters().size()
-                && !reconfigs.mayBeInProgress() && voters.stream().allMatch(member -> member.disk().isIntact());
+        return configuration != null
+                && voters.size() >= 3
+                && voters.size() == configuration.voters().size()
+                && !reconfigs.mayBeInProgress()
+                && voters.stream().allMatch(member -> member.disk().isIntact());
     }
 
     private List<SimMember> voters() {

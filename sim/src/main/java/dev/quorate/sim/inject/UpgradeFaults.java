@@ -35,7 +35,8 @@ public final class UpgradeFaults {
      * @param allMembers current, removed and reserve members
      * @param restart crashes a member and schedules its restart
      */
-    UpgradeFaults(List<SimMember> members, List<SimMember> allMembers, Consumer<SimMember> restart, LongSupplier nowNs) {
+    UpgradeFaults(
+            List<SimMember> members, List<SimMember> allMembers, Consumer<SimMember> restart, LongSupplier nowNs) {
         this.nowNs = nowNs;
         this.members = members;
         this.allMembers = allMembers;
@@ -81,11 +82,13 @@ public final class UpgradeFaults {
     /** Checks that a request in a quiet phase succeeded if all members support the level, and was refused otherwise. */
     public void checkAnswer(Configuration before, Outcome outcome) {
         boolean refused = outcome instanceof Outcome.Failed failed
-                && failed.error() == (before.level() < SimBuilds.NEWER
-                        ? ErrorCode.NEW_CONFIG_NO_QUORUM
-                        : ErrorCode.BAD_ARGUMENTS);
+                && failed.error()
+                        == (before.level() < SimBuilds.NEWER
+                                ? ErrorCode.NEW_CONFIG_NO_QUORUM
+                                : ErrorCode.BAD_ARGUMENTS);
         boolean possible = before.level() < SimBuilds.NEWER && isSupportedByAll(before);
-        InvariantViolation.unless(possible ? outcome instanceof Outcome.Reconfigured : refused,
+        InvariantViolation.unless(
+                possible ? outcome instanceof Outcome.Reconfigured : refused,
                 () -> "Wrong answer to a request for feature level 2 in configuration %s: %s"
                         .formatted(before, outcome));
     }
@@ -103,14 +106,15 @@ public final class UpgradeFaults {
         try {
             TxnCodec.decode(entry.payload(), Math.max(SimBuilds.OLDER, level));
         } catch (MalformedPacketException tooNew) {
-            throw new InvariantViolation("A committed transaction is above feature level %d: %s".formatted(level,
-                    tooNew.getMessage()));
+            throw new InvariantViolation(
+                    "A committed transaction is above feature level %d: %s".formatted(level, tooNew.getMessage()));
         }
         Configuration configuration = TxnCodec.configuration(entry);
         if (configuration != null && configuration.level() != level) {
-            InvariantViolation.unless(configuration.level() > level && (level == 0 || isSupportedByAll(configuration)),
-                    () -> "The feature level changed from %d to %d without support from all members".formatted(level,
-                            configuration.level()));
+            InvariantViolation.unless(
+                    configuration.level() > level && (level == 0 || isSupportedByAll(configuration)),
+                    () -> "The feature level changed from %d to %d without support from all members"
+                            .formatted(level, configuration.level()));
             level = configuration.level();
         }
     }

@@ -17,8 +17,8 @@ public final class Trace {
 
     private static final Pattern ROUTINE = Pattern.compile("Heartbeat|HeartbeatAck|Touch|  (log|request)$");
     private static final Pattern ZXID = Pattern.compile("([zZ]xid=)(\\d+)");
-    private static final Pattern INCARNATION = Pattern
-            .compile(" incarnation=-?\\d+,| identities=\\[Identity\\[[^]]*]]");
+    private static final Pattern INCARNATION =
+            Pattern.compile(" incarnation=-?\\d+,| identities=\\[Identity\\[[^]]*]]");
 
     private final long[] times = new long[KEPT];
     private final int[] members = new int[KEPT];
@@ -76,8 +76,12 @@ public final class Trace {
 
     private String line(int at) {
         Object detail = details[at];
-        String line = "%12.6f  %s  %s%s".formatted(times[at] / 1e9, members[at] == 0 ? "-" : "m" + members[at],
-                names[at], detail == null ? "" : "  " + readable(detail.toString()));
+        String line = "%12.6f  %s  %s%s"
+                .formatted(
+                        times[at] / 1e9,
+                        members[at] == 0 ? "-" : "m" + members[at],
+                        names[at],
+                        detail == null ? "" : "  " + readable(detail.toString()));
         return line.length() <= WIDTH ? line : line.substring(0, WIDTH) + "...";
     }
 

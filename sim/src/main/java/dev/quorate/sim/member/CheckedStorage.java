@@ -51,7 +51,7 @@ final class CheckedStorage implements Storage {
 
     @Override
     public void saveEpochs(long generation, long acceptedEpoch, long currentEpoch) {
-        epochs.add(new long[]{acceptedEpoch, currentEpoch});
+        epochs.add(new long[] {acceptedEpoch, currentEpoch});
         ledger.saveEpochs(acceptedEpoch, currentEpoch);
         storage.saveEpochs(generation, acceptedEpoch, currentEpoch);
     }

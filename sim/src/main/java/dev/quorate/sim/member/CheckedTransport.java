@@ -4,8 +4,8 @@ import dev.quorate.ensemble.member.port.Transport;
 import dev.quorate.ensemble.zab.MemberMessage;
 import dev.quorate.ensemble.zab.Message;
 import dev.quorate.ensemble.zab.PeerInfo;
-import dev.quorate.sim.check.InvariantViolation;
 import dev.quorate.sim.check.DurabilityLedger;
+import dev.quorate.sim.check.InvariantViolation;
 import java.util.List;
 import java.util.regex.Pattern;
 
@@ -14,7 +14,8 @@ import java.util.regex.Pattern;
  * link is closed for a protocol violation.
  */
 final class CheckedTransport implements Transport {
-    private static final Pattern PROTOCOL_VIOLATION = Pattern.compile("broke the protocol|sent an unexpected|do not follow");
+    private static final Pattern PROTOCOL_VIOLATION =
+            Pattern.compile("broke the protocol|sent an unexpected|do not follow");
 
     private final SimContext context;
     private final int member;
@@ -62,8 +63,10 @@ final class CheckedTransport implements Transport {
 
     @Override
     public void disconnect(int peer, long link, String reason) {
-        InvariantViolation.unless(!PROTOCOL_VIOLATION.matcher(reason).find(),
-                () -> "Member %d closed the link to member %d for a protocol violation: %s".formatted(member, peer, reason));
+        InvariantViolation.unless(
+                !PROTOCOL_VIOLATION.matcher(reason).find(),
+                () -> "Member %d closed the link to member %d for a protocol violation: %s"
+                        .formatted(member, peer, reason));
         transport.disconnect(peer, link, reason);
     }
 
@@ -88,7 +91,8 @@ final class CheckedTransport implements Transport {
         @Override
         public void onMessage(int peer, long link, Message message) {
             if (message instanceof MemberMessage.Touch touch) {
-                context.sessions().onTouch(member, touch.sessions(), context.scheduler().nowNs());
+                context.sessions()
+                        .onTouch(member, touch.sessions(), context.scheduler().nowNs());
             }
             listener.onMessage(peer, link, message);
         }

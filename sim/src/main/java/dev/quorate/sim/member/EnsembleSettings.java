@@ -44,8 +44,8 @@ public record EnsembleSettings(
         List<MemberSettings.ServerLine> servers = new ArrayList<>();
         for (int id = 1; id <= members(); id++) {
             String role = id <= voters ? "participant" : "observer";
-            servers.add(new MemberSettings.ServerLine(id, id <= voters, "m" + id + ":2888:3888:" + role,
-                    clientAddress(id)));
+            servers.add(new MemberSettings.ServerLine(
+                    id, id <= voters, "m" + id + ":2888:3888:" + role, clientAddress(id)));
         }
         return List.copyOf(servers);
     }

@@ -1,8 +1,8 @@
 package dev.quorate.sim.member;
 
 import dev.quorate.ensemble.member.port.Clock;
-import dev.quorate.sim.kernel.SimRandom;
 import dev.quorate.sim.kernel.Scheduler;
+import dev.quorate.sim.kernel.SimRandom;
 
 /** A member's clocks. The monotonic clock drifts, and the wall clock has a random offset that can change. */
 final class MemberClock implements Clock {

@@ -62,7 +62,8 @@ public final class SimAdmin implements ClientConnection {
                     new ClientRequest(AUTH_XID, new Request.Auth(0, "digest", CREDENTIALS)),
                     new ClientRequest(1, new Request.Write(command, Request.ReplyShape.PLAIN)),
                     new ClientRequest(2, new Request.CloseSession()));
-            process.post("admin request", sessionId, command, () -> process.clients().onRequests(this, requests));
+            process.post(
+                    "admin request", sessionId, command, () -> process.clients().onRequests(this, requests));
         }
     }
 

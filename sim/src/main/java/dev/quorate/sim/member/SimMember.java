@@ -32,6 +32,7 @@ public final class SimMember {
     private boolean startedOnIntactDisk;
     /** Set from the detection of a rollback until the next start. */
     private @Nullable String quarantineReason;
+
     private boolean retired;
     private boolean keptDown;
     private int build = SimBuilds.NEWER;
@@ -47,7 +48,8 @@ public final class SimMember {
         this.id = id;
         this.random = random;
         this.disk = new SimDisk(context.scheduler(), random.split(), diskOptions);
-        this.clock = new MemberClock(context.scheduler(), random.split(), context.settings().maxDrift());
+        this.clock = new MemberClock(
+                context.scheduler(), random.split(), context.settings().maxDrift());
     }
 
     public int id() {
@@ -128,7 +130,8 @@ public final class SimMember {
 
     /** Upgrades and restarts the member, because the ensemble uses a feature level that its build does not support. */
     void onUnsupportedLevel(UnknownFeatureLevelException unknown) {
-        context.trace().event(context.scheduler().nowNs(), id, "unsupported feature level", build, unknown.getMessage());
+        context.trace()
+                .event(context.scheduler().nowNs(), id, "unsupported feature level", build, unknown.getMessage());
         InvariantViolation.unless(build < SimBuilds.NEWER, () -> "Member %d: %s".formatted(id, unknown.getMessage()));
         build = SimBuilds.NEWER;
         mustRestart.accept(this);
@@ -175,7 +178,8 @@ public final class SimMember {
     /** Whether its current incarnation is a voter in the committed configuration. It need not be running. */
     public boolean isCommittedVoter() {
         Configuration committed = context.invariants().configuration();
-        return committed != null && committed.isVoter(id, context.invariants().incarnation(id))
+        return committed != null
+                && committed.isVoter(id, context.invariants().incarnation(id))
                 && !context.invariants().ledger(id).isBlank();
     }
 
@@ -187,8 +191,7 @@ public final class SimMember {
 
     /** Whether it reports that it is excluded from the quorum, and its disk is in fact damaged. */
     public boolean isExcluded() {
-        return process != null && process.isLoaded() && process.status().peer().exclusion() != null
-                && !disk.isIntact();
+        return process != null && process.isLoaded() && process.status().peer().exclusion() != null && !disk.isIntact();
     }
 
     /** Starts a process unless one is running or the member must stay down. */
@@ -225,7 +228,8 @@ public final class SimMember {
     /** Restarts the member with its data quarantined. A detection on an intact disk is a false alarm. */
     void onRollbackDetected(SimProcess detected, String reason) {
         context.trace().event(context.scheduler().nowNs(), id, "rollback detected", 0, reason);
-        InvariantViolation.unless(!startedOnIntactDisk,
+        InvariantViolation.unless(
+                !startedOnIntactDisk,
                 () -> "Member %d detected a rollback of an intact disk: %s".formatted(id, reason));
         quarantineReason = reason;
         restartSoon(detected);
@@ -270,7 +274,8 @@ public final class SimMember {
     private void checkFaultWasInjected(String what, Exception cause) {
         context.trace().event(context.scheduler().nowNs(), id, "storage failed", 0, what + ": " + cause.getMessage());
         if (!disk.faults().everFaulty()) {
-            InvariantViolation violation = new InvariantViolation("Member " + id + " failed on a disk without faults: " + what);
+            InvariantViolation violation =
+                    new InvariantViolation("Member " + id + " failed on a disk without faults: " + what);
             violation.initCause(cause);
             throw violation;
         }

@@ -40,6 +40,7 @@ import org.jspecify.annotations.Nullable;
 public final class SimProcess implements NetworkHost {
     /** The user and password that {@link #SUPER_DIGEST} accepts. */
     public static final String SUPER_CREDENTIALS = "super:sim";
+
     private static final String SUPER_DIGEST = "super:OQE4e2t0sFWx1D8wtuq5+F0J9nQ=";
     private static final String DATA_DIR = "data";
 
@@ -80,20 +81,28 @@ public final class SimProcess implements NetworkHost {
         CheckedStorage storage = new CheckedStorage(context, id(), files);
         DiskRollbackDetector rollbackDetector = new DiskRollbackDetector(
                 DiskWatermark.atStart(id(), identity, context.watermarkRandom().nextLong()),
-                new PeerWatermarkFile(disk, DATA_DIR), ReplicationState.of(() -> status().peer()),
+                new PeerWatermarkFile(disk, DATA_DIR),
+                ReplicationState.of(() -> status().peer()),
                 reason -> owner.onRollbackDetected(this, reason));
         SimTransport transport = context.network().attach(this, rollbackDetector);
-        Member started = new Member(memberSettings(), peerSettings(identity.incarnation()), storage,
-                new CheckedTransport(context, id(), transport), clock,
+        Member started = new Member(
+                memberSettings(),
+                peerSettings(identity.incarnation()),
+                storage,
+                new CheckedTransport(context, id(), transport),
+                clock,
                 new SeededRandomSource(random),
                 (what, cause) -> owner.onStorageFailure(this, what, cause));
         files.setListener(storage.listener(started.disk()));
         member = started;
-        context.scheduler().at(context.scheduler().nowNs() + disk.takeBusyNs(), () -> post("load", 0, null, () -> {
-            context.invariants().ledger(id()).opened(identity.recovered());
-            started.start();
-            scheduleWatermarks(rollbackDetector, transport);
-        }));
+        context.scheduler()
+                .at(
+                        context.scheduler().nowNs() + disk.takeBusyNs(),
+                        () -> post("load", 0, null, () -> {
+                            context.invariants().ledger(id()).opened(identity.recovered());
+                            started.start();
+                            scheduleWatermarks(rollbackDetector, transport);
+                        }));
         tickLater();
     }
 
@@ -113,8 +122,15 @@ public final class SimProcess implements NetworkHost {
 
     private StorageSettings storageSettings() {
         EnsembleSettings settings = context.settings();
-        return new StorageSettings(DATA_DIR, "log", id(), settings.clusterId(), "",
-                        mustBeBootstrapped(), settings.limits(), random::nextLong);
+        return new StorageSettings(
+                DATA_DIR,
+                "log",
+                id(),
+                settings.clusterId(),
+                "",
+                mustBeBootstrapped(),
+                settings.limits(),
+                random::nextLong);
     }
 
     /**
@@ -124,8 +140,11 @@ public final class SimProcess implements NetworkHost {
     private boolean mustBeBootstrapped() {
         Configuration committed = context.invariants().configuration();
         boolean initialMember = id() <= context.settings().voters();
-        return initialMember && committed != null && (context.settings().voters() == 1
-                || IntStream.rangeClosed(1, context.settings().voters()).anyMatch(id -> committed.member(id) == null));
+        return initialMember
+                && committed != null
+                && (context.settings().voters() == 1
+                        || IntStream.rangeClosed(1, context.settings().voters())
+                                .anyMatch(id -> committed.member(id) == null));
     }
 
     private MemberSettings memberSettings() {
@@ -148,14 +167,20 @@ public final class SimProcess implements NetworkHost {
                 .with(Settings.READ_ONLY_MODE, true)
                 .with(Settings.SUPER_DIGEST, SUPER_DIGEST);
         return MemberSettings.builder(id(), EnsembleSettings.clientAddress(id()), () -> values)
-                .servers(owner.serverLines()).clusterId(settings.clusterId()).heartbeatMs(200)
-                .maxUnappliedBytes(1 << 30).levels(SimBuilds.levels(owner.build())).build();
+                .servers(owner.serverLines())
+                .clusterId(settings.clusterId())
+                .heartbeatMs(200)
+                .maxUnappliedBytes(1 << 30)
+                .levels(SimBuilds.levels(owner.build()))
+                .build();
     }
 
     private PeerSettings peerSettings(long incarnation) {
         EnsembleSettings settings = context.settings();
-        return PeerSettings.defaults(id(), incarnation).withPeerTimeoutMs(settings.peerTimeoutMs())
-                .withTail(settings.tailEntries(), 1 << 20).withMaxCounter(settings.maxCounter())
+        return PeerSettings.defaults(id(), incarnation)
+                .withPeerTimeoutMs(settings.peerTimeoutMs())
+                .withTail(settings.tailEntries(), 1 << 20)
+                .withMaxCounter(settings.maxCounter())
                 .withConfigurations(TxnCodec::configuration);
     }
 
@@ -171,10 +196,14 @@ public final class SimProcess implements NetworkHost {
     }
 
     void raiseLevel(int level, Consumer<Outcome> callback) {
-        post("raise level", level, null, () -> started().submit(new Command.RaiseLevel(level), (zxid, outcome) -> {
-            context.trace().event(context.scheduler().nowNs(), id(), "admin reply", zxid, outcome);
-            callback.accept(outcome);
-        }));
+        post(
+                "raise level",
+                level,
+                null,
+                () -> started().submit(new Command.RaiseLevel(level), (zxid, outcome) -> {
+                    context.trace().event(context.scheduler().nowNs(), id(), "admin reply", zxid, outcome);
+                    callback.accept(outcome);
+                }));
     }
 
     void recover(List<Integer> lost, Consumer<ForcedRecoveryResult> callback) {

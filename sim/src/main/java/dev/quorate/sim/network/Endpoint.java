@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 final class Endpoint {
     /** Capacity of the socket buffers. Only bytes beyond it count as queued in the process. */
     private static final long SOCKET_BYTES = 64 << 10;
+
     private static final long LOW_WATER_BYTES = 1 << 20;
 
     private final SimNetwork network;
@@ -98,8 +99,13 @@ final class Endpoint {
     void announce() {
         transport.add(this);
         Transport.LocalInfo info = remote().transport.self();
-        transport.host().post("link up", link, "to " + peer() + " as " + link,
-                () -> transport.listener().onLinkUp(peer(), link, info.info(), info.clusterId()));
+        transport
+                .host()
+                .post(
+                        "link up",
+                        link,
+                        "to " + peer() + " as " + link,
+                        () -> transport.listener().onLinkUp(peer(), link, info.info(), info.clusterId()));
         sendWatermark();
         sendDirectory();
     }
@@ -189,7 +195,13 @@ final class Endpoint {
         bytesInFlight -= packet.bytes;
         if (aboveLowWater && queuedBytes() <= LOW_WATER_BYTES && !closed) {
             aboveLowWater = false;
-            transport.host().post("drained", link, "to " + peer(), () -> transport.listener().onDrained(peer(), link));
+            transport
+                    .host()
+                    .post(
+                            "drained",
+                            link,
+                            "to " + peer(),
+                            () -> transport.listener().onDrained(peer(), link));
         }
         if (packet.messages.isEmpty() && packet.directory == null) {
             remote().onClosed();
@@ -206,12 +218,22 @@ final class Endpoint {
         }
         Transport.Directory directory = packet.directory;
         if (directory != null) {
-            transport.host().post("directory", directory.version(), directory,
-                    () -> transport.listener().onDirectory(peer(), directory));
+            transport
+                    .host()
+                    .post(
+                            "directory",
+                            directory.version(),
+                            directory,
+                            () -> transport.listener().onDirectory(peer(), directory));
         }
         for (Message message : packet.messages) {
-            transport.host().post("received", packet.checksum, new ReceivedMessage(peer(), message),
-                    () -> transport.listener().onMessage(peer(), link, message));
+            transport
+                    .host()
+                    .post(
+                            "received",
+                            packet.checksum,
+                            new ReceivedMessage(peer(), message),
+                            () -> transport.listener().onMessage(peer(), link, message));
         }
     }
 
@@ -242,7 +264,8 @@ final class Endpoint {
     void scheduleReset() {
         Packet end = new Packet(CodecRoundTrip.Packed.END, null);
         remote().inFlight.add(end);
-        remote().lastArrivalNs = Math.max(remote().lastArrivalNs, network.scheduler().nowNs() + 1);
+        remote().lastArrivalNs =
+                Math.max(remote().lastArrivalNs, network.scheduler().nowNs() + 1);
         network.scheduler().at(remote().lastArrivalNs, () -> {
             remote().dropInFlight();
             onClosed();
@@ -289,7 +312,12 @@ final class Endpoint {
     }
 
     private void postDown() {
-        transport.host().post("link down", link, "to " + peer() + " as " + link,
-                () -> transport.listener().onLinkDown(peer(), link));
+        transport
+                .host()
+                .post(
+                        "link down",
+                        link,
+                        "to " + peer() + " as " + link,
+                        () -> transport.listener().onLinkDown(peer(), link));
     }
 }

@@ -1,8 +1,8 @@
 package dev.quorate.sim.network;
 
 import dev.quorate.ensemble.member.rollback.DiskRollbackDetector;
-import dev.quorate.sim.kernel.SimRandom;
 import dev.quorate.sim.kernel.Scheduler;
+import dev.quorate.sim.kernel.SimRandom;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -20,6 +20,7 @@ public final class SimNetwork {
     private final @Nullable SimTransport[] transports;
     /** The state of each direction, indexed by from * (members + 1) + to. */
     private final boolean[] blocked;
+
     private final long[] cloggedUntilNs;
     private final List<MemberConnection> connections = new ArrayList<>();
     private final boolean[] dialing;
@@ -172,7 +173,9 @@ public final class SimNetwork {
             return; // dialed again when one learns of the other
         }
         for (MemberConnection connection : connections) {
-            if (connection.joins(one, other) && !connection.one().isClosed() && !connection.other().isClosed()) {
+            if (connection.joins(one, other)
+                    && !connection.one().isClosed()
+                    && !connection.other().isClosed()) {
                 return;
             }
         }
@@ -186,7 +189,9 @@ public final class SimNetwork {
             redial(one, other);
             return;
         }
-        List<MemberConnection> old = connections.stream().filter(connection -> connection.joins(one, other)).toList();
+        List<MemberConnection> old = connections.stream()
+                .filter(connection -> connection.joins(one, other))
+                .toList();
         MemberConnection connection = new MemberConnection(this, first, second);
         connections.add(connection);
         connection.open(old);

@@ -104,7 +104,10 @@ public final class SimTransport implements Transport, WatermarkSender {
     boolean admits(SimTransport peer) {
         String evidence = rollbackDetector.evidenceAgainst(peer.rollbackDetector.startWatermark());
         if (evidence != null) {
-            peer.host.post("rollback evidence", host.id(), evidence,
+            peer.host.post(
+                    "rollback evidence",
+                    host.id(),
+                    evidence,
                     () -> peer.rollbackDetector.onEvidence(host.id(), evidence));
         }
         return evidence == null;

@@ -12,13 +12,15 @@ import org.junit.jupiter.api.Test;
 
 /** Which members the simulator's invariants allow to lead during a reconfig. */
 class InvariantsTest {
-    private static final Configuration INITIAL = Configuration.initial(voters(1, 2, 3)).changed(Zxid.of(1, 1), 1,
-            voters(1, 2, 3));
+    private static final Configuration INITIAL =
+            Configuration.initial(voters(1, 2, 3)).changed(Zxid.of(1, 1), 1, voters(1, 2, 3));
     private static final Configuration JOINT = INITIAL.joint(voters(3, 4, 5));
     private static final Configuration FINAL = JOINT.changed(Zxid.of(1, 9), 1, voters(3, 4, 5));
     private static final Configuration JOINT_AGAIN = FINAL.joint(voters(3, 4, 6));
-    private static final List<ConfigurationAt> COMMITTED = List.of(new ConfigurationAt(Zxid.of(1, 1), INITIAL),
-            new ConfigurationAt(Zxid.of(1, 8), JOINT), new ConfigurationAt(Zxid.of(1, 9), FINAL));
+    private static final List<ConfigurationAt> COMMITTED = List.of(
+            new ConfigurationAt(Zxid.of(1, 1), INITIAL),
+            new ConfigurationAt(Zxid.of(1, 8), JOINT),
+            new ConfigurationAt(Zxid.of(1, 9), FINAL));
 
     @Test
     void oldAndNewVotersMayLeadDuringJointConsensus() {
@@ -37,6 +39,8 @@ class InvariantsTest {
     }
 
     private static List<ConfigMember> voters(int... ids) {
-        return Arrays.stream(ids).mapToObj(id -> new ConfigMember(id, id, true, "m" + id)).toList();
+        return Arrays.stream(ids)
+                .mapToObj(id -> new ConfigMember(id, id, true, "m" + id))
+                .toList();
     }
 }

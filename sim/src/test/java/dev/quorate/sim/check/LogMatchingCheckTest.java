@@ -43,6 +43,6 @@ class LogMatchingCheckTest {
     }
 
     private static Entry entry(long epoch, long counter, int content) {
-        return new Entry(Zxid.of(epoch, counter), 0, new Payload(new byte[]{(byte) content}));
+        return new Entry(Zxid.of(epoch, counter), 0, new Payload(new byte[] {(byte) content}));
     }
 }

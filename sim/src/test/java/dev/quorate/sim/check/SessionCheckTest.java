@@ -26,7 +26,7 @@ class SessionCheckTest {
 
     @Test
     void leaderMustWaitTheFullTimeoutAfterATouch() {
-        check.onTouch(1, new long[]{SESSION}, SECOND_NS);
+        check.onTouch(1, new long[] {SESSION}, SECOND_NS);
         Entry end = entry(9, new Command.CloseSession(SESSION, true));
         check.onPropose(1, end, 10 * SECOND_NS);
         check.onPropose(2, end, 2 * SECOND_NS); // this leader never received the touch

@@ -14,9 +14,9 @@ import dev.quorate.ensemble.wire.TxnCodec;
 import dev.quorate.ensemble.zab.Entry;
 import dev.quorate.sim.history.Call;
 import dev.quorate.sim.history.HistoryChecker;
+import dev.quorate.sim.history.HistoryViolation;
 import dev.quorate.sim.history.Op;
 import dev.quorate.sim.history.Result;
-import dev.quorate.sim.history.HistoryViolation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -122,7 +122,9 @@ class UnknownWriteResolverTest {
         unknown(SESSION, set("v1"));
         append(FIRST, SESSION, setData("v1"));
         read(4, "v0", 3, 0);
-        assertThatThrownBy(this::check).isInstanceOf(HistoryViolation.class).hasMessageContaining("The model at 0x4 answers");
+        assertThatThrownBy(this::check)
+                .isInstanceOf(HistoryViolation.class)
+                .hasMessageContaining("The model at 0x4 answers");
     }
 
     @Test
@@ -131,7 +133,8 @@ class UnknownWriteResolverTest {
         done(SESSION, 4, 0, set("v1"), stated(4, 1));
         done(READER, 3, 10, new Call.Sync("/a"), Result.NONE);
         read(3, "v0", 3, 0);
-        assertThatThrownBy(this::check).isInstanceOf(HistoryViolation.class)
+        assertThatThrownBy(this::check)
+                .isInstanceOf(HistoryViolation.class)
                 .hasMessageContaining("A sync returned a stale zxid");
     }
 
@@ -150,8 +153,7 @@ class UnknownWriteResolverTest {
     /** Uses the position in the log as the zxid. */
     private void append(Origin origin, long session, Command command) {
         long zxid = log.size() + 1L;
-        log.add(new Entry(zxid, 0,
-                TxnCodec.encode(new Txn(origin, zxid, new Caller(session, List.of()), command))));
+        log.add(new Entry(zxid, 0, TxnCodec.encode(new Txn(origin, zxid, new Caller(session, List.of()), command))));
     }
 
     private void done(long session, long zxid, long atNs, Call call, Result result) {
@@ -165,7 +167,11 @@ class UnknownWriteResolverTest {
     }
 
     private void read(long zxid, String data, long mzxid, int version) {
-        done(READER, zxid, 20, new Call.GetData("/a", false),
+        done(
+                READER,
+                zxid,
+                20,
+                new Call.GetData("/a", false),
                 new Result.Data(data, new Result.NodeStat(3, mzxid, version, 0, 0)));
     }
 

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.ensemble.storage.io.DiskFile;
-import dev.quorate.sim.kernel.SimRandom;
 import dev.quorate.sim.kernel.Scheduler;
+import dev.quorate.sim.kernel.SimRandom;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -65,7 +65,9 @@ class SimDiskTest {
         FileCorruption.lose(disk, new SimRandom(1));
         assertThat(disk.list("data")).isEmpty();
         disk.faults().onInSync();
-        assertThat(disk.isIntact()).as("no process has recovered from the disk yet").isFalse();
+        assertThat(disk.isIntact())
+                .as("no process has recovered from the disk yet")
+                .isFalse();
         disk.faults().onRecovered();
         disk.faults().onInSync();
         assertThat(disk.isIntact()).isTrue();
@@ -82,7 +84,8 @@ class SimDiskTest {
         disk.syncDir("data");
         pass(disk);
         FileCorruption.zeroLogTail(disk, new SimRandom(1));
-        assertThat(content(disk, "data/log-1")).isEqualTo(filled(1, 8 * Inode.SECTOR_BYTES).array());
+        assertThat(content(disk, "data/log-1"))
+                .isEqualTo(filled(1, 8 * Inode.SECTOR_BYTES).array());
         byte[] cut = content(disk, "data/log-2");
         int end = cut.length;
         while (cut[end - 1] == 0) {
@@ -109,7 +112,9 @@ class SimDiskTest {
         file.write(filled(2, 512), 0);
         assertThatThrownBy(file::force).hasMessageContaining("Input/output");
         scheduler.runUntil(until);
-        assertThat(content(disk, "data/a")).as("data of a failed fsync is dropped").containsOnly(1);
+        assertThat(content(disk, "data/a"))
+                .as("data of a failed fsync is dropped")
+                .containsOnly(1);
     }
 
     @Test
@@ -147,7 +152,9 @@ class SimDiskTest {
             disk.losePower();
             byte[] content = content(disk, "data/a");
             survived.add(content.length == 512 && content[3] == 1);
-            assertThat(content.length == 0 || content[3] != 2).as("written after the crash").isTrue();
+            assertThat(content.length == 0 || content[3] != 2)
+                    .as("written after the crash")
+                    .isTrue();
         }
         assertThat(survived).containsExactlyInAnyOrder(true, false);
     }
@@ -198,7 +205,9 @@ class SimDiskTest {
             disk.delete("data/sub");
             disk.syncDir("data");
             disk.onProcessExit();
-            assertThat(disk.list("data")).as("the process was killed before the deletion").containsExactly("sub");
+            assertThat(disk.list("data"))
+                    .as("the process was killed before the deletion")
+                    .containsExactly("sub");
             disk.delete("data/sub");
             disk.syncDir("data");
             pass(disk);

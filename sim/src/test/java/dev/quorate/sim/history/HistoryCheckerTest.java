@@ -28,7 +28,11 @@ class HistoryCheckerTest {
         done(ONE, 2, 3, 11, set("/a", "v1", 0), new Result.Stated(new NodeStat(10, 11, 1, 0, 0)));
         done(TWO, 4, 5, 11, new Call.GetData("/a", false), data("v1", 10, 11, 1));
         failed(TWO, 6, 7, 12, set("/a", "v2", 0), Errors.BAD_VERSION);
-        done(TWO, 8, 9, 13,
+        done(
+                TWO,
+                8,
+                9,
+                13,
                 new Call.Multi(List.of(new Call.Check("/a", 1), new Call.Delete("/a", 1), seq("/q-", "q0"))),
                 new Result.Steps(List.of(Result.NONE, Result.NONE, new Result.Created("/q-0000000001"))));
         failed(ONE, 10, 11, 13, new Call.GetData("/a", false), Errors.NO_NODE);
@@ -149,7 +153,12 @@ class HistoryCheckerTest {
                 unknown(10 + 6 * i + k, 10L * i + 2, set("/a", "lost" + i + "-" + k, 2 * i + (k + 1) % 2));
             }
             int version = 2 * i + 2;
-            done(ONE, 10L * i + 3, 10L * i + 9, base, set("/a", "v" + i, version - 1),
+            done(
+                    ONE,
+                    10L * i + 3,
+                    10L * i + 9,
+                    base,
+                    set("/a", "v" + i, version - 1),
                     new Result.Stated(new NodeStat(10, base, version, 0, 0)));
         }
         accepted();
@@ -222,7 +231,8 @@ class HistoryCheckerTest {
         done(ONE, 6, 7, 12, set("/a", "v2", 1), new Result.Stated(new NodeStat(10, 12, 2, 0, 0)));
         fired.add(new FiredWatch(TWO, order++, "/a", FiredWatch.Kind.NODE, 12));
         assertThatThrownBy(() -> HistoryChecker.check(ops, fired, watching, new TreeMap<>(), users))
-                .isInstanceOf(HistoryViolation.class).hasMessageContaining("A watch fired that was not set");
+                .isInstanceOf(HistoryViolation.class)
+                .hasMessageContaining("A watch fired that was not set");
     }
 
     @Test
@@ -245,11 +255,13 @@ class HistoryCheckerTest {
             List<FiredWatch> fewer = new ArrayList<>(fired);
             fewer.remove(i);
             assertThatThrownBy(() -> HistoryChecker.check(ops, fewer, watching, new TreeMap<>(), users))
-                    .isInstanceOf(HistoryViolation.class).hasMessageContaining("A persistent watch had not fired");
+                    .isInstanceOf(HistoryViolation.class)
+                    .hasMessageContaining("A persistent watch had not fired");
         }
         fired.add(new FiredWatch(TWO, order++, "/a", FiredWatch.Kind.NODE, 12));
         assertThatThrownBy(() -> HistoryChecker.check(ops, fired, watching, new TreeMap<>(), users))
-                .isInstanceOf(HistoryViolation.class).hasMessageContaining("matches no change");
+                .isInstanceOf(HistoryViolation.class)
+                .hasMessageContaining("matches no change");
     }
 
     @Test
@@ -259,7 +271,12 @@ class HistoryCheckerTest {
         failed(TWO, 6, 7, 11, new Call.GetData("/a", false), Errors.NO_AUTH);
         failed(TWO, 8, 9, 12, set("/a", "v1", -1), Errors.NO_AUTH);
         failed(TWO, 10, 11, 13, new Call.SetAcl("/a", AclEntry.OPEN), Errors.NO_AUTH);
-        done(ONE, 10, 11, 14, new Call.SetAcl("/a", List.of(new AclEntry(AclEntry.ANYONE, AclEntry.WRITE), ALL_FOR_ONE)),
+        done(
+                ONE,
+                10,
+                11,
+                14,
+                new Call.SetAcl("/a", List.of(new AclEntry(AclEntry.ANYONE, AclEntry.WRITE), ALL_FOR_ONE)),
                 new Result.Stated(new NodeStat(10, 10, 0, 0, 0)));
         done(TWO, 12, 13, 15, set("/a", "v2", -1), new Result.Stated(new NodeStat(10, 15, 1, 0, 0)));
         done(TWO, 14, 15, 16, new Call.Delete("/a", -1), Result.NONE);
@@ -310,7 +327,12 @@ class HistoryCheckerTest {
         done(ONE, 3, 4, 12, set("/a", "v1", -1), new Result.Stated(new NodeStat(10, 12, 1, 0, 0)));
         done(TWO, 5, 6, 12, new Call.Sync("/"), Result.NONE);
         refusedWithAcls("had not fired for the change at 0xc");
-        done(ONE, 2, 2, 11, new Call.SetAcl("/a", List.of(ALL_FOR_ONE)),
+        done(
+                ONE,
+                2,
+                2,
+                11,
+                new Call.SetAcl("/a", List.of(ALL_FOR_ONE)),
                 new Result.Stated(new NodeStat(10, 10, 0, 0, 0)));
         // Restore zxid order among the session's writes.
         ops.add(2, ops.removeLast());
@@ -322,7 +344,12 @@ class HistoryCheckerTest {
     void missedDeletionAllowsTwoEventsForTheNextCreation() {
         done(ONE, 0, 1, 10, create("/a", "v0"), new Result.Created("/a"));
         done(TWO, 2, 2, 10, new Call.GetData("/a", true), data("v0", 10, 10, 0));
-        done(ONE, 3, 4, 11, new Call.SetAcl("/a", List.of(ALL_FOR_ONE)),
+        done(
+                ONE,
+                3,
+                4,
+                11,
+                new Call.SetAcl("/a", List.of(ALL_FOR_ONE)),
                 new Result.Stated(new NodeStat(10, 10, 0, 0, 0)));
         done(ONE, 5, 6, 12, new Call.Delete("/a", -1), Result.NONE);
         failed(TWO, 7, 8, 12, new Call.Exists("/a", true), Errors.NO_NODE);
@@ -336,7 +363,12 @@ class HistoryCheckerTest {
 
     private void restrictToFirstUser() {
         done(ONE, 0, 1, 10, create("/a", "v0"), new Result.Created("/a"));
-        done(ONE, 2, 3, 11, new Call.SetAcl("/a", List.of(ALL_FOR_ONE)),
+        done(
+                ONE,
+                2,
+                3,
+                11,
+                new Call.SetAcl("/a", List.of(ALL_FOR_ONE)),
                 new Result.Stated(new NodeStat(10, 10, 0, 0, 0)));
     }
 
@@ -345,7 +377,9 @@ class HistoryCheckerTest {
     }
 
     private void refusedWithAcls(String why) {
-        assertThatThrownBy(this::acceptedWithAcls).isInstanceOf(HistoryViolation.class).hasMessageContaining(why);
+        assertThatThrownBy(this::acceptedWithAcls)
+                .isInstanceOf(HistoryViolation.class)
+                .hasMessageContaining(why);
     }
 
     @Test
@@ -361,8 +395,10 @@ class HistoryCheckerTest {
         done(TWO, 7, 8, 201, set("/r/9", "z", -1), new Result.Stated(new NodeStat(20, 201, 1, 0, 0)));
         done(TWO, 9, 10, 201, new Call.GetChildren("/r/9", false), new Result.Children(List.of()));
         done(TWO, 11, 12, 202, set("/r/7", "w", 0), new Result.Stated(new NodeStat(18, 202, 3, 0, 0)));
-        assertThatThrownBy(() -> HistoryChecker.check(ops, fired)).isInstanceOf(HistoryViolation.class)
-                .hasMessageContaining("The model answers error -103").hasMessageNotContaining("attempts");
+        assertThatThrownBy(() -> HistoryChecker.check(ops, fired))
+                .isInstanceOf(HistoryViolation.class)
+                .hasMessageContaining("The model answers error -103")
+                .hasMessageNotContaining("attempts");
     }
 
     private void accepted() {
@@ -370,7 +406,8 @@ class HistoryCheckerTest {
     }
 
     private void refused(String why) {
-        assertThatThrownBy(() -> HistoryChecker.check(ops, fired)).isInstanceOf(HistoryViolation.class)
+        assertThatThrownBy(() -> HistoryChecker.check(ops, fired))
+                .isInstanceOf(HistoryViolation.class)
                 .hasMessageContaining(why);
     }
 

@@ -36,7 +36,8 @@ class LostSessionsTest {
     void historiesWithUnobservedExpirationsAreAccepted() {
         for (int seed = 0; seed < SEEDS; seed++) {
             var history = new LostSessionsTest().history(seed);
-            assertThatCode(() -> HistoryChecker.check(history, List.of())).as("seed " + seed)
+            assertThatCode(() -> HistoryChecker.check(history, List.of()))
+                    .as("seed " + seed)
                     .doesNotThrowAnyException();
         }
     }
@@ -100,7 +101,11 @@ class LostSessionsTest {
                     ? Result.NONE
                     : new Result.Data(node.data(), Objects.requireNonNull(tree.stat(get.path())));
         }
-        ops.add(new Op(sessions[client], order++, invokedNs, call,
+        ops.add(new Op(
+                sessions[client],
+                order++,
+                invokedNs,
+                call,
                 answered ? new Op.Done(nowNs + 500_000, zxid, error, result) : null));
         if (answered) {
             learn(client, call, error, result);
@@ -126,9 +131,10 @@ class LostSessionsTest {
         return switch (random.nextInt(20)) {
             case 0, 1 -> new Call.Delete(path, -1);
             case 2, 3 -> new Call.Create(path, value(client), false, false);
-            case 4, 5 -> ephemeral[client]
-                    ? new Call.Delete("/e/" + client, -1)
-                    : new Call.Create("/e/" + client, value(client), true, false);
+            case 4, 5 ->
+                ephemeral[client]
+                        ? new Call.Delete("/e/" + client, -1)
+                        : new Call.Create("/e/" + client, value(client), true, false);
             case 6, 7 -> new Call.GetData("/e/" + random.nextInt(CLIENTS), false);
             case 8, 9, 10, 11 -> new Call.GetData(path, false);
             case 12, 13, 14 -> lock(client);

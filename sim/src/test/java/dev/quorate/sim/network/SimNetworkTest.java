@@ -12,8 +12,8 @@ import dev.quorate.ensemble.zab.Message;
 import dev.quorate.ensemble.zab.PeerInfo;
 import dev.quorate.sim.disk.DiskOptions;
 import dev.quorate.sim.disk.SimDisk;
-import dev.quorate.sim.kernel.SimRandom;
 import dev.quorate.sim.kernel.Scheduler;
+import dev.quorate.sim.kernel.SimRandom;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -24,8 +24,8 @@ class SimNetworkTest {
     private static final long SECOND_NS = 1_000_000_000L;
 
     private final Scheduler scheduler = new Scheduler();
-    private final SimNetwork network = new SimNetwork(scheduler, new SimRandom(5),
-            new NetworkOptions(100_000, 1_000_000, 50_000_000), 2);
+    private final SimNetwork network =
+            new SimNetwork(scheduler, new SimRandom(5), new NetworkOptions(100_000, 1_000_000, 50_000_000), 2);
 
     private int disks;
 
@@ -112,8 +112,11 @@ class SimNetworkTest {
     /** Returns a detector for a new disk, which no peer has evidence against. */
     private DiskRollbackDetector newDetector(int id) {
         SimDisk disk = new SimDisk(scheduler, new SimRandom(0), new DiskOptions(1, 1, 0, false, false, false));
-        return new DiskRollbackDetector(new DiskWatermark(id, ++disks, 1, 0, 0), new PeerWatermarkFile(disk, "data"),
-                ReplicationState.of(() -> fail("Unexpected call")), reason -> fail(reason));
+        return new DiskRollbackDetector(
+                new DiskWatermark(id, ++disks, 1, 0, 0),
+                new PeerWatermarkFile(disk, "data"),
+                ReplicationState.of(() -> fail("Unexpected call")),
+                reason -> fail(reason));
     }
 
     @Test

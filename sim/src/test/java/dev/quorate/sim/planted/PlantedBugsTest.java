@@ -43,7 +43,9 @@ class PlantedBugsTest {
             return;
         }
         OptionalLong replacement = firstSeedThatFails(server, 1, MAX_SEARCHED_SEED, expected);
-        assertThat(replacement).as("No seed up to %d finds %s", MAX_SEARCHED_SEED, patch).isPresent();
+        assertThat(replacement)
+                .as("No seed up to %d finds %s", MAX_SEARCHED_SEED, patch)
+                .isPresent();
         fail("Seed %d no longer finds %s. Replace it with %d in bugs.csv", seed, patch, replacement.getAsLong());
     }
 

@@ -28,8 +28,8 @@ import javax.tools.ToolProvider;
  */
 final class PlantedServer {
     private static final Path SOURCES = Path.of("..", "ensemble", "src", "main", "java");
-    private static final Pattern STEP = Pattern.compile("^file (\\S+)$|^<<<<\\n(.*?)\\n====\\n(.*?)\\n>>>>$",
-            Pattern.MULTILINE | Pattern.DOTALL);
+    private static final Pattern STEP =
+            Pattern.compile("^file (\\S+)$|^<<<<\\n(.*?)\\n====\\n(.*?)\\n>>>>$", Pattern.MULTILINE | Pattern.DOTALL);
     private static final Pattern TOKEN = Pattern.compile("\\w+|\\S");
 
     private final String classPath;
@@ -64,9 +64,11 @@ final class PlantedServer {
                 continue;
             }
             String text = files.getOrDefault(file, "");
-            List<MatchResult> matches = ignoringWhitespace(step.group(2)).matcher(text).results().toList();
+            List<MatchResult> matches =
+                    ignoringWhitespace(step.group(2)).matcher(text).results().toList();
             assertThat(matches.size())
-                    .as("Patch %s no longer applies. Occurrences in %s of:\n%s", patch, file, step.group(2)).isOne();
+                    .as("Patch %s no longer applies. Occurrences in %s of:\n%s", patch, file, step.group(2))
+                    .isOne();
             MatchResult match = matches.getFirst();
             // The line break ends a trailing comment of the replacement.
             files.put(file, text.substring(0, match.start()) + step.group(3) + "\n" + text.substring(match.end()));
@@ -77,7 +79,9 @@ final class PlantedServer {
     }
 
     private static Pattern ignoringWhitespace(String quoted) {
-        return Pattern.compile(TOKEN.matcher(quoted).results().map(token -> Pattern.quote(token.group()))
+        return Pattern.compile(TOKEN.matcher(quoted)
+                .results()
+                .map(token -> Pattern.quote(token.group()))
                 .collect(Collectors.joining("\\s*")));
     }
 
@@ -93,8 +97,9 @@ final class PlantedServer {
         StringWriter messages = new StringWriter();
         try (StandardJavaFileManager files = compiler.getStandardFileManager(null, null, StandardCharsets.UTF_8)) {
             List<String> options = List.of("-proc:none", "-nowarn", "-implicit:none", "-d", classes.toString());
-            boolean done = compiler.getTask(messages, files, null, options, null,
-                    files.getJavaFileObjectsFromPaths(sources)).call();
+            boolean done = compiler.getTask(
+                            messages, files, null, options, null, files.getJavaFileObjectsFromPaths(sources))
+                    .call();
             assertThat(done).as(messages.toString()).isTrue();
         }
     }
@@ -106,12 +111,18 @@ final class PlantedServer {
 
     /** Runs the simulator and returns its output. The runs are too short to benefit from the C2 compiler. */
     String simulate(String... arguments) throws IOException {
-        List<String> command = new ArrayList<>(
-                List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xmx1g", "-Xmn128m",
-                        "--enable-native-access=ALL-UNNAMED", "--sun-misc-unsafe-memory-access=allow",
-                        "-Dlogback.configurationFile=dev/quorate/sim/silent-logback.xml",
-                        "-cp", classPath, Simulate.class.getName()));
+        List<String> command = new ArrayList<>(List.of(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-XX:TieredStopAtLevel=1",
+                "-XX:+UseSerialGC",
+                "-Xmx1g",
+                "-Xmn128m",
+                "--enable-native-access=ALL-UNNAMED",
+                "--sun-misc-unsafe-memory-access=allow",
+                "-Dlogback.configurationFile=dev/quorate/sim/silent-logback.xml",
+                "-cp",
+                classPath,
+                Simulate.class.getName()));
         command.addAll(List.of(arguments));
         Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
         try (InputStream printed = process.getInputStream()) {

@@ -74,8 +74,14 @@ public final class CatchUpLog {
     private void finish(String prefix, int peer, Message.AckNewLeader ack) {
         Synchronization synchronization = byPeer.remove(peer);
         if (synchronization != null) {
-            log.info("{} {} up to zxid {} in epoch {} in {} ms: {}", prefix, peer, Zxid.text(ack.zxid()), ack.epoch(),
-                    clock.monotonicMs() - synchronization.startedMs, synchronization.steps.toString());
+            log.info(
+                    "{} {} up to zxid {} in epoch {} in {} ms: {}",
+                    prefix,
+                    peer,
+                    Zxid.text(ack.zxid()),
+                    ack.epoch(),
+                    clock.monotonicMs() - synchronization.startedMs,
+                    synchronization.steps.toString());
         }
     }
 }

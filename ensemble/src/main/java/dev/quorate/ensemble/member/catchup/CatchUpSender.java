@@ -42,6 +42,7 @@ public final class CatchUpSender {
      * until the learner has what it needs.
      */
     private final Map<Integer, Long> sentSnapshots = new HashMap<>();
+
     private final Map<Integer, Long> links = new HashMap<>();
     private long lastToken;
 
@@ -205,7 +206,8 @@ public final class CatchUpSender {
 
     /** Whether the log's write backlog allows more proposals. */
     public boolean hasLogCapacity() {
-        return storage.queuedBytes() <= (transfers.isEmpty() ? Storage.MAX_QUEUED_BYTES : MAX_LOG_QUEUE_BYTES_DURING_CATCH_UP);
+        return storage.queuedBytes()
+                <= (transfers.isEmpty() ? Storage.MAX_QUEUED_BYTES : MAX_LOG_QUEUE_BYTES_DURING_CATCH_UP);
     }
 
     /** Whether any transfer is in progress. */

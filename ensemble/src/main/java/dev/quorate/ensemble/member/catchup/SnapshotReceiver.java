@@ -26,8 +26,10 @@ public final class SnapshotReceiver {
         final long generation;
         long zxid;
         long timeMs;
+
         @Nullable
         Configuration configuration;
+
         long receivedBytes;
         /** All chunks have arrived, but the tree is not complete yet. */
         boolean buildingTree;

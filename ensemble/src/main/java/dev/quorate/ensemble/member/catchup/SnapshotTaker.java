@@ -24,6 +24,7 @@ public final class SnapshotTaker {
     private static final int SLICE_ZNODES = 256;
     /** The longest time that one slice may occupy the loop. A batch ends at least every 10 ms. */
     private static final long SLICE_NS = 2_000_000;
+
     private static final int CHUNK_BYTES = 256 << 10;
     private static final int MAX_UNWRITTEN_CHUNKS = 4;
 
@@ -45,8 +46,14 @@ public final class SnapshotTaker {
     private SnapshotCodec.@Nullable Writer writer;
     private @Nullable DataTree walked;
 
-    public SnapshotTaker(Storage storage, Replica replica, Clock clock, MemberSettings settings, RandomSource random,
-            Histogram latency, Logger log) {
+    public SnapshotTaker(
+            Storage storage,
+            Replica replica,
+            Clock clock,
+            MemberSettings settings,
+            RandomSource random,
+            Histogram latency,
+            Logger log) {
         this.storage = storage;
         this.replica = replica;
         this.clock = clock;
@@ -170,7 +177,11 @@ public final class SnapshotTaker {
         long durationNs = clock.monotonicNs() - startedNs;
         lastDurationMs = TimeUnit.NANOSECONDS.toMillis(durationNs);
         latency.record(durationNs);
-        log.info("Snapshot taken at zxid {} in {} ms: {} znodes, {} bytes", Zxid.text(zxid), lastDurationMs, znodes,
+        log.info(
+                "Snapshot taken at zxid {} in {} ms: {} znodes, {} bytes",
+                Zxid.text(zxid),
+                lastDurationMs,
+                znodes,
                 writtenBytes);
     }
 

@@ -70,7 +70,10 @@ final class Authentication {
 
     /** Returns true if the request names an ensemble and this member is configured with other names only. */
     boolean namesAnotherEnsemble(String scheme, @Nullable Bytes name) {
-        return scheme.equals(ENSEMBLE) && name != null && name.length() > 0 && !ensembleNames.isEmpty()
+        return scheme.equals(ENSEMBLE)
+                && name != null
+                && name.length() > 0
+                && !ensembleNames.isEmpty()
                 && (name.length() > MAX_BYTES || !ensembleNames.contains(name.text()));
     }
 
@@ -83,9 +86,10 @@ final class Authentication {
         return switch (scheme) {
             case "ip", ENSEMBLE -> caller;
             // Oversized credentials are not hashed, because that would stall the loop.
-            case DIGEST -> !digestEnabled || credentials == null || credentials.length() > MAX_BYTES
-                    ? null
-                    : digest(caller, credentials.toArray());
+            case DIGEST ->
+                !digestEnabled || credentials == null || credentials.length() > MAX_BYTES
+                        ? null
+                        : digest(caller, credentials.toArray());
             default -> null;
         };
     }
@@ -94,7 +98,8 @@ final class Authentication {
     static int identityBytes(Caller caller) {
         int bytes = 0;
         for (AuthIdentity identity : caller.identities()) {
-            bytes += BYTES_PER_IDENTITY + identity.scheme().length()
+            bytes += BYTES_PER_IDENTITY
+                    + identity.scheme().length()
                     + identity.id().getBytes(StandardCharsets.UTF_8).length;
         }
         return bytes;
@@ -105,8 +110,8 @@ final class Authentication {
         String id = user + ":" + Base64.getEncoder().encodeToString(hash.digest(userAndPassword));
         List<AuthIdentity> identities = new ArrayList<>(caller.identities());
         add(identities, new AuthIdentity(DIGEST, id));
-        boolean isSuper = superDigest.length > 0
-                && MessageDigest.isEqual(superDigest, id.getBytes(StandardCharsets.UTF_8));
+        boolean isSuper =
+                superDigest.length > 0 && MessageDigest.isEqual(superDigest, id.getBytes(StandardCharsets.UTF_8));
         if (isSuper) {
             add(identities, AuthIdentity.SUPER);
         }

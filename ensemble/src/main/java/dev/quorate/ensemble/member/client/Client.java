@@ -15,7 +15,11 @@ public final class Client {
     /** True once the client has read {@link KeeperFeatureFlags}. */
     private boolean keeperDialect;
 
-    Client(ClientConnection connection, Caller caller, ClientOutput.Batch batch, RequestPipeline.Services services,
+    Client(
+            ClientConnection connection,
+            Caller caller,
+            ClientOutput.Batch batch,
+            RequestPipeline.Services services,
             long nowMs) {
         this.connection = connection;
         this.output = new ClientOutput(connection, batch);

@@ -27,6 +27,7 @@ final class ClientOutput {
     private final Batch batch;
     /** True exactly while this output is listed in the batch. */
     private boolean inBatch;
+
     private int repliesInBatch;
 
     ClientOutput(ClientConnection connection, Batch batch) {

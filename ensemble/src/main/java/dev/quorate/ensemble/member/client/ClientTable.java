@@ -38,6 +38,7 @@ public final class ClientTable implements ClientListener {
     private final Map<ClientConnection, Client> byConnection = new LinkedHashMap<>();
     /** The open clients that have a session. */
     private final Map<Long, Client> bySession = new HashMap<>();
+
     private final ClientOutput.Batch output = new ClientOutput.Batch();
     private final Authentication authentication;
     private final SessionMetrics metrics = new SessionMetrics();
@@ -50,13 +51,24 @@ public final class ClientTable implements ClientListener {
     private final SessionHandshake handshake;
     private final RequestPipeline.Services pipelineServices;
 
-    public ClientTable(MemberSettings settings, Clock clock, Forwarder forwarder, SyncRequests syncs, Replica replica,
+    public ClientTable(
+            MemberSettings settings,
+            Clock clock,
+            Forwarder forwarder,
+            SyncRequests syncs,
+            Replica replica,
             DiskPressure diskPressure) {
         this(settings, clock, forwarder, syncs, replica, diskPressure, LoggerFactory.getLogger(ClientTable.class));
     }
 
-    ClientTable(MemberSettings settings, Clock clock, Forwarder forwarder, SyncRequests syncs, Replica replica,
-            DiskPressure diskPressure, Logger log) {
+    ClientTable(
+            MemberSettings settings,
+            Clock clock,
+            Forwarder forwarder,
+            SyncRequests syncs,
+            Replica replica,
+            DiskPressure diskPressure,
+            Logger log) {
         this.settings = settings;
         this.clock = clock;
         this.forwarder = forwarder;
@@ -70,13 +82,13 @@ public final class ClientTable implements ClientListener {
         this.reads = new ReadScheduler(replica, settings.reads(), clock);
         this.liveness = new SessionLiveness(clock, replica);
         this.handshake = new SessionHandshake(settings, forwarder, syncs, replica, new EstablishedSessions(), refusals);
-        this.pipelineServices = new RequestPipeline.Services(settings, forwarder, syncs, replica, reads, diskPressure,
-                serving, refusals, this::close);
+        this.pipelineServices = new RequestPipeline.Services(
+                settings, forwarder, syncs, replica, reads, diskPressure, serving, refusals, this::close);
     }
 
     @Override
-    public void onConnect(ClientConnection connection, long lastZxidSeen, int timeoutMs, long sessionId,
-            byte[] password) {
+    public void onConnect(
+            ClientConnection connection, long lastZxidSeen, int timeoutMs, long sessionId, byte[] password) {
         if (!readOnly.isActive() && !admit(connection, sessionId)) {
             connection.close();
             connection.flush();
@@ -197,14 +209,17 @@ public final class ClientTable implements ClientListener {
     public void setServing(boolean inSync) {
         if (inSync) {
             if (readOnly.isActive()) {
-                log.info("Leaving read-only mode: this member is in sync with a quorum. Disconnecting {} read-only"
-                        + " clients", byConnection.size());
+                log.info(
+                        "Leaving read-only mode: this member is in sync with a quorum. Disconnecting {} read-only"
+                                + " clients",
+                        byConnection.size());
                 disconnectAll();
             }
             readOnly.onInSync();
         }
         if (serving.update(inSync, clock.monotonicMs())) {
-            List.copyOf(byConnection.values()).forEach(client -> client.pipeline().drain());
+            List.copyOf(byConnection.values())
+                    .forEach(client -> client.pipeline().drain());
         }
     }
 
@@ -235,8 +250,10 @@ public final class ClientTable implements ClientListener {
             byConnection.values().forEach(refusals::onNoQuorumLimit);
             disconnectAll();
             if (readOnly.tryStart()) {
-                log.warn("Entering read-only mode at zxid 0x{}: this member has had no quorum for more than {} ms",
-                        Long.toHexString(replica.tree().lastZxid()), settings.noQuorumLimitMs());
+                log.warn(
+                        "Entering read-only mode at zxid 0x{}: this member has had no quorum for more than {} ms",
+                        Long.toHexString(replica.tree().lastZxid()),
+                        settings.noQuorumLimitMs());
             }
             return;
         }
@@ -264,7 +281,9 @@ public final class ClientTable implements ClientListener {
     }
 
     private void expireReadOnlySessions(long nowMs) {
-        for (Client client : bySession.values().stream().filter(each -> each.lease().hasTimedOut(nowMs)).toList()) {
+        for (Client client : bySession.values().stream()
+                .filter(each -> each.lease().hasTimedOut(nowMs))
+                .toList()) {
             refusals.onReadOnlyTimeout(client);
             close(client);
         }
@@ -275,7 +294,11 @@ public final class ClientTable implements ClientListener {
     }
 
     Client newClient(ClientConnection connection) {
-        return new Client(connection, authentication.newCaller(connection.remoteAddress()), output, pipelineServices,
+        return new Client(
+                connection,
+                authentication.newCaller(connection.remoteAddress()),
+                output,
+                pipelineServices,
                 clock.monotonicMs());
     }
 

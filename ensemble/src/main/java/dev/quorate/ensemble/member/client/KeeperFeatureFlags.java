@@ -32,7 +32,8 @@ final class KeeperFeatureFlags {
 
     /** Returns true if the flags answer this read. A user's own {@code /keeper} znode hides them. */
     static boolean answers(Request.GetData get, DataTree tree, Caller caller, ReadLimits limits) {
-        return get.path().equals(PATH) && !get.watch()
+        return get.path().equals(PATH)
+                && !get.watch()
                 && tree.read(PARENT_EXISTS, caller, limits) instanceof Response.Failed failed
                 && failed.error() == ErrorCode.NO_NODE;
     }

@@ -16,6 +16,7 @@ public final class Lease {
 
     /** Reports that the leader has not acknowledged yet, oldest first. */
     private final ArrayDeque<Report> reports = new ArrayDeque<>();
+
     private long lastRound;
     /** The send time of the last report, or on a leader the last heartbeat, that was acknowledged. */
     private long renewedMs;

@@ -18,6 +18,7 @@ final class ReadOnlyMode {
      * applies only commits. A tree that is loaded from disk or from a leader can end with uncommitted transactions.
      */
     private boolean treeCommitted;
+
     private boolean excluded;
     private boolean active;
     private int sessionsOpened;

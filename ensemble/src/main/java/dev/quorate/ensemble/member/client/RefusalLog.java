@@ -78,13 +78,21 @@ final class RefusalLog {
     }
 
     void onNotServing(ClientConnection connection, long sessionId) {
-        warn(Cause.NOT_SERVING, REFUSED_CONNECTION, connection, sessionId,
+        warn(
+                Cause.NOT_SERVING,
+                REFUSED_CONNECTION,
+                connection,
+                sessionId,
                 "this member is not serving. It is stopping, is resynchronizing, or has had no quorum for more than "
                         + settings.noQuorumLimitMs() + " ms (quorate.noQuorumLimitMs)");
     }
 
     void onUnappliedWritesLimit(ClientConnection connection, long sessionId) {
-        warn(Cause.UNAPPLIED_WRITES, REFUSED_CONNECTION, connection, sessionId,
+        warn(
+                Cause.UNAPPLIED_WRITES,
+                REFUSED_CONNECTION,
+                connection,
+                sessionId,
                 "the limit of " + settings.maxUnapplied() + " unapplied writes is reached (quorate.unappliedLimit)");
     }
 
@@ -97,19 +105,31 @@ final class RefusalLog {
     }
 
     void onZxidAhead(Client client, long sessionId, long lastZxidSeen, long lastZxid) {
-        warn(Cause.ZXID_AHEAD, REFUSED_CONNECTION, client.connection(), sessionId,
+        warn(
+                Cause.ZXID_AHEAD,
+                REFUSED_CONNECTION,
+                client.connection(),
+                sessionId,
                 "it has seen zxid 0x" + Long.toHexString(lastZxidSeen) + ", but this ensemble's last zxid is 0x"
                         + Long.toHexString(lastZxid) + ". The client comes from another ensemble, or the data was"
                         + " reset or restored. Restart the client");
     }
 
     void onZxidAheadOfReadOnlyMember(Client client, long lastZxidSeen, long lastZxid) {
-        warn(Cause.ZXID_AHEAD, REFUSED_CONNECTION, client, "it has seen zxid 0x" + Long.toHexString(lastZxidSeen)
-                + ", but this member is in read-only mode at zxid 0x" + Long.toHexString(lastZxid));
+        warn(
+                Cause.ZXID_AHEAD,
+                REFUSED_CONNECTION,
+                client,
+                "it has seen zxid 0x" + Long.toHexString(lastZxidSeen)
+                        + ", but this member is in read-only mode at zxid 0x" + Long.toHexString(lastZxid));
     }
 
     void onUnknownSession(Client client, long sessionId) {
-        warn(Cause.UNKNOWN_SESSION, REFUSED_CONNECTION, client.connection(), sessionId,
+        warn(
+                Cause.UNKNOWN_SESSION,
+                REFUSED_CONNECTION,
+                client.connection(),
+                sessionId,
                 "the session has expired or is closed, or the password is wrong");
     }
 
@@ -130,70 +150,120 @@ final class RefusalLog {
     }
 
     void onReadOnlyUnavailable(ClientConnection connection, long sessionId) {
-        warn(Cause.READ_ONLY_UNAVAILABLE, REFUSED_CONNECTION, connection, sessionId,
+        warn(
+                Cause.READ_ONLY_UNAVAILABLE,
+                REFUSED_CONNECTION,
+                connection,
+                sessionId,
                 "this member is not serving, not even in read-only mode. It is excluded from the quorum, or has not"
                         + " been in sync since it loaded its data and cannot tell which transactions are committed");
     }
 
     void onNotReadOnlyClient(Client client, long sessionId) {
-        warn(Cause.NOT_READ_ONLY_CLIENT, REFUSED_CONNECTION, client.connection(), sessionId,
+        warn(
+                Cause.NOT_READ_ONLY_CLIENT,
+                REFUSED_CONNECTION,
+                client.connection(),
+                sessionId,
                 "this member has no quorum, and the client does not accept read-only mode");
     }
 
     void onResumeInReadOnlyMode(Client client, long sessionId) {
-        warn(Cause.RESUME_IN_READ_ONLY_MODE, REFUSED_CONNECTION, client.connection(), sessionId,
+        warn(
+                Cause.RESUME_IN_READ_ONLY_MODE,
+                REFUSED_CONNECTION,
+                client.connection(),
+                sessionId,
                 "this member is in read-only mode, and resuming a session needs a quorum");
     }
 
     void onReadOnlyTimeout(Client client) {
-        warn(Cause.READ_ONLY_TIMEOUT, DISCONNECTED, client,
-                "it sent nothing within its session timeout of " + client.lease().timeoutMs() + " ms");
+        warn(
+                Cause.READ_ONLY_TIMEOUT,
+                DISCONNECTED,
+                client,
+                "it sent nothing within its session timeout of "
+                        + client.lease().timeoutMs() + " ms");
     }
 
     void onNoQuorumLimit(Client client) {
-        warn(Cause.NO_QUORUM, DISCONNECTED, client, "this member has had no quorum for more than "
-                + settings.noQuorumLimitMs() + " ms (quorate.noQuorumLimitMs)");
+        warn(
+                Cause.NO_QUORUM,
+                DISCONNECTED,
+                client,
+                "this member has had no quorum for more than " + settings.noQuorumLimitMs()
+                        + " ms (quorate.noQuorumLimitMs)");
     }
 
     void onLeaseLapsed(Client client) {
-        warn(Cause.LEASE_LAPSED, DISCONNECTED, client, "this member has had no contact with a leader for two thirds"
-                + " of the session timeout of " + client.lease().timeoutMs() + " ms (fixed limit)");
+        warn(
+                Cause.LEASE_LAPSED,
+                DISCONNECTED,
+                client,
+                "this member has had no contact with a leader for two thirds" + " of the session timeout of "
+                        + client.lease().timeoutMs() + " ms (fixed limit)");
     }
 
     void onAuthFailed(Client client, Request.Auth auth) {
         if (auth.scheme().equals(Authentication.DIGEST) && !settings.get(Settings.DIGEST_ENABLED)) {
-            warn(Cause.BAD_AUTH, DISCONNECTED, client,
+            warn(
+                    Cause.BAD_AUTH,
+                    DISCONNECTED,
+                    client,
                     "digest authentication is disabled (DigestAuthenticationProvider.enabled)");
         } else if (auth.scheme().equals(Authentication.DIGEST) && auth.credentials() != null) {
-            warn(Cause.IDENTITIES, DISCONNECTED, client, "a connection may have at most "
-                    + Authentication.MAX_IDENTITIES + " identities of " + Authentication.MAX_BYTES
-                    + " bytes in total (fixed limit)");
+            warn(
+                    Cause.IDENTITIES,
+                    DISCONNECTED,
+                    client,
+                    "a connection may have at most "
+                            + Authentication.MAX_IDENTITIES + " identities of " + Authentication.MAX_BYTES
+                            + " bytes in total (fixed limit)");
         } else {
-            warn(Cause.BAD_AUTH, DISCONNECTED, client,
+            warn(
+                    Cause.BAD_AUTH,
+                    DISCONNECTED,
+                    client,
                     "auth scheme " + LogText.quote(auth.scheme()) + " is unsupported or has no credentials");
         }
     }
 
     void onWrongEnsemble(Client client, Request.Auth auth) {
         String name = auth.credentials() == null ? "" : auth.credentials().text();
-        warn(Cause.WRONG_ENSEMBLE, DISCONNECTED, client,
+        warn(
+                Cause.WRONG_ENSEMBLE,
+                DISCONNECTED,
+                client,
                 "it expects ensemble " + LogText.quote(name) + ", which is not a name of this one (ensembleAuthName)");
     }
 
     void onLowDiskSpace(Client client) {
-        warn(Cause.LOW_DISK_SPACE, REFUSED_REQUEST, client, "no quorum has enough free disk space for writes that"
-                + " grow the data. Delete znodes or enlarge the disks (quorate.diskReserveBytes)");
+        warn(
+                Cause.LOW_DISK_SPACE,
+                REFUSED_REQUEST,
+                client,
+                "no quorum has enough free disk space for writes that"
+                        + " grow the data. Delete znodes or enlarge the disks (quorate.diskReserveBytes)");
     }
 
     void onTreeSizeLimit(Client client, long sizeBytes, long limitBytes) {
-        warn(Cause.TREE_SIZE, REFUSED_REQUEST, client, "the write would grow the tree from " + sizeBytes
-                + " bytes to more than its limit of " + limitBytes + " bytes. Delete znodes or give every voter a"
-                + " larger heap (quorate.treeBytesLimit)");
+        warn(
+                Cause.TREE_SIZE,
+                REFUSED_REQUEST,
+                client,
+                "the write would grow the tree from " + sizeBytes
+                        + " bytes to more than its limit of " + limitBytes
+                        + " bytes. Delete znodes or give every voter a"
+                        + " larger heap (quorate.treeBytesLimit)");
     }
 
     void onSessionLimit(Client client, long maxSessions) {
-        warn(Cause.SESSIONS, REFUSED_CONNECTION, client,
-                "the ensemble has reached its limit of " + maxSessions + " sessions (derived from quorate.treeBytesLimit)");
+        warn(
+                Cause.SESSIONS,
+                REFUSED_CONNECTION,
+                client,
+                "the ensemble has reached its limit of " + maxSessions
+                        + " sessions (derived from quorate.treeBytesLimit)");
     }
 
     void onReconfigDisabled(Client client) {
@@ -201,7 +271,11 @@ final class RefusalLog {
     }
 
     void onTtlDisabled(Client client) {
-        warn(Cause.TTL_DISABLED, REFUSED_REQUEST, client, "TTL znodes are disabled on this member (extendedTypesEnabled)");
+        warn(
+                Cause.TTL_DISABLED,
+                REFUSED_REQUEST,
+                client,
+                "TTL znodes are disabled on this member (extendedTypesEnabled)");
     }
 
     void onQuotaExceeded(Client client, QuotaViolation quota) {
@@ -210,15 +284,22 @@ final class RefusalLog {
         if (quota.refused()) {
             warn(Cause.HARD_QUOTA, REFUSED_REQUEST, client, reason);
         } else {
-            warn(Cause.QUOTA_WARNING, "Quota exceeded by a write from", client,
+            warn(
+                    Cause.QUOTA_WARNING,
+                    "Quota exceeded by a write from",
+                    client,
                     quota.hard() ? reason + ", which this member does not enforce (enforceQuota)" : reason);
         }
     }
 
     void onFeatureLevelTooLow(Client client, int requiredLevel) {
-        warn(Cause.FEATURE_LEVEL, REFUSED_REQUEST, client, "it needs feature level " + requiredLevel
-                + ". Once all members are upgraded, raise the level: send {\"level\": " + requiredLevel
-                + "} to POST /v1/level of the admin API. The operator does so after levelSettleSeconds");
+        warn(
+                Cause.FEATURE_LEVEL,
+                REFUSED_REQUEST,
+                client,
+                "it needs feature level " + requiredLevel
+                        + ". Once all members are upgraded, raise the level: send {\"level\": " + requiredLevel
+                        + "} to POST /v1/level of the admin API. The operator does so after levelSettleSeconds");
     }
 
     /** Logs the response if it reports an exceeded limit. A success allocates nothing. */
@@ -246,12 +327,20 @@ final class RefusalLog {
     private void onReadFailed(Client client, Request.Read read, ErrorCode error) {
         if (error == ErrorCode.SYSTEM_ERROR) {
             boolean restored = read instanceof Request.SetWatches;
-            warn(restored ? Cause.RESTORED_WATCHES : Cause.WATCHES, restored ? DISCONNECTED : REFUSED_REQUEST, client,
-                    "the watches of all sessions would exceed " + settings.reads().maxMemberWatchBytes()
-                            + " bytes (quorate.watchBytesLimit), or its own " + settings.reads().maxWatchBytes()
+            warn(
+                    restored ? Cause.RESTORED_WATCHES : Cause.WATCHES,
+                    restored ? DISCONNECTED : REFUSED_REQUEST,
+                    client,
+                    "the watches of all sessions would exceed "
+                            + settings.reads().maxMemberWatchBytes()
+                            + " bytes (quorate.watchBytesLimit), or its own "
+                            + settings.reads().maxWatchBytes()
                             + " bytes (quorate.sessionWatchBytesLimit)");
         } else if (error == ErrorCode.MARSHALLING_ERROR) {
-            warn(Cause.REPLY_BYTES, REFUSED_REQUEST, client,
+            warn(
+                    Cause.REPLY_BYTES,
+                    REFUSED_REQUEST,
+                    client,
                     "the reply" + (read instanceof Request.ReadOp op ? " for " + LogText.quote(op.path()) : "")
                             + " would exceed " + settings.reads().maxReplyBytes() + " bytes (quorate.replyBytesLimit)");
         } else if (error == ErrorCode.BAD_ARGUMENTS && read instanceof Request.Exists exists) {
@@ -263,13 +352,21 @@ final class RefusalLog {
 
     private void onWriteFailed(Client client, Command command, ErrorCode error) {
         if (error == ErrorCode.MARSHALLING_ERROR) {
-            warn(Cause.TRANSACTION_BYTES, REFUSED_REQUEST, client,
+            warn(
+                    Cause.TRANSACTION_BYTES,
+                    REFUSED_REQUEST,
+                    client,
                     "the write exceeds the maximum size of a transaction (fixed limit)");
         } else if (error == ErrorCode.QUOTA_EXCEEDED) {
-            warn(Cause.EPHEMERALS, REFUSED_REQUEST, client,
+            warn(
+                    Cause.EPHEMERALS,
+                    REFUSED_REQUEST,
+                    client,
                     "the session has the maximum number of ephemeral znodes (fixed limit)");
-        } else if (error == ErrorCode.UNIMPLEMENTED && command instanceof Command.Create create
-                && !create.mode().hasTtl() && ZnodePaths.isQuotaPath(create.path())) {
+        } else if (error == ErrorCode.UNIMPLEMENTED
+                && command instanceof Command.Create create
+                && !create.mode().hasTtl()
+                && ZnodePaths.isQuotaPath(create.path())) {
             onFeatureLevelTooLow(client, FeatureLevel.TWO);
         } else if (error == ErrorCode.INVALID_ACL && command instanceof Command.Create create) {
             checkAcl(client, create.path(), create.acl());
@@ -294,15 +391,24 @@ final class RefusalLog {
             entries += entry.identity().scheme().equals("auth") ? perAuthEntry : 1;
         }
         if (entries > MAX_ACL_ENTRIES) {
-            warn(Cause.ACL_ENTRIES, REFUSED_REQUEST, client, "the ACL for " + LogText.quote(path) + " has more than "
-                    + MAX_ACL_ENTRIES + " entries (fixed limit)");
+            warn(
+                    Cause.ACL_ENTRIES,
+                    REFUSED_REQUEST,
+                    client,
+                    "the ACL for " + LogText.quote(path) + " has more than " + MAX_ACL_ENTRIES
+                            + " entries (fixed limit)");
         }
     }
 
     private void checkPath(Client client, String path) {
-        if (path.length() > ZnodePaths.MAX_LENGTH || path.chars().filter(c -> c == '/').count() > ZnodePaths.MAX_DEPTH) {
-            warn(Cause.PATH, REFUSED_REQUEST, client, "path " + LogText.quote(path) + " exceeds "
-                    + ZnodePaths.MAX_LENGTH + " characters or " + ZnodePaths.MAX_DEPTH + " segments (fixed limit)");
+        if (path.length() > ZnodePaths.MAX_LENGTH
+                || path.chars().filter(c -> c == '/').count() > ZnodePaths.MAX_DEPTH) {
+            warn(
+                    Cause.PATH,
+                    REFUSED_REQUEST,
+                    client,
+                    "path " + LogText.quote(path) + " exceeds " + ZnodePaths.MAX_LENGTH + " characters or "
+                            + ZnodePaths.MAX_DEPTH + " segments (fixed limit)");
         }
     }
 
@@ -316,7 +422,13 @@ final class RefusalLog {
     }
 
     private void warn(Cause cause, String action, ClientConnection connection, long sessionId, String reason) {
-        log.warn(clock.monotonicMs(), cause, "{} client {}{}: {}", action, connection.remoteAddress(),
-                sessionId == 0 ? "" : " (session 0x" + Long.toHexString(sessionId) + ")", reason);
+        log.warn(
+                clock.monotonicMs(),
+                cause,
+                "{} client {}{}: {}",
+                action,
+                connection.remoteAddress(),
+                sessionId == 0 ? "" : " (session 0x" + Long.toHexString(sessionId) + ")",
+                reason);
     }
 }

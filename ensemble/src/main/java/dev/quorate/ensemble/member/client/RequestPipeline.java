@@ -62,8 +62,16 @@ final class RequestPipeline {
      *
      * @param closer closes a client and removes it from the member
      */
-    record Services(MemberSettings settings, Forwarder forwarder, SyncRequests syncs, Replica replica, ReadScheduler reads,
-            DiskPressure diskPressure, ServingState serving, RefusalLog refusals, Consumer<Client> closer) {}
+    record Services(
+            MemberSettings settings,
+            Forwarder forwarder,
+            SyncRequests syncs,
+            Replica replica,
+            ReadScheduler reads,
+            DiskPressure diskPressure,
+            ServingState serving,
+            RefusalLog refusals,
+            Consumer<Client> closer) {}
 
     /** A queued request. It receives the outcome of a write, or the release of a sync. */
     private final class Pending implements OutcomeCallback, SyncRequests.Sync {
@@ -73,9 +81,11 @@ final class RequestPipeline {
         private final Caller caller = client.caller();
         /** Set while the write is held. */
         private @Nullable Command heldCommand;
+
         private boolean submitted;
         /** Set, together with {@link #zxid}, once the write is applied on this member. */
         private @Nullable Outcome outcome;
+
         private long zxid;
         private @Nullable QuotaViolation quotaViolation;
         private boolean syncReleased;
@@ -173,7 +183,9 @@ final class RequestPipeline {
     /** Submits a held CloseSession. A client may send it and disconnect without waiting for the reply. */
     void onDisconnected() {
         Pending last = queue.peekLast();
-        if (last != null && last.request instanceof Request.CloseSession && last.heldCommand != null
+        if (last != null
+                && last.request instanceof Request.CloseSession
+                && last.heldCommand != null
                 && takeovers == 0) {
             services.forwarder().submit(last.caller, last.heldCommand, (zxid, outcome) -> {});
         }
@@ -197,7 +209,8 @@ final class RequestPipeline {
 
     /** Nothing of a read-only session goes to the leader, not even its close. */
     private void addReadOnly(int xid, Request request) {
-        boolean needsLeader = request instanceof Request.Write || request instanceof Request.WriteMulti
+        boolean needsLeader = request instanceof Request.Write
+                || request instanceof Request.WriteMulti
                 || request instanceof Request.Sync;
         Pending pending = enqueue(xid, needsLeader ? NOT_READ_ONLY : request);
         if (request instanceof Request.CloseSession) {
@@ -253,8 +266,12 @@ final class RequestPipeline {
         if (client.isClosed()) {
             return;
         }
-        if (holdingWrites || takeovers > 0 || barriers > 0 || queue.element().request instanceof Request.Read
-                || queuedReplyBytes > MAX_REPLY_BYTES_BEFORE_WRITE || exceedsIdentityBudget()) {
+        if (holdingWrites
+                || takeovers > 0
+                || barriers > 0
+                || queue.element().request instanceof Request.Read
+                || queuedReplyBytes > MAX_REPLY_BYTES_BEFORE_WRITE
+                || exceedsIdentityBudget()) {
             write.heldCommand = command;
             holdingWrites = true;
         } else {
@@ -350,10 +367,13 @@ final class RequestPipeline {
                     return false;
                 }
                 // The close fails if the session has moved to another member, where it stays open.
-                client.output().reply(pending.xid, pending.zxid,
-                        outcome instanceof Outcome.Failed failed
-                                ? new Response.Failed(failed.error())
-                                : Response.Done.DONE);
+                client.output()
+                        .reply(
+                                pending.xid,
+                                pending.zxid,
+                                outcome instanceof Outcome.Failed failed
+                                        ? new Response.Failed(failed.error())
+                                        : Response.Done.DONE);
                 close();
             }
             case Request.Sync sync -> {
@@ -409,7 +429,8 @@ final class RequestPipeline {
         }
         DataTree tree = services.replica().tree();
         if (tree.sizeLimit().hasRefused(pending.zxid)) {
-            services.refusals().onTreeSizeLimit(client, tree.sizeBytes(), tree.sizeLimit().bytes());
+            services.refusals()
+                    .onTreeSizeLimit(client, tree.sizeBytes(), tree.sizeLimit().bytes());
         } else if (violation == null || !violation.refused()) {
             services.refusals().checkWrite(client, command, outcome);
         }

@@ -35,7 +35,12 @@ final class SessionHandshake {
     /** The CreateSession or AttachSession of each client whose handshake is not applied yet. */
     private final Map<Client, Forwarder.Unapplied> inFlight = new HashMap<>();
 
-    SessionHandshake(MemberSettings settings, Forwarder forwarder, SyncRequests syncs, Replica replica, Sessions sessions,
+    SessionHandshake(
+            MemberSettings settings,
+            Forwarder forwarder,
+            SyncRequests syncs,
+            Replica replica,
+            Sessions sessions,
             RefusalLog refusals) {
         this.settings = settings;
         this.forwarder = forwarder;
@@ -69,10 +74,15 @@ final class SessionHandshake {
             refusals.onResumeInReadOnlyMode(client, sessionId);
             sessions.close(client);
         } else if (lastZxidSeen > replica.tree().lastZxid()) {
-            refusals.onZxidAheadOfReadOnlyMember(client, lastZxidSeen, replica.tree().lastZxid());
+            refusals.onZxidAheadOfReadOnlyMember(
+                    client, lastZxidSeen, replica.tree().lastZxid());
             sessions.close(client);
         } else {
-            establish(client, mode.nextSessionId(), settings.negotiate(timeoutMs), new Bytes(new byte[PASSWORD_BYTES]),
+            establish(
+                    client,
+                    mode.nextSessionId(),
+                    settings.negotiate(timeoutMs),
+                    new Bytes(new byte[PASSWORD_BYTES]),
                     lastZxidSeen);
         }
     }
@@ -129,10 +139,14 @@ final class SessionHandshake {
                 establish(client, created.sessionId(), created.timeoutMs(), created.password(), lastZxidSeen);
             case Outcome.SessionAttached attached ->
                 establish(client, attached.sessionId(), attached.timeoutMs(), attached.password(), lastZxidSeen);
-            case Outcome.Failed failed when failed.error() == ErrorCode.QUOTA_EXCEEDED -> {
-                // Without a response, the client retries. An expired session would make it give up.
-                refusals.onSessionLimit(client, replica.tree().sizeLimit().maxSessions());
-                sessions.close(client);
+            case Outcome.Failed failed -> {
+                if (failed.error() == ErrorCode.QUOTA_EXCEEDED) {
+                    // Without a response, the client retries. An expired session would make it give up.
+                    refusals.onSessionLimit(client, replica.tree().sizeLimit().maxSessions());
+                    sessions.close(client);
+                } else {
+                    refuseAsExpired(client, sessionId);
+                }
             }
             default -> refuseAsExpired(client, sessionId);
         }

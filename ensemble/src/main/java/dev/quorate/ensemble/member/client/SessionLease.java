@@ -4,6 +4,7 @@ package dev.quorate.ensemble.member.client;
 final class SessionLease {
     /** When the client connected. The handshake reaches the leader later, and it touches the session. */
     private final long connectedMs;
+
     private int timeoutMs;
     private long lastActiveMs;
     /** The leader knows of all activity up to this time. Never less than {@link #connectedMs}. */

@@ -37,7 +37,8 @@ final class SessionLiveness {
     }
 
     void onPing(Client client) {
-        if (!client.isReadOnly() && lease.hasLapsed(client.lease(), client.lease().timeoutMs(), clock.monotonicMs())) {
+        if (!client.isReadOnly()
+                && lease.hasLapsed(client.lease(), client.lease().timeoutMs(), clock.monotonicMs())) {
             deferredPings.add(client);
         } else {
             client.output().reply(PING_XID, replica.tree().lastZxid(), Response.Done.DONE);
@@ -60,7 +61,8 @@ final class SessionLiveness {
             return List.of();
         }
         return clients.stream()
-                .filter(client -> lease.hasLapsed(client.lease().connectedMs(), client.lease().timeoutMs(), nowMs))
+                .filter(client -> lease.hasLapsed(
+                        client.lease().connectedMs(), client.lease().timeoutMs(), nowMs))
                 .toList();
     }
 

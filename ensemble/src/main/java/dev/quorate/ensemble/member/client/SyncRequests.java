@@ -25,9 +25,9 @@ public final class SyncRequests {
 
     /** By token, in the order of arrival. */
     private final Map<Long, Sync> awaitingLeader = new LinkedHashMap<>();
+
     private final List<Long> unsent = new ArrayList<>();
-    private final PriorityQueue<Answered> awaitingApply =
-            new PriorityQueue<>(Comparator.comparingLong(Answered::zxid));
+    private final PriorityQueue<Answered> awaitingApply = new PriorityQueue<>(Comparator.comparingLong(Answered::zxid));
     private long lastToken;
 
     void add(Sync sync) {

@@ -23,7 +23,8 @@ final class TtlGate {
     /** @param command a create or a multi */
     static Command withoutTtl(Command command) {
         return command instanceof Command.Multi multi
-                ? new Command.Multi(multi.ops().stream().map(TtlGate::opWithoutTtl).toList())
+                ? new Command.Multi(
+                        multi.ops().stream().map(TtlGate::opWithoutTtl).toList())
                 : opWithoutTtl((Command.Op) command);
     }
 

@@ -29,7 +29,9 @@ final class WatchMeter {
         if (tally == null) {
             return;
         }
-        if (previous != null && previous.zxid() == event.zxid() && previous.type() == event.type()
+        if (previous != null
+                && previous.zxid() == event.zxid()
+                && previous.type() == event.type()
                 && previous.path().equals(event.path())) {
             tally.addToLatest(1);
         } else {

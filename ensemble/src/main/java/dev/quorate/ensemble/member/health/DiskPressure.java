@@ -20,6 +20,7 @@ public final class DiskPressure {
     private static final Logger LOG = LoggerFactory.getLogger(DiskPressure.class);
     /** The minimum time between two hand-overs for lack of disk space. */
     private static final long HAND_OVER_INTERVAL_MS = 10_000;
+
     private static final long CHECK_INTERVAL_MS = 1_000;
     private static final long NEVER = Long.MIN_VALUE / 2;
 
@@ -27,6 +28,7 @@ public final class DiskPressure {
     private final long incarnation;
     /** The learners that have reported low disk space. */
     private final SortedSet<Integer> lowLearners = new TreeSet<>();
+
     private long usableBytes = Long.MAX_VALUE;
     private boolean isLow;
     private boolean rejectingWrites;
@@ -51,7 +53,8 @@ public final class DiskPressure {
     public void onLocalFreeSpace(long nowUsableBytes, boolean nowLow) {
         if (nowLow != isLow) {
             if (nowLow) {
-                LOG.warn("Low on disk space: {} bytes free, less than the reserve. Free some space or enlarge the disk",
+                LOG.warn(
+                        "Low on disk space: {} bytes free, less than the reserve. Free some space or enlarge the disk",
                         nowUsableBytes);
             } else {
                 LOG.info("Disk space has recovered: {} bytes free", nowUsableBytes);
@@ -98,7 +101,10 @@ public final class DiskPressure {
      * quorum.
      */
     public boolean shouldHandOver(PeerView view, long nowMs) {
-        if (!isLow || nowMs - lastHandOverMs < HAND_OVER_INTERVAL_MS || !hasSuccessor(view) || !view.othersAreQuorum()) {
+        if (!isLow
+                || nowMs - lastHandOverMs < HAND_OVER_INTERVAL_MS
+                || !hasSuccessor(view)
+                || !view.othersAreQuorum()) {
             return false;
         }
         lastHandOverMs = nowMs;
@@ -117,9 +123,10 @@ public final class DiskPressure {
     /** Applies the leader's decision, on the leader or on a learner. */
     public void setRejectingWrites(boolean now) {
         if (now != rejectingWrites) {
-            LOG.warn(now
-                    ? "No quorum has free disk space: rejecting writes that grow the data"
-                    : "A quorum has free disk space again: accepting all writes");
+            LOG.warn(
+                    now
+                            ? "No quorum has free disk space: rejecting writes that grow the data"
+                            : "A quorum has free disk space again: accepting all writes");
         }
         rejectingWrites = now;
     }

@@ -23,6 +23,7 @@ public final class SlowDiskDetector {
     private static final long HAND_OVER_INTERVAL_MS = 60_000;
     /** Catch-up reads never delay an append this long. Beyond it, the disk itself has stalled. */
     private static final long MAX_READ_DELAY_MS = 10_000;
+
     private static final int AVERAGE_WINDOW = 128;
     private static final long NEVER = Long.MIN_VALUE / 2;
 
@@ -31,6 +32,7 @@ public final class SlowDiskDetector {
     private final ArrayDeque<Append> pending = new ArrayDeque<>();
     /** The pending appends that no other voter has acknowledged either. */
     private final ArrayDeque<Append> unacknowledged = new ArrayDeque<>();
+
     private double baselineMs;
     private int samples;
     private long otherVoterLatencyMs;
@@ -105,8 +107,11 @@ public final class SlowDiskDetector {
             lastCatchUpReadMs = nowMs;
             return false;
         }
-        if (oldest == null || ackedByOther < oldest.zxid() || nowMs - oldest.atMs() <= limitMs()
-                || nowMs - lastHandOverMs < HAND_OVER_INTERVAL_MS || !view.othersAreQuorum()) {
+        if (oldest == null
+                || ackedByOther < oldest.zxid()
+                || nowMs - oldest.atMs() <= limitMs()
+                || nowMs - lastHandOverMs < HAND_OVER_INTERVAL_MS
+                || !view.othersAreQuorum()) {
             return false;
         }
         long sinceMs = Math.max(slowSinceMs == NEVER ? oldest.atMs() : slowSinceMs, lastCatchUpReadMs);

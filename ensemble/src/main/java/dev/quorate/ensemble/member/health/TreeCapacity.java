@@ -56,8 +56,11 @@ public final class TreeCapacity {
     public void announceIfChanged(long nowMs) {
         DataTree tree = replica.tree();
         Configuration configuration = tree.configuration();
-        if (configuration == null || configuration.member(id) == null || !tree.hasLevel(FeatureLevel.TWO)
-                || tree.sizeLimit().announcedBy(id) == localBytes || nowMs < nextAnnouncementMs) {
+        if (configuration == null
+                || configuration.member(id) == null
+                || !tree.hasLevel(FeatureLevel.TWO)
+                || tree.sizeLimit().announcedBy(id) == localBytes
+                || nowMs < nextAnnouncementMs) {
             return;
         }
         nextAnnouncementMs = nowMs + REPEAT_MS;

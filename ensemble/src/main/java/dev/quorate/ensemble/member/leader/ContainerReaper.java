@@ -16,6 +16,7 @@ final class ContainerReaper {
     private final long maxNeverUsedMs;
     /** The number of deletes that the rate allows in about one second. */
     private final int batchSize;
+
     private long nextCheckMs;
 
     ContainerReaper(MemberSettings settings, long nowMs) {

@@ -46,12 +46,15 @@ public final class Leadership {
     private List<Payload> submissions = new ArrayList<>();
     /** Sessions that have timed out. They are closed with the next submission unless they are touched first. */
     private final Set<Long> expiredSessions = new LinkedHashSet<>();
+
     private long lastSyncToken;
     /** A longer gap between two ticks counts as a process pause, after which touches may still be queued. */
     private final long pauseMs;
+
     private long lastTickMs;
     /** When the quorum was last fresh. A long outage disconnects clients, and they need time to reconnect. */
     private long lastFreshMs;
+
     private final ContainerReaper containers;
     private long nextMembershipCheckMs;
     private final ReconfigDriver reconfig;
@@ -69,9 +72,10 @@ public final class Leadership {
     /** The source of a sync request. Link 0 means this member. */
     public record SyncRoute(int peer, long link, long token) {}
 
-    public Leadership(MemberSettings settings, long incarnation, Replica replica, SessionExpiryLog expiryLog,
-            long nowMs) {
-        this.reconfig = new ReconfigDriver(settings.id(), incarnation, settings.levels().highest(), settings.peerTimeoutMs());
+    public Leadership(
+            MemberSettings settings, long incarnation, Replica replica, SessionExpiryLog expiryLog, long nowMs) {
+        this.reconfig =
+                new ReconfigDriver(settings.id(), incarnation, settings.levels().highest(), settings.peerTimeoutMs());
         this.settings = settings;
         this.replica = replica;
         this.expiryLog = expiryLog;
@@ -90,7 +94,8 @@ public final class Leadership {
         if (last == null) {
             return OriginSequencer.Last.NONE;
         }
-        return new OriginSequencer.Last(last.origin().incarnation(), last.origin().boot(), last.seq());
+        return new OriginSequencer.Last(
+                last.origin().incarnation(), last.origin().boot(), last.seq());
     }
 
     /** Queues writes from {@code member}, which may be the leader itself. Drops duplicate and out-of-order writes. */

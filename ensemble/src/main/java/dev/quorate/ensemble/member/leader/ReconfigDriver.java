@@ -95,8 +95,8 @@ final class ReconfigDriver {
     private static boolean isCurrentOrFutureVoter(LearnerView learner, Membership membership) {
         ConfigMember current = membership.configuration().member(learner.id());
         PendingChange change = membership.pending();
-        boolean joins = change != null && change.members().stream()
-                .anyMatch(member -> member.id() == learner.id() && member.voter());
+        boolean joins = change != null
+                && change.members().stream().anyMatch(member -> member.id() == learner.id() && member.voter());
         return joins || (current != null && current.voter());
     }
 
@@ -109,8 +109,7 @@ final class ReconfigDriver {
         return new Command.Final(membership.jointFor(), joint.level(), joint.highestId(), next);
     }
 
-    private @Nullable Command enterJoint(PendingChange change, Configuration current, PeerView view,
-            long nowMs) {
+    private @Nullable Command enterJoint(PendingChange change, Configuration current, PeerView view, long nowMs) {
         List<ConfigMember> next = new ArrayList<>();
         boolean ready = true;
         for (ConfigMember wanted : change.members()) {
@@ -129,11 +128,13 @@ final class ReconfigDriver {
         return ready ? new Command.Joint(change.zxid(), current.joint(next)) : abandonIfTimedOut(change, nowMs);
     }
 
-    private @Nullable Command raiseFeatureLevel(PendingChange change, Configuration current, PeerView view, long nowMs) {
+    private @Nullable Command raiseFeatureLevel(
+            PendingChange change, Configuration current, PeerView view, long nowMs) {
         boolean supported = level >= change.level();
         for (ConfigMember member : current.members()) {
-            supported &= member.id() == id || view.learners().stream()
-                    .anyMatch(learner -> learner.id() == member.id() && learner.level() >= change.level());
+            supported &= member.id() == id
+                    || view.learners().stream()
+                            .anyMatch(learner -> learner.id() == member.id() && learner.level() >= change.level());
         }
         return supported
                 ? new Command.Final(change.zxid(), change.level(), current.highestId(), current.members())

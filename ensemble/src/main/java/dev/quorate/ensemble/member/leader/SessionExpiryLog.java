@@ -33,7 +33,9 @@ public final class SessionExpiryLog {
             return;
         }
         if (expired > MAX_LINES_PER_WINDOW) {
-            log.info("Expired {} more sessions in the last {} ms", expired - MAX_LINES_PER_WINDOW,
+            log.info(
+                    "Expired {} more sessions in the last {} ms",
+                    expired - MAX_LINES_PER_WINDOW,
                     nowMs - windowStartedMs);
         }
         expired = 0;

@@ -29,8 +29,8 @@ final class SessionExpiryTracker {
     }
 
     private final Map<Long, Deadline> deadlines = new HashMap<>();
-    private final PriorityQueue<Check> checks = new PriorityQueue<>(
-            Comparator.comparingLong(Check::atMs).thenComparingLong(Check::sessionId));
+    private final PriorityQueue<Check> checks =
+            new PriorityQueue<>(Comparator.comparingLong(Check::atMs).thenComparingLong(Check::sessionId));
 
     /** Starts tracking a session and gives it its full timeout. */
     void add(long sessionId, int timeoutMs, long nowMs) {

@@ -63,8 +63,9 @@ public enum DataLoss {
         for (DataLoss reason : values()) {
             Matcher matcher = reason.storedPattern.matcher(stored);
             if (matcher.matches()) {
-                return reason.messageFormat.formatted(
-                        IntStream.rangeClosed(1, matcher.groupCount()).mapToObj(matcher::group).toArray());
+                return reason.messageFormat.formatted(IntStream.rangeClosed(1, matcher.groupCount())
+                        .mapToObj(matcher::group)
+                        .toArray());
             }
         }
         return stored;

@@ -102,7 +102,10 @@ public final class MemberSettings {
 
     /** Returns the peer addresses in the server lines. */
     public List<Transport.PeerAddress> seeds() {
-        return servers.stream().filter(line -> !line.text().isEmpty()).map(ServerLine::peerAddress).toList();
+        return servers.stream()
+                .filter(line -> !line.text().isEmpty())
+                .map(ServerLine::peerAddress)
+                .toList();
     }
 
     /** Returns the configured id of the ensemble, or an empty string if it is derived from the initial members. */

@@ -11,4 +11,5 @@ import org.jspecify.annotations.Nullable;
  * @param lastZxid the last zxid of its history
  * @param damage a sentence on why the data is unusable and what to do; null if the data is intact
  */
-public record QuarantinedData(String reason, long epoch, long lastZxid, @Nullable String damage) {}
+public record QuarantinedData(
+        String reason, long epoch, long lastZxid, @Nullable String damage) {}

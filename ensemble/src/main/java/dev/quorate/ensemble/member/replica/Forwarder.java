@@ -51,6 +51,7 @@ public final class Forwarder {
     private ArrayDeque<Unapplied> unsent = new ArrayDeque<>();
     /** Reconfigs that were accepted but have not finished, by the sequence number of the request. */
     private final Map<Long, OutcomeCallback> pendingChanges = new HashMap<>();
+
     private long lastSeq;
     private long unappliedBytes;
 
@@ -122,7 +123,7 @@ public final class Forwarder {
         while (!unsent.isEmpty() && hasCapacity.getAsBoolean()) {
             long firstSeq = unsent.getFirst().seq;
             List<Payload> payloads = new ArrayList<>();
-            for (long bytes = 0; !unsent.isEmpty() && bytes < CHUNK_BYTES;) {
+            for (long bytes = 0; !unsent.isEmpty() && bytes < CHUNK_BYTES; ) {
                 Payload payload = unsent.removeFirst().payload;
                 payloads.add(payload);
                 bytes += payload.size();

@@ -94,8 +94,8 @@ public final class Replica {
     public void endLoading(long lastZxid) {
         endSnapshot();
         if (tree.lastZxid() != lastZxid) {
-            throw new IllegalStateException("Loaded up to zxid " + Zxid.text(tree.lastZxid())
-                    + ", but the log ends at " + Zxid.text(lastZxid));
+            throw new IllegalStateException(
+                    "Loaded up to zxid " + Zxid.text(tree.lastZxid()) + ", but the log ends at " + Zxid.text(lastZxid));
         }
     }
 

@@ -45,8 +45,8 @@ public final class DiskRollbackDetector {
      * @param onRollback must stop the member and quarantine its data. It is called on the loop, possibly more than
      *     once, with the {@link DataLoss} sentence to store
      */
-    public DiskRollbackDetector(DiskWatermark start, WatermarkStore store, ReplicationState replication,
-            Consumer<String> onRollback) {
+    public DiskRollbackDetector(
+            DiskWatermark start, WatermarkStore store, ReplicationState replication, Consumer<String> onRollback) {
         this.start = start;
         this.store = store;
         this.replication = replication;

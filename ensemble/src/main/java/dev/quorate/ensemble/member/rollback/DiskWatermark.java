@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
 public record DiskWatermark(int id, long incarnation, long boot, long nonce, long zxid) {
     /** Returns the watermark of the state that a starting member has recovered. */
     public static DiskWatermark atStart(int id, Storage.DiskIdentity found, long nonce) {
-        return new DiskWatermark(id, found.incarnation(), found.boot(), nonce, found.recovered().lastZxid());
+        return new DiskWatermark(
+                id, found.incarnation(), found.boot(), nonce, found.recovered().lastZxid());
     }
 
     /** Whether both watermarks are of the same member and disk incarnation. */

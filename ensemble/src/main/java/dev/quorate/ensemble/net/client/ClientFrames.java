@@ -31,7 +31,8 @@ final class ClientFrames extends LengthFieldBasedFrameDecoder {
             return null;
         }
         if (startsWithWord(in)) {
-            var word = in.readCharSequence(LENGTH_BYTES, StandardCharsets.US_ASCII).toString();
+            var word =
+                    in.readCharSequence(LENGTH_BYTES, StandardCharsets.US_ASCII).toString();
             if (word.equals("stmk") && in.readableBytes() >= Long.BYTES) {
                 word += " " + in.readLong(); // the only word with an argument
             }

@@ -78,8 +78,11 @@ final class ClientHandler extends ChannelInboundHandlerAdapter {
         this.server = server;
         this.channel = channel;
         this.connection = new LoopConnection(this, server.outputBudget(), remoteAddress);
-        this.meter = new ConnectionMeter(server.traffic(), new ConnectionStats(
-                (InetSocketAddress) channel.remoteAddress(), server.limits().connections().handshakeTimeoutMs()));
+        this.meter = new ConnectionMeter(
+                server.traffic(),
+                new ConnectionStats(
+                        (InetSocketAddress) channel.remoteAddress(),
+                        server.limits().connections().handshakeTimeoutMs()));
     }
 
     /** Registers the new connection and starts the handshake timeout. */
@@ -91,13 +94,17 @@ final class ClientHandler extends ChannelInboundHandlerAdapter {
             meter.onClosed();
         });
         int timeoutMs = server.limits().connections().handshakeTimeoutMs();
-        channel.eventLoop().schedule(() -> {
-            if (phase == Phase.NEW && channel.isActive()) {
-                server.traffic().metrics().handshakeTimeouts.increment();
-                warn(Cause.HANDSHAKE_TIMEOUT, "it sent no connect request within " + timeoutMs + " ms");
-                channel.close();
-            }
-        }, timeoutMs, TimeUnit.MILLISECONDS);
+        channel.eventLoop()
+                .schedule(
+                        () -> {
+                            if (phase == Phase.NEW && channel.isActive()) {
+                                server.traffic().metrics().handshakeTimeouts.increment();
+                                warn(Cause.HANDSHAKE_TIMEOUT, "it sent no connect request within " + timeoutMs + " ms");
+                                channel.close();
+                            }
+                        },
+                        timeoutMs,
+                        TimeUnit.MILLISECONDS);
     }
 
     @Override
@@ -159,9 +166,7 @@ final class ClientHandler extends ChannelInboundHandlerAdapter {
 
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-        var reason = cause instanceof DecoderException && cause.getCause() != null
-                ? cause.getCause()
-                : cause;
+        var reason = cause instanceof DecoderException && cause.getCause() != null ? cause.getCause() : cause;
         switch (reason) {
             case TooLongFrameException tooLong -> onOversizedPacket();
             case WrongProtocolException wrong -> {
@@ -180,10 +185,14 @@ final class ClientHandler extends ChannelInboundHandlerAdapter {
     private void onOversizedPacket() {
         server.traffic().tooLarge.increment();
         if (knownToLoop) {
-            warn(Cause.REQUEST_SIZE, "a request exceeds " + server.limits().requests().maxPacketBytes() + " bytes");
+            warn(
+                    Cause.REQUEST_SIZE,
+                    "a request exceeds " + server.limits().requests().maxPacketBytes() + " bytes");
         } else {
-            warn(Cause.CONNECT_REQUEST_SIZE, "its connect request exceeds " + ClientFrames.MAX_CONNECT_BYTES
-                    + " bytes, so it is probably not a ZooKeeper client");
+            warn(
+                    Cause.CONNECT_REQUEST_SIZE,
+                    "its connect request exceeds " + ClientFrames.MAX_CONNECT_BYTES
+                            + " bytes, so it is probably not a ZooKeeper client");
         }
     }
 
@@ -234,7 +243,8 @@ final class ClientHandler extends ChannelInboundHandlerAdapter {
     void onReadsDelayed(boolean sharedLimit) {
         var limits = server.limits().connections();
         if (sharedLimit) {
-            warn(Cause.GLOBAL_UNREAD_BYTES,
+            warn(
+                    Cause.GLOBAL_UNREAD_BYTES,
                     "the unread output of all clients exceeds " + limits.maxTotalUnreadBytes() + " bytes");
         } else {
             warn(Cause.CONNECTION_UNREAD_BYTES, "its unread output exceeds " + limits.maxUnreadBytes() + " bytes");
@@ -248,8 +258,14 @@ final class ClientHandler extends ChannelInboundHandlerAdapter {
         withReadOnly = request.hasReadOnly();
         connection.setAcceptsReadOnly(request.readOnly());
         knownToLoop = true;
-        server.loop().execute(() -> server.clients().onConnect(connection, request.lastZxidSeen(), request.timeoutMs(),
-                request.sessionId(), request.password().toArray()));
+        server.loop()
+                .execute(() -> server.clients()
+                        .onConnect(
+                                connection,
+                                request.lastZxidSeen(),
+                                request.timeoutMs(),
+                                request.sessionId(),
+                                request.password().toArray()));
     }
 
     private void addRequest(ByteBuf packet) throws MalformedPacketException {
@@ -290,8 +306,10 @@ final class ClientHandler extends ChannelInboundHandlerAdapter {
         outgoing.addAll(output.items());
         drain();
         if (outgoing.size() > server.limits().connections().maxQueued()) {
-            evict(Cause.QUEUED_OUTPUT, outgoing.size() + " replies and events are queued for it, more than "
-                    + server.limits().connections().maxQueued());
+            evict(
+                    Cause.QUEUED_OUTPUT,
+                    outgoing.size() + " replies and events are queued for it, more than "
+                            + server.limits().connections().maxQueued());
         }
         updateAutoRead();
     }
@@ -346,8 +364,14 @@ final class ClientHandler extends ChannelInboundHandlerAdapter {
         int start = out.writerIndex();
         switch (item) {
             case Outgoing.Connected connected -> {
-                ClientCodec.encodeConnect(new ConnectResponse(connected.timeoutMs(), connected.sessionId(),
-                        new Bytes(connected.password()), withReadOnly, connected.readOnly()), out);
+                ClientCodec.encodeConnect(
+                        new ConnectResponse(
+                                connected.timeoutMs(),
+                                connected.sessionId(),
+                                new Bytes(connected.password()),
+                                withReadOnly,
+                                connected.readOnly()),
+                        out);
                 if (connected.timeoutMs() > 0) {
                     phase = Phase.CONNECTED;
                     sessionId = connected.sessionId();
@@ -396,12 +420,14 @@ final class ClientHandler extends ChannelInboundHandlerAdapter {
         var limits = server.limits().requests();
         if (server.admission().isAtByteLimit()) {
             if (reportedThrottling.add(Cause.GLOBAL_OUTSTANDING_BYTES)) {
-                warn(Cause.GLOBAL_OUTSTANDING_BYTES,
+                warn(
+                        Cause.GLOBAL_OUTSTANDING_BYTES,
                         "the outstanding requests of all clients have reached " + limits.totalBytes() + " bytes");
             }
         } else if (reportedThrottling.add(Cause.GLOBAL_OUTSTANDING)) {
-            warn(Cause.GLOBAL_OUTSTANDING, "all clients together have reached " + limits.total()
-                    + " outstanding requests");
+            warn(
+                    Cause.GLOBAL_OUTSTANDING,
+                    "all clients together have reached " + limits.total() + " outstanding requests");
         }
     }
 
@@ -411,12 +437,16 @@ final class ClientHandler extends ChannelInboundHandlerAdapter {
      */
     private void monitorAdmission() {
         int waitCount = admissionWaitCount;
-        channel.eventLoop().schedule(() -> {
-            if (awaitingAdmission && admissionWaitCount == waitCount && channel.isActive()) {
-                server.outputBudget().evictBusiest();
-                monitorAdmission();
-            }
-        }, MAX_BLOCKED_MS, TimeUnit.MILLISECONDS);
+        channel.eventLoop()
+                .schedule(
+                        () -> {
+                            if (awaitingAdmission && admissionWaitCount == waitCount && channel.isActive()) {
+                                server.outputBudget().evictBusiest();
+                                monitorAdmission();
+                            }
+                        },
+                        MAX_BLOCKED_MS,
+                        TimeUnit.MILLISECONDS);
     }
 
     /** Any thread may call this. The value may be stale. */
@@ -437,24 +467,32 @@ final class ClientHandler extends ChannelInboundHandlerAdapter {
         int limitMs = server.limits().connections().slowTimeoutMs();
         int checkMs = Math.min(PROGRESS_CHECK_MS, limitMs);
         long acceptedBefore = acceptedBytes();
-        channel.eventLoop().schedule(() -> {
-            monitoringProgress = false;
-            boolean progressed = acceptedBytes() != acceptedBefore;
-            stalledMs = progressed ? 0 : stalledMs + checkMs;
-            if (progressed && phase == Phase.CONNECTED) {
-                server.loop().execute(() -> server.clients().onReadProgress(connection));
-            }
-            if (!channel.isActive() || channel.isWritable()) {
-                stalledMs = 0;
-            } else if (stalledMs >= limitMs) {
-                evict(Cause.SLOW_READER, "it has read nothing for " + stalledMs + " ms");
-            } else if (!progressed && outstanding > 0 && server.admission().isFullFor(0)) {
-                evict(Cause.BLOCKS_OTHER_CLIENTS,
-                        "it has read nothing for " + stalledMs + " ms, and outstanding requests block all clients");
-            } else {
-                monitorProgress();
-            }
-        }, checkMs, TimeUnit.MILLISECONDS);
+        channel.eventLoop()
+                .schedule(
+                        () -> {
+                            monitoringProgress = false;
+                            boolean progressed = acceptedBytes() != acceptedBefore;
+                            stalledMs = progressed ? 0 : stalledMs + checkMs;
+                            if (progressed && phase == Phase.CONNECTED) {
+                                server.loop().execute(() -> server.clients().onReadProgress(connection));
+                            }
+                            if (!channel.isActive() || channel.isWritable()) {
+                                stalledMs = 0;
+                            } else if (stalledMs >= limitMs) {
+                                evict(Cause.SLOW_READER, "it has read nothing for " + stalledMs + " ms");
+                            } else if (!progressed
+                                    && outstanding > 0
+                                    && server.admission().isFullFor(0)) {
+                                evict(
+                                        Cause.BLOCKS_OTHER_CLIENTS,
+                                        "it has read nothing for " + stalledMs
+                                                + " ms, and outstanding requests block all clients");
+                            } else {
+                                monitorProgress();
+                            }
+                        },
+                        checkMs,
+                        TimeUnit.MILLISECONDS);
     }
 
     /** Returns the total number of bytes that the socket has accepted. */

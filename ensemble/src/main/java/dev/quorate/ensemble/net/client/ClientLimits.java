@@ -16,8 +16,14 @@ public record ClientLimits(Connections connections, Requests requests) {
      * @param maxTotalUnreadBytes the size of all clients' unread output above which every client with unread output has
      *     its reads delayed; above twice this size, the client with the most is disconnected
      */
-    public record Connections(int perAddress, int total, int handshakeTimeoutMs, int slowTimeoutMs, int maxQueued,
-            long maxUnreadBytes, long maxTotalUnreadBytes) {}
+    public record Connections(
+            int perAddress,
+            int total,
+            int handshakeTimeoutMs,
+            int slowTimeoutMs,
+            int maxQueued,
+            long maxUnreadBytes,
+            long maxTotalUnreadBytes) {}
 
     /**
      * Limits on requests. A connection at its own limit is not read. At a shared limit, no connection with outstanding

@@ -53,8 +53,15 @@ final class ClientPortLog {
      * @param reason must contain no unescaped text from the client
      */
     void warn(Cause cause, String address, long sessionId, String reason) {
-        warnings.warn(System.nanoTime() / 1_000_000, cause, "{} client {}{}: {} ({})", cause.action, address,
-                sessionId == 0 ? "" : " (session 0x" + Long.toHexString(sessionId) + ")", reason, cause.setting);
+        warnings.warn(
+                System.nanoTime() / 1_000_000,
+                cause,
+                "{} client {}{}: {} ({})",
+                cause.action,
+                address,
+                sessionId == 0 ? "" : " (session 0x" + Long.toHexString(sessionId) + ")",
+                reason,
+                cause.setting);
     }
 
     void onConnectionLost(String address, Exception cause) {

@@ -53,17 +53,37 @@ public final class ClientServer implements AutoCloseable {
      * @param clients receives client events on the loop
      * @param requestLatencyNs receives the latency of each request
      */
-    public ClientServer(Network network, ClientLimits limits, Executor loop, ClientListener clients, FourLetterWordHandler words,
-            Histogram requestLatencyNs, ClientMetrics metrics) {
-        this(network, limits, loop, clients, words, requestLatencyNs, metrics,
+    public ClientServer(
+            Network network,
+            ClientLimits limits,
+            Executor loop,
+            ClientListener clients,
+            FourLetterWordHandler words,
+            Histogram requestLatencyNs,
+            ClientMetrics metrics) {
+        this(
+                network,
+                limits,
+                loop,
+                clients,
+                words,
+                requestLatencyNs,
+                metrics,
                 LoggerFactory.getLogger(ClientServer.class));
     }
 
-    ClientServer(Network network, ClientLimits limits, Executor loop, ClientListener clients, FourLetterWordHandler words,
-            Histogram requestLatencyNs, ClientMetrics metrics, Logger log) {
+    ClientServer(
+            Network network,
+            ClientLimits limits,
+            Executor loop,
+            ClientListener clients,
+            FourLetterWordHandler words,
+            Histogram requestLatencyNs,
+            ClientMetrics metrics,
+            Logger log) {
         this.traffic = new ClientPortCounters(requestLatencyNs, metrics);
-        this.wordAnswers = new WordAnswers(limits.connections().maxTotalUnreadBytes(),
-                limits.connections().slowTimeoutMs());
+        this.wordAnswers = new WordAnswers(
+                limits.connections().maxTotalUnreadBytes(), limits.connections().slowTimeoutMs());
         this.log = new ClientPortLog(log);
         this.limits = limits;
         this.connectionsPerAddress = limits.connections().perAddress();
@@ -72,12 +92,17 @@ public final class ClientServer implements AutoCloseable {
         this.words = words;
         this.admission = new RequestAdmission(limits.requests());
         this.outputBudget = new OutboundBufferBudget(limits.connections().maxTotalUnreadBytes());
-        this.port = new ListeningPort("clients",
-                new ServerBootstrap().group(network.clients()).channel(network.serverChannel())
-                        .option(ChannelOption.SO_BACKLOG, BACKLOG).childOption(ChannelOption.TCP_NODELAY, true)
+        this.port = new ListeningPort(
+                "clients",
+                new ServerBootstrap()
+                        .group(network.clients())
+                        .channel(network.serverChannel())
+                        .option(ChannelOption.SO_BACKLOG, BACKLOG)
+                        .childOption(ChannelOption.TCP_NODELAY, true)
                         .childOption(ChannelOption.SO_KEEPALIVE, true)
                         .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, WATER_MARKS)
-                        .childOption(ChannelOption.ALLOW_HALF_CLOSURE, true).childHandler(new Acceptor()),
+                        .childOption(ChannelOption.ALLOW_HALF_CLOSURE, true)
+                        .childHandler(new Acceptor()),
                 loop);
     }
 
@@ -179,14 +204,20 @@ public final class ClientServer implements AutoCloseable {
             var connections = limits.connections();
             if (traffic.connections.incrementAndGet() > connections.total() && connections.total() > 0) {
                 traffic.connections.decrementAndGet();
-                log.warn(Cause.TOTAL_CONNECTIONS, withoutZone(from), 0,
+                log.warn(
+                        Cause.TOTAL_CONNECTIONS,
+                        withoutZone(from),
+                        0,
                         "the limit of " + connections.total() + " connections is reached");
                 return false;
             }
             int limit = connectionsPerAddress;
             if (perAddress.merge(from, 1, Integer::sum) > limit && limit > 0) {
                 release(from);
-                log.warn(Cause.CONNECTIONS_PER_ADDRESS, withoutZone(from), 0,
+                log.warn(
+                        Cause.CONNECTIONS_PER_ADDRESS,
+                        withoutZone(from),
+                        0,
                         "the limit of " + limit + " connections from one address is reached");
                 return false;
             }

@@ -17,6 +17,7 @@ final class ConnectionMeter {
     private final RequestStartTimes startTimes = new RequestStartTimes();
     /** The unanswered requests in order. Pings are only counted, because their replies overtake the others. */
     private final ArrayDeque<Operation> unanswered = new ArrayDeque<>(4);
+
     private int unansweredPings;
     private boolean hasSession;
 

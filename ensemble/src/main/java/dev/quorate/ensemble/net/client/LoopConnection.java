@@ -22,10 +22,12 @@ final class LoopConnection implements ClientConnection {
     private int credit;
     /** Delayed reads are reported once per connection. */
     private boolean delayReported;
+
     private final OutboundBufferBudget budget;
     private final AtomicLong unreadBytes = new AtomicLong();
     /** Whether the loop waits to be notified that the output has drained. */
     private volatile boolean drainAwaited;
+
     private volatile boolean evicted;
     private volatile boolean closed;
     private volatile boolean acceptsReadOnly;

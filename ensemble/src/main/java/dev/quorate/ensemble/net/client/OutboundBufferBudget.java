@@ -44,14 +44,17 @@ final class OutboundBufferBudget {
     /** Adjusts the total by a positive or negative number of bytes. */
     void add(long deltaBytes) {
         if (bytes.addAndGet(deltaBytes) > 2 * maxBytes && evicting.compareAndSet(false, true)) {
-            connections.stream().max(Comparator.comparingLong(LoopConnection::unreadBytes))
+            connections.stream()
+                    .max(Comparator.comparingLong(LoopConnection::unreadBytes))
                     .ifPresentOrElse(this::evict, () -> evicting.set(false));
         }
     }
 
     private void evict(LoopConnection largest) {
-        largest.evict(Cause.MOST_UNREAD_BYTES, "it has " + largest.unreadBytes() + " of the " + bytes
-                + " unread bytes of all clients, which exceed twice the limit of " + maxBytes);
+        largest.evict(
+                Cause.MOST_UNREAD_BYTES,
+                "it has " + largest.unreadBytes() + " of the " + bytes
+                        + " unread bytes of all clients, which exceed twice the limit of " + maxBytes);
         if (!connections.contains(largest)) {
             evicting.set(false); // it has closed already, possibly before it was marked as evicted
         }
@@ -64,9 +67,12 @@ final class OutboundBufferBudget {
         if (nowNs - lastNs < EVICTION_INTERVAL_NS || !lastEvictionNs.compareAndSet(lastNs, nowNs)) {
             return;
         }
-        connections.stream().max(Comparator.comparingInt(LoopConnection::outstanding)).ifPresent(busiest -> busiest
-                .evict(Cause.BLOCKS_OTHER_CLIENTS,
-                        "its " + busiest.outstanding() + " outstanding requests are the most, and all clients are blocked"));
+        connections.stream()
+                .max(Comparator.comparingInt(LoopConnection::outstanding))
+                .ifPresent(busiest -> busiest.evict(
+                        Cause.BLOCKS_OTHER_CLIENTS,
+                        "its " + busiest.outstanding()
+                                + " outstanding requests are the most, and all clients are blocked"));
     }
 
     boolean isExceeded() {

@@ -11,8 +11,9 @@ import java.util.concurrent.atomic.AtomicLong;
 final class WordAnswers {
     /** Shorter answers are always sent, so that probes and monitors work while long answers are unread. */
     private static final int SHORT_BYTES = 16 << 10;
-    private static final byte[] REFUSAL = "The answer is not sent because other clients have not read theirs yet.\n"
-            .getBytes(StandardCharsets.UTF_8);
+
+    private static final byte[] REFUSAL =
+            "The answer is not sent because other clients have not read theirs yet.\n".getBytes(StandardCharsets.UTF_8);
 
     private final long maxUnreadBytes;
     private final int timeoutMs;

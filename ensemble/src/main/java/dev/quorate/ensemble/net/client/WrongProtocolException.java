@@ -11,6 +11,7 @@ final class WrongProtocolException extends Exception {
 
     /** The content type of a handshake record, followed by the major version of every TLS release. */
     private static final int TLS_HANDSHAKE = 0x1603;
+
     private static final Set<String> HTTP_STARTS =
             Set.of("GET ", "HEAD", "POST", "PUT ", "DELE", "OPTI", "PATC", "CONN", "TRAC", "PRI ");
     /** Versions 1 and 2 of the header that a load balancer puts before the client's bytes. */

@@ -119,11 +119,17 @@ public final class HttpServer implements AutoCloseable {
      * @throws IOException if the address is in use or is not local
      */
     public InetSocketAddress listen(InetSocketAddress address) throws IOException {
-        var bound = new ServerBootstrap().group(network.clients()).channel(network.serverChannel())
-                .option(ChannelOption.SO_REUSEADDR, true).childHandler(new Initializer()).bind(address)
+        var bound = new ServerBootstrap()
+                .group(network.clients())
+                .channel(network.serverChannel())
+                .option(ChannelOption.SO_REUSEADDR, true)
+                .childHandler(new Initializer())
+                .bind(address)
                 .awaitUninterruptibly();
         if (!bound.isSuccess()) {
-            throw new IOException("Cannot listen for HTTP on " + address + ": " + bound.cause().getMessage(),
+            throw new IOException(
+                    "Cannot listen for HTTP on " + address + ": "
+                            + bound.cause().getMessage(),
                     bound.cause());
         }
         listening = bound.channel();
@@ -138,7 +144,11 @@ public final class HttpServer implements AutoCloseable {
     }
 
     private void warn(Limit limit, Object client) {
-        warnings.warn(System.nanoTime() / 1_000_000, limit, "Refused admin client {}: {} (fixed limit)", client,
+        warnings.warn(
+                System.nanoTime() / 1_000_000,
+                limit,
+                "Refused admin client {}: {} (fixed limit)",
+                client,
                 limit.reason);
     }
 
@@ -172,11 +182,17 @@ public final class HttpServer implements AutoCloseable {
             if (evicted != null) {
                 warn(Limit.CONNECTIONS, evicted);
             }
-            var limits = new HttpDecoderConfig().setMaxInitialLineLength(MAX_LINE_BYTES)
+            var limits = new HttpDecoderConfig()
+                    .setMaxInitialLineLength(MAX_LINE_BYTES)
                     .setMaxHeaderSize(MAX_HEADER_BYTES);
-            channel.pipeline().addLast(new ReadTimeoutHandler(IDLE_MS, TimeUnit.MILLISECONDS),
-                    new HttpServerCodec(limits), new HttpServerKeepAliveHandler(),
-                    new BodyAggregator(), new FlowControlHandler(), new RequestHandler());
+            channel.pipeline()
+                    .addLast(
+                            new ReadTimeoutHandler(IDLE_MS, TimeUnit.MILLISECONDS),
+                            new HttpServerCodec(limits),
+                            new HttpServerKeepAliveHandler(),
+                            new BodyAggregator(),
+                            new FlowControlHandler(),
+                            new RequestHandler());
         }
     }
 
@@ -230,16 +246,20 @@ public final class HttpServer implements AutoCloseable {
 
         private ChannelFuture write(ChannelHandlerContext context, Answer answer, boolean head) {
             byte[] body = answer.body().getBytes(StandardCharsets.UTF_8);
-            var response = new DefaultFullHttpResponse(HttpVersion.HTTP_1_1,
+            var response = new DefaultFullHttpResponse(
+                    HttpVersion.HTTP_1_1,
                     HttpResponseStatus.valueOf(answer.status()),
                     head ? Unpooled.EMPTY_BUFFER : Unpooled.wrappedBuffer(body));
-            response.headers().set(HttpHeaderNames.CONTENT_TYPE, answer.contentType())
-                    .set(HttpHeaderNames.CONTENT_LENGTH, body.length).set(HttpHeaderNames.CACHE_CONTROL, "no-store");
+            response.headers()
+                    .set(HttpHeaderNames.CONTENT_TYPE, answer.contentType())
+                    .set(HttpHeaderNames.CONTENT_LENGTH, body.length)
+                    .set(HttpHeaderNames.CACHE_CONTROL, "no-store");
             if (answer.status() == 405) {
                 response.headers().set(HttpHeaderNames.ALLOW, "GET, HEAD, POST");
             }
-            return context.writeAndFlush(response).addListener(
-                    written -> context.executor().execute(() -> context.channel().config().setAutoRead(true)));
+            return context.writeAndFlush(response)
+                    .addListener(written -> context.executor()
+                            .execute(() -> context.channel().config().setAutoRead(true)));
         }
     }
 }

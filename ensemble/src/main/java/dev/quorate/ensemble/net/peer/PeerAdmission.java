@@ -89,11 +89,14 @@ final class PeerAdmission {
             return "both sides have member id " + MemberIds.number(local.id()) + ". Member ids must be unique";
         }
         if (dialedId != PeerConnection.ACCEPTED && peer.id() != dialedId) {
-            return "the address of server." + MemberIds.number(dialedId) + " leads to member " + MemberIds.number(peer.id());
+            return "the address of server." + MemberIds.number(dialedId) + " leads to member "
+                    + MemberIds.number(peer.id());
         }
-        if (!peer.clusterId().isEmpty() && !local.clusterId().isEmpty()
+        if (!peer.clusterId().isEmpty()
+                && !local.clusterId().isEmpty()
                 && !peer.clusterId().equals(local.clusterId())) {
-            return "member " + MemberIds.number(peer.id()) + " belongs to ensemble " + LogText.quote(peer.clusterId()) + ", but member "
+            return "member " + MemberIds.number(peer.id()) + " belongs to ensemble " + LogText.quote(peer.clusterId())
+                    + ", but member "
                     + MemberIds.number(local.id()) + " belongs to " + LogText.quote(local.clusterId())
                     + ". Correct the server lines of the misplaced member, or start it with the data of its own ensemble";
         }
@@ -108,7 +111,10 @@ final class PeerAdmission {
     void onAccepted(Channel channel) {
         var evicted = unauthenticated.add(channel);
         if (evicted != null) {
-            onRefused(Refusal.TOO_MANY_UNAUTHENTICATED, PeerConnection.ACCEPTED, evicted,
+            onRefused(
+                    Refusal.TOO_MANY_UNAUTHENTICATED,
+                    PeerConnection.ACCEPTED,
+                    evicted,
                     "more than " + MAX_UNAUTHENTICATED_CONNECTIONS
                             + " connections are unauthenticated (fixed limit), and this is the oldest");
         }
@@ -126,14 +132,22 @@ final class PeerAdmission {
             counters.authFailures.increment();
         }
         counters.refused.increment();
-        warnings.warn(System.nanoTime() / 1_000_000, new LogKey(cause, dialedId),
-                "Closed the peer connection with {}: {}", peer, reason);
+        warnings.warn(
+                System.nanoTime() / 1_000_000,
+                new LogKey(cause, dialedId),
+                "Closed the peer connection with {}: {}",
+                peer,
+                reason);
     }
 
     /** Logs that a dialed member refused this one. */
     void onRefusedByPeer(int dialedId, String reason) {
-        warnings.warn(System.nanoTime() / 1_000_000, new LogKey(Refusal.REFUSED_BY_PEER, dialedId),
-                "Member {} refused the connection. It reports: {}", MemberIds.number(dialedId), reason);
+        warnings.warn(
+                System.nanoTime() / 1_000_000,
+                new LogKey(Refusal.REFUSED_BY_PEER, dialedId),
+                "Member {} refused the connection. It reports: {}",
+                MemberIds.number(dialedId),
+                reason);
     }
 
     private LocalInfo local() {

@@ -47,7 +47,8 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
 
     private static final int CHUNK_BYTES = 256 << 10;
     private static final int MIN_HANDSHAKE_TIMEOUT_MS = 2000;
-    private static final long MAX_UNPROCESSED_BYTES = Math.min(16 << 20, Runtime.getRuntime().maxMemory() / 32);
+    private static final long MAX_UNPROCESSED_BYTES =
+            Math.min(16 << 20, Runtime.getRuntime().maxMemory() / 32);
 
     /** Receives the events of connections. Methods run on the loop unless their comment names another thread. */
     interface Listener {
@@ -101,6 +102,7 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
     private final Listener listener;
     /** Bytes that were passed to the loop and that it has not processed yet. */
     private final AtomicLong unprocessedBytes = new AtomicLong();
+
     private volatile boolean paused;
     private final byte[] ownHelloBytes;
     private byte[] peerHelloBytes = {};
@@ -116,8 +118,14 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
     private boolean linked;
 
     /** @param dialedId the id of the dialed member, or {@link #ACCEPTED} */
-    PeerConnection(Channel channel, PeerFrames frames, int dialedId, int timeoutMs, PeerAdmission admission,
-            Executor loop, Listener listener) {
+    PeerConnection(
+            Channel channel,
+            PeerFrames frames,
+            int dialedId,
+            int timeoutMs,
+            PeerAdmission admission,
+            Executor loop,
+            Listener listener) {
         this.channel = channel;
         this.frames = frames;
         this.dialedId = dialedId;
@@ -170,11 +178,15 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
     @Override
     public void channelActive(ChannelHandlerContext context) {
         send(PeerFrames.Kind.HELLO, ownHelloBytes);
-        channel.eventLoop().schedule(() -> {
-            if (phase != Phase.OPEN && channel.isActive()) {
-                close("the handshake timed out");
-            }
-        }, Math.max(MIN_HANDSHAKE_TIMEOUT_MS, timeoutMs), TimeUnit.MILLISECONDS);
+        channel.eventLoop()
+                .schedule(
+                        () -> {
+                            if (phase != Phase.OPEN && channel.isActive()) {
+                                close("the handshake timed out");
+                            }
+                        },
+                        Math.max(MIN_HANDSHAKE_TIMEOUT_MS, timeoutMs),
+                        TimeUnit.MILLISECONDS);
     }
 
     @Override
@@ -271,7 +283,9 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
     }
 
     private void resumeReadingIfCaughtUp() {
-        if (!paused && unprocessedBytes.get() < MAX_UNPROCESSED_BYTES / 2 && !channel.config().isAutoRead()) {
+        if (!paused
+                && unprocessedBytes.get() < MAX_UNPROCESSED_BYTES / 2
+                && !channel.config().isAutoRead()) {
             channel.config().setAutoRead(true);
         }
     }
@@ -287,9 +301,9 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
      */
     Optional<InetAddress> reachableAddress() {
         return channel.remoteAddress() instanceof InetSocketAddress remote
-                && (dialedId != ACCEPTED || !remote.getAddress().isLoopbackAddress())
-                        ? Optional.of(remote.getAddress())
-                        : Optional.empty();
+                        && (dialedId != ACCEPTED || !remote.getAddress().isLoopbackAddress())
+                ? Optional.of(remote.getAddress())
+                : Optional.empty();
     }
 
     /** Sends an encoded {@link PeerDirectory}. Runs on the loop. */
@@ -324,7 +338,9 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
                 loop.execute(() -> listener.onDirectory(this, directory));
             }
             case DURABLE_ZXID -> {
-                require(phase == Phase.OPEN && body.readableBytes() == Long.BYTES, "Unexpected or malformed durable zxid");
+                require(
+                        phase == Phase.OPEN && body.readableBytes() == Long.BYTES,
+                        "Unexpected or malformed durable zxid");
                 long zxid = body.readLong();
                 loop.execute(() -> listener.onDurableZxid(this, zxid));
             }
@@ -335,8 +351,10 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
                 }
             }
             // The peer is in phase OPEN, and may send keepalives, before its loop sends ADOPT.
-            case KEEPALIVE -> require(phase == Phase.OPEN || phase == Phase.AWAITING_ADOPTION,
-                    "KEEPALIVE before the handshake completed");
+            case KEEPALIVE ->
+                require(
+                        phase == Phase.OPEN || phase == Phase.AWAITING_ADOPTION,
+                        "KEEPALIVE before the handshake completed");
         }
     }
 
@@ -358,24 +376,34 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
     /** The proof covers any rollback evidence, which costs the peer its vote. Both sides may have evidence. */
     private void sendProof(byte[] sentEvidence) {
         var proof = admission.proof();
-        byte[] own = proof == null ? new byte[PeerProof.BYTES] : proof.compute(dialedId != ACCEPTED, sentEvidence, ownHelloBytes, peerHelloBytes);
-        send(PeerFrames.Kind.PROOF, ByteBufUtil.getBytes(Unpooled.buffer().writeBytes(own).writeBytes(sentEvidence)));
+        byte[] own = proof == null
+                ? new byte[PeerProof.BYTES]
+                : proof.compute(dialedId != ACCEPTED, sentEvidence, ownHelloBytes, peerHelloBytes);
+        send(
+                PeerFrames.Kind.PROOF,
+                ByteBufUtil.getBytes(Unpooled.buffer().writeBytes(own).writeBytes(sentEvidence)));
     }
 
     private void onProof(ByteBuf body) {
-        require(phase == Phase.AWAITING_PROOF && body.readableBytes() >= PeerProof.BYTES, "Unexpected or malformed PROOF");
+        require(
+                phase == Phase.AWAITING_PROOF && body.readableBytes() >= PeerProof.BYTES,
+                "Unexpected or malformed PROOF");
         byte[] given = ByteBufUtil.getBytes(body.readSlice(PeerProof.BYTES));
         byte[] sentEvidence = ByteBufUtil.getBytes(body);
         var proof = admission.proof();
-        if (proof != null && !PeerProof.matches(proof.compute(dialedId == ACCEPTED, sentEvidence, peerHelloBytes, ownHelloBytes), given)) {
+        if (proof != null
+                && !PeerProof.matches(
+                        proof.compute(dialedId == ACCEPTED, sentEvidence, peerHelloBytes, ownHelloBytes), given)) {
             refuse(Refusal.WRONG_KEY, "the peer keys differ. Give all members the same quorate.peerKeyFile");
         } else if (sentEvidence.length > 0) {
             var against = text(body);
             loop.execute(() -> admission.rollbackDetector().onEvidence(peer().id(), against));
             refuse(Refusal.LOCAL_DISK_ROLLBACK, "it knows a later state of this member's data: " + against);
         } else if (evidence != null) {
-            refuse(Refusal.PEER_DISK_ROLLBACK,
-                    "the data of member " + MemberIds.number(peer().id()) + " was rolled back, so it must not vote: " + evidence);
+            refuse(
+                    Refusal.PEER_DISK_ROLLBACK,
+                    "the data of member " + MemberIds.number(peer().id()) + " was rolled back, so it must not vote: "
+                            + evidence);
         } else {
             open();
         }
@@ -393,7 +421,9 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
     }
 
     private void onAdopt(ByteBuf body) {
-        require(phase == Phase.AWAITING_ADOPTION && body.readableBytes() == Long.BYTES, "Unexpected or malformed ADOPT");
+        require(
+                phase == Phase.AWAITING_ADOPTION && body.readableBytes() == Long.BYTES,
+                "Unexpected or malformed ADOPT");
         phase = Phase.OPEN;
         long order = body.readLong();
         loop.execute(() -> listener.onAdopted(this, order));
@@ -462,8 +492,13 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
         phase = Phase.CLOSED;
         var hello = peerHello;
         var address = String.valueOf(channel.remoteAddress());
-        admission.onRefused(cause, dialedId,
-                hello == null ? address : "member " + MemberIds.number(hello.member().id()) + " at " + address, reason);
+        admission.onRefused(
+                cause,
+                dialedId,
+                hello == null
+                        ? address
+                        : "member " + MemberIds.number(hello.member().id()) + " at " + address,
+                reason);
         send(PeerFrames.Kind.REFUSAL, reason.getBytes(UTF_8));
         close(reason);
     }

@@ -37,16 +37,22 @@ final class PeerConnector implements PeerDialer.Connector {
     private final IntPredicate isLinked;
     private final RateLimitedLog warnings;
     /** One thread per lookup, so that a slow DNS server delays neither a channel nor the lookup of another peer. */
-    private final ExecutorService resolver =
-            Executors.newCachedThreadPool(Thread.ofPlatform().daemon().name("resolver-", 1).factory());
+    private final ExecutorService resolver = Executors.newCachedThreadPool(
+            Thread.ofPlatform().daemon().name("resolver-", 1).factory());
+
     private volatile boolean closed;
 
     /**
      * @param handlers creates the handler for a connection to the given member id
      * @param isLinked whether a link to the given member is up; called on the loop
      */
-    PeerConnector(Network network, Executor loop, int timeoutMs, IntFunction<ChannelHandler> handlers,
-            IntPredicate isLinked, Logger log) {
+    PeerConnector(
+            Network network,
+            Executor loop,
+            int timeoutMs,
+            IntFunction<ChannelHandler> handlers,
+            IntPredicate isLinked,
+            Logger log) {
         this.network = network;
         this.loop = loop;
         this.timeoutMs = timeoutMs;
@@ -86,21 +92,31 @@ final class PeerConnector implements PeerDialer.Connector {
         if (closed || isLinked.test(peer.id())) {
             return;
         }
-        new Bootstrap().group(network.peers()).channel(network.clientChannel())
-                .option(ChannelOption.TCP_NODELAY, true).option(ChannelOption.SO_KEEPALIVE, true)
-                .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, timeoutMs).handler(handlers.apply(peer.id()))
-                .connect(address).addListener(done -> {
+        new Bootstrap()
+                .group(network.peers())
+                .channel(network.clientChannel())
+                .option(ChannelOption.TCP_NODELAY, true)
+                .option(ChannelOption.SO_KEEPALIVE, true)
+                .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, timeoutMs)
+                .handler(handlers.apply(peer.id()))
+                .connect(address)
+                .addListener(done -> {
                     if (!done.isSuccess()) {
-                        loop.execute(() -> fail(peer, true, String.valueOf(done.cause().getMessage()), onFailure));
+                        loop.execute(() ->
+                                fail(peer, true, String.valueOf(done.cause().getMessage()), onFailure));
                     }
                 });
     }
 
     private void fail(PeerAddress peer, boolean resolved, String reason, Runnable onFailure) {
         if (!closed && !isLinked.test(peer.id())) {
-            warnings.warn(System.nanoTime() / 1_000_000, new LogKey(peer.id(), resolved),
-                    "Cannot connect to member {} at {}: {}", MemberIds.number(peer.id()),
-                    LogText.quote(peer.host() + ":" + peer.port()), reason);
+            warnings.warn(
+                    System.nanoTime() / 1_000_000,
+                    new LogKey(peer.id(), resolved),
+                    "Cannot connect to member {} at {}: {}",
+                    MemberIds.number(peer.id()),
+                    LogText.quote(peer.host() + ":" + peer.port()),
+                    reason);
         }
         onFailure.run();
     }

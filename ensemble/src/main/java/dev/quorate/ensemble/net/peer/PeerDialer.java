@@ -31,6 +31,7 @@ final class PeerDialer {
     private final int redialDelayMs;
     /** The first address is dialed next. An address that fails moves to the back. */
     private final List<PeerAddress> addresses;
+
     private int backoffMs = MIN_BACKOFF_MS;
     private boolean dialing;
     private boolean up;

@@ -104,7 +104,8 @@ final class PeerDialers {
             var address = links.get(peer);
             // An address shared by several members is a gateway, which could route to any of them.
             if (address != null && Collections.frequency(links.values(), address) == 1) {
-                addresses.add(new PeerAddress(peer, address.getHostAddress(), known.getFirst().port()));
+                addresses.add(new PeerAddress(
+                        peer, address.getHostAddress(), known.getFirst().port()));
             }
         }
         addresses.addAll(known);

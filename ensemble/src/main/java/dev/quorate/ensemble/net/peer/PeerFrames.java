@@ -57,7 +57,8 @@ final class PeerFrames extends LengthFieldBasedFrameDecoder {
 
     @Override
     protected @Nullable Object decode(ChannelHandlerContext context, ByteBuf in) throws Exception {
-        if (!authenticated && in.readableBytes() >= LENGTH_BYTES
+        if (!authenticated
+                && in.readableBytes() >= LENGTH_BYTES
                 && in.getUnsignedInt(in.readerIndex()) > MAX_HANDSHAKE_BYTES) {
             throw new TooLongFrameException("Frame exceeds the handshake limit of " + MAX_HANDSHAKE_BYTES + " bytes");
         }

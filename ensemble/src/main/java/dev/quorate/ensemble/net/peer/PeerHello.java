@@ -1,7 +1,7 @@
 package dev.quorate.ensemble.net.peer;
 
-import dev.quorate.ensemble.member.rollback.DiskWatermark;
 import dev.quorate.ensemble.member.port.Transport.LocalInfo;
+import dev.quorate.ensemble.member.rollback.DiskWatermark;
 import dev.quorate.ensemble.zab.PeerInfo;
 import io.netty.buffer.ByteBuf;
 import io.netty.handler.codec.CorruptedFrameException;

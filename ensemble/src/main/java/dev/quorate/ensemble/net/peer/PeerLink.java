@@ -20,6 +20,7 @@ final class PeerLink implements PeerConnection.WriteObserver {
     private final PeerConnection connection;
     /** The sequence number that the member with the larger id gave this link. A later link has a larger one. */
     private final long order;
+
     private final long upSinceNs = System.nanoTime();
 
     private final AtomicLong queuedBytes = new AtomicLong();

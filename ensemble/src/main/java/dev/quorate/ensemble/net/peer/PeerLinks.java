@@ -36,13 +36,19 @@ final class PeerLinks implements PeerConnection.Listener {
     private final Set<PeerConnection> paused = new LinkedHashSet<>();
     /** Links with messages to flush at the end of the batch. */
     private final List<PeerLink> dirty = new ArrayList<>();
+
     private Directory directory = Directory.EMPTY;
     private Transport.@Nullable Listener listener;
     private long lastLinkNumber;
     private volatile boolean stopped;
 
-    PeerLinks(TransportSettings settings, PeerDialers dialers, DiskRollbackDetector rollbackDetector, BooleanSupplier diskIsFull,
-            PeerCounters counters, Logger log) {
+    PeerLinks(
+            TransportSettings settings,
+            PeerDialers dialers,
+            DiskRollbackDetector rollbackDetector,
+            BooleanSupplier diskIsFull,
+            PeerCounters counters,
+            Logger log) {
         this.settings = settings;
         this.dialers = dialers;
         this.rollbackDetector = rollbackDetector;
@@ -183,7 +189,9 @@ final class PeerLinks implements PeerConnection.Listener {
     @Override
     public void onEncodeFailure(PeerConnection connection, Throwable cause) {
         counters.unwritable.increment();
-        log.error("Cannot encode a message for member {}; closing the link and reconnecting", MemberIds.number(connection.peer().id()),
+        log.error(
+                "Cannot encode a message for member {}; closing the link and reconnecting",
+                MemberIds.number(connection.peer().id()),
                 cause);
     }
 
@@ -221,7 +229,12 @@ final class PeerLinks implements PeerConnection.Listener {
         dialers.onLinkUp(link.peerId());
         counters.linksUp.increment();
         log.info("Link {} to member {} is up", link.number(), MemberIds.number(link.peerId()));
-        listener().onLinkUp(link.peerId(), link.number(), link.peer().info(), link.peer().clusterId());
+        listener()
+                .onLinkUp(
+                        link.peerId(),
+                        link.number(),
+                        link.peer().info(),
+                        link.peer().clusterId());
     }
 
     private void removeLink(PeerLink link, String reason) {

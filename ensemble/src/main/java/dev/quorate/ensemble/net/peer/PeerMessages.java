@@ -55,7 +55,7 @@ final class PeerMessages {
         if (message instanceof Message.Propose propose) {
             var parts = new ArrayList<Message>();
             var entries = propose.entries();
-            for (int from = 0; from < entries.size();) {
+            for (int from = 0; from < entries.size(); ) {
                 int to = from;
                 for (long bytes = 0; to < entries.size() && (to == from || bytes < maxBytes); to++) {
                     bytes += PER_ITEM_BYTES + entries.get(to).payload().size();
@@ -68,7 +68,7 @@ final class PeerMessages {
         if (message instanceof MemberMessage.Forward forward) {
             var parts = new ArrayList<Message>();
             var payloads = forward.payloads();
-            for (int from = 0; from < payloads.size();) {
+            for (int from = 0; from < payloads.size(); ) {
                 int to = from;
                 for (long bytes = 0; to < payloads.size() && (to == from || bytes < maxBytes); to++) {
                     bytes += PER_ITEM_BYTES + payloads.get(to).size();

@@ -48,6 +48,6 @@ final class PeerProof {
     }
 
     private static byte[] lengthOf(byte[] bytes) {
-        return new byte[]{(byte) (bytes.length >>> 8), (byte) bytes.length};
+        return new byte[] {(byte) (bytes.length >>> 8), (byte) bytes.length};
     }
 }

@@ -42,22 +42,35 @@ public final class PeerTransport implements Transport, WatermarkSender, AutoClos
      * @param loop runs tasks on the member's loop, in order
      * @param diskIsFull whether the log's write queue is full, so that proposals must wait; called on the loop
      */
-    public PeerTransport(Network network, TransportSettings settings, DiskRollbackDetector rollbackDetector, Executor loop,
+    public PeerTransport(
+            Network network,
+            TransportSettings settings,
+            DiskRollbackDetector rollbackDetector,
+            Executor loop,
             BooleanSupplier diskIsFull) {
         this(network, settings, rollbackDetector, loop, diskIsFull, LoggerFactory.getLogger(PeerTransport.class));
     }
 
-    PeerTransport(Network network, TransportSettings settings, DiskRollbackDetector rollbackDetector, Executor loop,
-            BooleanSupplier diskIsFull, Logger log) {
+    PeerTransport(
+            Network network,
+            TransportSettings settings,
+            DiskRollbackDetector rollbackDetector,
+            Executor loop,
+            BooleanSupplier diskIsFull,
+            Logger log) {
         this.settings = settings;
         this.loop = loop;
         this.admission = new PeerAdmission(settings.key(), rollbackDetector, counters, log);
         this.connector = new PeerConnector(network, loop, settings.timeoutMs(), Initializer::new, this::isLinked, log);
         this.dialers = new PeerDialers(connector, admission::selfId, this::isLinked, settings.timeoutMs());
         this.links = new PeerLinks(settings, dialers, rollbackDetector, diskIsFull, counters, log);
-        this.port = new ListeningPort("members",
-                new ServerBootstrap().group(network.peers()).channel(network.serverChannel())
-                        .childOption(ChannelOption.TCP_NODELAY, true).childOption(ChannelOption.SO_KEEPALIVE, true)
+        this.port = new ListeningPort(
+                "members",
+                new ServerBootstrap()
+                        .group(network.peers())
+                        .channel(network.serverChannel())
+                        .childOption(ChannelOption.TCP_NODELAY, true)
+                        .childOption(ChannelOption.SO_KEEPALIVE, true)
                         .childHandler(new Initializer(PeerConnection.ACCEPTED)),
                 loop);
     }
@@ -167,9 +180,11 @@ public final class PeerTransport implements Transport, WatermarkSender, AutoClos
             }
             var frames = new PeerFrames();
             int timeoutMs = settings.timeoutMs();
-            channel.pipeline().addLast(
-                    new IdleStateHandler(2L * timeoutMs, Math.max(1, timeoutMs / 3), 0, TimeUnit.MILLISECONDS), frames,
-                    new PeerConnection(channel, frames, dialedId, timeoutMs, admission, loop, links));
+            channel.pipeline()
+                    .addLast(
+                            new IdleStateHandler(2L * timeoutMs, Math.max(1, timeoutMs / 3), 0, TimeUnit.MILLISECONDS),
+                            frames,
+                            new PeerConnection(channel, frames, dialedId, timeoutMs, admission, loop, links));
         }
     }
 }

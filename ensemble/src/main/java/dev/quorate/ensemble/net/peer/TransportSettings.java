@@ -13,5 +13,9 @@ import org.jspecify.annotations.Nullable;
  *     before it redials
  * @param maxQueuedBytes a peer with a longer send queue is disconnected
  */
-public record TransportSettings(@Nullable InetSocketAddress listen, @Nullable String bind, byte @Nullable [] key,
-        int timeoutMs, long maxQueuedBytes) {}
+public record TransportSettings(
+        @Nullable InetSocketAddress listen,
+        @Nullable String bind,
+        byte @Nullable [] key,
+        int timeoutMs,
+        long maxQueuedBytes) {}

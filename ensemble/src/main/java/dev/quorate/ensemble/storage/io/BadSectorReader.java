@@ -45,7 +45,7 @@ public final class BadSectorReader {
     private int readPages(DiskFile file, ByteBuffer target, long position, IOException cause) throws IOException {
         long end = Math.min(file.size(), position + target.remaining());
         boolean any = false;
-        for (long at = position; at < end;) {
+        for (long at = position; at < end; ) {
             int length = (int) Math.min(end - at, PAGE_BYTES - at % PAGE_BYTES);
             ByteBuffer page = ByteBuffer.allocate(length);
             if (canRead(file, page, at)) {

@@ -76,13 +76,19 @@ public final class NioDisk implements Disk {
 
     @Override
     public DiskFile create(String path) throws IOException {
-        return new NioFile(FileChannel.open(Path.of(path), StandardOpenOption.CREATE_NEW, StandardOpenOption.READ,
-                StandardOpenOption.WRITE), fsyncListener);
+        return new NioFile(
+                FileChannel.open(
+                        Path.of(path),
+                        StandardOpenOption.CREATE_NEW,
+                        StandardOpenOption.READ,
+                        StandardOpenOption.WRITE),
+                fsyncListener);
     }
 
     @Override
     public DiskFile open(String path) throws IOException {
-        return new NioFile(FileChannel.open(Path.of(path), StandardOpenOption.READ, StandardOpenOption.WRITE), fsyncListener);
+        return new NioFile(
+                FileChannel.open(Path.of(path), StandardOpenOption.READ, StandardOpenOption.WRITE), fsyncListener);
     }
 
     @Override
@@ -173,7 +179,7 @@ public final class NioDisk implements Disk {
         @Override
         public void preallocate(long size) throws IOException {
             // Write real zeros: overwriting allocated blocks changes no metadata, so fdatasync flushes only data.
-            for (long at = channel.size(); at < size;) {
+            for (long at = channel.size(); at < size; ) {
                 ByteBuffer zeros = ZEROS.duplicate().limit((int) Math.min(ZEROS_BYTES, size - at));
                 at += channel.write(zeros, at);
             }

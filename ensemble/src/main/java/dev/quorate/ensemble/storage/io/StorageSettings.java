@@ -47,8 +47,13 @@ public record StorageSettings(
         public static final Limits DEFAULT = new Limits(64 << 20, 1 << 20, 4096, 2 << 20, 3, 64 << 20, 64 << 20);
 
         public Limits {
-            if (Integer.bitCount(sectorBytes) != 1 || sectorBytes < 512 || allocateBytes % sectorBytes != 0
-                    || segmentBytes < sectorBytes || batchBytes < 1 || snapshotsKept < 1 || reserveBytes < 0) {
+            if (Integer.bitCount(sectorBytes) != 1
+                    || sectorBytes < 512
+                    || allocateBytes % sectorBytes != 0
+                    || segmentBytes < sectorBytes
+                    || batchBytes < 1
+                    || snapshotsKept < 1
+                    || reserveBytes < 0) {
                 throw new IllegalArgumentException("Invalid storage limits: segmentBytes=" + segmentBytes
                         + ", allocateBytes=" + allocateBytes + ", sectorBytes=" + sectorBytes + ", batchBytes="
                         + batchBytes + ", snapshotsKept=" + snapshotsKept + ", reserveBytes=" + reserveBytes);

@@ -41,7 +41,8 @@ public final class BatchEncoder {
 
     public void add(Entry entry) {
         if (!Zxid.follows(zxid, entry.zxid())) {
-            throw new IllegalStateException("Log entry " + Zxid.text(entry.zxid()) + " cannot follow " + Zxid.text(zxid));
+            throw new IllegalStateException(
+                    "Log entry " + Zxid.text(entry.zxid()) + " cannot follow " + Zxid.text(zxid));
         }
         ensureCapacity(LogFormat.RECORD_HEADER_BYTES + entry.payload().size());
         crc = LogFormat.putRecord(buffer, entry, crc, seed(buffer.position()), checksum);

@@ -27,7 +27,8 @@ public final class LogCursor implements Closeable {
      * @param segments the segments to read, oldest first; at least one
      * @param endZxid the last zxid to read
      */
-    public LogCursor(Disk disk, List<Segment> segments, long endZxid, long afterZxid, ReadWindow window) throws IOException {
+    public LogCursor(Disk disk, List<Segment> segments, long endZxid, long afterZxid, ReadWindow window)
+            throws IOException {
         this.disk = disk;
         this.segments = segments;
         this.endZxid = endZxid;
@@ -46,8 +47,7 @@ public final class LogCursor implements Closeable {
     }
 
     /** Returns the next entry, or null at the end of the log. */
-    public @Nullable
-    Entry next() throws IOException {
+    public @Nullable Entry next() throws IOException {
         while (true) {
             if (reader.nextRecord()) {
                 if (reader.zxid() > afterZxid) {
@@ -70,8 +70,7 @@ public final class LogCursor implements Closeable {
      * Returns the point after entry {@code zxid}, or null if there is no such entry. The cursor must have been opened
      * at that zxid.
      */
-    public @Nullable
-    LogPoint pointAt(long zxid) throws IOException {
+    public @Nullable LogPoint pointAt(long zxid) throws IOException {
         while (reader.point().zxid() < zxid && !atEndOfSegment()) {
             nextBatch(zxid);
         }
@@ -89,7 +88,9 @@ public final class LogCursor implements Closeable {
     }
 
     private long limit() {
-        return index == segments.size() - 1 ? endZxid : segments.get(index + 1).base().zxid();
+        return index == segments.size() - 1
+                ? endZxid
+                : segments.get(index + 1).base().zxid();
     }
 
     @Override

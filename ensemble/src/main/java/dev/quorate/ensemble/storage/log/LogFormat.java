@@ -78,7 +78,8 @@ public final class LogFormat {
 
     /** Decodes a first sector from the start of the buffer. Returns null if it is invalid. */
     static @Nullable FirstSector decode(ByteBuffer buffer, Checksum checksum) {
-        if (buffer.limit() < SEGMENT_HEADER_BYTES || buffer.getLong(0) != SEGMENT_MAGIC
+        if (buffer.limit() < SEGMENT_HEADER_BYTES
+                || buffer.getLong(0) != SEGMENT_MAGIC
                 || !checksum.matches(buffer, 0, SEGMENT_HEADER_BYTES, SEGMENT_CRC_SLOT, 0)) {
             return null;
         }
@@ -103,7 +104,10 @@ public final class LogFormat {
     /** Writes a batch header at the start of the buffer. */
     static void putBatchHeader(ByteBuffer buffer, LogPoint mark, int bodyBytes, int seed, Checksum checksum) {
         buffer.putInt(0, BATCH_MAGIC);
-        buffer.putLong(8, mark.zxid()).putLong(16, mark.timeMs()).putInt(24, mark.crc()).putInt(28, bodyBytes);
+        buffer.putLong(8, mark.zxid())
+                .putLong(16, mark.timeMs())
+                .putInt(24, mark.crc())
+                .putInt(28, bodyBytes);
         checksum.seal(buffer, 0, BATCH_HEADER_BYTES, CRC_SLOT, seed);
     }
 
@@ -125,8 +129,13 @@ public final class LogFormat {
     static int putRecord(ByteBuffer buffer, Entry entry, int previousCrc, int seed, Checksum checksum) {
         int at = buffer.position();
         byte[] payload = entry.payload().bytes();
-        buffer.putInt(0).putInt(payload.length).putInt(0).putInt(previousCrc).putLong(entry.zxid())
-                .putLong(entry.timeMs()).put(payload);
+        buffer.putInt(0)
+                .putInt(payload.length)
+                .putInt(0)
+                .putInt(previousCrc)
+                .putLong(entry.zxid())
+                .putLong(entry.timeMs())
+                .put(payload);
         int crc = checksum.seal(buffer, at + LENGTH, buffer.position() - at - LENGTH, at + RECORD_CRC, 0);
         checksum.seal(buffer, at, RECORD_HEADER_BYTES, at, seed);
         return crc;

@@ -32,6 +32,7 @@ public final class LogRecovery {
     private final long provenZxid;
     /** Numbers of segment files whose content belongs to another log. */
     private final Set<Long> foreign = new HashSet<>();
+
     private List<LogRun> runs = new ArrayList<>();
     private boolean newestIsUnused;
     private boolean newestHeaderIsCorrupt;
@@ -45,7 +46,12 @@ public final class LogRecovery {
      * @param durableMark a point up to which the log is known to have been durable
      * @param snapshotZxid the highest snapshot zxid, which also proves that the log reached that far
      */
-    public LogRecovery(Disk disk, String dir, ReadWindow window, LogFormat.@Nullable SegmentHeader newest, LogPoint durableMark,
+    public LogRecovery(
+            Disk disk,
+            String dir,
+            ReadWindow window,
+            LogFormat.@Nullable SegmentHeader newest,
+            LogPoint durableMark,
             long snapshotZxid) {
         this.disk = disk;
         this.dir = dir;
@@ -67,8 +73,13 @@ public final class LogRecovery {
      * @param endIsLost true if the log is known to have been longer and no trace of its tail is left, so the last
      *     acknowledged zxid is unknown
      */
-    public record Result(List<LogRun> runs, boolean newestIsUnused, boolean newestHeaderIsCorrupt, @Nullable LogPoint lastBatch,
-            boolean hasTornTail, boolean endIsLost) {}
+    public record Result(
+            List<LogRun> runs,
+            boolean newestIsUnused,
+            boolean newestHeaderIsCorrupt,
+            @Nullable LogPoint lastBatch,
+            boolean hasTornTail,
+            boolean endIsLost) {}
 
     public Result run() throws IOException {
         LogFormat.SegmentHeader header = newest;
@@ -84,10 +95,16 @@ public final class LogRecovery {
                 again = again || !scan(link.segment, link.nextBase);
             }
         }
-        boolean lost = runs.stream().flatMap(run -> run.segments().stream())
+        boolean lost = runs.stream()
+                .flatMap(run -> run.segments().stream())
                 .noneMatch(segment -> segment.header.number() == header.number());
-        return new Result(joined(), newestIsUnused && !newestHeaderIsCorrupt, newestHeaderIsCorrupt, lastBatch,
-                hasTornTail, lost || endsBlank);
+        return new Result(
+                joined(),
+                newestIsUnused && !newestHeaderIsCorrupt,
+                newestHeaderIsCorrupt,
+                lastBatch,
+                hasTornTail,
+                lost || endsBlank);
     }
 
     /**
@@ -107,7 +124,8 @@ public final class LogRecovery {
         while (number != 0) {
             LogFormat.FirstSector first = names.contains(Segment.name(number)) ? firstSector(number, copy) : null;
             LogFormat.SegmentHeader header = first == null ? null : first.own();
-            if (header != null && !foreign.contains(number)
+            if (header != null
+                    && !foreign.contains(number)
                     && (nextBase == null || header.base().zxid() <= nextBase.zxid())) {
                 chain.add(new Link(new Segment(dir, header), nextBase));
             } else {
@@ -153,7 +171,9 @@ public final class LogRecovery {
             if (file.size() < copy.sectorBytes()) {
                 return null;
             }
-            return first == null ? new LogFormat.FirstSector(copy, null) : first.own().equals(copy) ? first : null;
+            return first == null
+                    ? new LogFormat.FirstSector(copy, null)
+                    : first.own().equals(copy) ? first : null;
         }
     }
 
@@ -192,7 +212,8 @@ public final class LogRecovery {
                 newestIsUnused = reader.fileBytes() <= segment.header.sectorBytes();
                 endsBlank = proven && reader.isBlank();
             }
-            if (contradicted || (nextBase != null && differs(nextBase, found.getLast().end()))) {
+            if (contradicted
+                    || (nextBase != null && differs(nextBase, found.getLast().end()))) {
                 foreign.add(segment.header.number());
                 return false;
             }
@@ -212,6 +233,7 @@ public final class LogRecovery {
         private final List<Long> epochEnds = new ArrayList<>();
         /** Zxids of the valid records in a batch that is only partly readable. */
         private final List<Long> partial = new ArrayList<>();
+
         private @Nullable LogPoint lastBatch;
 
         Part(Segment segment) {

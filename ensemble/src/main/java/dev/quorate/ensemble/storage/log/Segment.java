@@ -16,6 +16,7 @@ public final class Segment {
     final LogFormat.SegmentHeader header;
     /** The file position of the next batch. */
     long endPosition;
+
     private Start start;
     private LogPoint base;
 

@@ -1,9 +1,9 @@
 package dev.quorate.ensemble.storage.log;
 
-import dev.quorate.ensemble.storage.io.ReadWindow;
-import dev.quorate.ensemble.storage.io.DiskFile;
-import dev.quorate.ensemble.storage.io.Disk;
 import dev.quorate.ensemble.storage.io.Checksum;
+import dev.quorate.ensemble.storage.io.Disk;
+import dev.quorate.ensemble.storage.io.DiskFile;
+import dev.quorate.ensemble.storage.io.ReadWindow;
 import dev.quorate.ensemble.zab.Entry;
 import dev.quorate.ensemble.zab.Zxid;
 import java.io.Closeable;
@@ -27,9 +27,11 @@ final class SegmentReader implements Closeable {
     private long position;
     /** The first record's offset and the length of the batch at {@link #position}. Both are 0 if its header is used. */
     private int firstRecord;
+
     private int knownBytes;
     /** The offset of the first invalid record in the batch at {@link #position}; 0 if the batch header is invalid. */
     private int badRecord;
+
     private LogPoint point;
     private LogPoint good;
     private int recordAt;
@@ -126,7 +128,9 @@ final class SegmentReader implements Closeable {
         nextRecordAt = recordsEnd = record;
         while (record < end && good.zxid() < limitZxid) {
             int recordEnd = LogFormat.recordEnd(window.buffer(), record, end, seed(record - batch), checksum);
-            if (recordEnd < 0 || !follows(record) || !LogFormat.isRecordValid(window.buffer(), record, recordEnd, checksum)) {
+            if (recordEnd < 0
+                    || !follows(record)
+                    || !LogFormat.isRecordValid(window.buffer(), record, recordEnd, checksum)) {
                 badRecord = record - batch;
                 return false;
             }
@@ -167,12 +171,16 @@ final class SegmentReader implements Closeable {
     }
 
     private LogPoint pointAfter(int record) {
-        return new LogPoint(LogFormat.recordZxid(window.buffer(), record),
-                LogFormat.recordTimeMs(window.buffer(), record), LogFormat.recordCrc(window.buffer(), record));
+        return new LogPoint(
+                LogFormat.recordZxid(window.buffer(), record),
+                LogFormat.recordTimeMs(window.buffer(), record),
+                LogFormat.recordCrc(window.buffer(), record));
     }
 
     Entry entry() {
-        return new Entry(zxid(), LogFormat.recordTimeMs(window.buffer(), recordAt),
+        return new Entry(
+                zxid(),
+                LogFormat.recordTimeMs(window.buffer(), recordAt),
                 LogFormat.recordPayload(window.buffer(), recordAt));
     }
 
@@ -252,7 +260,9 @@ final class SegmentReader implements Closeable {
         // The previous record's time is unknown. This record's time is an upper bound.
         return Zxid.counter(zxid) == 1
                 ? null
-                : new LogPoint(zxid - 1, LogFormat.recordTimeMs(window.buffer(), record),
+                : new LogPoint(
+                        zxid - 1,
+                        LogFormat.recordTimeMs(window.buffer(), record),
                         LogFormat.previousCrc(window.buffer(), record));
     }
 

@@ -36,6 +36,7 @@ public final class TxnLog implements Closeable {
     private final List<Segment> segments;
     /** Purged segments whose files still exist, oldest first. */
     private final Queue<Segment> pendingDeletion = new ArrayDeque<>();
+
     private final Checksum checksum = new Checksum();
     private final BatchEncoder encoder;
     private SegmentListener segmentListener;
@@ -169,8 +170,7 @@ public final class TxnLog implements Closeable {
     }
 
     /** Returns the point after entry {@code zxid}, or null if the log does not contain it. */
-    public @Nullable
-    LogPoint find(long zxid, ReadWindow window) throws IOException {
+    public @Nullable LogPoint find(long zxid, ReadWindow window) throws IOException {
         if (zxid == end.zxid()) {
             return end;
         }
@@ -299,8 +299,9 @@ public final class TxnLog implements Closeable {
         int sectorBytes = settings.limits().sectorBytes();
         long salt = settings.random().getAsLong();
         LogFormat.SegmentHeader before = segments.isEmpty() ? null : newestHeader();
-        Segment segment = new Segment(dir, new LogFormat.SegmentHeader(sectorBytes, number,
-                before == null ? 0 : before.number(), base, salt));
+        Segment segment = new Segment(
+                dir,
+                new LogFormat.SegmentHeader(sectorBytes, number, before == null ? 0 : before.number(), base, salt));
         DiskFile created = disk.create(segment.path);
         file = created;
         allocatedBytes = sectorBytes;

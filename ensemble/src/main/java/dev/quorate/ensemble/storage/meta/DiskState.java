@@ -37,20 +37,30 @@ public record DiskState(
      * @param lossReason how the data of an earlier incarnation was lost, or null if none was. A disk that has lost data
      *     never takes part in a bootstrap
      */
-    public record Owner(String clusterId, List<InitialMember> initialMembers, int memberId, long incarnation, String pvcUid,
+    public record Owner(
+            String clusterId,
+            List<InitialMember> initialMembers,
+            int memberId,
+            long incarnation,
+            String pvcUid,
             @Nullable String lossReason) {
 
         /** Returns a copy with the configured cluster id and PVC UID. An empty argument keeps the stored value. */
         public Owner withConfigured(String givenClusterId, String givenPvcUid) {
-            return new Owner(givenClusterId.isEmpty() ? clusterId : givenClusterId, initialMembers, memberId, incarnation,
-                    givenPvcUid.isEmpty() ? pvcUid : givenPvcUid, lossReason);
+            return new Owner(
+                    givenClusterId.isEmpty() ? clusterId : givenClusterId,
+                    initialMembers,
+                    memberId,
+                    incarnation,
+                    givenPvcUid.isEmpty() ? pvcUid : givenPvcUid,
+                    lossReason);
         }
     }
 
     /** Returns the state of a new, empty disk. */
     public static DiskState empty(StorageSettings settings, long incarnation) {
-        Owner owner = new Owner(settings.clusterId(), List.of(), settings.memberId(), incarnation, settings.pvcUid(),
-                null);
+        Owner owner =
+                new Owner(settings.clusterId(), List.of(), settings.memberId(), incarnation, settings.pvcUid(), null);
         return new DiskState(owner, 0, 0, 0, 1, null, LogPoint.START);
     }
 
@@ -65,10 +75,21 @@ public record DiskState(
      * The current incarnation, which has no vote, is kept.
      */
     public DiskState restoredFrom(DiskState quarantined) {
-        Owner next = new Owner(quarantined.owner.clusterId(), quarantined.owner.initialMembers(), owner.memberId(),
-                owner.incarnation(), owner.pvcUid(), owner.lossReason());
-        return new DiskState(next, boot, Math.max(acceptedEpoch, quarantined.acceptedEpoch), quarantined.currentEpoch,
-                quarantined.history, quarantined.newest, quarantined.mark);
+        Owner next = new Owner(
+                quarantined.owner.clusterId(),
+                quarantined.owner.initialMembers(),
+                owner.memberId(),
+                owner.incarnation(),
+                owner.pvcUid(),
+                owner.lossReason());
+        return new DiskState(
+                next,
+                boot,
+                Math.max(acceptedEpoch, quarantined.acceptedEpoch),
+                quarantined.currentEpoch,
+                quarantined.history,
+                quarantined.newest,
+                quarantined.mark);
     }
 
     public DiskState withOwner(Owner next) {

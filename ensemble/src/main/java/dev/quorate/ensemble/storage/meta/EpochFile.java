@@ -106,7 +106,8 @@ public final class EpochFile implements Closeable {
             return names.contains(NAMES.get(1)) ? new ReadResult.Lost() : new ReadResult.Nothing();
         }
         if (copies[0] == null || copies[1] == null) {
-            LOG.info("Restoring {} from the other copy of the epoch file: it is missing, torn or damaged",
+            LOG.info(
+                    "Restoring {} from the other copy of the epoch file: it is missing, torn or damaged",
                     path(copies[0] == null ? 0 : 1));
         }
         for (int i = 0; unreadable != null && i < 2; i++) {
@@ -167,8 +168,8 @@ public final class EpochFile implements Closeable {
         String lossReason = state.owner().lossReason();
         byte[] lost = lossReason == null ? new byte[0] : lossReason.getBytes(StandardCharsets.UTF_8);
         int initialMembersBytes = state.owner().initialMembers().size() * (Integer.BYTES + Long.BYTES);
-        ByteBuffer buffer = ByteBuffer
-                .allocate(FIXED_BYTES + clusterId.length + pvcUid.length + lost.length + initialMembersBytes);
+        ByteBuffer buffer =
+                ByteBuffer.allocate(FIXED_BYTES + clusterId.length + pvcUid.length + lost.length + initialMembersBytes);
         buffer.putInt(MAGIC).putInt(0).putInt(0).putLong(copy.generation);
         buffer.putInt(clusterId.length).put(clusterId);
         buffer.putInt(state.owner().initialMembers().size());
@@ -199,7 +200,8 @@ public final class EpochFile implements Closeable {
             return null;
         }
         int length = buffer.getInt(LENGTH_AT);
-        if (length < CRC_AT + Integer.BYTES || length > buffer.limit()
+        if (length < CRC_AT + Integer.BYTES
+                || length > buffer.limit()
                 || !checksum.matches(buffer, 0, length, CRC_AT, 0)) {
             return null;
         }
@@ -218,8 +220,8 @@ public final class EpochFile implements Closeable {
         long incarnation = buffer.getLong();
         String pvcUid = text(buffer);
         String lost = text(buffer);
-        DiskState.Owner owner = new DiskState.Owner(clusterId, List.copyOf(initialMembers), memberId, incarnation, pvcUid,
-                lost.isEmpty() ? null : lost);
+        DiskState.Owner owner = new DiskState.Owner(
+                clusterId, List.copyOf(initialMembers), memberId, incarnation, pvcUid, lost.isEmpty() ? null : lost);
         long boot = buffer.getLong();
         long acceptedEpoch = buffer.getLong();
         long currentEpoch = buffer.getLong();

@@ -56,8 +56,8 @@ public final class PeerWatermarkFile implements WatermarkStore {
         for (int at = 0; at + RECORD_BYTES <= buffer.limit(); at += RECORD_BYTES) {
             buffer.position(at + Integer.BYTES);
             if (checksum.matches(buffer, at, RECORD_BYTES, at, MAGIC)) {
-                watermarks.add(new DiskWatermark(buffer.getInt(), buffer.getLong(), buffer.getLong(), buffer.getLong(),
-                        buffer.getLong()));
+                watermarks.add(new DiskWatermark(
+                        buffer.getInt(), buffer.getLong(), buffer.getLong(), buffer.getLong(), buffer.getLong()));
             }
         }
         return watermarks;
@@ -89,8 +89,12 @@ public final class PeerWatermarkFile implements WatermarkStore {
         ByteBuffer buffer = ByteBuffer.allocate(watermarks.size() * RECORD_BYTES);
         int at = 0;
         for (DiskWatermark watermark : watermarks) {
-            buffer.position(at + Integer.BYTES).putInt(watermark.id()).putLong(watermark.incarnation()).putLong(watermark.boot())
-                    .putLong(watermark.nonce()).putLong(watermark.zxid());
+            buffer.position(at + Integer.BYTES)
+                    .putInt(watermark.id())
+                    .putLong(watermark.incarnation())
+                    .putLong(watermark.boot())
+                    .putLong(watermark.nonce())
+                    .putLong(watermark.zxid());
             checksum.seal(buffer, at, RECORD_BYTES, at, MAGIC);
             at += RECORD_BYTES;
         }

@@ -48,7 +48,8 @@ public final class SnapshotReader implements Closeable {
 
     private void rewind() throws IOException {
         fill(0, SnapshotFormat.HEADER_BYTES);
-        if (chunk.getLong(0) != SnapshotFormat.MAGIC || chunk.getLong(8) != zxid
+        if (chunk.getLong(0) != SnapshotFormat.MAGIC
+                || chunk.getLong(8) != zxid
                 || !checksum.matches(chunk, 0, SnapshotFormat.HEADER_BYTES, SnapshotFormat.HEADER_CRC_SLOT, 0)) {
             throw new CorruptSnapshotException(path, 0);
         }

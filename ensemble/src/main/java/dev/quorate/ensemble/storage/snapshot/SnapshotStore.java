@@ -24,6 +24,7 @@ public final class SnapshotStore implements Closeable {
     private final List<Long> zxids = new ArrayList<>();
     /** Maps the zxid of each verified snapshot to the time of its last transaction. */
     private final Map<Long, Long> intact = new HashMap<>();
+
     private final Set<Long> damaged = new HashSet<>();
     private final Map<Long, OpenRead> openReads = new HashMap<>();
 
@@ -54,8 +55,7 @@ public final class SnapshotStore implements Closeable {
     }
 
     /** Returns the newest intact snapshot, or null if there is none. */
-    public @Nullable
-    Intact newestIntact() throws IOException {
+    public @Nullable Intact newestIntact() throws IOException {
         Long newest = newestIntact(Zxid.NONE, Long.MAX_VALUE);
         Long timeMs = newest == null ? null : intact.get(newest);
         return newest == null || timeMs == null ? null : new Intact(newest, timeMs);
@@ -71,8 +71,7 @@ public final class SnapshotStore implements Closeable {
      *
      * @throws IOException if a snapshot is unreadable and no intact one shows that the disk itself works
      */
-    public @Nullable
-    Long newestIntact(long atLeast, long atMost) throws IOException {
+    public @Nullable Long newestIntact(long atLeast, long atMost) throws IOException {
         List<Long> unreadable = new ArrayList<>();
         IOException failure = null;
         for (Long zxid : List.copyOf(zxids).reversed()) {
@@ -127,8 +126,7 @@ public final class SnapshotStore implements Closeable {
      * Returns the read that is open for {@code token}. The first call opens the newest snapshot at or above {@code
      * atLeast}, or returns null if there is none.
      */
-    public @Nullable
-    OpenRead openRead(long token, long atLeast) throws IOException {
+    public @Nullable OpenRead openRead(long token, long atLeast) throws IOException {
         OpenRead reading = openReads.get(token);
         while (reading == null && !zxids.isEmpty() && zxids.getLast() >= atLeast) {
             long zxid = zxids.getLast();
@@ -155,8 +153,7 @@ public final class SnapshotStore implements Closeable {
      *
      * @return the zxid of the oldest remaining snapshot, or null if no usable one remains
      */
-    public @Nullable
-    Long purge(int kept) throws IOException {
+    public @Nullable Long purge(int kept) throws IOException {
         List<Long> good = zxids.stream().filter(zxid -> !damaged.contains(zxid)).toList();
         List<Long> newest = good.subList(Math.max(0, good.size() - kept), good.size());
         delete(zxid -> !newest.contains(zxid));
@@ -168,8 +165,7 @@ public final class SnapshotStore implements Closeable {
      *
      * @return the zxid of the newest intact snapshot, or null if there is none
      */
-    public @Nullable
-    Long purgeOlder() throws IOException {
+    public @Nullable Long purgeOlder() throws IOException {
         Long newest = newestIntact(Zxid.NONE, Long.MAX_VALUE);
         if (newest != null) {
             delete(zxid -> zxid < newest);

@@ -12,6 +12,7 @@ import java.nio.ByteBuffer;
 public final class SnapshotWriter implements Closeable {
     /** Frequent fsyncs keep each one short, because the log shares the thread and the disk. */
     private static final int FSYNC_INTERVAL_BYTES = 1 << 20;
+
     private static final int INITIAL_CAPACITY_BYTES = 8 << 10;
     private static final int MAX_CAPACITY_BYTES = SnapshotFormat.CHUNK_HEADER_BYTES + SnapshotFormat.MAX_CHUNK_BYTES;
 

@@ -32,7 +32,9 @@ public final class ChildNames {
         byte[] array = packed.array();
         int at = packed.offset();
         for (int i = 0; i < count; i++) {
-            int length = (array[at] & 0xFF) << 24 | (array[at + 1] & 0xFF) << 16 | (array[at + 2] & 0xFF) << 8
+            int length = (array[at] & 0xFF) << 24
+                    | (array[at + 1] & 0xFF) << 16
+                    | (array[at + 2] & 0xFF) << 8
                     | (array[at + 3] & 0xFF);
             names.add(new String(array, at + 4, length, StandardCharsets.UTF_8));
             at += 4 + length;

@@ -47,9 +47,8 @@ public sealed interface Command {
      * @param newMembers the complete new member list; null for an incremental change
      * @param fromVersion the expected configuration version, or {@link #ANY_VERSION}
      */
-    record Reconfig(String joining, String leaving, @Nullable String newMembers, long fromVersion)
-            implements
-                Command {}
+    record Reconfig(
+            String joining, String leaving, @Nullable String newMembers, long fromVersion) implements Command {}
 
     /** Requests the next feature level. It takes effect once every member supports it. */
     record RaiseLevel(int level) implements Command {}

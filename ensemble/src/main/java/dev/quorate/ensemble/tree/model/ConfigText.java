@@ -15,9 +15,14 @@ public final class ConfigText {
         StringBuilder text = new StringBuilder();
         for (ConfigMember member : configuration.members()) {
             if (!member.address().isEmpty()) {
-                text.append(ServerLine.key(member.id())).append('=').append(member.address()).append('\n');
+                text.append(ServerLine.key(member.id()))
+                        .append('=')
+                        .append(member.address())
+                        .append('\n');
             }
         }
-        return text.append("version=").append(Long.toHexString(configuration.version())).toString();
+        return text.append("version=")
+                .append(Long.toHexString(configuration.version()))
+                .toString();
     }
 }

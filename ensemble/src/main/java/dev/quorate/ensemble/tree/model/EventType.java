@@ -7,8 +7,7 @@ public enum EventType {
     DATA_CHANGED(3),
     CHILDREN_CHANGED(4),
     DATA_WATCH_REMOVED(5),
-    CHILD_WATCH_REMOVED(
-            6),
+    CHILD_WATCH_REMOVED(6),
     PERSISTENT_WATCH_REMOVED(7);
 
     private final int code;

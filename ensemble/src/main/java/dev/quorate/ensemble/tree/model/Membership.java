@@ -13,7 +13,10 @@ import org.jspecify.annotations.Nullable;
  *     or the configuration is not joint
  * @param pending the accepted, unfinished change; null if there is none
  */
-public record Membership(Configuration configuration, long jointFor, @Nullable PendingChange pending) {
+public record Membership(
+        Configuration configuration,
+        long jointFor,
+        @Nullable PendingChange pending) {
     /** Returns true if a change is in progress, so that another one has to wait. */
     public boolean isChanging() {
         return pending != null || configuration.isJoint();

@@ -59,8 +59,14 @@ public sealed interface Request {
      *
      * @param persistent the paths of persistent watches; empty in the older form of the request
      */
-    record SetWatches(long relativeZxid, List<String> data, List<String> exist, List<String> child,
-            List<String> persistent, List<String> recursive) implements Read {}
+    record SetWatches(
+            long relativeZxid,
+            List<String> data,
+            List<String> exist,
+            List<String> child,
+            List<String> persistent,
+            List<String> recursive)
+            implements Read {}
 
     /**
      * A write, which the leader orders.

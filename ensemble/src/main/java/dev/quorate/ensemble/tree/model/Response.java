@@ -15,17 +15,30 @@ public sealed interface Response {
     /** Returns the approximate size of the reply, in memory and on the wire. */
     default long bytes() {
         return switch (this) {
-            case Data read -> FIXED_BYTES + (read.data() == null ? 0 : read.data().length());
+            case Data read ->
+                FIXED_BYTES + (read.data() == null ? 0 : read.data().length());
             case Children children -> FIXED_BYTES + children.names().packed().length();
-            case ChildrenWithStat children -> FIXED_BYTES + children.names().packed().length();
+            case ChildrenWithStat children ->
+                FIXED_BYTES + children.names().packed().length();
             case Ephemerals all -> FIXED_BYTES + bytes(all.paths());
             case AclResult result ->
-                FIXED_BYTES + bytes(result.acl().stream().map(line -> line.identity().id()).toList());
-            case WhoAmI whoAmI -> FIXED_BYTES + bytes(whoAmI.identities().stream().map(AuthIdentity::id).toList());
+                FIXED_BYTES
+                        + bytes(result.acl().stream()
+                                .map(line -> line.identity().id())
+                                .toList());
+            case WhoAmI whoAmI ->
+                FIXED_BYTES
+                        + bytes(whoAmI.identities().stream()
+                                .map(AuthIdentity::id)
+                                .toList());
             case Created created -> FIXED_BYTES + created.path().length();
             case CreatedWithStat created -> FIXED_BYTES + created.path().length();
             case Synced synced -> FIXED_BYTES + synced.path().length();
-            case Multi multi -> FIXED_BYTES + multi.parts().stream().mapToLong(part -> part.response().bytes()).sum();
+            case Multi multi ->
+                FIXED_BYTES
+                        + multi.parts().stream()
+                                .mapToLong(part -> part.response().bytes())
+                                .sum();
             default -> FIXED_BYTES;
         };
     }
@@ -124,9 +137,10 @@ public sealed interface Response {
 
     private static Response single(Outcome outcome, Request.ReplyShape shape) {
         return switch (outcome) {
-            case Outcome.Created created -> shape == Request.ReplyShape.WITH_STAT
-                    ? new CreatedWithStat(created.path(), created.stat())
-                    : new Created(created.path());
+            case Outcome.Created created ->
+                shape == Request.ReplyShape.WITH_STAT
+                        ? new CreatedWithStat(created.path(), created.stat())
+                        : new Created(created.path());
             case Outcome.StatResult result -> new StatOnly(result.stat());
             case Outcome.Reconfigured changed -> new Data(changed.text(), changed.stat());
             case Outcome.Failed failed -> new Failed(failed.error());

@@ -17,8 +17,8 @@ import java.util.Locale;
  * @param clientHost the bind address of the client port; empty if it is a wildcard or not specified
  * @param clientPort 0 if not specified
  */
-public record ServerLine(int id, String host, int peerPort, int electionPort, boolean observer, String clientHost,
-        int clientPort) {
+public record ServerLine(
+        int id, String host, int peerPort, int electionPort, boolean observer, String clientHost, int clientPort) {
     private static final int MAX_HOST_LENGTH = 255;
     private static final String FORM = "host:peerPort:electionPort[:participant|:observer][;[clientHost:]clientPort]";
 
@@ -39,19 +39,30 @@ public record ServerLine(int id, String host, int peerPort, int electionPort, bo
         boolean oneClient = semicolon < 0 || (text.indexOf(';', semicolon + 1) < 0 && !text.endsWith(";"));
         List<String> server = parts(semicolon < 0 ? text : text.substring(0, semicolon));
         List<String> client = semicolon < 0 ? List.of() : parts(text.substring(semicolon + 1));
-        if (server.size() < 3 || server.size() > 4 || client.size() > 2 || !oneClient
-                || !isHost(server.getFirst()) || (client.size() == 2 && !isHost(client.getFirst()))) {
+        if (server.size() < 3
+                || server.size() > 4
+                || client.size() > 2
+                || !oneClient
+                || !isHost(server.getFirst())
+                || (client.size() == 2 && !isHost(client.getFirst()))) {
             throw new InvalidServerLineException(key + "=" + value + " is not understood: write " + FORM);
         }
         int peerPort = port(key, server.get(1));
         int electionPort = port(key, server.get(2));
         if (peerPort == electionPort) {
-            throw new InvalidServerLineException(key + "=" + value + ": the peer port and the election port must be different");
+            throw new InvalidServerLineException(
+                    key + "=" + value + ": the peer port and the election port must be different");
         }
         boolean observer = server.size() == 4 && isObserver(key, value, server.get(3));
         String clientHost = client.size() == 2 ? client.getFirst() : "";
-        return new ServerLine(id, server.getFirst(), peerPort, electionPort, observer,
-                isWildcard(clientHost) ? "" : clientHost, client.isEmpty() ? 0 : port(key, client.getLast()));
+        return new ServerLine(
+                id,
+                server.getFirst(),
+                peerPort,
+                electionPort,
+                observer,
+                isWildcard(clientHost) ? "" : clientHost,
+                client.isEmpty() ? 0 : port(key, client.getLast()));
     }
 
     /** Parses the address of the member with this id. */
@@ -156,8 +167,9 @@ public record ServerLine(int id, String host, int peerPort, int electionPort, bo
         return switch (role.toLowerCase(Locale.ROOT)) {
             case "observer" -> true;
             case "participant" -> false;
-            default -> throw new InvalidServerLineException(
-                    key + "=" + value + ": the role \"" + role + "\" is neither participant nor observer");
+            default ->
+                throw new InvalidServerLineException(
+                        key + "=" + value + ": the role \"" + role + "\" is neither participant nor observer");
         };
     }
 
@@ -185,8 +197,13 @@ public record ServerLine(int id, String host, int peerPort, int electionPort, bo
         boolean address = host.indexOf(':') >= 0;
         for (int i = 0; i < host.length(); i++) {
             char c = host.charAt(i);
-            boolean fits = (c >= '0' && c <= '9') || (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || c == '.'
-                    || c == '-' || c == '_' || (address && (c == ':' || c == '%'));
+            boolean fits = (c >= '0' && c <= '9')
+                    || (c >= 'a' && c <= 'z')
+                    || (c >= 'A' && c <= 'Z')
+                    || c == '.'
+                    || c == '-'
+                    || c == '_'
+                    || (address && (c == ':' || c == '%'));
             if (!fits) {
                 return false;
             }

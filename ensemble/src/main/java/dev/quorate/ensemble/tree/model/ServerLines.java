@@ -54,14 +54,16 @@ public final class ServerLines {
      * @return the members, sorted by id
      * @throws InvalidServerLineException if a list or the result is invalid
      */
-    public static List<ServerLine> applyChanges(List<ServerLine> present, @Nullable String joining, @Nullable String leaving)
+    public static List<ServerLine> applyChanges(
+            List<ServerLine> present, @Nullable String joining, @Nullable String leaving)
             throws InvalidServerLineException {
         return applyChanges(present, joining, leaving, false);
     }
 
     /** Applies an incremental change. If {@code wildcardIsLoopback}, a wildcard host becomes the loopback address. */
-    public static List<ServerLine> applyChanges(List<ServerLine> present, @Nullable String joining,
-            @Nullable String leaving, boolean wildcardIsLoopback) throws InvalidServerLineException {
+    public static List<ServerLine> applyChanges(
+            List<ServerLine> present, @Nullable String joining, @Nullable String leaving, boolean wildcardIsLoopback)
+            throws InvalidServerLineException {
         TreeMap<Integer, ServerLine> members = new TreeMap<>();
         for (ServerLine member : present) {
             members.put(member.id(), member);
@@ -76,7 +78,8 @@ public final class ServerLines {
         for (String line : split(joining == null ? "" : joining)) {
             int equals = line.indexOf('=');
             if (equals < 0) {
-                throw new InvalidServerLineException(line + " is not understood: write server.N=... for each member that joins");
+                throw new InvalidServerLineException(
+                        line + " is not understood: write server.N=... for each member that joins");
             }
             ServerLine member =
                     parseReachable(line.substring(0, equals).strip(), line.substring(equals + 1), wildcardIsLoopback);
@@ -92,7 +95,10 @@ public final class ServerLines {
     public static String text(List<ServerLine> members) {
         StringBuilder text = new StringBuilder();
         for (ServerLine member : members) {
-            text.append(ServerLine.key(member.id())).append('=').append(member.text()).append('\n');
+            text.append(ServerLine.key(member.id()))
+                    .append('=')
+                    .append(member.text())
+                    .append('\n');
         }
         return text.toString();
     }
@@ -104,8 +110,8 @@ public final class ServerLines {
             if (wildcardIsLoopback) {
                 return member.withHost(member.host().contains(":") ? "::1" : "127.0.0.1");
             }
-            throw new InvalidServerLineException(key + "=" + value + ": other members cannot connect to " + member.host()
-                    + ": write its host name. A member listens on all of its addresses anyway");
+            throw new InvalidServerLineException(key + "=" + value + ": other members cannot connect to "
+                    + member.host() + ": write its host name. A member listens on all of its addresses anyway");
         }
         return member;
     }

@@ -18,7 +18,12 @@ public sealed interface SnapshotRecord {
      * @param digest the tree's digest at that zxid
      * @param membership null before bootstrap
      */
-    record Header(long zxid, long timeMs, long digest, String clusterId, Bytes clusterKey,
+    record Header(
+            long zxid,
+            long timeMs,
+            long digest,
+            String clusterId,
+            Bytes clusterKey,
             @Nullable Membership membership) implements SnapshotRecord {}
 
     record OriginRow(OriginSeq origin) implements SnapshotRecord {}
@@ -42,9 +47,24 @@ public sealed interface SnapshotRecord {
      * @param ephemeralOwner the owning session's id, or 0
      * @param ttlMs the time to live, or 0
      */
-    record Znode(int id, int parent, Bytes name, long czxid, long mzxid, long pzxid, long ctimeMs, long mtimeMs,
-            int version, int createdChildren, int aversion, long ephemeralOwner, boolean container, List<Acl> acl,
-            @Nullable Bytes data, long ttlMs) implements SnapshotRecord {
+    record Znode(
+            int id,
+            int parent,
+            Bytes name,
+            long czxid,
+            long mzxid,
+            long pzxid,
+            long ctimeMs,
+            long mtimeMs,
+            int version,
+            int createdChildren,
+            int aversion,
+            long ephemeralOwner,
+            boolean container,
+            List<Acl> acl,
+            @Nullable Bytes data,
+            long ttlMs)
+            implements SnapshotRecord {
         @Override
         public int requiredLevel() {
             return ttlMs == 0 ? FeatureLevel.ONE : FeatureLevel.TWO;

@@ -14,5 +14,15 @@ package dev.quorate.ensemble.tree.model;
  * @param dataLength the size of the data in bytes
  * @param pzxid the zxid of the last creation or deletion of a child
  */
-public record Stat(long czxid, long mzxid, long ctimeMs, long mtimeMs, int version, int cversion, int aversion,
-        long ephemeralOwner, int dataLength, int numChildren, long pzxid) {}
+public record Stat(
+        long czxid,
+        long mzxid,
+        long ctimeMs,
+        long mtimeMs,
+        int version,
+        int cversion,
+        int aversion,
+        long ephemeralOwner,
+        int dataLength,
+        int numChildren,
+        long pzxid) {}

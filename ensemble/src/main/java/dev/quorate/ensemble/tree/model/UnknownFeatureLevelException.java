@@ -5,7 +5,7 @@ public final class UnknownFeatureLevelException extends IllegalStateException {
     private static final long serialVersionUID = 1;
 
     public UnknownFeatureLevelException(int level, int supported) {
-        super("The ensemble is at feature level " + level + ", but this build supports only feature levels up to " + supported
-                + ": install the version that the other members run");
+        super("The ensemble is at feature level " + level + ", but this build supports only feature levels up to "
+                + supported + ": install the version that the other members run");
     }
 }

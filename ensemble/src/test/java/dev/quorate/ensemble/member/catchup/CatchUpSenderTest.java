@@ -15,12 +15,12 @@ import org.junit.jupiter.api.Test;
 /** Tests how long the log is retained for a learner that is catching up. */
 class CatchUpSenderTest {
     private final List<String> calls = new ArrayList<>();
-    private final CatchUpSender sender = new CatchUpSender(recorded(Storage.class), recorded(Transport.class),
-            event -> {}, () -> {});
+    private final CatchUpSender sender =
+            new CatchUpSender(recorded(Storage.class), recorded(Transport.class), event -> {}, () -> {});
 
     /** Returns a proxy that records each call as {@code name(first argument)}. */
     private <T> T recorded(Class<T> type) {
-        return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[]{type}, (proxy, method, args) -> {
+        return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, (proxy, method, args) -> {
             if (method.getReturnType() == long.class) {
                 return 0L;
             }

@@ -27,8 +27,8 @@ class SnapshotReceiverTest {
     private static final int GENERATION = 7;
 
     private final List<String> calls = new ArrayList<>();
-    private final Storage storage = (Storage) Proxy.newProxyInstance(Storage.class.getClassLoader(),
-            new Class<?>[]{Storage.class}, (proxy, method, arguments) -> {
+    private final Storage storage = (Storage) Proxy.newProxyInstance(
+            Storage.class.getClassLoader(), new Class<?>[] {Storage.class}, (proxy, method, arguments) -> {
                 calls.add(method.getName());
                 return null;
             });
@@ -57,10 +57,17 @@ class SnapshotReceiverTest {
         var tree = new DataTree(event -> {}, FeatureLevels.SUPPORTED);
         var origin = new Origin(1, 77, 1);
         var members = List.of(new ConfigMember(1, 11, true, "a:2888:3888:participant;0.0.0.0:2181"));
-        tree.apply(1, 0, new Txn(origin, 1, Caller.ENSEMBLE, new Command.Bootstrap(1, "c", Bytes.utf8("key"), members)));
+        tree.apply(
+                1, 0, new Txn(origin, 1, Caller.ENSEMBLE, new Command.Bootstrap(1, "c", Bytes.utf8("key"), members)));
         for (int i = 2; i <= znodes + 1; i++) {
-            tree.apply(i, 0, new Txn(origin, i, Caller.ENSEMBLE,
-                    new Command.Create("/n" + i, null, Acl.OPEN, CreateMode.PERSISTENT)));
+            tree.apply(
+                    i,
+                    0,
+                    new Txn(
+                            origin,
+                            i,
+                            Caller.ENSEMBLE,
+                            new Command.Create("/n" + i, null, Acl.OPEN, CreateMode.PERSISTENT)));
         }
         var writer = new SnapshotCodec.Writer();
         tree.startSnapshot(writer);

@@ -23,7 +23,9 @@ class ClientLeaseTest extends ClientRig {
         clients.lease().onAcknowledged(clients.takeReport(clock.nowMs).round());
         clients.tick();
         clients.tick();
-        assertThat(connection.replies()).as("every deferred ping is answered once").hasSize(3);
+        assertThat(connection.replies())
+                .as("every deferred ping is answered once")
+                .hasSize(3);
         assertThat(connection.closed).isFalse();
     }
 

@@ -5,11 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertTimeout;
 
 import dev.quorate.ensemble.member.port.ClientListener;
 import dev.quorate.ensemble.tree.model.Acl;
+import dev.quorate.ensemble.tree.model.AuthIdentity;
 import dev.quorate.ensemble.tree.model.Bytes;
 import dev.quorate.ensemble.tree.model.Caller;
 import dev.quorate.ensemble.tree.model.Command;
 import dev.quorate.ensemble.tree.model.CreateMode;
-import dev.quorate.ensemble.tree.model.AuthIdentity;
 import dev.quorate.ensemble.tree.model.Request;
 import dev.quorate.ensemble.tree.model.WatchEvent;
 import java.time.Duration;
@@ -44,14 +44,18 @@ class ClientLimitsTest extends ClientRig {
     void estimatingALargeReplyIsCheap() {
         RecordedConnection connection = connect();
         for (int i = 0; i < 2000; i++) {
-            send(connection, new Request.Write(new Command.Create("/e" + i, Bytes.utf8(""), Acl.OPEN,
-                    CreateMode.EPHEMERAL), Request.ReplyShape.PLAIN));
+            send(
+                    connection,
+                    new Request.Write(
+                            new Command.Create("/e" + i, Bytes.utf8(""), Acl.OPEN, CreateMode.EPHEMERAL),
+                            Request.ReplyShape.PLAIN));
             commitNext();
         }
         Caller caller = new Caller(connection.sessionId, List.of());
         assertTimeout(Duration.ofSeconds(1), () -> {
             for (int i = 0; i < 100_000; i++) {
-                assertThat(replica.tree().estimateReplyBytes(new Request.GetEphemerals(""), caller)).isGreaterThan(50_000);
+                assertThat(replica.tree().estimateReplyBytes(new Request.GetEphemerals(""), caller))
+                        .isGreaterThan(50_000);
             }
         });
     }
@@ -65,17 +69,23 @@ class ClientLimitsTest extends ClientRig {
         reconfigurable.onConnect(connection, 0, TIMEOUT_MS, 0, new byte[16]);
         commitNext();
         Command reconfig = new Command.Reconfig("", "2", null, -1);
-        reconfigurable.onRequests(connection, List.of(new ClientListener.ClientRequest(1, create("/a")),
-                new ClientListener.ClientRequest(2, new Request.Write(reconfig, Request.ReplyShape.PLAIN)),
-                new ClientListener.ClientRequest(3, new Request.Exists("/b", false)),
-                new ClientListener.ClientRequest(4, create("/b")), new ClientListener.ClientRequest(5, create("/c"))));
+        reconfigurable.onRequests(
+                connection,
+                List.of(
+                        new ClientListener.ClientRequest(1, create("/a")),
+                        new ClientListener.ClientRequest(2, new Request.Write(reconfig, Request.ReplyShape.PLAIN)),
+                        new ClientListener.ClientRequest(3, new Request.Exists("/b", false)),
+                        new ClientListener.ClientRequest(4, create("/b")),
+                        new ClientListener.ClientRequest(5, create("/c"))));
         commitNext();
         assertThat(forwarder.size()).as("only the reconfig is in flight").isOne();
         commitNext();
         assertThat(connection.replies()).hasSize(3);
         commitNext();
         commitNext();
-        assertThat(connection.replies()).extracting(RecordedConnection.Reply::xid).containsExactly(1, 2, 3, 4, 5);
+        assertThat(connection.replies())
+                .extracting(RecordedConnection.Reply::xid)
+                .containsExactly(1, 2, 3, 4, 5);
     }
 
     /** The client requests the watch before it authenticates, but the watch is set afterward. */
@@ -87,8 +97,12 @@ class ClientLimitsTest extends ClientRig {
         clients.setServing(true);
         AuthIdentity joe = new AuthIdentity("digest", "joe:oesAybBun9icKJjQSTRN8OBueSc=");
         RecordedConnection other = connect();
-        send(other, new Request.Write(new Command.Create("/s", Bytes.utf8(""), List.of(new Acl(Acl.READ, joe)),
-                CreateMode.PERSISTENT), Request.ReplyShape.PLAIN));
+        send(
+                other,
+                new Request.Write(
+                        new Command.Create(
+                                "/s", Bytes.utf8(""), List.of(new Acl(Acl.READ, joe)), CreateMode.PERSISTENT),
+                        Request.ReplyShape.PLAIN));
         commitNext();
         assertThat(connection.sent).anyMatch(WatchEvent.class::isInstance);
     }

@@ -60,7 +60,9 @@ abstract class ClientRig {
                 .with(Settings.REPLY_BYTES, LIMITS.maxReplyBytes())
                 .with(Settings.WATCH_BYTES, LIMITS.maxWatchBytes())
                 .with(Settings.RECONFIG_ENABLED, reconfigEnabled);
-        return MemberSettings.builder(1, "127.0.0.1:2181", () -> adjust(values)).maxUnappliedBytes(MAX_BYTES).build();
+        return MemberSettings.builder(1, "127.0.0.1:2181", () -> adjust(values))
+                .maxUnappliedBytes(MAX_BYTES)
+                .build();
     }
 
     void onWatchEvent(WatchEvent event) {
@@ -69,8 +71,14 @@ abstract class ClientRig {
 
     @BeforeEach
     void bootstrap() {
-        Txn bootstrap = new Txn(new Origin(0, 0, 0), 0, Caller.ENSEMBLE,
-                new Command.Bootstrap(1, "test", new Bytes(new byte[32]),
+        Txn bootstrap = new Txn(
+                new Origin(0, 0, 0),
+                0,
+                Caller.ENSEMBLE,
+                new Command.Bootstrap(
+                        1,
+                        "test",
+                        new Bytes(new byte[32]),
                         List.of(new ConfigMember(1, 1, true, "127.0.0.1:2888:3888:participant"))));
         commit(TxnCodec.encode(bootstrap));
         clients.setServing(true);
@@ -105,13 +113,16 @@ abstract class ClientRig {
     }
 
     static Request create(String path) {
-        return new Request.Write(new Command.Create(path, Bytes.utf8("x"), Acl.OPEN, CreateMode.PERSISTENT),
-                Request.ReplyShape.PLAIN);
+        return new Request.Write(
+                new Command.Create(path, Bytes.utf8("x"), Acl.OPEN, CreateMode.PERSISTENT), Request.ReplyShape.PLAIN);
     }
 
     void send(RecordedConnection connection, Request... requests) {
         int[] xid = {connection.sent.size() + 1};
-        clients.onRequests(connection,
-                List.of(requests).stream().map(each -> new ClientRequest(xid[0]++, each)).toList());
+        clients.onRequests(
+                connection,
+                List.of(requests).stream()
+                        .map(each -> new ClientRequest(xid[0]++, each))
+                        .toList());
     }
 }

@@ -2,11 +2,11 @@ package dev.quorate.ensemble.member.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.ensemble.tree.model.AuthIdentity;
 import dev.quorate.ensemble.tree.model.Bytes;
 import dev.quorate.ensemble.tree.model.Caller;
 import dev.quorate.ensemble.tree.model.Command;
 import dev.quorate.ensemble.tree.model.ErrorCode;
-import dev.quorate.ensemble.tree.model.AuthIdentity;
 import dev.quorate.ensemble.tree.model.Origin;
 import dev.quorate.ensemble.tree.model.Request;
 import dev.quorate.ensemble.tree.model.Response;
@@ -71,14 +71,20 @@ class ClientTableTest extends ClientRig {
         send(connection, create("/a"));
         diskPressure.setRejectingWrites(true);
         Command.Op delete = new Command.Delete("/a", -1);
-        send(connection, create("/b"), multi(new Command.SetData("/a", null, -1), delete),
+        send(
+                connection,
+                create("/b"),
+                multi(new Command.SetData("/a", null, -1), delete),
                 new Request.Exists("/a", false),
                 multi(delete));
         assertThat(connection.sent).isEmpty();
         commitNext();
-        assertThat(connection.replies()).extracting(RecordedConnection.Reply::response).startsWith(
-                new Response.Created("/a"), new Response.Failed(ErrorCode.SYSTEM_ERROR),
-                new Response.Failed(ErrorCode.SYSTEM_ERROR));
+        assertThat(connection.replies())
+                .extracting(RecordedConnection.Reply::response)
+                .startsWith(
+                        new Response.Created("/a"),
+                        new Response.Failed(ErrorCode.SYSTEM_ERROR),
+                        new Response.Failed(ErrorCode.SYSTEM_ERROR));
         assertThat(connection.replies()).hasSize(4);
         commitNext();
         assertThat(connection.replies()).hasSize(5);
@@ -89,7 +95,8 @@ class ClientTableTest extends ClientRig {
     }
 
     private static Request multi(Command.Op... ops) {
-        List<Request.ReplyShape> shapes = List.of(ops).stream().map(each -> Request.ReplyShape.PLAIN).toList();
+        List<Request.ReplyShape> shapes =
+                List.of(ops).stream().map(each -> Request.ReplyShape.PLAIN).toList();
         return new Request.WriteMulti(new Command.Multi(List.of(ops)), shapes);
     }
 
@@ -109,7 +116,9 @@ class ClientTableTest extends ClientRig {
         send(connection, new Request.Exists("/", false), new Request.Exists("/none", false));
         assertThat(connection.sent).isEmpty();
         clients.setServing(true);
-        assertThat(connection.replies()).extracting(RecordedConnection.Reply::xid).containsExactly(1, 2);
+        assertThat(connection.replies())
+                .extracting(RecordedConnection.Reply::xid)
+                .containsExactly(1, 2);
     }
 
     @Test
@@ -198,16 +207,23 @@ class ClientTableTest extends ClientRig {
         commit(submitted.remove());
         assertThat(ordered()).hasSize(1);
         commit(submitted.remove());
-        assertThat(connection.replies()).extracting(RecordedConnection.Reply::xid).containsExactly(1, 2, 3, 4, 5);
+        assertThat(connection.replies())
+                .extracting(RecordedConnection.Reply::xid)
+                .containsExactly(1, 2, 3, 4, 5);
     }
 
     @Test
     void heldWriteKeepsTheIdentitiesItArrivedWith() {
         RecordedConnection connection = connect();
-        send(connection, new Request.Sync("/"), create("/a"),
+        send(
+                connection,
+                new Request.Sync("/"),
+                create("/a"),
                 new Request.Auth(0, "digest", Bytes.utf8("later:secret")));
         answerSync();
-        assertThat(ordered().getFirst().caller().identities()).extracting(AuthIdentity::scheme).containsExactly("ip");
+        assertThat(ordered().getFirst().caller().identities())
+                .extracting(AuthIdentity::scheme)
+                .containsExactly("ip");
     }
 
     @Test
@@ -216,7 +232,8 @@ class ClientTableTest extends ClientRig {
         send(connection, new Request.Sync("/"), new Request.CloseSession());
         assertThat(ordered()).isEmpty();
         clients.onDisconnected(connection);
-        assertThat(ordered()).extracting(Txn::command)
+        assertThat(ordered())
+                .extracting(Txn::command)
                 .containsExactly(new Command.CloseSession(connection.sessionId, false));
     }
 
@@ -237,7 +254,9 @@ class ClientTableTest extends ClientRig {
         assertThat(submitted).as("the read must not see the later write").isEmpty();
         answerSync();
         commitNext();
-        assertThat(connection.replies()).extracting(RecordedConnection.Reply::xid).containsExactly(1, 2, 3);
+        assertThat(connection.replies())
+                .extracting(RecordedConnection.Reply::xid)
+                .containsExactly(1, 2, 3);
         assertThat(connection.replies().get(1).response()).isEqualTo(new Response.Failed(ErrorCode.NO_NODE));
     }
 
@@ -261,7 +280,9 @@ class ClientTableTest extends ClientRig {
         clients.setServing(false);
         commitNext();
         commitNext();
-        assertThat(connection.replies()).extracting(RecordedConnection.Reply::xid).containsExactly(1, 2, 3);
+        assertThat(connection.replies())
+                .extracting(RecordedConnection.Reply::xid)
+                .containsExactly(1, 2, 3);
         assertThat(connection.replies().get(1).response()).isEqualTo(new Response.Failed(ErrorCode.NO_NODE));
     }
 
@@ -317,7 +338,9 @@ class ClientTableTest extends ClientRig {
         assertThat(second.closed).isTrue();
         assertThat(first.closed).isFalse();
         send(first, create("/a"));
-        assertThat(ordered()).as("the refused resume is not proposed and delays no write").hasSize(1);
+        assertThat(ordered())
+                .as("the refused resume is not proposed and delays no write")
+                .hasSize(1);
     }
 
     @Test
@@ -361,7 +384,10 @@ class ClientTableTest extends ClientRig {
     void closingAMovedSessionFails() {
         RecordedConnection connection = connect();
         send(connection, new Request.CloseSession());
-        commit(TxnCodec.encode(new Txn(new Origin(2, 2, 1), 1, Caller.ENSEMBLE,
+        commit(TxnCodec.encode(new Txn(
+                new Origin(2, 2, 1),
+                1,
+                Caller.ENSEMBLE,
                 new Command.AttachSession(connection.sessionId, new Bytes(connection.password)))));
         commitNext();
         assertThat(connection.replies()).singleElement().asString().contains("SESSION_MOVED");
@@ -373,8 +399,12 @@ class ClientTableTest extends ClientRig {
     void digestAddsAnIdentityAndUnknownSchemeDisconnects() {
         RecordedConnection connection = connect();
         send(connection, new Request.Auth(0, "digest", Bytes.utf8("me:secret")), new Request.WhoAmI());
-        assertThat(connection.replies().getFirst().xid()).as("the request's xid, which most clients set to -4").isOne();
-        assertThat(connection.replies().get(1).response().toString()).contains("digest").contains("me");
+        assertThat(connection.replies().getFirst().xid())
+                .as("the request's xid, which most clients set to -4")
+                .isOne();
+        assertThat(connection.replies().get(1).response().toString())
+                .contains("digest")
+                .contains("me");
         send(connection, new Request.Auth(0, "nonsense", Bytes.utf8("x")));
         assertThat(connection.replies().get(2).response()).isEqualTo(new Response.Failed(ErrorCode.AUTH_FAILED));
         assertThat(connection.closed).isTrue();
@@ -439,8 +469,10 @@ class ClientTableTest extends ClientRig {
         RecordedConnection connection = connect();
         send(connection, create("/a"));
         commitNext();
-        send(connection, new Request.Write(new Command.SetData("/a", new Bytes(new byte[700_000]), -1),
-                Request.ReplyShape.PLAIN));
+        send(
+                connection,
+                new Request.Write(
+                        new Command.SetData("/a", new Bytes(new byte[700_000]), -1), Request.ReplyShape.PLAIN));
         commitNext();
         connection.sent.clear();
         Request large = new Request.GetData("/a", false);
@@ -462,8 +494,7 @@ class ClientTableTest extends ClientRig {
     void clientThatRestoresTooManyWatchesIsDisconnected() {
         RecordedConnection connection = connect();
         List<String> paths = IntStream.range(0, 20).mapToObj(i -> "/" + i).toList();
-        send(connection, new Request.SetWatches(0, List.of(), paths, List.of(), List.of(), List.of()),
-                create("/a"));
+        send(connection, new Request.SetWatches(0, List.of(), paths, List.of(), List.of(), List.of()), create("/a"));
         assertThat(connection.closed).isTrue();
         assertThat(forwarder.size()).as("the write behind it is not submitted").isZero();
         assertThat(connect().closed).isFalse();

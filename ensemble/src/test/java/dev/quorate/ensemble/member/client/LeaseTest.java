@@ -70,6 +70,8 @@ class LeaseTest {
         lease.onAcknowledged(lease.addReport(1000, List.of(touched)));
         assertThat(lease.hasLapsed(touched, 3000, 3000)).isFalse();
         assertThat(lease.hasLapsed(touched, 3000, 3001)).isTrue();
-        assertThat(lease.hasLapsed(silent, 3000, 2001)).as("session that was not reported").isTrue();
+        assertThat(lease.hasLapsed(silent, 3000, 2001))
+                .as("session that was not reported")
+                .isTrue();
     }
 }

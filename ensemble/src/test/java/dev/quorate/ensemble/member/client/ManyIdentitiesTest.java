@@ -54,13 +54,17 @@ class ManyIdentitiesTest extends ClientRig {
     void writesWithLargeIdentitiesAreThrottledAndAllAnswered() {
         RecordedConnection connection = connect();
         send(connection, auth("u".repeat(Authentication.MAX_BYTES - 200) + ":p"));
-        send(connection, IntStream.range(0, WRITES).mapToObj(i -> create("/a" + i)).toArray(Request[]::new));
+        send(
+                connection,
+                IntStream.range(0, WRITES).mapToObj(i -> create("/a" + i)).toArray(Request[]::new));
         assertThat(forwarder.size()).isLessThan(200);
         for (int i = 0; i < WRITES; i++) {
             commitNext();
         }
-        assertThat(connection.replies()).hasSize(1 + WRITES)
-                .last().extracting(RecordedConnection.Reply::response)
+        assertThat(connection.replies())
+                .hasSize(1 + WRITES)
+                .last()
+                .extracting(RecordedConnection.Reply::response)
                 .isEqualTo(new Response.Created("/a" + (WRITES - 1)));
     }
 }

@@ -65,12 +65,22 @@ class ReadOnlyModeTest extends ClientRig {
         assertThat(connection.readOnly).isTrue();
         assertThat(connection.sessionId).isNegative().isNotEqualTo(connectReadOnly().sessionId);
 
-        send(connection, new Request.Ping(), create("/a"), new Request.Sync("/"), new Request.Exists("/a", true),
+        send(
+                connection,
+                new Request.Ping(),
+                create("/a"),
+                new Request.Sync("/"),
+                new Request.Exists("/a", true),
                 new Request.CloseSession());
 
-        assertThat(connection.replies()).extracting(RecordedConnection.Reply::response).containsExactly(
-                Response.Done.DONE, NOT_READ_ONLY, NOT_READ_ONLY, new Response.Failed(ErrorCode.NO_NODE),
-                Response.Done.DONE);
+        assertThat(connection.replies())
+                .extracting(RecordedConnection.Reply::response)
+                .containsExactly(
+                        Response.Done.DONE,
+                        NOT_READ_ONLY,
+                        NOT_READ_ONLY,
+                        new Response.Failed(ErrorCode.NO_NODE),
+                        Response.Done.DONE);
         assertThat(connection.closed).isTrue();
         assertThat(replica.tree().watchCount()).isZero();
         assertThat(forwarder.size()).isZero();
@@ -107,7 +117,9 @@ class ReadOnlyModeTest extends ClientRig {
         clients.setServing(true);
         assertThat(connection.closed).isTrue();
         assertThat(clients.isReadOnly()).isFalse();
-        assertThat(connectReadOnly(0, connection.sessionId, connection.password).timeoutMs).as("expired").isZero();
+        assertThat(connectReadOnly(0, connection.sessionId, connection.password).timeoutMs)
+                .as("expired")
+                .isZero();
         assertThat(forwarder.size()).isZero();
     }
 
@@ -123,7 +135,9 @@ class ReadOnlyModeTest extends ClientRig {
         assertThat(silent.closed).isTrue();
         assertThat(active.closed).isFalse();
         assertThat(active.replies()).hasSize(1);
-        assertThat(connectReadOnly(0, silent.sessionId, silent.password).timeoutMs).as("expired").isZero();
+        assertThat(connectReadOnly(0, silent.sessionId, silent.password).timeoutMs)
+                .as("expired")
+                .isZero();
     }
 
     @Test

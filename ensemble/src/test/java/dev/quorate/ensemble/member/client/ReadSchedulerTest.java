@@ -57,7 +57,8 @@ class ReadSchedulerTest extends ClientRig {
     @Test
     void readAheadOfASubmittedWriteDoesNotWait() {
         for (int i = 0; i < 5; i++) {
-            assertThat(scheduler.read(client, EXPENSIVE, client.caller(), false)).isNotNull();
+            assertThat(scheduler.read(client, EXPENSIVE, client.caller(), false))
+                    .isNotNull();
         }
     }
 

@@ -21,7 +21,10 @@ public final class RecordedConnection implements ClientConnection {
     int credit;
 
     List<Reply> replies() {
-        return sent.stream().filter(Reply.class::isInstance).map(Reply.class::cast).toList();
+        return sent.stream()
+                .filter(Reply.class::isInstance)
+                .map(Reply.class::cast)
+                .toList();
     }
 
     @Override

@@ -20,7 +20,10 @@ import org.junit.jupiter.api.Test;
 class RefusalLogTest extends ClientRig {
     private void assertWarned(RecordedConnection connection, String action, String limit) {
         String session = connection.sessionId == 0 ? "" : " (session 0x" + Long.toHexString(connection.sessionId) + ")";
-        assertThat(log.lines()).last().asString().startsWith("WARN " + action + " client 127.0.0.1" + session + ": ")
+        assertThat(log.lines())
+                .last()
+                .asString()
+                .startsWith("WARN " + action + " client 127.0.0.1" + session + ": ")
                 .endsWith(limit);
     }
 
@@ -37,7 +40,8 @@ class RefusalLogTest extends ClientRig {
 
     private static Command.Create createWithAcl(String path, int entries) {
         List<Acl> acl = IntStream.range(0, entries)
-                .mapToObj(i -> new Acl(Acl.READ, new AuthIdentity("digest", "user" + i + ":hash"))).toList();
+                .mapToObj(i -> new Acl(Acl.READ, new AuthIdentity("digest", "user" + i + ":hash")))
+                .toList();
         return new Command.Create(path, null, acl, CreateMode.PERSISTENT);
     }
 
@@ -103,15 +107,17 @@ class RefusalLogTest extends ClientRig {
 
     @Test
     void unappliedWritesLimitIsLogged() {
-        send(connect(), IntStream.range(0, 10_000).mapToObj(i -> create("/" + i)).toArray(Request[]::new));
+        send(
+                connect(),
+                IntStream.range(0, 10_000).mapToObj(i -> create("/" + i)).toArray(Request[]::new));
         assertWarned(tryConnect(), "Refused a connection from", "(quorate.unappliedLimit)");
     }
 
     @Test
     void unappliedBytesLimitIsLogged() {
         RecordedConnection connection = connect();
-        Request large = new Request.Write(new Command.SetData("/", new Bytes(new byte[(int) MAX_BYTES]), -1),
-                Request.ReplyShape.PLAIN);
+        Request large = new Request.Write(
+                new Command.SetData("/", new Bytes(new byte[(int) MAX_BYTES]), -1), Request.ReplyShape.PLAIN);
         send(connection, large, large);
         assertWarned(connection, "Disconnected", "quorate.outstandingBytesLimit)");
         assertWarned(tryConnect(), "Refused a connection from", "quorate.outstandingBytesLimit)");
@@ -146,8 +152,8 @@ class RefusalLogTest extends ClientRig {
     @Test
     void writeAboveTheFeatureLevelIsLoggedAndNotSubmitted() {
         RecordedConnection connection = connect();
-        Command create = new Command.Create("/a", Bytes.EMPTY, Acl.OPEN, CreateMode.PERSISTENT_WITH_TTL, 1000);
-        send(connection, new Request.Write(create, Request.ReplyShape.PLAIN));
+        Command check = new Command.CheckNotExists("/a", Command.ANY_VERSION);
+        send(connection, new Request.Write(check, Request.ReplyShape.PLAIN));
         assertThat(forwarder.size()).isZero();
         assertThat(log.lines()).singleElement().asString().contains("needs feature level 2", "POST /v1/level");
     }

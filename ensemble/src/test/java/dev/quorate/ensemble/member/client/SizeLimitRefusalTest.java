@@ -21,7 +21,10 @@ class SizeLimitRefusalTest extends ClientRig {
     @BeforeEach
     @Override
     void bootstrap() {
-        commitAsLeader(new Command.Bootstrap(FeatureLevel.TWO, "test", new Bytes(new byte[32]),
+        commitAsLeader(new Command.Bootstrap(
+                FeatureLevel.TWO,
+                "test",
+                new Bytes(new byte[32]),
                 List.of(new ConfigMember(1, 1, true, "127.0.0.1:2888:3888:participant"))));
         clients.setServing(true);
         forwarder.submit(Caller.ENSEMBLE, new Command.AnnounceCapacity(100), (zxid, outcome) -> {});
@@ -34,9 +37,13 @@ class SizeLimitRefusalTest extends ClientRig {
         send(connection, create("/a"), create("/b"));
         commitNext();
         commitNext();
-        assertThat(connection.replies()).hasSize(2)
+        assertThat(connection.replies())
+                .hasSize(2)
                 .allMatch(reply -> reply.response().equals(new Response.Failed(ErrorCode.QUOTA_EXCEEDED)));
-        assertThat(log.lines()).singleElement().asString().contains("WARN", "limit of 100 bytes", "quorate.treeBytesLimit");
+        assertThat(log.lines())
+                .singleElement()
+                .asString()
+                .contains("WARN", "limit of 100 bytes", "quorate.treeBytesLimit");
     }
 
     /** A client that is told that its session has expired does not retry. */

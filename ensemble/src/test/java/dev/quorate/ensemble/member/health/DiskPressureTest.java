@@ -14,13 +14,15 @@ import org.junit.jupiter.api.Test;
 /** Tests the reaction to low disk space with three voters and one observer. Member 1 is the leader. */
 class DiskPressureTest {
     private static final Configuration MEMBERS = Configuration.initial(IntStream.rangeClosed(1, 4)
-            .mapToObj(id -> new ConfigMember(id, 10 + id, id < 4, "")).toList());
+            .mapToObj(id -> new ConfigMember(id, 10 + id, id < 4, ""))
+            .toList());
 
     private final DiskPressure pressure = new DiskPressure(1, 11);
 
     private static PeerView view(int... inSync) {
         List<LearnerView> learners = IntStream.of(inSync)
-                .mapToObj(id -> new LearnerView(id, 10 + id, 1, id < 4, true, true, 0)).toList();
+                .mapToObj(id -> new LearnerView(id, 10 + id, 1, id < 4, true, true, 0))
+                .toList();
         return new PeerView(RoleName.LEADING, 1, 1, 0, true, 0, 0, 0, learners, 1, MEMBERS, null);
     }
 
@@ -47,7 +49,9 @@ class DiskPressureTest {
     void disconnectedVoterDoesNotCountAsHavingFreeSpace() {
         assertThat(rejectsWith(2)).as("no member is low on space").isFalse();
         pressure.onLearnerReport(2, true);
-        assertThat(rejectsWith(2)).as("the quorum needs the member that is low on space").isTrue();
+        assertThat(rejectsWith(2))
+                .as("the quorum needs the member that is low on space")
+                .isTrue();
         assertThat(rejectsWith(2, 3)).isFalse();
     }
 
@@ -66,9 +70,15 @@ class DiskPressureTest {
         pressure.onLocalFreeSpace(5, true);
         pressure.onLearnerReport(2, true);
         assertThat(pressure.shouldHandOver(view(2), 0)).isFalse();
-        assertThat(pressure.shouldHandOver(view(2, 4), 0)).as("an observer does not lead").isFalse();
-        assertThat(pressure.shouldHandOver(view(3), 0)).as("every quorum needs the leader's disk").isFalse();
-        assertThat(pressure.unfitSuccessors(view(2))).as("there is no better successor").isEmpty();
+        assertThat(pressure.shouldHandOver(view(2, 4), 0))
+                .as("an observer does not lead")
+                .isFalse();
+        assertThat(pressure.shouldHandOver(view(3), 0))
+                .as("every quorum needs the leader's disk")
+                .isFalse();
+        assertThat(pressure.unfitSuccessors(view(2)))
+                .as("there is no better successor")
+                .isEmpty();
         assertThat(pressure.shouldHandOver(view(2, 3), 0)).isTrue();
         assertThat(pressure.unfitSuccessors(view(2, 3))).containsExactly(2);
         assertThat(pressure.shouldHandOver(view(2, 3), 9_999)).isFalse();

@@ -13,8 +13,9 @@ import org.junit.jupiter.api.Test;
 
 /** Tests when the disk of the leader, member 1 of three voters, counts as slow. */
 class SlowDiskDetectorTest {
-    private static final Configuration MEMBERS = Configuration.initial(
-            IntStream.rangeClosed(1, 3).mapToObj(id -> new ConfigMember(id, 10 + id, true, "")).toList());
+    private static final Configuration MEMBERS = Configuration.initial(IntStream.rangeClosed(1, 3)
+            .mapToObj(id -> new ConfigMember(id, 10 + id, true, ""))
+            .toList());
 
     private final SlowDiskDetector disk = new SlowDiskDetector();
     private long nowMs = 1_000_000;
@@ -24,8 +25,19 @@ class SlowDiskDetectorTest {
     private static PeerView view(long acked, boolean both) {
         LearnerView quick = new LearnerView(2, 12, 1, true, true, true, acked);
         LearnerView other = new LearnerView(3, 13, 1, true, true, true, 0);
-        return new PeerView(RoleName.LEADING, 1, 1, 0, true, 0, 0, 0, both ? List.of(quick, other) : List.of(quick), 1,
-                MEMBERS, null);
+        return new PeerView(
+                RoleName.LEADING,
+                1,
+                1,
+                0,
+                true,
+                0,
+                0,
+                0,
+                both ? List.of(quick, other) : List.of(quick),
+                1,
+                MEMBERS,
+                null);
     }
 
     /** Performs sequential appends with a tick every 10 ms, and returns whether any tick reported a slow disk. */
@@ -124,9 +136,12 @@ class SlowDiskDetectorTest {
         appends(500, 1);
         disk.onAppendStarted(++zxid, nowMs);
         for (long waitedMs = 0; waitedMs < 20_000; waitedMs += 10) {
-            assertThat(disk.shouldHandOver(view(zxid, false), false, nowMs += 10)).isFalse();
+            assertThat(disk.shouldHandOver(view(zxid, false), false, nowMs += 10))
+                    .isFalse();
         }
-        assertThat(disk.shouldHandOver(view(zxid, true), false, nowMs)).as("member 3 connected").isTrue();
+        assertThat(disk.shouldHandOver(view(zxid, true), false, nowMs))
+                .as("member 3 connected")
+                .isTrue();
     }
 
     @Test

@@ -27,8 +27,11 @@ class TreeCapacityTest {
     private final Forwarder forwarder = new Forwarder(new Origin(1, 1, 1));
     private final List<Integer> informedPeers = new ArrayList<>();
     private final TreeCapacity capacity = new TreeCapacity(
-            MemberSettings.builder(1, "a:1", () -> SettingValues.DEFAULTS.with(Settings.TREE_BYTES, 5000L)).build(),
-            replica, forwarder, (peer, link, message) -> informedPeers.add(peer));
+            MemberSettings.builder(1, "a:1", () -> SettingValues.DEFAULTS.with(Settings.TREE_BYTES, 5000L))
+                    .build(),
+            replica,
+            forwarder,
+            (peer, link, message) -> informedPeers.add(peer));
 
     @Test
     void levelOneAnnouncesNothingButKnowsTheLimitOfLevelTwo() {
@@ -56,17 +59,26 @@ class TreeCapacityTest {
         assertThat(forwarder.size()).isOne();
         capacity.announceIfChanged(60_000);
         assertThat(forwarder.size()).isEqualTo(2);
-        forwarder.takeUnsent((firstSeq, payloads) -> replica.apply(List.of(new Entry(2, 0, payloads.getFirst())),
-                (entry, txn, outcome) -> {}));
+        forwarder.takeUnsent((firstSeq, payloads) ->
+                replica.apply(List.of(new Entry(2, 0, payloads.getFirst())), (entry, txn, outcome) -> {}));
         assertThat(capacity.limitBytes()).isEqualTo(5000);
         capacity.announceIfChanged(120_000);
         assertThat(forwarder.size()).isEqualTo(2);
     }
 
     private void bootstrap(int level) {
-        var members = List.of(new ConfigMember(1, 1, true, "a:2:3"), new ConfigMember(2, 1, true, "b:2:3"),
+        var members = List.of(
+                new ConfigMember(1, 1, true, "a:2:3"),
+                new ConfigMember(2, 1, true, "b:2:3"),
                 new ConfigMember(3, 1, false, "c:2:3:observer"));
-        replica.tree().apply(1, 0, new Txn(new Origin(0, 0, 0), 0, Caller.ENSEMBLE,
-                new Command.Bootstrap(level, "cluster", new Bytes(new byte[32]), members)));
+        replica.tree()
+                .apply(
+                        1,
+                        0,
+                        new Txn(
+                                new Origin(0, 0, 0),
+                                0,
+                                Caller.ENSEMBLE,
+                                new Command.Bootstrap(level, "cluster", new Bytes(new byte[32]), members)));
     }
 }

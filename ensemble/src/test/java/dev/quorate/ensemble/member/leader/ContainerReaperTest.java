@@ -29,7 +29,8 @@ class ContainerReaperTest {
     }
 
     private static ContainerReaper reaper(SettingValues values) {
-        return new ContainerReaper(MemberSettings.builder(1, "a:2181", () -> values).build(), 0);
+        return new ContainerReaper(
+                MemberSettings.builder(1, "a:2181", () -> values).build(), 0);
     }
 
     @BeforeEach
@@ -53,7 +54,8 @@ class ContainerReaperTest {
 
     @Test
     void unusedContainerIsDeletedAfterItsInterval() {
-        ContainerReaper reaper = reaper(SettingValues.DEFAULTS.with(Settings.CONTAINER_CHECK_INTERVAL_MS, 100)
+        ContainerReaper reaper = reaper(SettingValues.DEFAULTS
+                .with(Settings.CONTAINER_CHECK_INTERVAL_MS, 100)
                 .with(Settings.CONTAINER_MAX_NEVER_USED_MS, 500L));
         assertThat(reaper.poll(tree, 100, CREATED_MS + 500)).containsExactly("/a", "/b", "/c");
         assertThat(reaper.poll(tree, 200, CREATED_MS + 501)).contains("/unused");
@@ -61,7 +63,8 @@ class ContainerReaperTest {
 
     @Test
     void deletesKeepToTheRate() {
-        ContainerReaper reaper = reaper(SettingValues.DEFAULTS.with(Settings.CONTAINER_CHECK_MS, 100)
+        ContainerReaper reaper = reaper(SettingValues.DEFAULTS
+                .with(Settings.CONTAINER_CHECK_MS, 100)
                 .with(Settings.CONTAINER_MAX_PER_MINUTE, 120));
         assertThat(reaper.poll(tree, 100, CREATED_MS)).containsExactly("/a", "/b");
         apply(new Command.DeleteContainer("/a"));

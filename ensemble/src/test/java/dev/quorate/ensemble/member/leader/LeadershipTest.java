@@ -46,7 +46,9 @@ class LeadershipTest {
                 .with(Settings.PEER_TIMEOUT_MS, 10_000)
                 .with(Settings.NO_QUORUM_LIMIT_MS, 10_000)
                 .with(Settings.CONTAINER_CHECK_MS, 600_000);
-        return MemberSettings.builder(1, "127.0.0.1:2181", () -> values).heartbeatMs(100).maxUnappliedBytes(1 << 30)
+        return MemberSettings.builder(1, "127.0.0.1:2181", () -> values)
+                .heartbeatMs(100)
+                .maxUnappliedBytes(1 << 30)
                 .build();
     }
 
@@ -77,8 +79,14 @@ class LeadershipTest {
     }
 
     private Outcome.SessionCreated session() {
-        commit(payload(new Origin(0, 0, 0), 0, new Command.Bootstrap(1, "test", new Bytes(new byte[32]),
-                List.of(new ConfigMember(1, 1, true, "127.0.0.1:2888:3888:participant")))));
+        commit(payload(
+                new Origin(0, 0, 0),
+                0,
+                new Command.Bootstrap(
+                        1,
+                        "test",
+                        new Bytes(new byte[32]),
+                        List.of(new ConfigMember(1, 1, true, "127.0.0.1:2888:3888:participant")))));
         commit(payload(MEMBER, 1, new Command.CreateSession(TIMEOUT_MS)));
         return (Outcome.SessionCreated) last;
     }
@@ -89,7 +97,7 @@ class LeadershipTest {
         Outcome.SessionCreated session = session();
         Leadership leadership = newLeadership(0);
         tickBetween(leadership, 0, TIMEOUT_MS);
-        leadership.touch(new long[]{session.sessionId()}, TIMEOUT_MS);
+        leadership.touch(new long[] {session.sessionId()}, TIMEOUT_MS);
         assertThat(commands(leadership)).isEmpty();
         tickBetween(leadership, TIMEOUT_MS, 2 * TIMEOUT_MS);
         assertThat(commands(leadership)).hasSize(1);
@@ -119,11 +127,15 @@ class LeadershipTest {
         session();
         Leadership leadership = newLeadership(50_000);
         Bytes data = new Bytes(new byte[3 << 20]);
-        leadership.order(1, Stream.of(2, 3, 4).map(seq -> payload(MEMBER, seq, new Command.SetData("/", data, -1)))
-                .toList());
+        leadership.order(
+                1,
+                Stream.of(2, 3, 4)
+                        .map(seq -> payload(MEMBER, seq, new Command.SetData("/", data, -1)))
+                        .toList());
         List<Long> batchs = new ArrayList<>();
-        for (List<Payload> batch = leadership.takeSubmissions(); !batch.isEmpty(); batch = leadership
-                .takeSubmissions()) {
+        for (List<Payload> batch = leadership.takeSubmissions();
+                !batch.isEmpty();
+                batch = leadership.takeSubmissions()) {
             assertThat(batch).hasSize(1);
             batchs.add(TxnCodec.seq(batch.getFirst()));
         }
@@ -140,7 +152,9 @@ class LeadershipTest {
         assertThat(commands(leadership)).as("the leader may have been deposed").isEmpty();
         long backMs = 5L * TIMEOUT_MS + 500;
         tickBetween(leadership, backMs, backMs + TIMEOUT_MS - 1);
-        assertThat(commands(leadership)).as("the client may have had no member to connect to").isEmpty();
+        assertThat(commands(leadership))
+                .as("the client may have had no member to connect to")
+                .isEmpty();
         tickBetween(leadership, backMs + TIMEOUT_MS, backMs + TIMEOUT_MS);
         assertThat(commands(leadership)).containsExactly(new Command.CloseSession(session.sessionId(), true));
     }
@@ -167,7 +181,9 @@ class LeadershipTest {
         leadership.order(1, List.of(attach));
         assertThat(commands(leadership)).hasSize(1);
         tickBetween(leadership, 500, 3L * TIMEOUT_MS);
-        assertThat(commands(leadership)).as("the client will be told that the session is alive").isEmpty();
+        assertThat(commands(leadership))
+                .as("the client will be told that the session is alive")
+                .isEmpty();
 
         commit(attach);
         leadership.onApplied(last, 3L * TIMEOUT_MS);

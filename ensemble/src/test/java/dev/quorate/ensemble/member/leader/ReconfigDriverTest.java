@@ -23,8 +23,8 @@ import org.junit.jupiter.api.Test;
 class ReconfigDriverTest {
     private static final int TIMEOUT_MS = 1000;
     private static final long CHANGE = 77;
-    private static final Configuration CURRENT = new Configuration(5, 1, 3, List.of(voter(1), voter(2), voter(3)),
-            null);
+    private static final Configuration CURRENT =
+            new Configuration(5, 1, 3, List.of(voter(1), voter(2), voter(3)), null);
 
     private final ReconfigDriver reconfig = new ReconfigDriver(1, 11, 2, TIMEOUT_MS);
 
@@ -68,20 +68,28 @@ class ReconfigDriverTest {
 
     @Test
     void nothingIsProposedWithoutAReconfig() {
-        assertThat(next(new Membership(CURRENT, 0, null), view(learner(2), learner(3)), 0)).isNull();
+        assertThat(next(new Membership(CURRENT, 0, null), view(learner(2), learner(3)), 0))
+                .isNull();
     }
 
     @Test
     void reconfigStartsWithVoterIncarnationsOnceAllNewVotersAreInSync() {
-        Membership membership = pending(requested(1, true), requested(2, true), requested(4, true), requested(5, false));
-        assertThat(next(membership, view(learner(2), learner(3)), 0)).as("member 4 is not connected").isNull();
-        assertThat(next(membership, view(learner(2), learner(4, 14, false, true)), 1)).as("member 4 lags").isNull();
-        assertThat(next(membership, view(learner(2), learner(4, 14, true, false)), 2)).as("member 4 accepted a later epoch")
+        Membership membership =
+                pending(requested(1, true), requested(2, true), requested(4, true), requested(5, false));
+        assertThat(next(membership, view(learner(2), learner(3)), 0))
+                .as("member 4 is not connected")
+                .isNull();
+        assertThat(next(membership, view(learner(2), learner(4, 14, false, true)), 1))
+                .as("member 4 lags")
+                .isNull();
+        assertThat(next(membership, view(learner(2), learner(4, 14, true, false)), 2))
+                .as("member 4 accepted a later epoch")
                 .isNull();
         Command.Joint joint = joint(next(membership, view(learner(2), learner(4)), 3));
         assertThat(joint.change()).isEqualTo(CHANGE);
         assertThat(joint.configuration().members()).isEqualTo(CURRENT.members());
-        assertThat(joint.configuration().next()).extracting(ConfigMember::id, ConfigMember::incarnation)
+        assertThat(joint.configuration().next())
+                .extracting(ConfigMember::id, ConfigMember::incarnation)
                 .containsExactly(pair(1, 11), pair(2, 12), pair(4, 14), pair(5, 0));
     }
 
@@ -112,9 +120,13 @@ class ReconfigDriverTest {
     @Test
     void eachReconfigHasItsOwnTimeout() {
         PeerView view = view(learner(2), learner(3));
-        assertThat(next(pending(requested(1, true), requested(4, true)), view, 0)).isNull();
-        Membership later = new Membership(CURRENT, 0, new PendingChange(CHANGE + 1, new Origin(2, 12, 1), 10, 1,
-                List.of(requested(1, true), requested(4, true))));
+        assertThat(next(pending(requested(1, true), requested(4, true)), view, 0))
+                .isNull();
+        Membership later = new Membership(
+                CURRENT,
+                0,
+                new PendingChange(
+                        CHANGE + 1, new Origin(2, 12, 1), 10, 1, List.of(requested(1, true), requested(4, true))));
         assertThat(next(later, view, TIMEOUT_MS)).isNull();
         assertThat(next(later, view, 2L * TIMEOUT_MS)).isInstanceOf(Command.Abandon.class);
     }
@@ -124,7 +136,9 @@ class ReconfigDriverTest {
     void newConfigurationNeedsItsOwnQuorumInSync() {
         Membership membership = pending(requested(2, true), requested(3, true));
         PeerView view = view(learner(2), learner(3, 13, false, true));
-        assertThat(next(membership, view, 0)).as("member 3 lags, and the leader is being removed").isNull();
+        assertThat(next(membership, view, 0))
+                .as("member 3 lags, and the leader is being removed")
+                .isNull();
         assertThat(next(membership, view, TIMEOUT_MS))
                 .isEqualTo(new Command.Abandon(CHANGE, ErrorCode.NEW_CONFIG_NO_QUORUM));
     }
@@ -132,13 +146,15 @@ class ReconfigDriverTest {
     @Test
     void voterWithAnotherDiskDoesNotCountForTheNewQuorum() {
         Membership membership = pending(requested(2, true), requested(3, true));
-        assertThat(next(membership, view(learner(2), learner(3, 99, true, true)), 0)).isNull();
+        assertThat(next(membership, view(learner(2), learner(3, 99, true, true)), 0))
+                .isNull();
         assertThat(next(membership, view(learner(2), learner(3)), 1)).isInstanceOf(Command.Joint.class);
     }
 
     @Test
     void newObserverNeedNotBeConnected() {
-        Membership membership = pending(requested(1, true), requested(2, true), requested(3, true), requested(4, false));
+        Membership membership =
+                pending(requested(1, true), requested(2, true), requested(3, true), requested(4, false));
         assertThat(next(membership, view(learner(2)), 0)).isInstanceOf(Command.Joint.class);
     }
 
@@ -154,7 +170,9 @@ class ReconfigDriverTest {
     void featureLevelIsRaisedOnceEveryMemberSupportsIt() {
         Membership membership = pending(2, voter(1), voter(2), voter(3));
         LearnerView two = new LearnerView(2, 12, 2, true, true, true, 0);
-        assertThat(next(membership, view(two, learner(3)), 0)).as("member 3 supports only feature level 1").isNull();
+        assertThat(next(membership, view(two, learner(3)), 0))
+                .as("member 3 supports only feature level 1")
+                .isNull();
         LearnerView three = new LearnerView(3, 13, 2, true, false, true, 0);
         assertThat(next(membership, view(two, three), 1)).isEqualTo(new Command.Final(CHANGE, 2, 3, CURRENT.members()));
     }
@@ -168,17 +186,21 @@ class ReconfigDriverTest {
         ReconfigDriver old = new ReconfigDriver(1, 11, 1, 0);
         LearnerView two = new LearnerView(2, 12, 2, true, true, true, 0);
         LearnerView three = new LearnerView(3, 13, 2, true, true, true, 0);
-        assertThat(old.next(membership, view(two, three), 0)).as("the leader does not support it")
+        assertThat(old.next(membership, view(two, three), 0))
+                .as("the leader does not support it")
                 .isInstanceOf(Command.Abandon.class);
     }
 
     @Test
     void voterWithANewDiskIsReadmittedOnceInSync() {
         Membership membership = new Membership(CURRENT, 0, null);
-        assertThat(next(membership, view(learner(2), learner(3, 99, false, true)), 0)).isNull();
+        assertThat(next(membership, view(learner(2), learner(3, 99, false, true)), 0))
+                .isNull();
         Command.Joint joint = joint(next(membership, view(learner(2), learner(3, 99, true, true)), 1));
         assertThat(joint.change()).isZero();
-        assertThat(joint.configuration().isVoter(3, 13)).as("the old quorum counts the former disk").isTrue();
+        assertThat(joint.configuration().isVoter(3, 13))
+                .as("the old quorum counts the former disk")
+                .isTrue();
         assertThat(joint.configuration().remainsVoter(3, 99)).isTrue();
         assertThat(joint.configuration().remainsVoter(3, 13)).isFalse();
     }
@@ -187,7 +209,8 @@ class ReconfigDriverTest {
     void newDiskOfAnObserverOrNonMemberChangesNothing() {
         Configuration observed = new Configuration(5, 1, 4, List.of(voter(1), voter(2), requested(4, false)), null);
         Membership membership = new Membership(observed, 0, null);
-        assertThat(next(membership, view(learner(2), learner(4, 99, true, true), learner(7)), 0)).isNull();
+        assertThat(next(membership, view(learner(2), learner(4, 99, true, true), learner(7)), 0))
+                .isNull();
     }
 
     @Test
@@ -196,11 +219,16 @@ class ReconfigDriverTest {
         Membership joins = pending(requested(1, true), requested(4, true));
         assertThat(reconfig.needsNewEpoch(joins, view(learner(2), promised))).isTrue();
         assertThat(reconfig.needsNewEpoch(joins, view(learner(2), learner(4)))).isFalse();
-        assertThat(reconfig.needsNewEpoch(joins, view(learner(4, 14, false, false)))).as("not in sync").isFalse();
-        assertThat(reconfig.needsNewEpoch(new Membership(CURRENT, 0, null), view(promised))).as("non-member").isFalse();
+        assertThat(reconfig.needsNewEpoch(joins, view(learner(4, 14, false, false))))
+                .as("not in sync")
+                .isFalse();
+        assertThat(reconfig.needsNewEpoch(new Membership(CURRENT, 0, null), view(promised)))
+                .as("non-member")
+                .isFalse();
         assertThat(reconfig.needsNewEpoch(new Membership(CURRENT, 0, null), view(learner(3, 99, true, false))))
                 .isTrue();
         assertThat(reconfig.needsNewEpoch(pending(requested(1, true), requested(4, false)), view(promised)))
-                .as("an observer").isFalse();
+                .as("an observer")
+                .isFalse();
     }
 }

@@ -20,8 +20,10 @@ class SessionExpiryLogTest {
         expiries.tick(100 + SessionExpiryLog.WINDOW_MS);
         expiries.onExpiring(0xabc, 6000, 20_000);
         expiries.tick(60_000);
-        assertThat(log.lines()).hasSize(SessionExpiryLog.MAX_LINES_PER_WINDOW + 2).endsWith(
-                "INFO Expired 4990 more sessions in the last 10000 ms",
-                "INFO Expiring session 0xabc: timeout of 6000 ms exceeded");
+        assertThat(log.lines())
+                .hasSize(SessionExpiryLog.MAX_LINES_PER_WINDOW + 2)
+                .endsWith(
+                        "INFO Expired 4990 more sessions in the last 10000 ms",
+                        "INFO Expiring session 0xabc: timeout of 6000 ms exceeded");
     }
 }

@@ -30,7 +30,8 @@ class ForwarderTest {
     /** Takes the unsent writes and returns their first sequence number and count, as in {@code 1+3}; empty if none. */
     private String taken() {
         StringBuilder taken = new StringBuilder();
-        forwarder.takeUnsent((firstSeq, payloads) -> taken.append(firstSeq).append('+').append(payloads.size()));
+        forwarder.takeUnsent(
+                (firstSeq, payloads) -> taken.append(firstSeq).append('+').append(payloads.size()));
         return taken.toString();
     }
 
@@ -78,8 +79,8 @@ class ForwarderTest {
     void oversizedWriteFailsWithoutBlockingLaterWrites() throws MalformedPacketException {
         Forwarder narrow = new Forwarder(ORIGIN, 200);
         List<Outcome> outcomes = new ArrayList<>();
-        narrow.submit(Caller.ENSEMBLE, new Command.Delete("/" + "long".repeat(100), -1),
-                (zxid, it) -> outcomes.add(it));
+        narrow.submit(
+                Caller.ENSEMBLE, new Command.Delete("/" + "long".repeat(100), -1), (zxid, it) -> outcomes.add(it));
         narrow.submit(Caller.ENSEMBLE, new Command.Delete("/a", -1), (zxid, outcome) -> outcomes.add(outcome));
         List<Payload> sent = new ArrayList<>();
         narrow.takeUnsent((firstSeq, payloads) -> sent.addAll(payloads));
@@ -93,8 +94,8 @@ class ForwarderTest {
     /** A leader that has already ordered the write drops the no-op as a duplicate. */
     @Test
     void withdrawnWriteIsResentAsANoOp() throws MalformedPacketException {
-        Forwarder.Unapplied given = forwarder.submit(Caller.ENSEMBLE, new Command.Delete("/a", -1),
-                (zxid, outcome) -> completed.add("a"));
+        Forwarder.Unapplied given =
+                forwarder.submit(Caller.ENSEMBLE, new Command.Delete("/a", -1), (zxid, outcome) -> completed.add("a"));
         submit("b");
         taken();
         forwarder.withdraw(given);

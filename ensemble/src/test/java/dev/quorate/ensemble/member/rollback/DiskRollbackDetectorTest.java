@@ -18,7 +18,8 @@ class DiskRollbackDetectorTest {
 
     @Test
     void laterBootWithTheWholeLogIsAccepted() {
-        assertThat(detector.evidenceAgainst(new DiskWatermark(2, DISK, 8, 80, 0x50))).isNull();
+        assertThat(detector.evidenceAgainst(new DiskWatermark(2, DISK, 8, 80, 0x50)))
+                .isNull();
     }
 
     @Test
@@ -33,13 +34,16 @@ class DiskRollbackDetectorTest {
 
     @Test
     void shorterLogIsDetectedAtAnyBootNumber() {
-        assertThat(detector.evidenceAgainst(new DiskWatermark(2, DISK, 99, 80, 0x4f))).contains("0x50", "0x4f");
+        assertThat(detector.evidenceAgainst(new DiskWatermark(2, DISK, 99, 80, 0x4f)))
+                .contains("0x50", "0x4f");
     }
 
     @Test
     void reusedBootNumberIsDetected() {
-        assertThat(detector.evidenceAgainst(new DiskWatermark(2, DISK, 7, 80, 0x50))).contains("start 7", "as 7");
-        assertThat(detector.evidenceAgainst(new DiskWatermark(2, DISK, 6, 80, 0x50))).contains("start 7", "as 6");
+        assertThat(detector.evidenceAgainst(new DiskWatermark(2, DISK, 7, 80, 0x50)))
+                .contains("start 7", "as 7");
+        assertThat(detector.evidenceAgainst(new DiskWatermark(2, DISK, 6, 80, 0x50)))
+                .contains("start 7", "as 6");
     }
 
     @Test
@@ -58,7 +62,8 @@ class DiskRollbackDetectorTest {
     @Test
     void oldIncarnationIsKeptAlongsideTheNewOne() {
         receive(new DiskWatermark(2, 23, 1, 80, 0));
-        assertThat(detector.evidenceAgainst(new DiskWatermark(2, DISK, 8, 90, 0x10))).isNotNull();
+        assertThat(detector.evidenceAgainst(new DiskWatermark(2, DISK, 8, 90, 0x10)))
+                .isNotNull();
     }
 
     @Test
@@ -67,7 +72,9 @@ class DiskRollbackDetectorTest {
             receive(SEEN);
             receive(new DiskWatermark(3, disk, 1, 1, 0));
         }
-        assertThat(persisted()).hasSize(PeerWatermarks.MAX_DISKS).contains(SEEN)
+        assertThat(persisted())
+                .hasSize(PeerWatermarks.MAX_DISKS)
+                .contains(SEEN)
                 .doesNotContain(new DiskWatermark(3, 1, 1, 1, 0));
     }
 
@@ -96,7 +103,8 @@ class DiskRollbackDetectorTest {
         DiskRollbackDetector restarted = ports.newDetector(OWN, List.of());
         restarted.onPeerWatermark(SEEN, SEEN.zxid());
         restarted.persist();
-        assertThat(restarted.evidenceAgainst(new DiskWatermark(2, DISK, 8, 80, 0x4f))).isNotNull();
+        assertThat(restarted.evidenceAgainst(new DiskWatermark(2, DISK, 8, 80, 0x4f)))
+                .isNotNull();
         ports.storeFails = false;
         restarted.persist();
         assertThat(ports.stored).containsExactly(SEEN);

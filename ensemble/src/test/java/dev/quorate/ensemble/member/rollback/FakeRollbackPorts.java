@@ -9,6 +9,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 public final class FakeRollbackPorts implements WatermarkStore, ReplicationState {
     /** The reasons with which the detector reported a rollback. */
     public final List<String> rollbacks = new CopyOnWriteArrayList<>();
+
     public volatile List<DiskWatermark> stored = List.of();
     public volatile long durableCommittedZxid;
     volatile Set<Integer> removed = Set.of();

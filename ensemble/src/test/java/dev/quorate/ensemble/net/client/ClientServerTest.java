@@ -41,8 +41,8 @@ class ClientServerTest {
     private static final int PER_CONNECTION = 10;
     private static final int GLOBAL_LIMIT = 25;
     private static final long TOTAL_UNREAD_BYTES = 32 << 20;
-    private static final Response MEGABYTE = new Response.Data(new Bytes(new byte[1 << 20]),
-            new Stat(0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0));
+    private static final Response MEGABYTE =
+            new Response.Data(new Bytes(new byte[1 << 20]), new Stat(0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0));
 
     private final RecordingLogger log = new RecordingLogger();
     private final Network network = new Network(1);
@@ -234,7 +234,8 @@ class ClientServerTest {
         send(quiet, 1000, 1);
         await().untilAsserted(() -> assertThat(clients.xids).contains(1000));
         assertThat(clients.disconnected).hasValue(1);
-        assertWarned("Disconnected client 127.0.0.1 (session 0x", "globalOutstandingLimit or quorate.outstandingBytesLimit");
+        assertWarned(
+                "Disconnected client 127.0.0.1 (session 0x", "globalOutstandingLimit or quorate.outstandingBytesLimit");
     }
 
     @Test
@@ -283,11 +284,12 @@ class ClientServerTest {
         var client = session();
         var connection = clients.connections.getFirst();
         loop.submit(() -> {
-            connection.reply(1, 1, new Response.Created("/" + "x".repeat(100_000)));
-            connection.reply(2, 1, new Response.Created("/" + "x".repeat(20_000_000)));
-            connection.close();
-            connection.flush();
-        }).get();
+                    connection.reply(1, 1, new Response.Created("/" + "x".repeat(100_000)));
+                    connection.reply(2, 1, new Response.Created("/" + "x".repeat(20_000_000)));
+                    connection.close();
+                    connection.flush();
+                })
+                .get();
         assertThat(replyOf(client).xid()).isEqualTo(1);
         assertThat(replyOf(client).body()).hasSize(20_000_005);
         assertThat(client.reply()).isNull();
@@ -305,7 +307,8 @@ class ClientServerTest {
             await().untilAsserted(() -> assertThat(clients.xids).hasSize(expected));
         }
         clients.hold = false;
-        loop.submit(() -> clients.connections.forEach(connection -> reply(connection, 10))).get();
+        loop.submit(() -> clients.connections.forEach(connection -> reply(connection, 10)))
+                .get();
         assertOthersAreRead();
         assertThat(traffic().slowClosed()).isPositive();
     }
@@ -321,15 +324,22 @@ class ClientServerTest {
         assertThat(other.handshake()).isPositive();
         var connections = clients.connections;
         loop.submit(() -> {
-            reply(connections.get(1), 40);
-            reply(connections.get(2), 8);
-            assertThat(connections.get(2).isFull()).as("client with unread output above the shared limit").isTrue();
-            assertThat(connections.get(0).isFull()).as("client without unread output").isFalse();
-            reply(connections.get(1), 40);
-        }).get();
+                    reply(connections.get(1), 40);
+                    reply(connections.get(2), 8);
+                    assertThat(connections.get(2).isFull())
+                            .as("client with unread output above the shared limit")
+                            .isTrue();
+                    assertThat(connections.get(0).isFull())
+                            .as("client without unread output")
+                            .isFalse();
+                    reply(connections.get(1), 40);
+                })
+                .get();
         await().untilAsserted(() -> assertThat(traffic().slowClosed()).isEqualTo(1));
         await().untilAsserted(() -> assertThat(clients.disconnected).hasValue(1));
-        assertThat(loop.submit(() -> connections.get(2).isFull()).get()).as("client below its own limit").isFalse();
+        assertThat(loop.submit(() -> connections.get(2).isFull()).get())
+                .as("client below its own limit")
+                .isFalse();
         for (int xid = 1; xid <= 8; xid++) {
             assertThat(replyOf(other).xid()).isEqualTo(xid);
         }
@@ -354,11 +364,12 @@ class ClientServerTest {
         assertThat(client.handshake()).isPositive();
         var event = new WatchEvent(1, EventType.DATA_CHANGED, "/" + "x".repeat(10_000), 5);
         loop.submit(() -> {
-            for (int i = 0; i < 5000; i++) {
-                clients.connections.getFirst().sendWatchEvent(event);
-            }
-            clients.connections.getFirst().flush();
-        }).get();
+                    for (int i = 0; i < 5000; i++) {
+                        clients.connections.getFirst().sendWatchEvent(event);
+                    }
+                    clients.connections.getFirst().flush();
+                })
+                .get();
         await().untilAsserted(() -> assertThat(traffic().slowClosed()).isEqualTo(1));
         assertWarned("Disconnected client 127.0.0.1 (session 0x", "quorate.clientQueueLimit");
     }
@@ -434,8 +445,14 @@ class ClientServerTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"1603010200, TLS handshake", "474554202f, HTTP request", "505249202a, HTTP request",
-        "50524f5859, PROXY protocol", "0d0a0d0a00, PROXY protocol", "52554f4b0a, RUOK"})
+    @CsvSource({
+        "1603010200, TLS handshake",
+        "474554202f, HTTP request",
+        "505249202a, HTTP request",
+        "50524f5859, PROXY protocol",
+        "0d0a0d0a00, PROXY protocol",
+        "52554f4b0a, RUOK"
+    })
     void otherProtocolIsNamedInTheLog(String hex, String named) throws IOException {
         listen(100, 100);
         var client = client();
@@ -465,7 +482,9 @@ class ClientServerTest {
         listen(100, 100);
         var client = session();
         for (int xid = 1; xid <= 2; xid++) {
-            client.send(ByteBuffer.allocate(600_000).put(RawClient.request(xid, EXISTS)).array());
+            client.send(ByteBuffer.allocate(600_000)
+                    .put(RawClient.request(xid, EXISTS))
+                    .array());
         }
         assertWarned("Throttling client 127.0.0.1 (session 0x1): ", "quorate.outstandingBytesLimit");
     }
@@ -476,11 +495,13 @@ class ClientServerTest {
         session();
         var connection = clients.connections.getFirst();
         assertThat(loop.submit(() -> {
-            for (int xid = 1; xid <= 17; xid++) {
-                connection.reply(xid, 1, MEGABYTE);
-            }
-            return connection.isFull();
-        }).get()).isTrue();
+                            for (int xid = 1; xid <= 17; xid++) {
+                                connection.reply(xid, 1, MEGABYTE);
+                            }
+                            return connection.isFull();
+                        })
+                        .get())
+                .isTrue();
         assertWarned("Throttling client 127.0.0.1 (session 0x1): ", "quorate.clientQueueBytesLimit");
     }
 
@@ -511,8 +532,8 @@ class ClientServerTest {
         var limits = new ClientLimits(
                 new ClientLimits.Connections(perAddress, total, 300, slowTimeoutMs, 2000, 16 << 20, TOTAL_UNREAD_BYTES),
                 new ClientLimits.Requests(1_048_575, PER_CONNECTION, GLOBAL_LIMIT, 1 << 20));
-        server = new ClientServer(network, limits, loop, clients, this::answerWord, new Histogram(),
-                new ClientMetrics(), log);
+        server = new ClientServer(
+                network, limits, loop, clients, this::answerWord, new Histogram(), new ClientMetrics(), log);
         address = server.listen(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
     }
 

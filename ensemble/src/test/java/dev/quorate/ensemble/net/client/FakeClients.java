@@ -25,8 +25,8 @@ final class FakeClients implements ClientListener {
     private record Held(ClientConnection connection, int xid) {}
 
     @Override
-    public void onConnect(ClientConnection connection, long lastZxidSeen, int timeoutMs, long sessionId,
-            byte[] password) {
+    public void onConnect(
+            ClientConnection connection, long lastZxidSeen, int timeoutMs, long sessionId, byte[] password) {
         connections.add(connection);
         if (refuseSessions) {
             connection.sendConnectResponse(0, 0, new byte[16], false);

@@ -50,7 +50,13 @@ public final class RawClient implements AutoCloseable {
 
     /** Returns the connect request for a new session. */
     public static byte[] connectRequest() {
-        return ByteBuffer.allocate(45).putInt(0).putLong(0).putInt(10_000).putLong(0).putInt(16).put(new byte[17])
+        return ByteBuffer.allocate(45)
+                .putInt(0)
+                .putLong(0)
+                .putInt(10_000)
+                .putLong(0)
+                .putInt(16)
+                .put(new byte[17])
                 .array();
     }
 
@@ -61,7 +67,10 @@ public final class RawClient implements AutoCloseable {
 
     /** Sends a packet with its length prefix. */
     public void send(byte[] packet) throws IOException {
-        sendBytes(ByteBuffer.allocate(4 + packet.length).putInt(packet.length).put(packet).array());
+        sendBytes(ByteBuffer.allocate(4 + packet.length)
+                .putInt(packet.length)
+                .put(packet)
+                .array());
     }
 
     /** Sends bytes without a length prefix. */

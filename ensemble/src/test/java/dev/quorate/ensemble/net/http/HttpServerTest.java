@@ -85,9 +85,12 @@ class HttpServerTest {
 
     @Test
     void malformedRequestsAreRefusedAndOthersAreServed() throws Exception {
-        for (var junk : new String[]{"hello\r\n\r\n", "GET /" + "x".repeat(5000) + " HTTP/1.1\r\n\r\n",
-                "GET / HTTP/1.1\r\nA: " + "x".repeat(20_000) + "\r\n\r\n",
-                "POST / HTTP/1.1\r\nContent-Length: 99999999\r\n\r\n"}) {
+        for (var junk : new String[] {
+            "hello\r\n\r\n",
+            "GET /" + "x".repeat(5000) + " HTTP/1.1\r\n\r\n",
+            "GET / HTTP/1.1\r\nA: " + "x".repeat(20_000) + "\r\n\r\n",
+            "POST / HTTP/1.1\r\nContent-Length: 99999999\r\n\r\n"
+        }) {
             try (var socket = new Socket(address.getAddress(), address.getPort())) {
                 socket.setSoTimeout(10_000);
                 socket.getOutputStream().write(junk.getBytes(StandardCharsets.US_ASCII));
@@ -136,24 +139,25 @@ class HttpServerTest {
             await().untilAsserted(() -> assertThat(held).hasSize(2));
             held.getLast().accept(HttpServer.Answer.line(404, "second"));
             var in = new BufferedReader(new InputStreamReader(socket.getInputStream(), StandardCharsets.US_ASCII));
-            assertThat(in.lines().filter(line -> line.startsWith("HTTP/1.1")).limit(2)).containsExactly(
-                    "HTTP/1.1 200 OK",
-                    "HTTP/1.1 404 Not Found");
+            assertThat(in.lines().filter(line -> line.startsWith("HTTP/1.1")).limit(2))
+                    .containsExactly("HTTP/1.1 200 OK", "HTTP/1.1 404 Not Found");
         }
     }
 
     @Test
     void oversizedBodyAnnouncedWithExpectContinueIsLogged() throws Exception {
         try (var socket = new Socket(address.getAddress(), address.getPort())) {
-            socket.getOutputStream().write("POST / HTTP/1.1\r\nExpect: 100-continue\r\nContent-Length: 99999\r\n\r\n"
-                    .getBytes(StandardCharsets.US_ASCII));
+            socket.getOutputStream()
+                    .write("POST / HTTP/1.1\r\nExpect: 100-continue\r\nContent-Length: 99999\r\n\r\n"
+                            .getBytes(StandardCharsets.US_ASCII));
             assertWarned("body exceeds 65536 bytes");
         }
     }
 
     private void assertWarned(String reason) {
-        await().untilAsserted(() -> assertThat(log.lines()).anyMatch(line -> line.endsWith(reason + " (fixed limit)")
-                && line.startsWith("WARN Refused admin client /127.0.0.1:")));
+        await().untilAsserted(() -> assertThat(log.lines())
+                .anyMatch(line -> line.endsWith(reason + " (fixed limit)")
+                        && line.startsWith("WARN Refused admin client /127.0.0.1:")));
     }
 
     private final class TestHandler implements HttpServer.Handler {
@@ -187,12 +191,18 @@ class HttpServerTest {
             }
             length += read;
         }
-        return new String(answer, 0, length, StandardCharsets.US_ASCII).lines().findFirst().orElseThrow();
+        return new String(answer, 0, length, StandardCharsets.US_ASCII)
+                .lines()
+                .findFirst()
+                .orElseThrow();
     }
 
     private HttpResponse<String> send(String method, String path) throws IOException, InterruptedException {
         var uri = URI.create("http://127.0.0.1:" + address.getPort() + path);
-        return client.send(HttpRequest.newBuilder(uri).method(method, BodyPublishers.noBody()).build(),
+        return client.send(
+                HttpRequest.newBuilder(uri)
+                        .method(method, BodyPublishers.noBody())
+                        .build(),
                 BodyHandlers.ofString());
     }
 }

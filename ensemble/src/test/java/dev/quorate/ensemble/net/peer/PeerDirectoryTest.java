@@ -16,15 +16,17 @@ import org.junit.jupiter.api.Test;
 
 /** Encoding and validation of the peer addresses that members exchange. */
 class PeerDirectoryTest {
-    private static final Directory DIRECTORY = new Directory(0x300000007L,
+    private static final Directory DIRECTORY = new Directory(
+            0x300000007L,
             List.of(new PeerAddress(1, "zk-1.example", 2888), new PeerAddress(70_000, "fe80::1", 65_535)));
 
     @Test
     void directorySurvivesARoundTrip() throws UnknownHostException {
         var seen = Map.of(1, InetAddress.getByName("10.1.2.3"), 70_000, InetAddress.getByName("fd00::7"));
-        for (var directory : List.of(new PeerDirectory(DIRECTORY, seen),
-                new PeerDirectory(Directory.EMPTY, Map.of()))) {
-            assertThat(PeerDirectory.decode(Unpooled.wrappedBuffer(directory.encode()))).isEqualTo(directory);
+        for (var directory :
+                List.of(new PeerDirectory(DIRECTORY, seen), new PeerDirectory(Directory.EMPTY, Map.of()))) {
+            assertThat(PeerDirectory.decode(Unpooled.wrappedBuffer(directory.encode())))
+                    .isEqualTo(directory);
         }
     }
 
@@ -38,7 +40,13 @@ class PeerDirectoryTest {
 
     @Test
     void invalidAddressIsRejected() {
-        var broken = Unpooled.buffer().writeLong(1).writeShort(0).writeShort(1).writeInt(3).writeShort(5).writeZero(5);
+        var broken = Unpooled.buffer()
+                .writeLong(1)
+                .writeShort(0)
+                .writeShort(1)
+                .writeInt(3)
+                .writeShort(5)
+                .writeZero(5);
         assertThatThrownBy(() -> PeerDirectory.decode(broken)).hasMessageContaining("Invalid IP address");
     }
 

@@ -4,9 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.quorate.ensemble.member.rollback.DiskWatermark;
 import dev.quorate.ensemble.member.port.Transport.Directory;
 import dev.quorate.ensemble.member.port.Transport.PeerAddress;
+import dev.quorate.ensemble.member.rollback.DiskWatermark;
 import dev.quorate.ensemble.zab.Entry;
 import dev.quorate.ensemble.zab.MemberMessage;
 import dev.quorate.ensemble.zab.Message;
@@ -78,7 +78,10 @@ class PeerTransportTest {
         startPair(null);
         peers.get(0).send(2, propose(1, 40, 100_000));
         await().untilAsserted(() -> assertThat(peers.get(0).events).contains("drained 2"));
-        assertThat(peers.get(0).onLoop(() -> peers.get(0).transport.queuedBytes(2, peers.get(0).link(2))))
+        assertThat(peers.get(0)
+                        .onLoop(() -> peers.get(0)
+                                .transport
+                                .queuedBytes(2, peers.get(0).link(2))))
                 .isLessThan(1 << 20);
     }
 
@@ -99,7 +102,7 @@ class PeerTransportTest {
     @Test
     void restartedMemberIsLinkedAgain() throws IOException {
         startPair(KEY);
-        for (int id : new int[]{1, 2}) {
+        for (int id : new int[] {1, 2}) {
             var other = peers.get(2 - id);
             peers.get(id - 1).close();
             await().untilAsserted(() -> assertThat(other.links).doesNotContainKey(id));
@@ -131,10 +134,11 @@ class PeerTransportTest {
         var caller = peers.get(0);
         long before = caller.link(2);
         // A recent link is never replaced, so keep dialing until the link is older.
-        await().during(3 * TestPeer.TIMEOUT_MS, TimeUnit.MILLISECONDS).until(() -> caller.onLoop(() -> {
-            caller.transport.connector().dial(caller.members.get(1), () -> {});
-            return caller.link(2) == before;
-        }));
+        await().during(3 * TestPeer.TIMEOUT_MS, TimeUnit.MILLISECONDS)
+                .until(() -> caller.onLoop(() -> {
+                    caller.transport.connector().dial(caller.members.get(1), () -> {});
+                    return caller.link(2) == before;
+                }));
     }
 
     @Test
@@ -145,14 +149,16 @@ class PeerTransportTest {
             return 0;
         });
         peers.get(0).send(2, new MemberMessage.SyncRequest(2));
-        await().untilAsserted(() -> assertThat(peers.get(1).messages).containsExactly(new MemberMessage.SyncRequest(2)));
+        await().untilAsserted(
+                        () -> assertThat(peers.get(1).messages).containsExactly(new MemberMessage.SyncRequest(2)));
     }
 
     @Test
     void peerWithADifferentKeyIsRefused() throws IOException {
         startPair(KEY, "another key, as long as it must be".getBytes(UTF_8), "c", "c");
         await().untilAsserted(() -> assertThat(peers.get(0).transport.counters().authFailures()
-                + peers.get(1).transport.counters().authFailures()).isPositive());
+                        + peers.get(1).transport.counters().authFailures())
+                .isPositive());
         assertNeverLinked();
     }
 
@@ -166,7 +172,8 @@ class PeerTransportTest {
     @Test
     void peerOfAnotherEnsembleIsRefused() throws IOException {
         startPair(KEY, KEY, "c", "d");
-        await().untilAsserted(() -> assertThat(peers).allMatch(member -> member.transport.counters().refused() > 0));
+        await().untilAsserted(() ->
+                assertThat(peers).allMatch(member -> member.transport.counters().refused() > 0));
         assertNeverLinked();
     }
 
@@ -180,14 +187,17 @@ class PeerTransportTest {
     void peerWithARolledBackDiskIsRefusedAndNotified() throws IOException {
         startPair(KEY);
         peers.get(1).rollbackPorts.durableCommittedZxid = 0x50;
-        peers.get(1).onLoop(Executors.callable(() -> peers.get(1).rollbackDetector.announce(peers.get(1).transport)));
+        peers.get(1)
+                .onLoop(Executors.callable(() -> peers.get(1).rollbackDetector.announce(peers.get(1).transport)));
         await().untilAsserted(() -> {
             peers.get(0).rollbackDetector.persist();
-            assertThat(peers.get(0).rollbackPorts.stored).containsExactly(TestPeer.defaultWatermark(2).at(0x50));
+            assertThat(peers.get(0).rollbackPorts.stored)
+                    .containsExactly(TestPeer.defaultWatermark(2).at(0x50));
         });
         peers.removeLast().close();
         var older = start(new DiskWatermark(2, 1002, 8, 80, 0x4f), List.of(), KEY);
-        await().untilAsserted(() -> assertThat(older.rollbackReports).first().asString().contains("member 1 ", "0x50", "0x4f"));
+        await().untilAsserted(() ->
+                assertThat(older.rollbackReports).first().asString().contains("member 1 ", "0x50", "0x4f"));
         awaitRefusal();
         assertThat(older.events).isEmpty();
         peers.removeLast().close();
@@ -206,8 +216,8 @@ class PeerTransportTest {
     void proofCoversTheEvidence() {
         var proof = new PeerProof(KEY);
         byte[] hello = {1};
-        assertThat(proof.compute(true, new byte[]{1}, hello, hello))
-                .isNotEqualTo(proof.compute(true, new byte[]{2}, hello, hello));
+        assertThat(proof.compute(true, new byte[] {1}, hello, hello))
+                .isNotEqualTo(proof.compute(true, new byte[] {2}, hello, hello));
     }
 
     @Test
@@ -230,13 +240,17 @@ class PeerTransportTest {
     void membersWithStaleDnsFindEachOtherThroughAThird() throws IOException {
         addresses = new ArrayList<>(TestPeer.addresses(3));
         for (int id = 1; id <= 3; id++) {
-            addresses.set(id - 1, new InetSocketAddress("127.0.0." + id, addresses.get(id - 1).getPort()));
+            addresses.set(
+                    id - 1,
+                    new InetSocketAddress("127.0.0." + id, addresses.get(id - 1).getPort()));
         }
         for (int id = 1; id <= 3; id++) {
             peers.add(new TestPeer(id, addresses, KEY).startWithoutDialing(id, "c"));
         }
         var members = peers.get(0).members;
-        var staleAddresses = members.stream().map(it -> new PeerAddress(it.id(), "gone.invalid", it.port())).toList();
+        var staleAddresses = members.stream()
+                .map(it -> new PeerAddress(it.id(), "gone.invalid", it.port()))
+                .toList();
         peers.get(0).setPeers(5, staleAddresses);
         peers.get(1).setPeers(5, staleAddresses);
         assertThat(peers.get(0).links).isEmpty();
@@ -292,7 +306,8 @@ class PeerTransportTest {
             return 0;
         });
         await().untilAsserted(() -> assertThat(peers.get(0).links).doesNotContainKey(2));
-        await().during(Duration.ofMillis(3 * TestPeer.TIMEOUT_MS)).atMost(Duration.ofSeconds(10))
+        await().during(Duration.ofMillis(3 * TestPeer.TIMEOUT_MS))
+                .atMost(Duration.ofSeconds(10))
                 .until(() -> !peers.get(0).links.containsKey(2));
         peers.get(1).setPeers(6, moved);
         peers.get(0).awaitLink(2);
@@ -303,14 +318,16 @@ class PeerTransportTest {
         startPair(KEY);
         var random = new Random(5);
         for (int i = 0; i < 50; i++) {
-            try (var socket = new Socket(addresses.get(0).getAddress(), addresses.get(0).getPort())) {
+            try (var socket =
+                    new Socket(addresses.get(0).getAddress(), addresses.get(0).getPort())) {
                 byte[] bytes = new byte[1 + random.nextInt(200)];
                 random.nextBytes(bytes);
                 socket.getOutputStream().write(bytes);
             }
         }
         peers.get(1).send(1, new MemberMessage.SyncRequest(3));
-        await().untilAsserted(() -> assertThat(peers.get(0).messages).containsExactly(new MemberMessage.SyncRequest(3)));
+        await().untilAsserted(
+                        () -> assertThat(peers.get(0).messages).containsExactly(new MemberMessage.SyncRequest(3)));
         assertThat(peers.get(0).events).doesNotContain("down 2");
     }
 
@@ -320,9 +337,11 @@ class PeerTransportTest {
         var sockets = new ArrayList<Socket>();
         try {
             for (int i = 0; i < 100; i++) {
-                sockets.add(new Socket(addresses.get(0).getAddress(), addresses.get(0).getPort()));
+                sockets.add(new Socket(
+                        addresses.get(0).getAddress(), addresses.get(0).getPort()));
             }
-            await().untilAsserted(() -> assertThat(peers.get(0).transport.counters().refused()).isGreaterThan(30));
+            await().untilAsserted(() ->
+                    assertThat(peers.get(0).transport.counters().refused()).isGreaterThan(30));
             assertThat(peers.get(0).events).doesNotContain("down 2");
             peers.get(0).onLoop(() -> {
                 peers.get(0).transport.disconnect(2, peers.get(0).link(2), "test");
@@ -393,8 +412,7 @@ class PeerTransportTest {
         peers.add(new TestPeer(2, addresses, null).start("c"));
         awaitPair();
         peers.get(0).send(2, List.of(propose(1, 1, 100), propose(2, 1, PeerFrames.MAX_BODY_BYTES), propose(3, 1, 100)));
-        await().untilAsserted(() -> assertThat(peers.get(0).events).containsSubsequence("down 2",
-                "up 2 1002 7 c"));
+        await().untilAsserted(() -> assertThat(peers.get(0).events).containsSubsequence("down 2", "up 2 1002 7 c"));
         awaitPair();
         assertThat(peers.get(0).transport.counters().unwritable()).isOne();
         assertThat(peers.get(1).messages).as("messages after the lost one").doesNotContain(propose(3, 1, 100));
@@ -404,8 +422,11 @@ class PeerTransportTest {
     void unreachablePeerIsLoggedAsWarning() throws IOException {
         addresses = TestPeer.addresses(2);
         peers.add(new TestPeer(1, addresses, KEY).start("c"));
-        await().untilAsserted(() -> assertThat(peers.get(0).log.lines()).singleElement().asString()
-                .startsWith("WARN Cannot connect to member 2 at \"127.0.0.1:" + addresses.get(1).getPort()));
+        await().untilAsserted(() -> assertThat(peers.get(0).log.lines())
+                .singleElement()
+                .asString()
+                .startsWith("WARN Cannot connect to member 2 at \"127.0.0.1:"
+                        + addresses.get(1).getPort()));
     }
 
     @Test
@@ -414,8 +435,8 @@ class PeerTransportTest {
         peers.add(new TestPeer(1, addresses, KEY).start("c"));
         // A malformed IPv6 literal fails to resolve without a DNS query.
         peers.get(0).setPeers(2, List.of(new PeerAddress(2, "[x]", 2888)));
-        await().untilAsserted(() -> assertThat(peers.get(0).log.lines()).containsExactly(
-                "WARN Cannot connect to member 2 at \"[x]:2888\": the host name cannot be resolved"));
+        await().untilAsserted(() -> assertThat(peers.get(0).log.lines())
+                .containsExactly("WARN Cannot connect to member 2 at \"[x]:2888\": the host name cannot be resolved"));
     }
 
     @Test
@@ -462,7 +483,8 @@ class PeerTransportTest {
 
     private void awaitRefusal() {
         await().untilAsserted(() -> assertThat(peers.get(0).transport.counters().refused()
-                + peers.get(1).transport.counters().refused()).isGreaterThan(2));
+                        + peers.get(1).transport.counters().refused())
+                .isGreaterThan(2));
     }
 
     private void assertNeverLinked() {
@@ -470,12 +492,16 @@ class PeerTransportTest {
     }
 
     private static Message.Propose propose(long firstCounter, int entries, int bytes) {
-        return new Message.Propose(1, IntStream.range(0, entries)
-                .mapToObj(i -> new Entry(Zxid.of(1, firstCounter * 1000 + i), 5, new Payload(new byte[bytes])))
-                .toList());
+        return new Message.Propose(
+                1,
+                IntStream.range(0, entries)
+                        .mapToObj(i -> new Entry(Zxid.of(1, firstCounter * 1000 + i), 5, new Payload(new byte[bytes])))
+                        .toList());
     }
 
     private static List<Entry> entries(List<Message> messages) {
-        return messages.stream().flatMap(message -> ((Message.Propose) message).entries().stream()).toList();
+        return messages.stream()
+                .flatMap(message -> ((Message.Propose) message).entries().stream())
+                .toList();
     }
 }

@@ -53,8 +53,11 @@ final class SlowRelay implements AutoCloseable {
 
     private static void forward(Socket from, Socket to, Semaphore allowed) {
         byte[] piece = new byte[PIECE_BYTES];
-        try (from; to) {
-            for (int read = from.getInputStream().read(piece); read >= 0; read = from.getInputStream().read(piece)) {
+        try (from;
+                to) {
+            for (int read = from.getInputStream().read(piece);
+                    read >= 0;
+                    read = from.getInputStream().read(piece)) {
                 allowed.acquireUninterruptibly();
                 to.getOutputStream().write(piece, 0, read);
             }

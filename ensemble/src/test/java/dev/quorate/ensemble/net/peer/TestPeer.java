@@ -3,12 +3,12 @@ package dev.quorate.ensemble.net.peer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.ensemble.logging.RecordingLogger;
-import dev.quorate.ensemble.member.rollback.DiskRollbackDetector;
-import dev.quorate.ensemble.member.rollback.DiskWatermark;
 import dev.quorate.ensemble.member.port.Transport.Directory;
 import dev.quorate.ensemble.member.port.Transport.Listener;
 import dev.quorate.ensemble.member.port.Transport.LocalInfo;
 import dev.quorate.ensemble.member.port.Transport.PeerAddress;
+import dev.quorate.ensemble.member.rollback.DiskRollbackDetector;
+import dev.quorate.ensemble.member.rollback.DiskWatermark;
 import dev.quorate.ensemble.member.rollback.FakeRollbackPorts;
 import dev.quorate.ensemble.net.Network;
 import dev.quorate.ensemble.zab.Message;
@@ -45,6 +45,7 @@ public final class TestPeer implements Listener, AutoCloseable {
     final DiskRollbackDetector rollbackDetector;
     /** The rollback reports against this member's disk, as "reporter: evidence". */
     final List<String> rollbackReports = rollbackPorts.rollbacks;
+
     private final Network network = new Network(1);
     /** The network's first thread, as in a real member. */
     private final ExecutorService loop = network.loop();
@@ -69,12 +70,14 @@ public final class TestPeer implements Listener, AutoCloseable {
         return addresses;
     }
 
-    TestPeer(int id, List<InetSocketAddress> addresses, byte @Nullable [] key, long maxQueuedBytes)
-            throws IOException {
+    TestPeer(int id, List<InetSocketAddress> addresses, byte @Nullable [] key, long maxQueuedBytes) throws IOException {
         this(defaultWatermark(id), List.of(), addresses, key, maxQueuedBytes);
     }
 
-    TestPeer(DiskWatermark start, List<DiskWatermark> remembered, List<InetSocketAddress> addresses,
+    TestPeer(
+            DiskWatermark start,
+            List<DiskWatermark> remembered,
+            List<InetSocketAddress> addresses,
             byte @Nullable [] key,
             long maxQueuedBytes)
             throws IOException {
@@ -85,10 +88,14 @@ public final class TestPeer implements Listener, AutoCloseable {
             var address = addresses.get(member - 1);
             members.add(new PeerAddress(member, address.getAddress().getHostAddress(), address.getPort()));
         }
-        this.transport = new PeerTransport(network,
-                new TransportSettings(id <= addresses.size() ? addresses.get(id - 1) : null, null, key, TIMEOUT_MS,
-                        maxQueuedBytes),
-                rollbackDetector, loop, () -> diskIsFull, log);
+        this.transport = new PeerTransport(
+                network,
+                new TransportSettings(
+                        id <= addresses.size() ? addresses.get(id - 1) : null, null, key, TIMEOUT_MS, maxQueuedBytes),
+                rollbackDetector,
+                loop,
+                () -> diskIsFull,
+                log);
         transport.listen();
     }
 
@@ -111,8 +118,14 @@ public final class TestPeer implements Listener, AutoCloseable {
     }
 
     private LocalInfo self(int claimedId, String clusterId) {
-        return new LocalInfo(claimedId, clusterId,
-                new PeerInfo(rollbackDetector.startWatermark().incarnation(), rollbackDetector.startWatermark().boot(), true, 1));
+        return new LocalInfo(
+                claimedId,
+                clusterId,
+                new PeerInfo(
+                        rollbackDetector.startWatermark().incarnation(),
+                        rollbackDetector.startWatermark().boot(),
+                        true,
+                        1));
     }
 
     /** Replaces the ensemble configuration. */

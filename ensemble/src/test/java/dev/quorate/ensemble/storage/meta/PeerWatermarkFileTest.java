@@ -1,9 +1,9 @@
 package dev.quorate.ensemble.storage.meta;
 
-import dev.quorate.ensemble.storage.io.NioDisk;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.ensemble.member.rollback.DiskWatermark;
+import dev.quorate.ensemble.storage.io.NioDisk;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

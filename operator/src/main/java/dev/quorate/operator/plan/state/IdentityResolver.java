@@ -22,16 +22,22 @@ public final class IdentityResolver {
      * Returns the identity on which all member PVCs agree, or a new identity if there are none. Returns empty if the
      * PVCs disagree or their annotations cannot be parsed.
      */
-    public static Optional<ClusterIdentity> of(EnsembleSpec spec, Owner owner, @Nullable String rebootstrapToken,
-            Collection<ObservedPvc> pvcs) {
-        List<ObservedPvc> memberPvcs = pvcs.stream().filter(pvc -> !pvc.removed()).toList();
+    public static Optional<ClusterIdentity> of(
+            EnsembleSpec spec, Owner owner, @Nullable String rebootstrapToken, Collection<ObservedPvc> pvcs) {
+        List<ObservedPvc> memberPvcs =
+                pvcs.stream().filter(pvc -> !pvc.removed()).toList();
         if (memberPvcs.isEmpty()) {
             // Skip ids left in lostMembers, so that an old authorization cannot apply to new members.
-            return Optional.of(ClusterIdentity.ofNew(ownClusterId(owner, rebootstrapToken), spec.voters(),
+            return Optional.of(ClusterIdentity.ofNew(
+                    ownClusterId(owner, rebootstrapToken),
+                    spec.voters(),
                     Stream.concat(pvcs.stream().map(ObservedPvc::id), spec.lostMembers().stream())
                             .collect(Collectors.toSet())));
         }
-        List<ClusterIdentity> distinct = memberPvcs.stream().map(ObservedPvc::identity).filter(Objects::nonNull).distinct()
+        List<ClusterIdentity> distinct = memberPvcs.stream()
+                .map(ObservedPvc::identity)
+                .filter(Objects::nonNull)
+                .distinct()
                 .toList();
         boolean readable = memberPvcs.stream().allMatch(pvc -> pvc.identity() != null);
         return readable && distinct.size() == 1 ? Optional.of(distinct.getFirst()) : Optional.empty();
@@ -39,19 +45,26 @@ public final class IdentityResolver {
 
     /** Returns the identity of the observed ensemble. */
     public static Optional<ClusterIdentity> of(ObservedState observed) {
-        return of(observed.spec(), observed.owner(), observed.rebootstrapToken(), observed.pvcs().values());
+        return of(
+                observed.spec(),
+                observed.owner(),
+                observed.rebootstrapToken(),
+                observed.pvcs().values());
     }
 
     /**
      * Whether the token authorizes a new bootstrap after cluster {@code lost} lost all data. A token works only once.
      */
     public static boolean authorizesRebootstrap(@Nullable String rebootstrapToken, String lost) {
-        return rebootstrapToken != null && REBOOTSTRAP_TOKEN.matcher(rebootstrapToken).matches() && !lost.endsWith("." + rebootstrapToken);
+        return rebootstrapToken != null
+                && REBOOTSTRAP_TOKEN.matcher(rebootstrapToken).matches()
+                && !lost.endsWith("." + rebootstrapToken);
     }
 
     /** A cluster that is bootstrapped again gets a new id, so that it rejects disks of the previous cluster. */
     private static String ownClusterId(Owner owner, @Nullable String rebootstrapToken) {
-        return rebootstrapToken != null && REBOOTSTRAP_TOKEN.matcher(rebootstrapToken).matches()
+        return rebootstrapToken != null
+                        && REBOOTSTRAP_TOKEN.matcher(rebootstrapToken).matches()
                 ? owner.uid() + "." + rebootstrapToken
                 : owner.uid();
     }

@@ -27,22 +27,68 @@ import org.jspecify.annotations.Nullable;
  *     disk
  * @param treeFull whether the tree has reached 90% of its size limit; at feature level 1, of the limit of level 2
  */
-public record MemberReport(long atMs, String podUid, String apiVersion, String version, String clusterId, Role role,
-        int leader, long epoch, long lastLoggedZxid, Committed committed, boolean bootstrapped, boolean inSync,
+public record MemberReport(
+        long atMs,
+        String podUid,
+        String apiVersion,
+        String version,
+        String clusterId,
+        Role role,
+        int leader,
+        long epoch,
+        long lastLoggedZxid,
+        Committed committed,
+        boolean bootstrapped,
+        boolean inSync,
         @Nullable String exclusionReason,
-        int supportedLevel, @Nullable SortedMap<String, String> settings, @Nullable QuarantinedData quarantined, Disk disk,
-        boolean awaitsReadmission, boolean treeFull) {
+        int supportedLevel,
+        @Nullable SortedMap<String, String> settings,
+        @Nullable QuarantinedData quarantined,
+        Disk disk,
+        boolean awaitsReadmission,
+        boolean treeFull) {
     /**
      * The admin API version that this operator supports. It never voluntarily disrupts a member with another version.
      */
     public static final String API_VERSION = "v1";
 
     /** Creates the report of a member with no quarantined data and enough disk space. */
-    public MemberReport(long atMs, String podUid, String apiVersion, String version, String clusterId, Role role,
-            int leader, long epoch, long lastLoggedZxid, Committed committed, boolean bootstrapped, boolean inSync,
-            @Nullable String exclusionReason, int supportedLevel, @Nullable SortedMap<String, String> settings) {
-        this(atMs, podUid, apiVersion, version, clusterId, role, leader, epoch, lastLoggedZxid, committed, bootstrapped,
-                inSync, exclusionReason, supportedLevel, settings, null, Disk.SUFFICIENT, false, false);
+    public MemberReport(
+            long atMs,
+            String podUid,
+            String apiVersion,
+            String version,
+            String clusterId,
+            Role role,
+            int leader,
+            long epoch,
+            long lastLoggedZxid,
+            Committed committed,
+            boolean bootstrapped,
+            boolean inSync,
+            @Nullable String exclusionReason,
+            int supportedLevel,
+            @Nullable SortedMap<String, String> settings) {
+        this(
+                atMs,
+                podUid,
+                apiVersion,
+                version,
+                clusterId,
+                role,
+                leader,
+                epoch,
+                lastLoggedZxid,
+                committed,
+                bootstrapped,
+                inSync,
+                exclusionReason,
+                supportedLevel,
+                settings,
+                null,
+                Disk.SUFFICIENT,
+                false,
+                false);
     }
 
     /**
@@ -91,8 +137,14 @@ public record MemberReport(long atMs, String podUid, String apiVersion, String v
      * @param changing whether a reconfiguration is in progress
      * @param coming the member ids after that reconfiguration, or empty if there is none
      */
-    public record Committed(long version, int level, int highestId, List<Integer> voters,
-            List<Integer> observers, boolean changing, List<Integer> coming) {
+    public record Committed(
+            long version,
+            int level,
+            int highestId,
+            List<Integer> voters,
+            List<Integer> observers,
+            boolean changing,
+            List<Integer> coming) {
         /** The configuration of a member that has not joined an ensemble yet. */
         public static final Committed NONE = new Committed(0, 0, 0, List.of(), List.of(), false, List.of());
 
@@ -110,7 +162,25 @@ public record MemberReport(long atMs, String podUid, String apiVersion, String v
 
     /** Returns a copy without the time and the zxid, so that comparing two reports shows only relevant changes. */
     public MemberReport withoutProgress() {
-        return new MemberReport(0, podUid, apiVersion, version, clusterId, role, leader, epoch, 0, committed, bootstrapped,
-                inSync, exclusionReason, supportedLevel, settings, quarantined, disk, awaitsReadmission, treeFull);
+        return new MemberReport(
+                0,
+                podUid,
+                apiVersion,
+                version,
+                clusterId,
+                role,
+                leader,
+                epoch,
+                0,
+                committed,
+                bootstrapped,
+                inSync,
+                exclusionReason,
+                supportedLevel,
+                settings,
+                quarantined,
+                disk,
+                awaitsReadmission,
+                treeFull);
     }
 }

@@ -23,8 +23,15 @@ import java.util.stream.Stream;
  * @param joining ids of learners that are not members yet: those in the pending reconfiguration, and those above {@code
  *     highestId} with a PVC that is not being deleted
  */
-public record Membership(boolean known, long version, int level, int highestId, boolean changing,
-        List<Integer> voters, List<Integer> observers, List<Integer> joining) {
+public record Membership(
+        boolean known,
+        long version,
+        int level,
+        int highestId,
+        boolean changing,
+        List<Integer> voters,
+        List<Integer> observers,
+        List<Integer> joining) {
     public Membership {
         voters = voters.stream().sorted().toList();
         observers = observers.stream().sorted().toList();
@@ -33,7 +40,8 @@ public record Membership(boolean known, long version, int level, int highestId, 
 
     /** Returns the membership from the best available source. Reports from other clusters are ignored. */
     public static Membership of(ObservedState observed, ClusterIdentity identity) {
-        return newest(observed, identity, true).map(committed -> known(observed, committed))
+        return newest(observed, identity, true)
+                .map(committed -> known(observed, committed))
                 .or(() -> newest(observed, identity, false).map(Membership::remembered))
                 .orElseGet(() -> guessed(observed, identity));
     }
@@ -43,30 +51,52 @@ public record Membership(boolean known, long version, int level, int highestId, 
      * resynchronization.
      */
     private static Optional<Committed> newest(ObservedState observed, ClusterIdentity identity, boolean inSync) {
-        return observed.freshReports().stream().filter(report -> report.epoch() > 0)
-                .filter(report -> (report.inSync() || !inSync) && report.clusterId().equals(identity.clusterId())
+        return observed.freshReports().stream()
+                .filter(report -> report.epoch() > 0)
+                .filter(report -> (report.inSync() || !inSync)
+                        && report.clusterId().equals(identity.clusterId())
                         && !report.committed().voters().isEmpty())
-                .map(MemberReport::committed).max(Comparator.comparingLong(Committed::version));
+                .map(MemberReport::committed)
+                .max(Comparator.comparingLong(Committed::version));
     }
 
     /** Uses a configuration from members outside a quorum. Other members may know a newer one. */
     private static Membership remembered(Committed committed) {
-        return new Membership(false, committed.version(), committed.level(), committed.highestId(),
-                committed.changing(), committed.voters(), committed.observers(), coming(committed).toList());
+        return new Membership(
+                false,
+                committed.version(),
+                committed.level(),
+                committed.highestId(),
+                committed.changing(),
+                committed.voters(),
+                committed.observers(),
+                coming(committed).toList());
     }
 
     private static Membership known(ObservedState observed, Committed committed) {
-        List<Integer> joining = Stream.concat(coming(committed), observed.memberPvcs().stream()
-                .filter(pvc -> !pvc.terminating()).map(ObservedPvc::id)
-                .filter(id -> id > committed.highestId() && !committed.contains(id))).toList();
-        return new Membership(true, committed.version(), committed.level(), committed.highestId(),
-                committed.changing(), committed.voters(), committed.observers(), joining);
+        List<Integer> joining = Stream.concat(
+                        coming(committed),
+                        observed.memberPvcs().stream()
+                                .filter(pvc -> !pvc.terminating())
+                                .map(ObservedPvc::id)
+                                .filter(id -> id > committed.highestId() && !committed.contains(id)))
+                .toList();
+        return new Membership(
+                true,
+                committed.version(),
+                committed.level(),
+                committed.highestId(),
+                committed.changing(),
+                committed.voters(),
+                committed.observers(),
+                joining);
     }
 
     /** Returns the new members of the pending reconfiguration, which may need them in order to commit. */
     private static Stream<Integer> coming(Committed committed) {
         return committed.coming().stream()
-                .filter(id -> !committed.voters().contains(id) && !committed.observers().contains(id));
+                .filter(id -> !committed.voters().contains(id)
+                        && !committed.observers().contains(id));
     }
 
     /** An initial member without a PVC counts as a member that lost it, unless members were added after bootstrap. */
@@ -75,7 +105,10 @@ public record Membership(boolean known, long version, int level, int highestId, 
         observed.memberPvcs().forEach(pvc -> members.add(pvc.id()));
         if (identity.initialMembers().containsAll(observed.pvcs().keySet())) {
             members.addAll(identity.initialMembers());
-            observed.pvcs().values().stream().filter(ObservedPvc::removed).map(ObservedPvc::id).forEach(members::remove);
+            observed.pvcs().values().stream()
+                    .filter(ObservedPvc::removed)
+                    .map(ObservedPvc::id)
+                    .forEach(members::remove);
         }
         return new Membership(false, 0, 0, 0, false, List.copyOf(members), List.of(), List.of());
     }

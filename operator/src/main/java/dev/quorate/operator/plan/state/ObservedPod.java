@@ -26,24 +26,79 @@ import org.jspecify.annotations.Nullable;
  * @param admission the name of the ConfigMap that it needs in order to start, or null
  * @param started whether its container has ever run
  */
-public record ObservedPod(int id, String name, String uid, @Nullable String ip, @Nullable String node, boolean ours,
-        boolean terminal, boolean stopped, boolean terminating, boolean ready, @Nullable String inputHash,
-        @Nullable String config, @Nullable String voterLabel, @Nullable String roleLabel, long unreadyMs,
+public record ObservedPod(
+        int id,
+        String name,
+        String uid,
+        @Nullable String ip,
+        @Nullable String node,
+        boolean ours,
+        boolean terminal,
+        boolean stopped,
+        boolean terminating,
+        boolean ready,
+        @Nullable String inputHash,
+        @Nullable String config,
+        @Nullable String voterLabel,
+        @Nullable String roleLabel,
+        long unreadyMs,
         boolean crashing,
-        @Nullable Integer exitCode, @Nullable String trouble, @Nullable PodInputs inputs, @Nullable String pvcUid,
-        @Nullable String admission, boolean started) {
+        @Nullable Integer exitCode,
+        @Nullable String trouble,
+        @Nullable PodInputs inputs,
+        @Nullable String pvcUid,
+        @Nullable String admission,
+        boolean started) {
     /** Creates a Pod with no recorded PVC uid and no start gate. */
-    public ObservedPod(int id, String name, String uid, @Nullable String ip, @Nullable String node, boolean ours,
-            boolean terminal, boolean stopped, boolean terminating, boolean ready, @Nullable String inputHash,
-            @Nullable String config, @Nullable String voterLabel, @Nullable String roleLabel, long unreadyMs,
-            boolean crashing, @Nullable Integer exitCode, @Nullable String trouble, @Nullable PodInputs inputs) {
-        this(id, name, uid, ip, node, ours, terminal, stopped, terminating, ready, inputHash, config, voterLabel,
-                roleLabel, unreadyMs, crashing, exitCode, trouble, inputs, null, null, false);
+    public ObservedPod(
+            int id,
+            String name,
+            String uid,
+            @Nullable String ip,
+            @Nullable String node,
+            boolean ours,
+            boolean terminal,
+            boolean stopped,
+            boolean terminating,
+            boolean ready,
+            @Nullable String inputHash,
+            @Nullable String config,
+            @Nullable String voterLabel,
+            @Nullable String roleLabel,
+            long unreadyMs,
+            boolean crashing,
+            @Nullable Integer exitCode,
+            @Nullable String trouble,
+            @Nullable PodInputs inputs) {
+        this(
+                id,
+                name,
+                uid,
+                ip,
+                node,
+                ours,
+                terminal,
+                stopped,
+                terminating,
+                ready,
+                inputHash,
+                config,
+                voterLabel,
+                roleLabel,
+                unreadyMs,
+                crashing,
+                exitCode,
+                trouble,
+                inputs,
+                null,
+                null,
+                false);
     }
 
     /** Whether the Pod is in a terminal phase, so that Kubernetes never restarts it. */
     public static boolean isTerminal(Pod pod) {
-        return Set.of("Failed", "Succeeded").contains(Objects.toString(pod.getStatus().getPhase(), ""));
+        return Set.of("Failed", "Succeeded")
+                .contains(Objects.toString(pod.getStatus().getPhase(), ""));
     }
 
     /** Whether the member's container has ever run. */

@@ -20,18 +20,57 @@ import org.jspecify.annotations.Nullable;
  * @param inputs the spec fields with which its member was last Ready; null if it never was, or can no longer run with
  *     them
  */
-public record ObservedPvc(int id, String name, String uid, String resourceVersion, @Nullable ClusterIdentity identity,
-        @Nullable String bootstrapMark, boolean removed, boolean toDelete, boolean terminating, PvcOwner owner,
+public record ObservedPvc(
+        int id,
+        String name,
+        String uid,
+        String resourceVersion,
+        @Nullable ClusterIdentity identity,
+        @Nullable String bootstrapMark,
+        boolean removed,
+        boolean toDelete,
+        boolean terminating,
+        PvcOwner owner,
         @Nullable String node,
-        NodeState nodeState, String size, @Nullable String capacity, @Nullable String className,
+        NodeState nodeState,
+        String size,
+        @Nullable String capacity,
+        @Nullable String className,
         @Nullable PodInputs inputs) {
     /** Creates a PVC whose member has never been Ready. */
-    public ObservedPvc(int id, String name, String uid, String resourceVersion, @Nullable ClusterIdentity identity,
-            @Nullable String bootstrapMark, boolean removed, boolean toDelete, boolean terminating, PvcOwner owner,
-            @Nullable String node, NodeState nodeState, String size, @Nullable String capacity,
+    public ObservedPvc(
+            int id,
+            String name,
+            String uid,
+            String resourceVersion,
+            @Nullable ClusterIdentity identity,
+            @Nullable String bootstrapMark,
+            boolean removed,
+            boolean toDelete,
+            boolean terminating,
+            PvcOwner owner,
+            @Nullable String node,
+            NodeState nodeState,
+            String size,
+            @Nullable String capacity,
             @Nullable String className) {
-        this(id, name, uid, resourceVersion, identity, bootstrapMark, removed, toDelete, terminating, owner, node,
-                nodeState, size, capacity, className, null);
+        this(
+                id,
+                name,
+                uid,
+                resourceVersion,
+                identity,
+                bootstrapMark,
+                removed,
+                toDelete,
+                terminating,
+                owner,
+                node,
+                nodeState,
+                size,
+                capacity,
+                className,
+                null);
     }
 
     /** The owner of a PVC for the purpose of garbage collection. */

@@ -2,8 +2,8 @@ package dev.quorate.operator.plan.state;
 
 import dev.quorate.crds.EnsembleSpec;
 import dev.quorate.operator.desired.InputHash;
-import dev.quorate.operator.desired.ResourceNames;
 import dev.quorate.operator.desired.Owner;
+import dev.quorate.operator.desired.ResourceNames;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import java.time.Instant;
 import java.util.Collection;
@@ -29,9 +29,18 @@ import org.jspecify.annotations.Nullable;
  * @param objects all other objects with one of the ensemble's names, regardless of owner, and all its ConfigMaps
  * @param planningInputs additional inputs that only some rules use
  */
-public record ObservedState(long nowMs, ResourceNames names, Owner owner, EnsembleSpec spec, @Nullable String bootstrappedClusterId,
-        @Nullable String rebootstrapToken, SortedMap<Integer, ObservedPvc> pvcs, SortedMap<Integer, ObservedPod> pods,
-        SortedMap<Integer, MemberReport> reports, List<HasMetadata> objects, PlanningInputs planningInputs) {
+public record ObservedState(
+        long nowMs,
+        ResourceNames names,
+        Owner owner,
+        EnsembleSpec spec,
+        @Nullable String bootstrappedClusterId,
+        @Nullable String rebootstrapToken,
+        SortedMap<Integer, ObservedPvc> pvcs,
+        SortedMap<Integer, ObservedPod> pods,
+        SortedMap<Integer, MemberReport> reports,
+        List<HasMetadata> objects,
+        PlanningInputs planningInputs) {
     /** Reports older than this are ignored. It equals three polling intervals of a settled ensemble. */
     public static final long REPORT_MAX_AGE_MS = 15_000;
 
@@ -48,11 +57,15 @@ public record ObservedState(long nowMs, ResourceNames names, Owner owner, Ensemb
      * @param cutOffMs how long each member has been searching for a leader while one exists, by member id
      * @param zones the zone of each node that runs a member, by node name; nodes without a zone are absent
      */
-    public record PlanningInputs(Instant time, SortedSet<Integer> replace, SortedMap<Integer, Long> steadyMs,
-            SortedMap<Integer, Long> cutOffMs, SortedMap<String, String> zones) {
+    public record PlanningInputs(
+            Instant time,
+            SortedSet<Integer> replace,
+            SortedMap<Integer, Long> steadyMs,
+            SortedMap<Integer, Long> cutOffMs,
+            SortedMap<String, String> zones) {
         /** No requested replacements and no history. */
-        public static final PlanningInputs NONE = new PlanningInputs(Instant.EPOCH, new TreeSet<>(), new TreeMap<>(),
-                new TreeMap<>(), new TreeMap<>());
+        public static final PlanningInputs NONE =
+                new PlanningInputs(Instant.EPOCH, new TreeSet<>(), new TreeMap<>(), new TreeMap<>(), new TreeMap<>());
 
         public PlanningInputs {
             replace = Collections.unmodifiableSortedSet(new TreeSet<>(replace));
@@ -72,10 +85,29 @@ public record ObservedState(long nowMs, ResourceNames names, Owner owner, Ensemb
     }
 
     /** Creates a snapshot without additional planning inputs. */
-    public ObservedState(long nowMs, ResourceNames names, Owner owner, EnsembleSpec spec, @Nullable String bootstrappedClusterId,
-            @Nullable String rebootstrapToken, SortedMap<Integer, ObservedPvc> pvcs, SortedMap<Integer, ObservedPod> pods,
-            SortedMap<Integer, MemberReport> reports, List<HasMetadata> objects) {
-        this(nowMs, names, owner, spec, bootstrappedClusterId, rebootstrapToken, pvcs, pods, reports, objects, PlanningInputs.NONE);
+    public ObservedState(
+            long nowMs,
+            ResourceNames names,
+            Owner owner,
+            EnsembleSpec spec,
+            @Nullable String bootstrappedClusterId,
+            @Nullable String rebootstrapToken,
+            SortedMap<Integer, ObservedPvc> pvcs,
+            SortedMap<Integer, ObservedPod> pods,
+            SortedMap<Integer, MemberReport> reports,
+            List<HasMetadata> objects) {
+        this(
+                nowMs,
+                names,
+                owner,
+                spec,
+                bootstrappedClusterId,
+                rebootstrapToken,
+                pvcs,
+                pods,
+                reports,
+                objects,
+                PlanningInputs.NONE);
     }
 
     public ObservedState {
@@ -86,8 +118,8 @@ public record ObservedState(long nowMs, ResourceNames names, Owner owner, Ensemb
     }
 
     /** Drops reports from Pods with another owner, such as an earlier Ensemble of the same name. */
-    private static SortedMap<Integer, MemberReport> ofMembers(SortedMap<Integer, MemberReport> reports,
-            SortedMap<Integer, ObservedPod> pods) {
+    private static SortedMap<Integer, MemberReport> ofMembers(
+            SortedMap<Integer, MemberReport> reports, SortedMap<Integer, ObservedPod> pods) {
         var ofMembers = new TreeMap<>(reports);
         pods.values().stream().filter(pod -> !pod.ours()).forEach(pod -> ofMembers.remove(pod.id()));
         return ofMembers;
@@ -95,19 +127,52 @@ public record ObservedState(long nowMs, ResourceNames names, Owner owner, Ensemb
 
     /** Returns a copy with other planning inputs. */
     public ObservedState with(PlanningInputs others) {
-        return new ObservedState(nowMs, names, owner, spec, bootstrappedClusterId, rebootstrapToken, pvcs, pods, reports, objects, others);
+        return new ObservedState(
+                nowMs,
+                names,
+                owner,
+                spec,
+                bootstrappedClusterId,
+                rebootstrapToken,
+                pvcs,
+                pods,
+                reports,
+                objects,
+                others);
     }
 
     /** Returns a copy with another spec. */
     public ObservedState with(EnsembleSpec other) {
-        return new ObservedState(nowMs, names, owner, other, bootstrappedClusterId, rebootstrapToken, pvcs, pods, reports, objects, planningInputs);
+        return new ObservedState(
+                nowMs,
+                names,
+                owner,
+                other,
+                bootstrappedClusterId,
+                rebootstrapToken,
+                pvcs,
+                pods,
+                reports,
+                objects,
+                planningInputs);
     }
 
     /** Returns a copy without the Pod of the given member. */
     public ObservedState without(int id) {
         var others = new TreeMap<>(pods);
         others.remove(id);
-        return new ObservedState(nowMs, names, owner, spec, bootstrappedClusterId, rebootstrapToken, pvcs, others, reports, objects, planningInputs);
+        return new ObservedState(
+                nowMs,
+                names,
+                owner,
+                spec,
+                bootstrappedClusterId,
+                rebootstrapToken,
+                pvcs,
+                others,
+                reports,
+                objects,
+                planningInputs);
     }
 
     /** Returns the member's report if it is fresh and uses the supported admin API version. */
@@ -128,7 +193,9 @@ public record ObservedState(long nowMs, ResourceNames names, Owner owner, Ensemb
 
     /** Whether the member reported within the last few seconds. Voluntary disruptions never rely on older reports. */
     public boolean hasRecentReport(int id) {
-        return report(id).filter(report -> nowMs - report.atMs() <= RECENT_REPORT_MS).isPresent();
+        return report(id)
+                .filter(report -> nowMs - report.atMs() <= RECENT_REPORT_MS)
+                .isPresent();
     }
 
     /**
@@ -163,7 +230,8 @@ public record ObservedState(long nowMs, ResourceNames names, Owner owner, Ensemb
     /** Returns the live object with the given kind and name. */
     public Optional<HasMetadata> live(String kind, String name) {
         return objects.stream()
-                .filter(object -> object.getKind().equals(kind) && object.getMetadata().getName().equals(name))
+                .filter(object -> object.getKind().equals(kind)
+                        && object.getMetadata().getName().equals(name))
                 .findFirst();
     }
 }

@@ -1,10 +1,10 @@
 package dev.quorate.operator.plan.state;
 
-import static dev.quorate.operator.plan.state.Problem.Severity.NEEDS_ACTION;
 import static dev.quorate.operator.plan.state.Problem.Severity.BROKEN;
 import static dev.quorate.operator.plan.state.Problem.Severity.DEFERRED;
-import static dev.quorate.operator.plan.state.Problem.Severity.TRANSIENT;
+import static dev.quorate.operator.plan.state.Problem.Severity.NEEDS_ACTION;
 import static dev.quorate.operator.plan.state.Problem.Severity.PLANNED;
+import static dev.quorate.operator.plan.state.Problem.Severity.TRANSIENT;
 
 /**
  * A reason why the ensemble is not in its desired state, as shown in conditions and events.

@@ -12,7 +12,8 @@ public final class VoterBudget {
     /** Returns empty if the object is not a PodDisruptionBudget, or if {@code minAvailable} is not an integer. */
     public static Optional<Integer> voters(@Nullable HasMetadata object) {
         return object instanceof PodDisruptionBudget budget && budget.getSpec().getMinAvailable() != null
-                ? Optional.ofNullable(budget.getSpec().getMinAvailable().getIntVal()).map(least -> least + 1)
+                ? Optional.ofNullable(budget.getSpec().getMinAvailable().getIntVal())
+                        .map(least -> least + 1)
                 : Optional.empty();
     }
 

@@ -3,8 +3,8 @@ package dev.quorate.operator.plan.step;
 import dev.quorate.operator.desired.ClusterIdentity;
 import dev.quorate.operator.desired.Labels;
 import dev.quorate.operator.desired.PodInputs;
-import dev.quorate.operator.plan.state.VoterBudget;
 import dev.quorate.operator.plan.state.Problem;
+import dev.quorate.operator.plan.state.VoterBudget;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.OwnerReference;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
@@ -82,7 +82,12 @@ public sealed interface Step {
          * @param pvcNode the node annotation that the PVC must still have, which guards against a stale decision
          * @param former a Pod with a previous spec to fall back to if the API server rejects {@code pod}, or null
          */
-        public record Start(Pod pod, String pvc, String pvcUid, @Nullable String pvcNode, @Nullable Pod former) {}
+        public record Start(
+                Pod pod,
+                String pvc,
+                String pvcUid,
+                @Nullable String pvcNode,
+                @Nullable Pod former) {}
 
         @Override
         public String summary() {
@@ -94,8 +99,11 @@ public sealed interface Step {
     record ApplyObjects(List<HasMetadata> objects) implements Action {
         @Override
         public String summary() {
-            return "Applying " + objects.stream().map(object -> object.getKind() + " " + object.getMetadata().getName())
-                    .collect(Collectors.joining(", "));
+            return "Applying "
+                    + objects.stream()
+                            .map(object -> object.getKind() + " "
+                                    + object.getMetadata().getName())
+                            .collect(Collectors.joining(", "));
         }
     }
 
@@ -103,7 +111,8 @@ public sealed interface Step {
     record LowerBudget(PodDisruptionBudget budget, Contact leader) implements Action {
         @Override
         public String summary() {
-            return "Lowering the PodDisruptionBudget to cover " + VoterBudget.voters(budget).orElseThrow() + " voters";
+            return "Lowering the PodDisruptionBudget to cover "
+                    + VoterBudget.voters(budget).orElseThrow() + " voters";
         }
     }
 
@@ -139,17 +148,23 @@ public sealed interface Step {
          * @param node the node's name, or null to remove the annotation
          * @param waiting the Pod to admit once this exact PVC is annotated, or null
          */
-        public record Note(String pvc, String pvcUid, @Nullable String node, @Nullable Waiting waiting) {}
+        public record Note(
+                String pvc,
+                String pvcUid,
+                @Nullable String node,
+                @Nullable Waiting waiting) {}
 
         /** A Pod that cannot start until the ConfigMap named {@code admission} exists. */
         public record Waiting(String pod, String podUid, String admission) {}
 
         @Override
         public String summary() {
-            String waiting = notes.stream().flatMap(note -> Stream.ofNullable(note.waiting())).map(Waiting::pod)
+            String waiting = notes.stream()
+                    .flatMap(note -> Stream.ofNullable(note.waiting()))
+                    .map(Waiting::pod)
                     .collect(Collectors.joining(", "));
-            return "Recording the members' nodes on their PVCs" + (waiting.isEmpty() ? "" : ", and allowing " + waiting
-                    + " to start");
+            return "Recording the members' nodes on their PVCs"
+                    + (waiting.isEmpty() ? "" : ", and allowing " + waiting + " to start");
         }
     }
 
@@ -167,7 +182,10 @@ public sealed interface Step {
     /** Sets or removes the owner references of PVCs according to {@code claimPolicy}. */
     record SetPvcOwners(List<Ownership> pvcs) implements Action {
         /** The owner to set on one PVC. Null removes the owner. */
-        public record Ownership(String pvc, String resourceVersion, @Nullable OwnerReference owner) {}
+        public record Ownership(
+                String pvc,
+                String resourceVersion,
+                @Nullable OwnerReference owner) {}
 
         @Override
         public String summary() {
@@ -180,8 +198,9 @@ public sealed interface Step {
      *
      * @param leader confirms that a Pod losing its label no longer votes; null if no leader is known
      */
-    record LabelPods(SortedMap<String, Map<String, @Nullable String>> labelsByPod, @Nullable Contact leader)
-            implements Action {
+    record LabelPods(
+            SortedMap<String, Map<String, @Nullable String>> labelsByPod,
+            @Nullable Contact leader) implements Action {
         /** Returns the Pods that gain the voter label. */
         public List<String> voters() {
             return pods("true");
@@ -194,7 +213,8 @@ public sealed interface Step {
 
         private List<String> pods(@Nullable String voter) {
             return labelsByPod.entrySet().stream()
-                    .filter(pod -> Objects.equals(pod.getValue().get(Labels.VOTER), voter)).map(Map.Entry::getKey)
+                    .filter(pod -> Objects.equals(pod.getValue().get(Labels.VOTER), voter))
+                    .map(Map.Entry::getKey)
                     .toList();
         }
 
@@ -228,13 +248,15 @@ public sealed interface Step {
      * @param pvcs the PVCs of the joining members, none of which may be marked as removed
      * @param remove the ids of the members that leave
      */
-    record ChangeMembers(long fromVersion, List<String> add, List<String> pvcs, List<Integer> remove,
-            Contact leader) implements Action {
+    record ChangeMembers(long fromVersion, List<String> add, List<String> pvcs, List<Integer> remove, Contact leader)
+            implements Action {
         @Override
         public String summary() {
-            return "Reconfiguring the ensemble: " + Stream.concat(
-                    add.stream().map(line -> "+" + line.substring(0, line.indexOf('='))),
-                    remove.stream().map(id -> "-server." + id)).collect(Collectors.joining(", "));
+            return "Reconfiguring the ensemble: "
+                    + Stream.concat(
+                                    add.stream().map(line -> "+" + line.substring(0, line.indexOf('='))),
+                                    remove.stream().map(id -> "-server." + id))
+                            .collect(Collectors.joining(", "));
         }
     }
 
@@ -246,10 +268,11 @@ public sealed interface Step {
     record RecoverQuorum(Contact member, List<Integer> lost) implements Action {
         @Override
         public String summary() {
-            return "Recovering the quorum from the data of member " + member.id() + (lost.isEmpty()
-                    ? ""
-                    : ", and removing the lost members "
-                            + lost.stream().map(String::valueOf).collect(Collectors.joining(", ")));
+            return "Recovering the quorum from the data of member " + member.id()
+                    + (lost.isEmpty()
+                            ? ""
+                            : ", and removing the lost members "
+                                    + lost.stream().map(String::valueOf).collect(Collectors.joining(", ")));
         }
     }
 
@@ -258,7 +281,9 @@ public sealed interface Step {
         @Override
         public String summary() {
             return "Applying dynamic settings to members "
-                    + members.stream().map(member -> Integer.toString(member.id())).collect(Collectors.joining(", "))
+                    + members.stream()
+                            .map(member -> Integer.toString(member.id()))
+                            .collect(Collectors.joining(", "))
                     + ": " + settings;
         }
     }
