@@ -8,6 +8,8 @@ import dev.quorate.crds.HealSpec;
 import dev.quorate.crds.StorageSpec;
 import dev.quorate.ensemble.config.Config;
 import dev.quorate.ensemble.config.ConfigException;
+import dev.quorate.ensemble.settings.Setting;
+import dev.quorate.ensemble.settings.Settings;
 import dev.quorate.operator.desired.ServerSettings;
 import dev.quorate.operator.desired.ServerSettings.Range;
 import dev.quorate.operator.desired.SpecCheck;
@@ -25,9 +27,13 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The operator's copy of the server's settings and limits must match the server. */
+/** The server must accept every setting that the operator accepts, unchanged and without a warning. */
 @Tag("smoke")
 class ServerSettingsTest {
+    /** A session timeout bound of -1 or 0 selects its default, 2 or 20 ticks. */
+    private static final Map<String, Long> DEFAULT_SESSION_TIMEOUTS_MS =
+            Map.of("minSessionTimeout", 6_000L, "maxSessionTimeout", 60_000L);
+
     @TempDir
     Path folder;
 
@@ -37,18 +43,28 @@ class ServerSettingsTest {
 
     @ParameterizedTest
     @MethodSource("numbers")
-    void operatorAndServerAcceptTheSameRange(String key, Range range) throws IOException {
-        for (long number : List.of(range.min() - 1, range.min(), range.max(), range.max() + 1)) {
-            boolean inRange = number >= range.min() && number <= range.max();
-            // The highest maxSessionTimeout lets minSessionTimeout reach its own limit.
-            var settings = new HashMap<>(Map.of("maxSessionTimeout", Integer.toString(Integer.MAX_VALUE)));
-            settings.put(key, Long.toString(number));
-            assertThat(problemsOfTheOperator(settings).isEmpty())
-                    .as("operator: " + settings)
-                    .isEqualTo(inRange);
-            assertThat(problemsOfTheServer(settings).isEmpty())
-                    .as("server: " + settings)
-                    .isEqualTo(inRange);
+    void operatorRefusesNumbersOutsideItsRange(String key, Range range) {
+        for (long number : List.of(range.min() - 1, range.max() + 1)) {
+            assertThat(problemsOfTheOperator(settingsWith(key, number)))
+                    .singleElement()
+                    .asString()
+                    .contains("is not a valid value for " + key);
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("numbers")
+    void serverAcceptsTheOperatorsRangeUnchanged(String key, Range range) throws Exception {
+        Setting<?> setting = Settings.all().stream()
+                .filter(declared -> declared.key().equals(key))
+                .findFirst()
+                .orElseThrow();
+        for (long number : List.of(range.min(), range.min() + 1, range.max() - 1, range.max())) {
+            Map<String, String> settings = settingsWith(key, number);
+            assertAgreement(settings, true);
+            long expected = number > 0 ? number : DEFAULT_SESSION_TIMEOUTS_MS.getOrDefault(key, number);
+            Object value = load(settings).get(setting);
+            assertThat(value).as(key).hasToString(Long.toString(expected));
         }
     }
 
@@ -107,15 +123,24 @@ class ServerSettingsTest {
     }
 
     private List<String> problemsOfTheServer(Map<String, String> settings) throws IOException {
-        var text = new StringBuilder("dataDir=" + folder + "\nclientPort=2181\n");
-        settings.forEach(
-                (key, value) -> text.append(key).append('=').append(value).append('\n'));
         try {
-            return Config.load(Files.writeString(folder.resolve("zoo.cfg"), text), Map.of(), null).warnings().stream()
-                    .filter(warning -> warning.contains("not known") || warning.contains("outside the range"))
-                    .toList();
+            return load(settings).warnings();
         } catch (ConfigException refused) {
             return List.of(String.valueOf(refused.getMessage()));
         }
+    }
+
+    private Config load(Map<String, String> settings) throws IOException, ConfigException {
+        var text = new StringBuilder("dataDir=" + folder + "\nclientPort=2181\n");
+        settings.forEach(
+                (key, value) -> text.append(key).append('=').append(value).append('\n'));
+        return Config.load(Files.writeString(folder.resolve("zoo.cfg"), text), Map.of(), null);
+    }
+
+    /** Sets the other session timeout bound so that it does not conflict with the number. */
+    private static Map<String, String> settingsWith(String key, long number) {
+        var settings = new HashMap<>(Map.of("minSessionTimeout", "1", "maxSessionTimeout", "86400000"));
+        settings.put(key, Long.toString(number));
+        return settings;
     }
 }

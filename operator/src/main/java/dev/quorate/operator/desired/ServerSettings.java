@@ -15,8 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Validates and classifies the server settings that {@code spec.config} may contain. A server exits at startup on an
- * invalid value or replaces it, so the operator rejects such values before they reach a member. The ranges here equal
- * the server's.
+ * invalid value or replaces it, so the operator rejects such values before they reach a member.
  */
 public final class ServerSettings {
     /**
@@ -49,24 +48,27 @@ public final class ServerSettings {
     private static final int MIN_SESSION_TICKS = 2;
     private static final int MAX_SESSION_TICKS = 20;
 
-    /** The numeric settings and their ranges. */
+    /**
+     * The numeric settings and their ranges. These are the first release's ranges, some of which are narrower than the
+     * current server's: the operator may run members of that release, and they exit at startup on any other value.
+     */
     public static final SortedMap<String, Range> RANGES = Collections.unmodifiableSortedMap(new TreeMap<>(Map.of(
             TICK_TIME,
-            new Range(1, 100_000_000, "ms"),
+            new Range(1, 3_600_000, "ms"),
             "maxClientCnxns",
             new Range(0, 10_000_000, "connections"),
             MIN_SESSION_TIMEOUT,
-            new Range(-1, Integer.MAX_VALUE, "ms"),
+            new Range(-1, 86_400_000, "ms"),
             MAX_SESSION_TIMEOUT,
-            new Range(-1, Integer.MAX_VALUE, "ms"),
+            new Range(-1, 86_400_000, "ms"),
             "snapCount",
-            new Range(2, 1_000_000_000, "transactions"),
+            new Range(100, 1_000_000_000, "transactions"),
             "autopurge.snapRetainCount",
             new Range(1, 1000, "snapshots"),
             "autopurge.purgeInterval",
             new Range(0, 1_000_000, "h"),
             "jute.maxbuffer",
-            new Range(64, 64 << 20, "bytes"),
+            new Range(1024, 64 << 20, "bytes"),
             "quorate.peerTimeoutMs",
             new Range(50, 600_000, "ms"))));
 
