@@ -20,6 +20,12 @@ import java.util.TreeMap;
  * collected and fire only once it has succeeded.
  */
 final class WatchManager {
+    /**
+     * A session whose watches count at most this much is exempt from the member's limit, so that a few large sessions
+     * cannot lock out all others. The connection limit bounds the total of the exempt watches.
+     */
+    static final int SMALL_SESSION_BYTES = 2 << 10;
+
     private final WatchSink sink;
     private final WatchTable data = new WatchTable();
     private final WatchTable child = new WatchTable();
@@ -94,8 +100,8 @@ final class WatchManager {
     boolean canAdd(long session, String path, ReadLimits limits) {
         long sessionBytes = data.bytes(session) + child.bytes(session) + ReadLimits.BYTES_PER_WATCH + path.length();
         long memberBytes = heapBytes() + ReadLimits.HEAP_BYTES_PER_WATCH + path.length();
-        return (sessionBytes <= limits.maxWatchBytes() && memberBytes <= limits.maxMemberWatchBytes())
-                || contains(session, path, WatcherType.ANY);
+        boolean fitsMember = sessionBytes <= SMALL_SESSION_BYTES || memberBytes <= limits.maxMemberWatchBytes();
+        return (sessionBytes <= limits.maxWatchBytes() && fitsMember) || contains(session, path, WatcherType.ANY);
     }
 
     /**
@@ -104,8 +110,10 @@ final class WatchManager {
      * reconnect. The member's limit is raised by a quarter, so that restoring watches wins over setting new ones.
      */
     boolean isWithinRestoreLimit(long session, ReadLimits limits) {
-        return data.bytes(session) + child.bytes(session) <= 2 * limits.maxWatchBytes()
-                && heapBytes() - limits.maxMemberWatchBytes() <= limits.maxMemberWatchBytes() / 4;
+        long sessionBytes = data.bytes(session) + child.bytes(session);
+        boolean fitsMember = sessionBytes <= SMALL_SESSION_BYTES
+                || heapBytes() - limits.maxMemberWatchBytes() <= limits.maxMemberWatchBytes() / 4;
+        return sessionBytes <= 2 * limits.maxWatchBytes() && fitsMember;
     }
 
     private long heapBytes() {

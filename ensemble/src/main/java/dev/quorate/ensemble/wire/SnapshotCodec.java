@@ -58,10 +58,30 @@ public final class SnapshotCodec {
 
     /** Encodes snapshot records into a buffer, which the caller drains with {@link #take}. */
     public static final class Writer implements SnapshotSink {
+        private final long maxBufferedBytes;
         private ByteWriter out = new ByteWriter(INITIAL_CAPACITY);
+        private boolean overflowed;
+
+        public Writer() {
+            this(Long.MAX_VALUE);
+        }
+
+        /** Creates a writer that drops all further records once it has buffered more than the given size. */
+        public Writer(long maxBufferedBytes) {
+            this.maxBufferedBytes = maxBufferedBytes;
+        }
+
+        /** Returns true if a record was dropped. The snapshot must then be abandoned. */
+        public boolean hasOverflowed() {
+            return overflowed;
+        }
 
         @Override
         public void record(SnapshotRecord record) {
+            if (out.size() > maxBufferedBytes) {
+                overflowed = true;
+                return;
+            }
             int start = out.size();
             out.writeInt(0);
             write(record, out);
@@ -75,6 +95,9 @@ public final class SnapshotCodec {
 
         /** Returns and removes the buffered bytes. */
         public byte[] take() {
+            if (overflowed) {
+                throw new IllegalStateException("The snapshot is missing records because its buffer overflowed");
+            }
             byte[] bytes = out.toArray();
             out = new ByteWriter(bytes.length);
             return bytes;

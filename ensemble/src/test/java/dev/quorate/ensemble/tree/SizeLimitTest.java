@@ -137,17 +137,38 @@ class SizeLimitTest {
 
     @Test
     void watchesOfAllSessionsAreLimitedInTotal() {
-        var limits = new ReadLimits(1 << 20, 1 << 20, 2 * (ReadLimits.HEAP_BYTES_PER_WATCH + 2));
+        var limits = new ReadLimits(1 << 20, 1 << 20, 2L * (ReadLimits.HEAP_BYTES_PER_WATCH + large("/a").length()));
         Caller other = tree.session(TestTree.ORIGIN);
-        assertFailed(tree.tree.read(new Request.Exists("/a", true), tree.caller, limits), ErrorCode.NO_NODE);
-        assertFailed(tree.tree.read(new Request.Exists("/b", true), other, limits), ErrorCode.NO_NODE);
-        Response refused = tree.tree.read(new Request.Exists("/c", true), other, limits);
+        assertFailed(tree.tree.read(new Request.Exists(large("/a"), true), tree.caller, limits), ErrorCode.NO_NODE);
+        assertFailed(tree.tree.read(new Request.Exists(large("/b"), true), other, limits), ErrorCode.NO_NODE);
+        Response refused = tree.tree.read(new Request.Exists(large("/c"), true), other, limits);
         assertFailed(refused, ErrorCode.SYSTEM_ERROR);
         tree.tree.removeWatches(tree.caller.sessionId());
-        assertFailed(tree.tree.read(new Request.Exists("/c", true), other, limits), ErrorCode.NO_NODE);
-        tree.create("/b");
-        assertFailed(tree.tree.read(new Request.Exists("/d", true), other, limits), ErrorCode.NO_NODE);
-        assertFailed(tree.tree.read(new Request.Exists("/e", true), other, limits), ErrorCode.SYSTEM_ERROR);
+        assertFailed(tree.tree.read(new Request.Exists(large("/c"), true), other, limits), ErrorCode.NO_NODE);
+        tree.create(large("/b"));
+        assertFailed(tree.tree.read(new Request.Exists(large("/d"), true), other, limits), ErrorCode.NO_NODE);
+        assertFailed(tree.tree.read(new Request.Exists(large("/e"), true), other, limits), ErrorCode.SYSTEM_ERROR);
+    }
+
+    @Test
+    void smallSessionSetsAndRestoresWatchesOnAFullMember() {
+        var limits = new ReadLimits(1 << 20, 1 << 20, 1000);
+        Caller other = tree.session(TestTree.ORIGIN);
+        assertFailed(tree.tree.read(new Request.Exists(large("/a"), true), other, TestTree.LIMITS), ErrorCode.NO_NODE);
+        assertThat(tree.tree.read(restore("/b"), tree.caller, limits)).isEqualTo(Response.Done.DONE);
+        assertFailed(tree.tree.read(new Request.Exists("/c", true), tree.caller, limits), ErrorCode.NO_NODE);
+        Response refused = tree.tree.read(new Request.Exists(large("/d"), true), tree.caller, limits);
+        assertFailed(refused, ErrorCode.SYSTEM_ERROR);
+        assertFailed(tree.tree.read(restore(large("/e")), tree.caller, limits), ErrorCode.SYSTEM_ERROR);
+    }
+
+    private Request.SetWatches restore(String path) {
+        return new Request.SetWatches(tree.zxid, List.of(), List.of(path), List.of(), List.of(), List.of());
+    }
+
+    /** Returns a path so long that a session that watches it is subject to the member's limit. */
+    private static String large(String path) {
+        return path + "x".repeat(WatchManager.SMALL_SESSION_BYTES);
     }
 
     private void announce(int member, long bytes) {

@@ -108,6 +108,8 @@ public final class SnapshotTaker {
             if (committed && !finishing && schedule.isDue(replica.tree().znodeCount())) {
                 begin();
             }
+        } else if (writer != null && writer.hasOverflowed()) {
+            abandon(); // One batch changed more znodes than the buffer holds.
         } else if (writer != null && writer.size() > maxBufferedBytes && unwrittenChunks > 0) {
             abandon(); // Changed znodes are buffered faster than the disk writes. A later snapshot may succeed.
         } else {
@@ -125,7 +127,8 @@ public final class SnapshotTaker {
         unwrittenChunks = 0;
         DataTree tree = replica.tree();
         znodes = tree.znodeCount();
-        SnapshotCodec.Writer bytes = new SnapshotCodec.Writer();
+        // The buffer holds at least one chunk, so the walk itself never overflows it.
+        SnapshotCodec.Writer bytes = new SnapshotCodec.Writer(Math.max(maxBufferedBytes, CHUNK_BYTES));
         storage.beginSnapshot(tree.lastZxid(), tree.lastTimeMs());
         tree.startSnapshot(bytes);
         writer = bytes;
