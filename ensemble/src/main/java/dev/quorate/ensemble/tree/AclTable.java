@@ -33,6 +33,7 @@ final class AclTable {
     private final Entry vacant = new Entry(List.of());
 
     private long sizeBytes;
+    private long releasedBytes;
 
     /** The identities of the last permission check. Entries do not hold them, because each would keep its own copy. */
     private @Nullable List<AuthIdentity> checkedIdentities;
@@ -44,6 +45,9 @@ final class AclTable {
         private final long hash;
         private final long bytes;
         private int references;
+        /** True while the entry counts in {@link AclTable#releasedBytes}. */
+        private boolean released;
+
         private long cachedGeneration;
         private int cachedPermissions;
 
@@ -139,16 +143,31 @@ final class AclTable {
         return sizeBytes;
     }
 
+    /** Returns the {@link HeapEstimate} of the ACLs that lost their last reference and await {@link #dropUnused}. */
+    long releasedBytes() {
+        return releasedBytes;
+    }
+
     void retain(int number) {
-        if (entries.get(number).references++ == 0 && number != OPEN) {
-            sizeBytes += HeapEstimate.acl(acl(number));
+        Entry entry = entries.get(number);
+        if (entry.references++ == 0 && number != OPEN) {
+            long bytes = HeapEstimate.acl(entry.acl);
+            sizeBytes += bytes;
+            if (entry.released) {
+                entry.released = false;
+                releasedBytes -= bytes;
+            }
         }
     }
 
     /** Drops a reference. The ACL stays until {@link #dropUnused}, so that a rollback can still find it. */
     void release(int number) {
-        if (--entries.get(number).references == 0 && number != OPEN) {
-            sizeBytes -= HeapEstimate.acl(acl(number));
+        Entry entry = entries.get(number);
+        if (--entry.references == 0 && number != OPEN) {
+            long bytes = HeapEstimate.acl(entry.acl);
+            sizeBytes -= bytes;
+            releasedBytes += bytes;
+            entry.released = true;
             idle.add(number);
         }
     }
@@ -165,5 +184,6 @@ final class AclTable {
             }
         }
         idle.clear();
+        releasedBytes = 0;
     }
 }

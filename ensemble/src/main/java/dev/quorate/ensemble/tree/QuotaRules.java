@@ -20,6 +20,8 @@ final class QuotaRules {
     private static final byte[] LIMITS = "zookeeper_limits".getBytes(StandardCharsets.UTF_8);
     private static final byte[] STATS = "zookeeper_stats".getBytes(StandardCharsets.UTF_8);
     private static final String STATS_SUFFIX = "/zookeeper_stats";
+    /** A transaction may walk this many znodes more than the tree has. Changing it needs a new feature level. */
+    private static final int EXTRA_WALKED_ZNODES = 1_000_000;
 
     private final TreeState state;
     /** The id of {@code /zookeeper/quota}, which is never deleted. It is resolved on first use. */
@@ -31,6 +33,9 @@ final class QuotaRules {
      * a multi is checked against this usage, so a multi as a whole can exceed a hard limit.
      */
     private @Nullable Map<Long, QuotaValues> usageBefore;
+
+    /** The znodes that the current transaction has walked to initialize stats znodes. */
+    private long walkedZnodes;
 
     private boolean enforced;
     private @Nullable QuotaViolation violation;
@@ -46,6 +51,7 @@ final class QuotaRules {
     void begin(boolean enforce) {
         enforced = enforce;
         usageBefore = null;
+        walkedZnodes = 0;
         violation = null;
     }
 
@@ -71,9 +77,18 @@ final class QuotaRules {
                 || !refuses(path, quota, "bytes", usage.bytes() + bytes, limits.bytes(), limits.byteHardLimit());
     }
 
+    /** Returns true if the path is a stats znode and the transaction may not walk another subtree. */
+    boolean exceedsWalkBudget(String path) {
+        return walkedZnodes > (long) state.znodes.count() + EXTRA_WALKED_ZNODES && isStatsPath(path);
+    }
+
+    private static boolean isStatsPath(String path) {
+        return ZnodePaths.isQuotaPath(path) && path.endsWith(STATS_SUFFIX);
+    }
+
     /** Counts a znode that has been created. A new stats znode starts with the usage of its subtree. */
     void onCreated(String path, long bytes) {
-        if (ZnodePaths.isQuotaPath(path) && path.endsWith(STATS_SUFFIX)) {
+        if (isStatsPath(path)) {
             initializeStats(path);
         }
         onChanged(path, 1, bytes);
@@ -158,6 +173,7 @@ final class QuotaRules {
             count++;
             bytes += Znode.dataLength(znodes.node(id));
         }
+        walkedZnodes += count;
         byte[] stats = statsPath.getBytes(StandardCharsets.UTF_8);
         int statsId = znodes.find(stats, stats.length);
         setUsage(statsId, znodes.foundHash(), count, bytes);

@@ -25,6 +25,8 @@ public final class SizeLimit {
     private static final int SESSION_SHARE_DIVISOR = 4;
     /** This many sessions are admitted under any limit, so that a client can connect and delete znodes. */
     private static final int MIN_SESSIONS = 10_000;
+    /** How far a multi may exceed the limit between its operations. Changing it needs a new feature level. */
+    private static final long MULTI_MARGIN_BYTES = 8 << 20;
 
     private final TreeState state;
     /** The announced sizes by member id. None of them is {@link #NONE}. */
@@ -144,6 +146,26 @@ public final class SizeLimit {
         if (limit == NONE || bytesAfter <= limit || !command.mayGrowData()) {
             return outcome;
         }
+        return refuse(command);
+    }
+
+    /**
+     * Returns true if a multi must stop before its last operation. A short create can expand {@code auth} to a long
+     * ACL, so the request size does not bound the heap that a multi needs.
+     *
+     * @param bytesBefore the size of the tree before the multi, which may already be above the limit
+     */
+    boolean exceedsMultiMargin(long bytesBefore) {
+        long bytesWithoutMargin = state.sizeBytes() + state.acls.releasedBytes() - MULTI_MARGIN_BYTES;
+        if (bytesWithoutMargin <= bytesBefore) {
+            return false;
+        }
+        long limit = bytes();
+        return limit != NONE && bytesWithoutMargin > limit;
+    }
+
+    /** Fails a command that may grow the tree. A multi fails at its first such operation. */
+    Outcome refuse(Command command) {
         lastRefusedZxid = state.lastZxid;
         if (!(command instanceof Command.Multi multi)) {
             return new Outcome.Failed(ErrorCode.QUOTA_EXCEEDED);

@@ -182,11 +182,15 @@ final class TxnApplier {
     }
 
     private Outcome multi(Command.Multi multi) {
+        long bytesBefore = state.sizeBytes();
         List<Outcome> results = new ArrayList<>(multi.ops().size());
         for (int i = 0; i < multi.ops().size(); i++) {
             Outcome result = applyOp(multi.ops().get(i));
             if (result instanceof Outcome.Failed failed) {
                 return multiFailed(multi.ops().size(), i, failed.error());
+            }
+            if (multi.ops().get(i).mayGrowData() && state.sizeLimit.exceedsMultiMargin(bytesBefore)) {
+                return state.sizeLimit.refuse(multi);
             }
             results.add(result);
         }
@@ -259,6 +263,9 @@ final class TxnApplier {
         }
         if (mode.isEphemeral() && !state.sessions.canAddEphemeral(caller.sessionId())) {
             return fail(ErrorCode.QUOTA_EXCEEDED);
+        }
+        if (quotas.exceedsWalkBudget(path)) {
+            return fail(ErrorCode.BAD_ARGUMENTS);
         }
         if (!quotas.allows(path, 1, length(create.data()))) {
             return fail(ErrorCode.QUOTA_EXCEEDED);

@@ -16,6 +16,7 @@ import dev.quorate.ensemble.tree.model.Response;
 import dev.quorate.ensemble.tree.model.Stat;
 import dev.quorate.ensemble.tree.model.Txn;
 import dev.quorate.ensemble.tree.model.TxnFlags;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.BeforeEach;
@@ -129,6 +130,23 @@ class QuotaRulesTest {
         assertThat(enforce(create("/a/b/d"))).isInstanceOf(Outcome.Created.class);
         assertThat(usage("/a")).isEqualTo("count=3,bytes=12");
         assertThat(usage("/a/b")).isEqualTo("count=3,bytes=12");
+    }
+
+    @Test
+    void transactionThatWalksTooManyZnodesCannotCreateMoreStats() {
+        for (int i = 3; i < 2000; i++) {
+            tree.create("/a/" + i);
+        }
+        tree.create("/zookeeper/quota/a");
+        List<Command.Op> ops = new ArrayList<>();
+        for (int i = 0; i < 600; i++) {
+            ops.add(create(STATS));
+            ops.add(new Command.Delete(STATS, -1));
+        }
+        // 502 walks of 2,000 znodes are the first to exceed the size of the tree by a million.
+        assertThat(tree.apply(new Command.Multi(ops)))
+                .isEqualTo(TxnApplier.multiFailed(ops.size(), 2 * 502, ErrorCode.BAD_ARGUMENTS));
+        assertThat(tree.apply(new Command.Multi(ops.subList(0, 2 * 502)))).isInstanceOf(Outcome.MultiDone.class);
     }
 
     @ParameterizedTest

@@ -19,8 +19,11 @@ import dev.quorate.ensemble.tree.model.Response;
 import dev.quorate.ensemble.wire.MalformedPacketException;
 import dev.quorate.ensemble.wire.SnapshotCodec;
 import dev.quorate.ensemble.zab.ConfigMember;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the estimate of the tree's size, and the limits on znodes, ACLs, sessions and watches. */
 class SizeLimitTest {
@@ -61,6 +64,39 @@ class SizeLimitTest {
         assertThat(tree.apply(replace("/b", "/c", KILOBYTE + KILOBYTE)))
                 .isEqualTo(new Outcome.MultiFailed(List.of(ErrorCode.QUOTA_EXCEEDED, ErrorCode.RUNTIME_INCONSISTENCY)));
         assertThat(tree.children("/")).containsExactlyInAnyOrder("zookeeper", "b");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void multiStopsOnceItsAclsFarExceedTheLimit(boolean deleteEach) {
+        List<AuthIdentity> identities = new ArrayList<>();
+        for (int i = 0; i < 99; i++) {
+            identities.add(new AuthIdentity("digest", "user" + i + ":hash"));
+        }
+        var caller = new Caller(tree.caller.sessionId(), identities);
+        var auth = new Acl(Acl.READ, new AuthIdentity("auth", ""));
+        List<Command.Op> ops = new ArrayList<>();
+        for (int i = 0; i < 1000; i++) {
+            List<Acl> distinct = List.of(auth, acl("other" + i).getFirst());
+            ops.add(new Command.Create("/" + i, Bytes.EMPTY, distinct, CreateMode.PERSISTENT));
+            if (deleteEach) {
+                ops.add(new Command.Delete("/" + i, -1));
+            }
+        }
+        ops.add(new Command.Check("/missing", -1));
+        var multi = new Command.Multi(ops);
+        Outcome reachedTheEnd = TxnApplier.multiFailed(ops.size(), ops.size() - 1, ErrorCode.NO_NODE);
+        long size = tree.tree.sizeBytes();
+        assertThat(tree.apply(caller, multi)).isEqualTo(reachedTheEnd);
+
+        announce(1, 1 << 20);
+        assertThat(tree.apply(caller, multi))
+                .isEqualTo(TxnApplier.multiFailed(ops.size(), 0, ErrorCode.QUOTA_EXCEEDED));
+        assertThat(tree.tree.sizeLimit().hasRefused(tree.zxid)).isTrue();
+        assertThat(tree.tree.sizeBytes()).isEqualTo(size);
+
+        announce(1, 10 << 20);
+        assertThat(tree.apply(caller, multi)).isEqualTo(reachedTheEnd);
     }
 
     @Test
