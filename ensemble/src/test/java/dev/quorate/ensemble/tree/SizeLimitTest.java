@@ -173,7 +173,10 @@ class SizeLimitTest {
 
     @Test
     void watchesOfAllSessionsAreLimitedInTotal() {
-        var limits = new ReadLimits(1 << 20, 1 << 20, 2L * (ReadLimits.HEAP_BYTES_PER_WATCH + large("/a").length()));
+        var limits = new ReadLimits(
+                1 << 20,
+                1 << 20,
+                2L * (ReadLimits.HEAP_BYTES_PER_WATCH + large("/a").length()));
         Caller other = tree.session(TestTree.ORIGIN);
         assertFailed(tree.tree.read(new Request.Exists(large("/a"), true), tree.caller, limits), ErrorCode.NO_NODE);
         assertFailed(tree.tree.read(new Request.Exists(large("/b"), true), other, limits), ErrorCode.NO_NODE);
