@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** One client tries to fill three members that have 128 MiB of heap each. */
 class FullHeapTest {
-    private static final Duration LIMIT = Duration.ofSeconds(120);
+    private static final Duration LIMIT = Duration.ofMinutes(2);
     private static final long TREE_LIMIT_BYTES = 32 << 20;
     private static final List<String> JVM_FLAGS = List.of(
             "-Xmx128m",
