@@ -97,8 +97,9 @@ final class CommittedLog {
                 new Class<?>[] {Storage.Listener.class},
                 (proxy, method, arguments) -> {
                     switch (method.getName()) {
-                        case "historyRead" -> read.addAll((List<Entry>) arguments[1]);
-                        case "failed" -> throw new IllegalStateException("" + arguments[0], (Exception) arguments[1]);
+                        case "onHistoryRead" -> read.addAll((List<Entry>) arguments[1]);
+                        case "onFailure" ->
+                            throw new IllegalStateException("" + arguments[0], (Exception) arguments[1]);
                         default -> throw new IllegalStateException("Unexpected call of " + method);
                     }
                     return null;
