@@ -121,7 +121,7 @@ final class DeclaredSurface {
                 .filter(file -> !file.startsWith(ROOT.resolve("bin/lib")))
                 .forEach(script -> add("command", script.getFileName().toString()));
         addMatches("command-environment", "\\$\\{(QUORATE_[A-Z_]+)", "bin");
-        String option = "@Option\\(names = \"([^\"]+)\"";
+        String option = "@Option\\(\\s*names = \"([^\"]+)\"";
         addMatches("benchmark-flag", option, "bench/src/main/java");
         addMatches("quickstart-flag", option, "localcluster/src/main/java");
         addMatches("simulate-flag", option, "sim/src/main/java");
