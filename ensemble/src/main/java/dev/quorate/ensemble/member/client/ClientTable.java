@@ -78,7 +78,7 @@ public final class ClientTable implements ClientListener {
         this.authentication = new Authentication(settings);
         this.refusals = new RefusalLog(settings, clock, log);
         this.serving = new ServingState(settings.noQuorumLimitMs(), clock.monotonicMs());
-        this.readOnly = new ReadOnlyMode(settings);
+        this.readOnly = new ReadOnlyMode(settings, replica);
         this.reads = new ReadScheduler(replica, settings.reads(), clock);
         this.liveness = new SessionLiveness(clock, replica);
         this.handshake = new SessionHandshake(settings, forwarder, syncs, replica, new EstablishedSessions(), refusals);

@@ -1,7 +1,9 @@
 package dev.quorate.ensemble.member.client;
 
 import dev.quorate.ensemble.member.port.MemberSettings;
+import dev.quorate.ensemble.member.replica.Replica;
 import dev.quorate.ensemble.settings.Settings;
+import dev.quorate.ensemble.zab.Zxid;
 
 /**
  * Decides whether a member without a quorum serves reads ({@code readonlymode.enabled}), and numbers the sessions.
@@ -13,6 +15,7 @@ import dev.quorate.ensemble.settings.Settings;
  */
 final class ReadOnlyMode {
     private final MemberSettings settings;
+    private final Replica replica;
     /**
      * True only if every transaction in the tree is committed. That holds once the member is in sync, because it then
      * applies only commits. A tree that is loaded from disk or from a leader can end with uncommitted transactions.
@@ -23,8 +26,9 @@ final class ReadOnlyMode {
     private boolean active;
     private int sessionsOpened;
 
-    ReadOnlyMode(MemberSettings settings) {
+    ReadOnlyMode(MemberSettings settings, Replica replica) {
         this.settings = settings;
+        this.replica = replica;
     }
 
     /** Read-only sessions have negative ids. The id of a replicated session is a zxid, which is positive. */
@@ -42,7 +46,8 @@ final class ReadOnlyMode {
 
     /** Whether the tree may be shown to clients without a quorum. */
     boolean isSafe() {
-        return treeCommitted && !excluded;
+        // In the first epoch a member can be in sync before the bootstrap transaction is committed.
+        return treeCommitted && !excluded && replica.tree().lastZxid() != Zxid.NONE;
     }
 
     /** Starts the mode if it is enabled and safe. Returns whether it did. */

@@ -51,6 +51,13 @@ class ReadOnlyModeTest extends ClientRig {
     }
 
     @Test
+    void memberThatHasAppliedNoBootstrapRefusesClients() {
+        replica.beginLoading();
+        loseQuorum();
+        assertRefused(connectReadOnly(), "not even in read-only mode");
+    }
+
+    @Test
     void memberWithAQuorumGivesAReplicatedSession() {
         RecordedConnection connection = connectReadOnly();
         commitNext();
