@@ -130,14 +130,16 @@ class LifeCycleUnderLoadTest {
             assertThat(ensemble.uids().stream().filter(before::contains).toList())
                     .as("untouched")
                     .hasSize(2);
-            assertThat(cluster.client()
-                            .v1()
-                            .events()
-                            .inNamespace(cluster.namespace())
-                            .list()
-                            .getItems())
-                    .anyMatch(event -> event.getReason().equals("RollHalted")
-                            && event.getInvolvedObject().getName().equals("zk"));
+            // The operator writes the Event after the status.
+            await().atMost(LoadedEnsemble.LIMIT)
+                    .untilAsserted(() -> assertThat(cluster.client()
+                                    .v1()
+                                    .events()
+                                    .inNamespace(cluster.namespace())
+                                    .list()
+                                    .getItems())
+                            .anyMatch(event -> event.getReason().equals("RollHalted")
+                                    && event.getInvolvedObject().getName().equals("zk")));
             ensemble.awaitWrites();
             ensemble.change("{\"image\":\"" + cluster.image() + "\"}");
             ensemble.awaitSettled(3);
