@@ -9,6 +9,7 @@ import dev.quorate.crds.Condition;
 import dev.quorate.crds.Ensemble;
 import dev.quorate.localcluster.Cluster;
 import dev.quorate.operator.desired.DesiredState;
+import io.fabric8.kubernetes.api.model.ContainerStatus;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResourceBuilder;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
@@ -227,13 +228,19 @@ class EnsembleScenarioTest {
             assertThat(pod == null
                             || isReplacement(pod, waiting)
                             || pod.getStatus().getContainerStatuses().stream()
-                                    .allMatch(member -> member.getState().getWaiting() != null))
-                    .as("the Pod is not running")
+                                    .allMatch(EnsembleScenarioTest::neverStarted))
+                    .as("no container started: %s", pod == null ? null : pod.getStatus())
                     .isTrue();
             return isReplacement(pod, waiting);
         });
         awaitReady();
         assertKept();
+    }
+
+    /** The kubelet reports a waiting container of a deleted Pod as terminated, but without a container id. */
+    private static boolean neverStarted(ContainerStatus container) {
+        var state = container.getState();
+        return state.getWaiting() != null || (state.getTerminated() != null && container.getContainerID() == null);
     }
 
     /** Recreates the Pod as the operator would, with a scheduling gate that keeps it pending. */
