@@ -21,6 +21,7 @@
     <module>ensemble</module>
     <module>sim</module>
     <module>operator</module>
+    <module>cli</module>
     <module>images</module>
     <module>charts</module>
     <module>localcluster</module>
@@ -40,6 +41,9 @@
     <fabric8.version>7.6.1</fabric8.version>
     <josdk.version>5.3.2</josdk.version>
     <picocli.version>4.7.7</picocli.version>
+    <awssdk.version>2.59.7</awssdk.version>
+    <tink.version>1.24.0</tink.version>
+    <progressbar.version>0.10.2</progressbar.version>
     <jspecify.version>1.0.1</jspecify.version>
     <!-- Test libraries -->
     <junit.version>6.1.3</junit.version>
@@ -55,6 +59,7 @@
     <testcontainers.version>2.0.5</testcontainers.version>
     <bouncycastle.version>1.86</bouncycastle.version>
     <helm.version>0.0.21</helm.version>
+    <kerby.version>2.1.2</kerby.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <!-- -Pimages builds the images. BASE is any base image with glibc, preferably without a shell:
          a name in a registry, or docker://NAME for the local Docker engine. -->
@@ -103,6 +108,13 @@
         <scope>import</scope>
       </dependency>
       <dependency>
+        <groupId>software.amazon.awssdk</groupId>
+        <artifactId>bom</artifactId>
+        <version>${awssdk.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
+      <dependency>
         <groupId>org.junit</groupId>
         <artifactId>junit-bom</artifactId>
         <version>${junit.version}</version>
@@ -132,6 +144,11 @@
       <dependency>
         <groupId>dev.quorate</groupId>
         <artifactId>operator</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.quorate</groupId>
+        <artifactId>cli</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -178,6 +195,21 @@
         <groupId>info.picocli</groupId>
         <artifactId>picocli</artifactId>
         <version>${picocli.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>me.tongfei</groupId>
+        <artifactId>progressbar</artifactId>
+        <version>${progressbar.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.google.crypto.tink</groupId>
+        <artifactId>tink</artifactId>
+        <version>${tink.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.kerby</groupId>
+        <artifactId>kerb-simplekdc</artifactId>
+        <version>${kerby.version}</version>
       </dependency>
       <dependency>
         <groupId>org.jspecify</groupId>

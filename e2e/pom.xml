@@ -39,6 +39,11 @@
       <artifactId>localcluster</artifactId>
     </dependency>
     <dependency>
+      <groupId>dev.quorate</groupId>
+      <artifactId>cli</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>org.apache.zookeeper</groupId>
       <artifactId>zookeeper</artifactId>
       <scope>test</scope>
