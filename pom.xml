@@ -65,7 +65,7 @@
          a name in a registry, or docker://NAME for the local Docker engine. -->
     <quorate.images.skip>true</quorate.images.skip>
     <quorate.images.again.skip>true</quorate.images.again.skip>
-    <BASE>gcr.io/distroless/base-nossl-debian12:nonroot</BASE>
+    <BASE>gcr.io/distroless/base-nossl-debian13:nonroot</BASE>
     <jib.version>0.28.1</jib.version>
     <cyclonedx.version>2.9.3</cyclonedx.version>
     <!-- Build tools -->

@@ -9,7 +9,7 @@
     <version>0.1.0-SNAPSHOT</version>
   </parent>
   <artifactId>images</artifactId>
-  <description>The container images of server and operator: mvn -Pimages package.</description>
+  <description>The container images of server, operator and command-line tool: mvn -Pimages package.</description>
 
   <dependencies>
     <dependency>
@@ -25,6 +25,11 @@
     <dependency>
       <groupId>dev.quorate</groupId>
       <artifactId>operator</artifactId>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.quorate</groupId>
+      <artifactId>cli</artifactId>
       <scope>provided</scope>
     </dependency>
     <dependency>

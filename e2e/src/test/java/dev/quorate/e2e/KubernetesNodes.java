@@ -85,7 +85,7 @@ final class KubernetesNodes {
             nodes.agents.put(name, agent);
         }
         nodes.awaitReady();
-        for (var name : List.of("ensemble.tar", "operator.tar")) {
+        for (var name : List.of("ensemble.tar", "operator.tar", "tools.tar")) {
             nodes.loadBuilt(name);
         }
         var member = System.getProperty("quorate.test.image", "");

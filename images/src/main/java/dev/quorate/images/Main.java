@@ -21,7 +21,7 @@ public final class Main {
         this.options = options;
     }
 
-    /** Writes {@code ensemble.tar}, {@code operator.tar} and the digest of each into the output folder. */
+    /** Writes the tar file and the digest of each image into the output folder. */
     public static void main(String[] args) throws Exception {
         var options = new HashMap<String, String>();
         for (var arg : args) {
@@ -42,7 +42,7 @@ public final class Main {
         Staged.delete(work);
         Files.createDirectories(work);
         var time = Instant.parse(get("timestamp"));
-        var module = path("root").resolve(product.id());
+        var module = path("root").resolve(product.module());
         var staged = Staged.of(work.resolve("root"), module.resolve("target"), product, get("version"), time);
         JavaRuntime.link(staged.javaHome(), product.modules(), product.options());
         ClassArchive.write(staged, product, work);

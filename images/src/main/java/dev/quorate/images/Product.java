@@ -6,7 +6,8 @@ import java.util.stream.Stream;
 /**
  * Describes a program for which an image is built.
  *
- * @param id the name of the image and of the Maven module
+ * @param id the name of the image
+ * @param module the Maven module that builds the program
  * @param title a one-line description
  * @param mainClass the entry point
  * @param arguments the default arguments
@@ -17,6 +18,7 @@ import java.util.stream.Stream;
  */
 record Product(
         String id,
+        String module,
         String title,
         String mainClass,
         List<String> arguments,
@@ -49,6 +51,7 @@ record Product(
     static final List<Product> ALL = List.of(
             new Product(
                     "ensemble",
+                    "ensemble",
                     "The server of Quorate, a ZooKeeper-compatible coordination service",
                     "dev.quorate.ensemble.Main",
                     List.of("/etc/quorate/zoo.cfg"),
@@ -65,6 +68,7 @@ record Product(
                     true),
             new Product(
                     "operator",
+                    "operator",
                     "The Kubernetes operator of Quorate",
                     "dev.quorate.operator.Main",
                     List.of(),
@@ -72,6 +76,17 @@ record Product(
                     List.of("java.net.http", "jdk.httpserver"),
                     // The operator is mostly idle, and the C2 compiler would use more memory than its work does.
                     List.of("-XX:MaxRAMPercentage=40", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"),
+                    false),
+            new Product(
+                    "tools",
+                    "cli",
+                    "The command-line tool of Quorate",
+                    "dev.quorate.cli.Main",
+                    List.of("--help"),
+                    List.of(),
+                    List.of("java.net.http", "java.sql", "jdk.net", "jdk.security.auth", "jdk.security.jgss"),
+                    // A restore holds the whole tree on the heap.
+                    List.of("-XX:MaxRAMPercentage=70", "-XX:+UseSerialGC"),
                     false));
 
     Product {

@@ -33,7 +33,7 @@ record Staged(Path root, List<Path> jars) {
      * @param target the build folder of the product's module, with its jar, and its dependencies in {@code lib}
      */
     static Staged of(Path root, Path target, Product product, String version, Instant time) throws IOException {
-        var own = target.resolve(product.id() + "-" + version + ".jar");
+        var own = target.resolve(product.module() + "-" + version + ".jar");
         for (var needed : List.of(own, target.resolve("lib"), target.resolve("bom.json"))) {
             if (!Files.exists(needed)) {
                 throw new IllegalStateException(
