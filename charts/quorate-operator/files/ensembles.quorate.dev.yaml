@@ -256,6 +256,8 @@ spec:
                                 weight:
                                   description: "The weight of the rule when nodes\
                                     \ are compared, from 1 to 100."
+                                  maximum: 2147483647
+                                  minimum: -2147483648
                                   type: "integer"
                               type: "object"
                             type: "array"
@@ -429,6 +431,8 @@ spec:
                                 weight:
                                   description: "The weight of the rule when nodes\
                                     \ are compared, from 1 to 100."
+                                  maximum: 2147483647
+                                  minimum: -2147483648
                                   type: "integer"
                               type: "object"
                             type: "array"
@@ -643,6 +647,8 @@ spec:
                                 weight:
                                   description: "The weight of the rule when nodes\
                                     \ are compared, from 1 to 100."
+                                  maximum: 2147483647
+                                  minimum: -2147483648
                                   type: "integer"
                               type: "object"
                             type: "array"
@@ -798,6 +804,7 @@ spec:
                       fsGroup:
                         description: "The id of the group that owns the volumes, so\
                           \ that the server can write to them."
+                        format: "int64"
                         type: "integer"
                       fsGroupChangePolicy:
                         description: "When the ownership of a volume's files is changed:\
@@ -806,6 +813,7 @@ spec:
                         type: "string"
                       runAsGroup:
                         description: "The group id of the server process."
+                        format: "int64"
                         type: "integer"
                       runAsNonRoot:
                         description: "Whether the kubelet refuses to run the server\
@@ -813,6 +821,7 @@ spec:
                         type: "boolean"
                       runAsUser:
                         description: "The user id of the server process."
+                        format: "int64"
                         type: "integer"
                       seLinuxChangePolicy:
                         description: "How volumes get their SELinux label: Recursive\
@@ -851,6 +860,7 @@ spec:
                       supplementalGroups:
                         description: "Additional group ids of the server process."
                         items:
+                          format: "int64"
                           type: "integer"
                         type: "array"
                       supplementalGroupsPolicy:
@@ -909,6 +919,7 @@ spec:
                           description: "How many seconds a Pod stays on a node after\
                             \ it gets a NoExecute taint. If omitted, the Pod stays\
                             \ indefinitely."
+                          format: "int64"
                           type: "integer"
                         value:
                           description: "The taint value. It must be empty with the\
@@ -963,11 +974,15 @@ spec:
                         maxSkew:
                           description: "The largest allowed difference in the number\
                             \ of Pods between topology domains, at least 1."
+                          maximum: 2147483647
+                          minimum: -2147483648
                           type: "integer"
                         minDomains:
                           description: "The minimum number of eligible domains. With\
                             \ fewer, the global minimum of Pods counts as 0. The default\
                             \ is 1."
+                          maximum: 2147483647
+                          minimum: -2147483648
                           type: "integer"
                         nodeAffinityPolicy:
                           description: "Whether only nodes that match the Pod's node\
@@ -1016,6 +1031,8 @@ spec:
                       \ any member that came back, or a later recovery may remove\
                       \ that member without confirmation."
                     items:
+                      maximum: 2147483647
+                      minimum: -2147483648
                       type: "integer"
                     maxItems: 99
                     type: "array"
@@ -1180,6 +1197,8 @@ spec:
                   properties:
                     id:
                       description: "The member's id, which is never reused."
+                      maximum: 2147483647
+                      minimum: -2147483648
                       type: "integer"
                     pod:
                       description: "The name of the member's Pod."
@@ -1209,10 +1228,14 @@ spec:
                 type: "integer"
               readyMembers:
                 description: "The number of members that are ready."
+                maximum: 2147483647
+                minimum: -2147483648
                 type: "integer"
               replicas:
                 description: "The number of members, including those that are being\
                   \ added."
+                maximum: 2147483647
+                minimum: -2147483648
                 type: "integer"
               selector:
                 description: "The label selector of the member Pods, for autoscalers."

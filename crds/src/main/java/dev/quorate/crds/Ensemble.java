@@ -3,7 +3,6 @@ package dev.quorate.crds;
 import io.fabric8.crd.generator.annotation.AdditionalPrinterColumn;
 import io.fabric8.generator.annotation.ValidationRule;
 import io.fabric8.kubernetes.api.model.Namespaced;
-import io.fabric8.kubernetes.client.CustomResource;
 import io.fabric8.kubernetes.model.annotation.Categories;
 import io.fabric8.kubernetes.model.annotation.Group;
 import io.fabric8.kubernetes.model.annotation.Plural;
@@ -13,7 +12,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
-import org.jspecify.annotations.Nullable;
 
 /** The custom resource for an ensemble of ZooKeeper-compatible servers. */
 @Group(Ensemble.GROUP)
@@ -39,7 +37,7 @@ import org.jspecify.annotations.Nullable;
                 + "digits and '-', because Services are named after it: choose a name without '.' "
                 + "and without a leading digit")
 @SuppressWarnings("serial") // CustomResource is Serializable, but Java serialization is never used
-public final class Ensemble extends CustomResource<EnsembleSpec, EnsembleStatus> implements Namespaced {
+public final class Ensemble extends QuorateResource<EnsembleSpec, EnsembleStatus> implements Namespaced {
     /** The API group. */
     public static final String GROUP = "quorate.dev";
 
@@ -61,15 +59,5 @@ public final class Ensemble extends CustomResource<EnsembleSpec, EnsembleStatus>
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-    }
-
-    @Override
-    protected @Nullable EnsembleSpec initSpec() {
-        return null;
-    }
-
-    @Override
-    protected @Nullable EnsembleStatus initStatus() {
-        return null;
     }
 }

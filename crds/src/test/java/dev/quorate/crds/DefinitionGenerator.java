@@ -52,6 +52,9 @@ final class DefinitionGenerator {
                         .withLabelSelectorPath(".status.selector")
                         .build());
         eachRuleOnce(schema);
+        NumberBounds.addTo(schema, Ensemble.class);
+        // The generator takes the any-getter of QuorateResource for a field.
+        schema.getProperties().remove("undecodedParts");
         // The generator sorts the columns by path. Restore the order of the annotations.
         List<String> columns = Arrays.stream(Ensemble.class.getAnnotationsByType(AdditionalPrinterColumn.class))
                 .map(AdditionalPrinterColumn::name)
@@ -89,8 +92,6 @@ final class DefinitionGenerator {
         conditions.setXKubernetesListMapKeys(List.of("type"));
         JSONSchemaProps condition = conditions.getItems().getSchema();
         property(condition, "lastTransitionTime").setFormat("date-time");
-        property(condition, "observedGeneration").setFormat("int64");
-        property(root, "status", "observedGeneration").setFormat("int64");
         JSONSchemaProps members = property(root, "status", "members");
         members.setXKubernetesListType("map");
         members.setXKubernetesListMapKeys(List.of("id"));

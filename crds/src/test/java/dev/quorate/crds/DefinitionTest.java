@@ -20,7 +20,7 @@ class DefinitionTest {
 
     private static final CustomResourceDefinition CRD = DefinitionGenerator.generate();
 
-    private static final String YAML = Serialization.asYaml(CRD);
+    private static final String YAML = NumberBounds.asIntegers(Serialization.asYaml(CRD));
 
     @BeforeAll
     static void rewrite() throws IOException {
