@@ -11,13 +11,13 @@ import java.util.Properties;
  * @param version the product version
  * @param time the build time, such as 2026-11-21T00:00:00Z
  */
-record BuildInfo(String version, String time) {
+public record BuildInfo(String version, String time) {
     /** The ZooKeeper release whose client protocol the server implements. */
     private static final String ZOOKEEPER_VERSION = "3.9.5";
 
     private static final DateTimeFormatter ZOOKEEPER_TIME = DateTimeFormatter.ofPattern("MM/dd/yyyy HH:mm 'UTC'");
 
-    static BuildInfo load() {
+    public static BuildInfo load() {
         try (var resource = BuildInfo.class.getResourceAsStream("build.properties")) {
             if (resource == null) {
                 throw new IllegalStateException("The resource build.properties is missing from this build");

@@ -1,0 +1,95 @@
+package dev.quorate.cli;
+
+import dev.quorate.cli.command.CliCommand;
+import dev.quorate.cli.command.Connects;
+import dev.quorate.cli.command.Examples;
+import dev.quorate.cli.connect.DirectTarget;
+import dev.quorate.cli.terminal.Terminal;
+import dev.quorate.ensemble.BuildInfo;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import picocli.AutoComplete;
+import picocli.CommandLine;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+
+/** Builds picocli's model of {@code quorate} or {@code kubectl quorate}: commands, connection options and help. */
+public final class CommandTree {
+    private static final int HELP_WIDTH = 100;
+
+    private CommandTree() {}
+
+    /** Returns a parser for one run. */
+    public static CommandLine build(Terminal terminal, boolean plugin) {
+        var root = new CommandLine(new RootCommand()).setCommandName(plugin ? "kubectl quorate" : "quorate");
+        root.getCommandSpec()
+                .versionProvider(() -> new String[] {"quorate " + BuildInfo.load().version()});
+        for (CliCommand command : plugin ? Commands.plugin() : Commands.standalone()) {
+            root.addSubcommand(standalone(command, terminal));
+        }
+        if (!plugin) {
+            root.addSubcommand(new AutoComplete.GenerateCompletion());
+        }
+        return root.registerConverter(Duration.class, new DurationConverter())
+                .setCaseInsensitiveEnumValuesAllowed(true)
+                .setExpandAtFiles(false) // znode data may start with @
+                .setUsageHelpWidth(HELP_WIDTH)
+                .setUsageHelpLongOptionsMaxWidth(30);
+    }
+
+    private static CommandSpec standalone(CliCommand command, Terminal terminal) {
+        var target = new DirectTarget(terminal);
+        command.bind(terminal, target);
+        CommandSpec spec = CommandSpec.forAnnotatedObject(command);
+        Connects connects = command.getClass().getAnnotation(Connects.class);
+        if (connects != null) {
+            var ports = List.of(connects.value());
+            addConnectionOptions(
+                    spec,
+                    target.options(ports.contains(Connects.Port.CLIENT), ports.contains(Connects.Port.ADMIN)),
+                    terminal);
+        }
+        return withHelp(spec, examples(command));
+    }
+
+    /** A connection option that is not given takes its value from the environment, as QUORATE_SERVER for --server. */
+    private static void addConnectionOptions(CommandSpec spec, List<Object> mixins, Terminal terminal) {
+        var variables = new HashMap<String, String>();
+        for (Object mixin : mixins) {
+            CommandSpec options = CommandSpec.forAnnotatedObject(mixin);
+            spec.addMixin(mixin.getClass().getSimpleName(), options);
+            options.options().forEach(option -> variables.put(option.longestName(), variable(option)));
+        }
+        spec.defaultValueProvider(argument -> {
+            String variable = argument instanceof OptionSpec option ? variables.get(option.longestName()) : null;
+            String value = variable == null ? null : terminal.environment().get(variable);
+            return value == null || value.isEmpty() ? null : value;
+        });
+    }
+
+    /** Returns the environment variable of a connection option. */
+    static String variable(OptionSpec option) {
+        return "QUORATE_" + option.longestName().substring(2).replace('-', '_').toUpperCase(Locale.ROOT);
+    }
+
+    private static List<String> examples(CliCommand command) {
+        Examples examples = command.getClass().getAnnotation(Examples.class);
+        return examples == null ? List.of() : List.of(examples.value());
+    }
+
+    private static CommandSpec withHelp(CommandSpec spec, List<String> examples) {
+        spec.usageMessage()
+                .abbreviateSynopsis(true)
+                .sortOptions(false)
+                .descriptionHeading("%n")
+                .parameterListHeading("%nParameters:%n")
+                .optionListHeading("%nOptions:%n")
+                .footerHeading("%nExamples:%n")
+                .footer(examples.stream()
+                        .map(example -> "  " + example.replace("%", "%%"))
+                        .toArray(String[]::new));
+        return spec;
+    }
+}

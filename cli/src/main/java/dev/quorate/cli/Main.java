@@ -1,0 +1,85 @@
+package dev.quorate.cli;
+
+import dev.quorate.cli.connect.ZooKeeperErrors;
+import dev.quorate.cli.terminal.CliException;
+import dev.quorate.cli.terminal.ExitCode;
+import dev.quorate.cli.terminal.Terminal;
+import dev.quorate.ensemble.logging.Logging;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import org.apache.zookeeper.KeeperException;
+import picocli.CommandLine;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.UnmatchedArgumentException;
+
+/** Runs {@code quorate}, or {@code kubectl quorate} if the system property {@code quorate.cli.plugin} is true. */
+public final class Main {
+    private Main() {}
+
+    public static void main(String[] args) {
+        if (List.of(args).contains(RootCommand.VERBOSE)) {
+            Logging.configure(Logging.Level.INFO, Logging.Format.TEXT);
+        } else {
+            System.setProperty("slf4j.provider", "org.slf4j.helpers.NOP_FallbackServiceProvider");
+            System.setProperty("slf4j.internal.verbosity", "WARN");
+        }
+        System.exit(run(Terminal.system(), Boolean.getBoolean("quorate.cli.plugin"), args));
+    }
+
+    /** Runs one command line, and returns its exit code. */
+    public static int run(Terminal terminal, boolean plugin, String... args) {
+        CommandLine root = CommandTree.build(terminal, plugin);
+        root.setOut(new PrintWriter(terminal.rawOutput(), true, StandardCharsets.UTF_8))
+                .setColorScheme(CommandLine.Help.defaultColorScheme(
+                        terminal.devices().out() == Terminal.Device.TERMINAL
+                                ? CommandLine.Help.Ansi.AUTO
+                                : CommandLine.Help.Ansi.OFF))
+                .setParameterExceptionHandler((failure, unused) -> reportUsage(terminal, failure))
+                .setExecutionExceptionHandler((failure, command, parsed) -> {
+                    if (root.<RootCommand>getCommand().verbose) {
+                        printStackTrace(terminal, failure);
+                    }
+                    return report(terminal, failure);
+                });
+        int exitCode = root.execute(args.length == 0 ? new String[] {"--help"} : args);
+        root.getOut().flush();
+        return exitCode;
+    }
+
+    private static int reportUsage(Terminal terminal, ParameterException failure) {
+        List<String> similar =
+                failure instanceof UnmatchedArgumentException unmatched ? unmatched.getSuggestions() : List.of();
+        terminal.note("Error: " + String.valueOf(failure.getMessage()).replaceFirst("^Error: ", "")
+                + (similar.isEmpty() ? "." : ". Did you mean " + similar.getFirst() + "?")
+                + " See '" + failure.getCommandLine().getCommandSpec().qualifiedName() + " --help'.");
+        return ExitCode.USAGE.code();
+    }
+
+    private static int report(Terminal terminal, Exception failure) {
+        if (failure instanceof Terminal.OutputException && terminal.devices().out() == Terminal.Device.PIPE) {
+            return ExitCode.FAILED.code(); // the reader has seen enough, as head does
+        }
+        CliException explained =
+                switch (failure) {
+                    case CliException expected -> expected;
+                    case KeeperException refused -> ZooKeeperErrors.explain(refused);
+                    case IOException io -> new CliException(ExitCode.FAILED, CliException.describe(io));
+                    case UncheckedIOException io -> new CliException(ExitCode.FAILED, CliException.describe(io));
+                    case InterruptedException stopped -> new CliException(ExitCode.FAILED, "Interrupted");
+                    default ->
+                        new CliException(ExitCode.FAILED, "Unexpected " + failure + ": use --verbose for details");
+                };
+        terminal.note("Error: " + explained.getMessage());
+        return explained.exitCode().code();
+    }
+
+    private static void printStackTrace(Terminal terminal, Exception failure) {
+        var trace = new StringWriter();
+        failure.printStackTrace(new PrintWriter(trace));
+        trace.toString().lines().forEach(line -> terminal.note(line.replace("\t", "    ")));
+    }
+}

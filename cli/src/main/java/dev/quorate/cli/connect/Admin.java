@@ -1,0 +1,262 @@
+package dev.quorate.cli.connect;
+
+import dev.quorate.admin.AdminClient;
+import dev.quorate.admin.MalformedBodyException;
+import dev.quorate.admin.MemberStatus;
+import dev.quorate.admin.RequestRefusedException;
+import dev.quorate.cli.terminal.CliException;
+import dev.quorate.cli.terminal.ExitCode;
+import java.net.ConnectException;
+import java.net.URI;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import javax.net.ssl.SSLContext;
+import org.jspecify.annotations.Nullable;
+
+/** The admin ports of an ensemble: finds the members, and turns failed requests into sentences and exit codes. */
+public final class Admin implements AutoCloseable {
+    /** Longer than the 30 seconds after which a member itself reports that a command has no result. */
+    private static final Duration COMMAND_TIMEOUT = Duration.ofSeconds(35);
+
+    private final List<Endpoint> endpoints;
+    private final boolean discover;
+    private final Supplier<String> token;
+    private final @Nullable SSLContext sslContext;
+    private final Duration timeout;
+    private final AdminClient client;
+
+    /** A member that responded. */
+    public record Member(Endpoint endpoint, MemberStatus status) {}
+
+    /**
+     * @param discover whether to look for further members on the hosts of their {@code server.N} lines
+     * @param token called only by commands that need the token
+     */
+    public Admin(
+            List<Endpoint> endpoints, boolean discover, Supplier<String> token, @Nullable Tls tls, Duration timeout) {
+        this.endpoints = endpoints;
+        this.discover = discover;
+        this.token = token;
+        this.sslContext = tls == null ? null : tls.context();
+        this.timeout = timeout;
+        this.client = new AdminClient(timeout, timeout.plus(COMMAND_TIMEOUT));
+    }
+
+    public AdminClient client() {
+        return client;
+    }
+
+    public String token() {
+        return token.get();
+    }
+
+    /** Returns the context for HTTPS, or null for the JDK's default. */
+    public @Nullable SSLContext sslContext() {
+        return sslContext;
+    }
+
+    public Duration timeout() {
+        return timeout;
+    }
+
+    /** Asks all members for their status at once. The result is ordered by id, and includes every configured member. */
+    public List<MemberReport> poll() {
+        var reports = new ArrayList<>(ask(endpoints));
+        Member newest = responding(reports).stream()
+                .max(Comparator.comparingLong(member -> member.status().configVersion()))
+                .orElse(null);
+        if (newest != null) {
+            addMissing(newest, reports);
+        }
+        reports.sort(Comparator.comparing(MemberReport::id, Comparator.nullsLast(Comparator.naturalOrder())));
+        return reports;
+    }
+
+    /** Returns the members that respond, ordered by id. It fails if none does, or if they are not one ensemble. */
+    public List<Member> members() {
+        List<MemberReport> reports = poll();
+        requireResponse(reports);
+        List<Member> members = responding(reports);
+        var clusters = members.stream()
+                .map(member -> member.status().clusterId())
+                .filter(id -> !id.isEmpty())
+                .collect(Collectors.toCollection(TreeSet::new));
+        if (clusters.size() > 1) {
+            throw CliException.usage("The endpoints belong to different ensembles, with the cluster ids " + clusters);
+        }
+        return members;
+    }
+
+    /** Returns the members that are part of a quorum, the leader first. It fails if there is none. */
+    public List<Member> serving() {
+        List<Member> serving = members().stream()
+                .filter(member -> member.status().isServing())
+                .sorted(Comparator.comparing(member -> member.status().role() != MemberStatus.Role.LEADER))
+                .toList();
+        if (serving.isEmpty()) {
+            throw new CliException(ExitCode.UNREACHABLE, "No member that responds is part of a quorum");
+        }
+        return serving;
+    }
+
+    /** Fails unless at least one member has responded. */
+    public static void requireResponse(List<MemberReport> reports) {
+        if (responding(reports).isEmpty()) {
+            throw new CliException(
+                    ExitCode.UNREACHABLE,
+                    "No member responds on its admin port: "
+                            + reports.stream()
+                                    .map(report -> Objects.requireNonNull(report.endpoint()).name() + " ("
+                                            + report.error() + ")")
+                                    .collect(Collectors.joining(", ")));
+        }
+    }
+
+    /** Returns the members that have responded. */
+    public static List<Member> responding(List<MemberReport> reports) {
+        var members = new ArrayList<Member>();
+        for (var report : reports) {
+            if (report.endpoint() != null && report.status() != null) {
+                members.add(new Member(report.endpoint(), report.status()));
+            }
+        }
+        return members;
+    }
+
+    /** Waits for the response to a request that changes nothing. */
+    public static <T> T read(Endpoint endpoint, CompletableFuture<T> response) {
+        return await(endpoint, response, false);
+    }
+
+    /** Waits for the response to a command, which may take effect even if no response arrives. */
+    public static <T> T change(Endpoint endpoint, CompletableFuture<T> response) {
+        return await(endpoint, response, true);
+    }
+
+    private static <T> T await(Endpoint endpoint, CompletableFuture<T> response, boolean changes) {
+        try {
+            return response.join();
+        } catch (CompletionException e) {
+            if (e.getCause() instanceof RequestRefusedException refused) {
+                String code = refused.response().code();
+                throw new CliException(
+                        exitCode(refused.status()),
+                        endpoint.name() + " responded: " + refused.response().error()
+                                + (code == null ? "" : " (" + code + ")"),
+                        e);
+            }
+            boolean sent = changes && !(e.getCause() instanceof ConnectException);
+            throw new CliException(
+                    sent ? ExitCode.OUTCOME_UNKNOWN : ExitCode.UNREACHABLE,
+                    "No response from " + endpoint.name() + ": " + describe(e)
+                            + (sent ? ". The command may still take effect" : ""),
+                    e);
+        }
+    }
+
+    /** Returns the exit code for an HTTP status other than 2xx. */
+    public static ExitCode exitCode(int httpStatus) {
+        return switch (httpStatus) {
+            case 400 -> ExitCode.USAGE;
+            case 401, 403 -> ExitCode.DENIED;
+            case 409 -> ExitCode.CONFLICT;
+            case 503 -> ExitCode.UNREACHABLE;
+            case 504 -> ExitCode.OUTCOME_UNKNOWN;
+            default -> ExitCode.FAILED;
+        };
+    }
+
+    private static String describe(Throwable failure) {
+        Throwable cause = failure.getCause();
+        if (cause instanceof MalformedBodyException
+                || (cause instanceof RequestRefusedException refused && refused.status() == 404)) {
+            return "not the admin port of a Quorate member";
+        }
+        String description = CliException.describe(failure);
+        return description.contains("header parser received no bytes")
+                ? "closed without a response; check the port, and whether it needs TLS"
+                : description;
+    }
+
+    /** Returns one report for each endpoint. Several addresses of one member count once. */
+    private List<MemberReport> ask(List<Endpoint> targets) {
+        var seen = new HashSet<String>();
+        return targets.stream().map(this::ask).toList().stream()
+                .map(CompletableFuture::join)
+                .filter(report -> report.status() == null
+                        || seen.add(report.id() + "/" + report.status().incarnation()))
+                .toList();
+    }
+
+    private CompletableFuture<MemberReport> ask(Endpoint endpoint) {
+        return client.status(endpoint.uri())
+                .handle((status, failure) -> failure == null
+                        ? new MemberReport(status.id(), endpoint, status, null)
+                        : new MemberReport(null, endpoint, null, describe(failure)));
+    }
+
+    /** Adds a report for each member of the configuration that has not responded yet. */
+    private void addMissing(Member source, List<MemberReport> reports) {
+        var lookups = new ArrayList<CompletableFuture<MemberReport>>();
+        for (var member : source.status().members()) {
+            if (reports.stream().noneMatch(report -> Objects.equals(report.id(), member.id()))) {
+                lookups.add(lookUp(member, source, reports));
+            }
+        }
+        lookups.forEach(lookup -> reports.add(lookup.join()));
+    }
+
+    /** If an endpoint on the member's host has already failed, its report is taken out of {@code reports}. */
+    private CompletableFuture<MemberReport> lookUp(
+            MemberStatus.Member member, Member source, List<MemberReport> reports) {
+        var unknown = new MemberReport(
+                member.id(), null, null, discover ? "no endpoint responds as this member" : "its Pod is not running");
+        Endpoint guess = guessEndpoint(member, source.endpoint().uri());
+        if (guess == null) {
+            return CompletableFuture.completedFuture(unknown);
+        }
+        for (var report : reports) {
+            Endpoint tried = report.endpoint();
+            boolean isPod = tried != null && !discover && guess.name().startsWith(tried.name() + ".");
+            if (report.id() == null && (isPod || guess.equals(tried))) {
+                reports.remove(report);
+                return CompletableFuture.completedFuture(new MemberReport(member.id(), tried, null, report.error()));
+            }
+        }
+        if (!discover) {
+            return CompletableFuture.completedFuture(unknown);
+        }
+        return ask(guess).thenApply(report -> {
+            MemberStatus status = report.status();
+            if (status == null) {
+                return new MemberReport(member.id(), guess, null, report.error());
+            }
+            boolean sameCluster = status.clusterId().isEmpty()
+                    || status.clusterId().equals(source.status().clusterId());
+            return status.id() == member.id() && sameCluster ? report : unknown;
+        });
+    }
+
+    /** The configuration has no admin ports, so this assumes that all members use the same one. */
+    private static @Nullable Endpoint guessEndpoint(MemberStatus.Member member, URI known) {
+        Matcher host = Pattern.compile("(\\[[0-9a-fA-F:.]+]|[-A-Za-z0-9.]+):").matcher(member.address());
+        Endpoint guess = host.lookingAt() ? Endpoint.of(known.getScheme(), host.group(1), known.getPort()) : null;
+        return guess == null || guess.uri().getHost() == null ? null : guess;
+    }
+
+    @Override
+    public void close() {
+        client.close();
+    }
+}

@@ -1,0 +1,15 @@
+package dev.quorate.cli.connect;
+
+import java.net.URI;
+
+/**
+ * The admin port of one member.
+ *
+ * @param name what the user calls it: an address, or the name of a Pod
+ * @param uri the base URI to connect to, which may be a forwarded port
+ */
+public record Endpoint(String name, URI uri) {
+    static Endpoint of(String scheme, String host, int port) {
+        return new Endpoint(host + ":" + port, URI.create(scheme + "://" + host + ":" + port));
+    }
+}

@@ -1,0 +1,199 @@
+package dev.quorate.cli.connect;
+
+import dev.quorate.cli.terminal.CliException;
+import dev.quorate.cli.terminal.ExitCode;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.URIParameter;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import javax.security.auth.login.AppConfigurationEntry;
+import javax.security.auth.login.AppConfigurationEntry.LoginModuleControlFlag;
+import javax.security.auth.login.Configuration;
+import org.apache.zookeeper.Watcher;
+import org.apache.zookeeper.Watcher.Event.KeeperState;
+import org.apache.zookeeper.ZooKeeper;
+import org.apache.zookeeper.client.ZKClientConfig;
+import org.apache.zookeeper.common.ClientX509Util;
+import org.apache.zookeeper.common.ZKConfig;
+import org.jspecify.annotations.Nullable;
+
+/** A session of ZooKeeper's own client, set up for TLS and authentication. */
+public final class Session implements AutoCloseable {
+    private static final int SESSION_TIMEOUT_MS = 30_000;
+    private static final String JAAS_SECTION = "Client";
+
+    /** The client's default of 1 MiB is too small for the names of some ten thousand children. */
+    private static final int MAX_RESPONSE_BYTES = 1 << 30;
+
+    private final ZooKeeper zooKeeper;
+    private final List<Path> temporaryFiles;
+
+    private Session(ZooKeeper zooKeeper, List<Path> temporaryFiles) {
+        this.zooKeeper = zooKeeper;
+        this.temporaryFiles = temporaryFiles;
+    }
+
+    /** Connects, and waits until the session is established and SASL has finished. */
+    public static Session open(String connectString, @Nullable Tls tls, Login login, Duration timeout)
+            throws InterruptedException {
+        var config = new ZKClientConfig();
+        config.setProperty(ZKConfig.JUTE_MAXBUFFER, Integer.toString(MAX_RESPONSE_BYTES));
+        // Also bounds the wait for a server that stops responding while the session closes.
+        config.setProperty(ZKClientConfig.ZOOKEEPER_REQUEST_TIMEOUT, Long.toString(timeout.toMillis()));
+        boolean sasl = configureSasl(config, login);
+        var temporaryFiles = new ArrayList<Path>();
+        var states = new LinkedBlockingQueue<KeeperState>();
+        Session session;
+        try {
+            if (tls != null) {
+                configureTls(config, tls, temporaryFiles);
+            }
+            Watcher watcher = event -> states.add(event.getState());
+            session = new Session(new ZooKeeper(connectString, SESSION_TIMEOUT_MS, watcher, config), temporaryFiles);
+        } catch (IllegalArgumentException e) {
+            throw new CliException(
+                    ExitCode.USAGE, "'" + connectString + "' is not a connect string: " + e.getMessage(), e);
+        } catch (IOException | GeneralSecurityException e) {
+            throw new CliException(ExitCode.FAILED, "Cannot set up the client: " + CliException.describe(e), e);
+        }
+        try {
+            if (login instanceof Login.Password user && !user.sasl()) {
+                session.zooKeeper.addAuthInfo(
+                        "digest", (user.user() + ":" + user.password()).getBytes(StandardCharsets.UTF_8));
+            }
+            awaitState(states, sasl, connectString, tls != null, timeout);
+            return session;
+        } catch (RuntimeException | InterruptedException e) {
+            session.close();
+            throw e;
+        }
+    }
+
+    private static void awaitState(
+            BlockingQueue<KeeperState> states, boolean sasl, String servers, boolean tls, Duration timeout)
+            throws InterruptedException {
+        long deadlineNs = System.nanoTime() + timeout.toNanos();
+        KeeperState wanted = sasl ? KeeperState.SaslAuthenticated : KeeperState.SyncConnected;
+        boolean connected = false;
+        while (true) {
+            KeeperState state = states.poll(deadlineNs - System.nanoTime(), TimeUnit.NANOSECONDS);
+            if (state == wanted) {
+                return;
+            } else if (state == KeeperState.AuthFailed || (connected && state == KeeperState.Disconnected)) {
+                throw new CliException(
+                        ExitCode.DENIED,
+                        "Authentication with " + servers + " failed: check the credentials, or use --verbose");
+            } else if (state == null) {
+                throw new CliException(
+                        ExitCode.UNREACHABLE,
+                        "No session with " + servers + " after " + timeout.toMillis() + " ms: check the address, "
+                                + (tls ? "the certificates" : "whether the port needs TLS")
+                                + " and the quorum, or use --verbose");
+            }
+            connected |= state == KeeperState.SyncConnected;
+        }
+    }
+
+    /** ZooKeeper's client reads its credentials only from the JAAS configuration of the whole process. */
+    private static boolean configureSasl(ZKClientConfig config, Login login) {
+        Configuration jaas = null;
+        if (login instanceof Login.Password user && user.sasl()) {
+            jaas = digestMd5(user);
+        } else if (login instanceof Login.Jaas file) {
+            jaas = readJaas(file.file());
+            if (file.serverPrincipal() != null) {
+                config.setProperty(ZKClientConfig.ZOOKEEPER_SERVER_PRINCIPAL, file.serverPrincipal());
+            }
+        }
+        config.setProperty(ZKClientConfig.ENABLE_CLIENT_SASL_KEY, Boolean.toString(jaas != null));
+        if (jaas != null) {
+            // The client refuses DIGEST-MD5 in FIPS mode, which is its default.
+            config.setProperty("zookeeper.fips-mode", "false");
+            Configuration.setConfiguration(jaas);
+        }
+        return jaas != null;
+    }
+
+    private static Configuration digestMd5(Login.Password user) {
+        var entry = new AppConfigurationEntry(
+                "org.apache.zookeeper.server.auth.DigestLoginModule",
+                LoginModuleControlFlag.REQUIRED,
+                Map.of("username", user.user(), "password", user.password()));
+        return new Configuration() {
+            @Override
+            public AppConfigurationEntry @Nullable [] getAppConfigurationEntry(String name) {
+                return name.equals(JAAS_SECTION) ? new AppConfigurationEntry[] {entry} : null;
+            }
+        };
+    }
+
+    private static Configuration readJaas(Path file) {
+        if (!Files.isReadable(file)) {
+            throw CliException.usage("Cannot read --jaas-config " + file);
+        }
+        try {
+            var jaas = Configuration.getInstance("JavaLoginConfig", new URIParameter(file.toUri()));
+            if (jaas.getAppConfigurationEntry(JAAS_SECTION) == null) {
+                throw CliException.usage("--jaas-config " + file + " has no section " + JAAS_SECTION);
+            }
+            return jaas;
+        } catch (GeneralSecurityException | SecurityException e) {
+            // The parser's message may quote a password.
+            throw CliException.usage("--jaas-config " + file + " is not a valid JAAS file");
+        }
+    }
+
+    /** ZooKeeper's client reads key stores only from files, again at each reconnect. */
+    private static void configureTls(ZKClientConfig config, Tls tls, List<Path> temporaryFiles)
+            throws IOException, GeneralSecurityException {
+        config.setProperty(ZKClientConfig.SECURE_CLIENT, "true");
+        config.setProperty(ZKClientConfig.ZOOKEEPER_CLIENT_CNXN_SOCKET, "org.apache.zookeeper.ClientCnxnSocketNetty");
+        try (var keys = new ClientX509Util()) {
+            config.setProperty(keys.getSslHostnameVerificationEnabledProperty(), Boolean.toString(tls.verifyHost()));
+            if (tls.trusted() != null) {
+                config.setProperty(keys.getSslTruststoreLocationProperty(), store(tls.trusted(), temporaryFiles));
+                config.setProperty(keys.getSslTruststorePasswdProperty(), Tls.STORE_PASSWORD);
+            }
+            if (tls.identity() != null) {
+                config.setProperty(keys.getSslKeystoreLocationProperty(), store(tls.identity(), temporaryFiles));
+                config.setProperty(keys.getSslKeystorePasswdProperty(), Tls.STORE_PASSWORD);
+            }
+        }
+    }
+
+    private static String store(KeyStore store, List<Path> temporaryFiles)
+            throws IOException, GeneralSecurityException {
+        Path file = Files.createTempFile("quorate-", ".p12");
+        file.toFile().deleteOnExit(); // Ctrl-C does not close the session
+        temporaryFiles.add(file);
+        try (var out = Files.newOutputStream(file)) {
+            store.store(out, Tls.STORE_PASSWORD.toCharArray());
+        }
+        return file.toString();
+    }
+
+    public ZooKeeper zooKeeper() {
+        return zooKeeper;
+    }
+
+    @Override
+    public void close() {
+        try {
+            zooKeeper.close();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } finally {
+            temporaryFiles.forEach(file -> file.toFile().delete());
+        }
+    }
+}

@@ -1,0 +1,53 @@
+package dev.quorate.cli.connect;
+
+import dev.quorate.cli.terminal.CliException;
+import dev.quorate.cli.terminal.ExitCode;
+import java.util.Objects;
+import org.apache.zookeeper.KeeperException;
+
+/** Turns the errors of ZooKeeper's client into sentences and exit codes. */
+public final class ZooKeeperErrors {
+    private ZooKeeperErrors() {}
+
+    public static CliException explain(KeeperException e) {
+        String path = Objects.requireNonNullElse(e.getPath(), "the znode");
+        return switch (e.code()) {
+            case NONODE -> new CliException(ExitCode.NOT_FOUND, path + " does not exist", e);
+            case NODEEXISTS -> conflict(path + " already exists", e);
+            case NOTEMPTY -> conflict(path + " has children: use --recursive to delete them too", e);
+            case BADVERSION -> conflict(path + " does not have the expected version", e);
+            case NOCHILDRENFOREPHEMERALS -> conflict("The parent of " + path + " is ephemeral", e);
+            case QUOTAEXCEEDED ->
+                conflict("The write to " + path + " exceeds a quota or the size limit of the tree", e);
+            case NOAUTH -> new CliException(ExitCode.DENIED, "An ACL denies this operation on " + path, e);
+            case AUTHFAILED -> new CliException(ExitCode.DENIED, "The server rejected the credentials", e);
+            case SESSIONCLOSEDREQUIRESASLAUTH ->
+                new CliException(ExitCode.DENIED, "The server requires authentication: see --sasl-user", e);
+            case INVALIDACL ->
+                new CliException(
+                        ExitCode.USAGE, "The server rejected the ACL for " + path + ": check its schemes and ids", e);
+            case BADARGUMENTS -> new CliException(ExitCode.USAGE, "The server does not allow this on " + path, e);
+            case UNIMPLEMENTED ->
+                conflict("The server has this operation disabled, or its feature level is too low: " + path, e);
+            case CONNECTIONLOSS, SESSIONEXPIRED, SESSIONMOVED, OPERATIONTIMEOUT, REQUESTTIMEOUT ->
+                new CliException(ExitCode.UNREACHABLE, "The connection was lost or timed out at " + path, e);
+            default -> new CliException(ExitCode.FAILED, "The server responded " + e.code() + " for " + path, e);
+        };
+    }
+
+    /** Explains the failure of a write. After a lost connection, the write may have been applied. */
+    public static CliException explainWrite(KeeperException e) {
+        CliException failure = explain(e);
+        return failure.exitCode() == ExitCode.UNREACHABLE
+                ? new CliException(
+                        ExitCode.OUTCOME_UNKNOWN,
+                        failure.getMessage() + ", so the write may or may not be applied."
+                                + " A server also disconnects if a request exceeds its jute.maxbuffer",
+                        e)
+                : failure;
+    }
+
+    private static CliException conflict(String message, KeeperException cause) {
+        return new CliException(ExitCode.CONFLICT, message, cause);
+    }
+}

@@ -1,0 +1,32 @@
+package dev.quorate.cli.terminal;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.MapperFeature;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import java.util.HexFormat;
+
+/** Writes the output of {@code -o json}. */
+final class Json {
+    private static final ObjectMapper MAPPER =
+            JsonMapper.builder().disable(MapperFeature.AUTO_DETECT_IS_GETTERS).build();
+
+    private Json() {}
+
+    /** Returns one line. JSON allows some characters that a terminal interprets, so those are escaped too. */
+    static String write(Object value) {
+        var safe = new StringBuilder();
+        try {
+            MAPPER.writeValueAsString(value).chars().forEach(c -> {
+                if (SafeText.isUnsafe((char) c)) {
+                    safe.append("\\u").append(HexFormat.of().toHexDigits((char) c));
+                } else {
+                    safe.append((char) c);
+                }
+            });
+        } catch (JsonProcessingException e) {
+            throw new IllegalArgumentException("Cannot write " + value.getClass() + " as JSON", e);
+        }
+        return safe.toString();
+    }
+}
