@@ -24,6 +24,7 @@
     <module>cli</module>
     <module>images</module>
     <module>charts</module>
+    <module>dist</module>
     <module>localcluster</module>
     <module>e2e</module>
     <module>bench</module>
@@ -66,6 +67,10 @@
     <quorate.images.skip>true</quorate.images.skip>
     <quorate.images.again.skip>true</quorate.images.again.skip>
     <BASE>gcr.io/distroless/base-nossl-debian13:nonroot</BASE>
+    <!-- bin/release sets these. -->
+    <REGISTRY>quorate</REGISTRY>
+    <OTHER_JMODS/>
+    <OTHER_BASE>${BASE}</OTHER_BASE>
     <jib.version>0.28.1</jib.version>
     <cyclonedx.version>2.9.3</cyclonedx.version>
     <!-- Build tools -->
@@ -149,6 +154,11 @@
       <dependency>
         <groupId>dev.quorate</groupId>
         <artifactId>cli</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.quorate</groupId>
+        <artifactId>images</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -342,6 +352,11 @@
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-dependency-plugin</artifactId>
           <version>3.11.0</version>
+        </plugin>
+        <plugin>
+          <groupId>org.apache.maven.plugins</groupId>
+          <artifactId>maven-assembly-plugin</artifactId>
+          <version>3.8.0</version>
         </plugin>
         <plugin>
           <groupId>org.codehaus.mojo</groupId>

@@ -143,10 +143,10 @@
       <!-- Runs the scenarios again, on a real Kubernetes. -->
       <id>kubernetes</id>
       <dependencies>
-        <!-- Only orders the build: the images must exist first. -->
+        <!-- Only orders the build: the images and the packaged chart must exist first. -->
         <dependency>
           <groupId>dev.quorate</groupId>
-          <artifactId>images</artifactId>
+          <artifactId>dist</artifactId>
           <version>${project.version}</version>
           <scope>provided</scope>
           <exclusions>
@@ -190,6 +190,7 @@
                     <quorate.cluster>kubernetes</quorate.cluster>
                     <quorate.full>true</quorate.full>
                     <quorate.test.image>quorate/ensemble:${project.version}</quorate.test.image>
+                    <quorate.test.toolsImage>quorate/tools:${project.version}</quorate.test.toolsImage>
                     <quorate.test.operatorImage>quorate/operator:${project.version}</quorate.test.operatorImage>
                   </systemPropertyVariables>
                 </configuration>

@@ -59,6 +59,7 @@
               <reportNameSuffix>images</reportNameSuffix>
               <systemPropertyVariables>
                 <quorate.base>${BASE}</quorate.base>
+                <quorate.registry>${REGISTRY}</quorate.registry>
                 <quorate.version>${project.version}</quorate.version>
                 <quorate.timestamp>${project.build.outputTimestamp}</quorate.timestamp>
               </systemPropertyVariables>
@@ -84,6 +85,9 @@
                 <argument>--root=${maven.multiModuleProjectDirectory}</argument>
                 <argument>--output=${project.build.directory}</argument>
                 <argument>--base=${BASE}</argument>
+                <argument>--other-jmods=${OTHER_JMODS}</argument>
+                <argument>--other-base=${OTHER_BASE}</argument>
+                <argument>--registry=${REGISTRY}</argument>
                 <argument>--version=${project.version}</argument>
                 <argument>--timestamp=${project.build.outputTimestamp}</argument>
               </arguments>

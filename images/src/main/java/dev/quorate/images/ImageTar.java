@@ -25,10 +25,11 @@ import java.util.stream.Stream;
  *
  * @param base the base image: a name in a registry, {@code docker://NAME} of a local engine, or {@code tar://FILE}
  * @param name the name and tag of the image
+ * @param architecture the architecture of the runtime and of the base image
  * @param time the timestamp of the image and of every file in it
  * @param labels the OCI annotations
  */
-record ImageTar(String base, String name, Instant time, Map<String, String> labels) {
+record ImageTar(String base, String name, Architecture architecture, Instant time, Map<String, String> labels) {
     /** A non-root user that no base image defines. Kubernetes needs a numeric id to verify {@code runAsNonRoot}. */
     private static final String USER = "10001:10001";
 
@@ -48,7 +49,7 @@ record ImageTar(String base, String name, Instant time, Map<String, String> labe
                 .setCreationTime(time)
                 .setLabels(labels)
                 .setExposedPorts(product.ports().stream().map(Port::tcp).collect(Collectors.toSet()))
-                .setPlatforms(Set.of(new Platform(Machine.architecture(), "linux")));
+                .setPlatforms(Set.of(new Platform(architecture.ociName(), "linux")));
         JibContainer built =
                 image.containerize(Containerizer.to(TarImage.at(tar).named(name))
                         .setToolName("quorate")

@@ -3,10 +3,16 @@ package dev.quorate.images;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.util.spi.ToolProvider;
+import org.jspecify.annotations.Nullable;
 
 /** Creates the Java runtime of an image with jlink, with only the required modules and with built-in JVM flags. */
 final class JavaRuntime {
+    private static final int ELF_MACHINE_OFFSET = 18;
+    private static final byte ELF_AARCH64 = (byte) 0xb7;
+
     private JavaRuntime() {}
 
     /**
@@ -14,15 +20,15 @@ final class JavaRuntime {
      *
      * @param modules the modules that the program uses; jlink adds their dependencies
      * @param options default JVM flags, which the environment or the command line can override
+     * @param jmods the modules of a JDK for another architecture, or null for those of the running JDK
      */
-    static void link(Path folder, List<String> modules, List<String> options) {
+    static void link(Path folder, List<String> modules, List<String> options, @Nullable Path jmods) {
         var jlink = ToolProvider.findFirst("jlink")
                 .orElseThrow(() -> new IllegalStateException("jlink is missing: build with a JDK, not with a JRE"));
         warnIfNotTemurin();
         var arguments = new ArrayList<>(List.of(
                 "--add-modules",
                 String.join(",", modules),
-                "--strip-debug",
                 "--no-header-files",
                 "--no-man-pages",
                 // This plugin's output is not reproducible. The class archive holds equivalent classes.
@@ -34,9 +40,24 @@ final class JavaRuntime {
                 String.join(" ", options),
                 "--output",
                 folder.toString()));
+        if (jmods == null) {
+            arguments.add("--strip-debug");
+        } else {
+            // This machine's objcopy cannot strip the native libraries of another architecture.
+            arguments.addAll(List.of("--module-path", jmods.toString(), "--strip-java-debug-attributes"));
+        }
         int code = jlink.run(System.out, System.err, arguments.toArray(String[]::new));
         if (code != 0) {
             throw new IllegalStateException("jlink exited with code " + code + "; see its output above");
+        }
+    }
+
+    /** Reads the field {@code e_machine} of the launcher's ELF header. */
+    static Architecture architectureOf(Path runtime) throws IOException {
+        try (var launcher = Files.newInputStream(runtime.resolve("bin/java"))) {
+            return launcher.readNBytes(ELF_MACHINE_OFFSET + 1)[ELF_MACHINE_OFFSET] == ELF_AARCH64
+                    ? Architecture.ARM64
+                    : Architecture.AMD64;
         }
     }
 

@@ -9,10 +9,13 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Builds the images. Maven passes {@code --root=} (the source directory), {@code --output=} (the build directory of
- * this module), {@code --base=} (the base image), {@code --version=} and {@code --timestamp=} (for all files).
+ * this module), {@code --base=} (the base image), {@code --registry=}, {@code --version=} and
+ * {@code --timestamp=} (for all files). With {@code --other-jmods=} and {@code --other-base=}, it also builds the images
+ * for the other architecture.
  */
 public final class Main {
     private final Map<String, String> options;
@@ -31,30 +34,52 @@ public final class Main {
             }
             options.put(arg.substring(2, equals), arg.substring(equals + 1));
         }
-        var main = new Main(options);
+        new Main(options).buildAll();
+    }
+
+    private void buildAll() throws Exception {
+        var own = new Target(Architecture.ofThisMachine(), null, get("base"), path("output"));
         for (var product : Product.ALL) {
-            main.build(product);
+            build(product, own);
+        }
+        var otherOutput = path("output").resolve("other-architecture");
+        Staged.delete(otherOutput);
+        if (!options.getOrDefault("other-jmods", "").isEmpty()) {
+            var other = new Target(own.architecture().other(), path("other-jmods"), get("other-base"), otherOutput);
+            for (var product : Product.ALL) {
+                build(product, other);
+            }
         }
     }
 
-    private void build(Product product) throws Exception {
-        var work = path("output").resolve(product.id());
+    /** @param jmods the JDK's modules, or null for this machine's architecture */
+    private record Target(Architecture architecture, @Nullable Path jmods, String base, Path output) {}
+
+    private void build(Product product, Target target) throws Exception {
+        var work = target.output().resolve(product.id());
         Staged.delete(work);
         Files.createDirectories(work);
         var time = Instant.parse(get("timestamp"));
-        var module = path("root").resolve(product.module());
-        var staged = Staged.of(work.resolve("root"), module.resolve("target"), product, get("version"), time);
-        JavaRuntime.link(staged.javaHome(), product.modules(), product.options());
-        ClassArchive.write(staged, product, work);
-        var name = "quorate/" + product.id() + ":" + get("version");
-        var tar = path("output").resolve(product.id() + ".tar");
-        var digest = new ImageTar(get("base"), name, time, labels(product))
+        var built = path("root").resolve(product.module()).resolve("target");
+        var staged = Staged.of(work.resolve("root"), built, product, target.architecture(), get("version"), time);
+        JavaRuntime.link(staged.javaHome(), product.modules(), product.options(), target.jmods());
+        if (JavaRuntime.architectureOf(staged.javaHome()) != target.architecture()) {
+            throw new IllegalArgumentException("The modules in " + target.jmods() + " are not for "
+                    + target.architecture().ociName());
+        }
+        // Only the image's own JVM can write the archive. Without one it starts more slowly.
+        if (target.jmods() == null) {
+            ClassArchive.write(staged, product, work);
+        }
+        var name = get("registry") + "/" + product.id() + ":" + get("version");
+        var tar = target.output().resolve(product.id() + ".tar");
+        var digest = new ImageTar(target.base(), name, target.architecture(), time, labels(product, target.base()))
                 .write(staged, product, tar, path("output").resolve("cache"));
-        Files.writeString(path("output").resolve(product.id() + ".digest"), digest + "\n", StandardCharsets.UTF_8);
+        Files.writeString(target.output().resolve(product.id() + ".digest"), digest + "\n", StandardCharsets.UTF_8);
         System.out.println(name + " " + digest + " in " + tar);
     }
 
-    private Map<String, String> labels(Product product) throws IOException, InterruptedException {
+    private Map<String, String> labels(Product product, String base) throws IOException, InterruptedException {
         var labels = new TreeMap<String, String>();
         labels.put("org.opencontainers.image.title", "quorate-" + product.id());
         labels.put("org.opencontainers.image.description", product.title());
@@ -62,7 +87,7 @@ public final class Main {
         labels.put("org.opencontainers.image.vendor", "quorate.dev");
         labels.put("org.opencontainers.image.version", get("version"));
         labels.put("org.opencontainers.image.created", get("timestamp"));
-        labels.put("org.opencontainers.image.base.name", get("base").replaceFirst("^[a-z]+://", ""));
+        labels.put("org.opencontainers.image.base.name", base.replaceFirst("^[a-z]+://", ""));
         var revision = revision();
         if (!revision.isEmpty()) {
             labels.put("org.opencontainers.image.revision", revision);

@@ -27,12 +27,12 @@ record Staged(Path root, List<Path> jars) {
     private static final String NATIVE_JAR = ".*-(linux|osx|windows)-(x86_64|aarch_64)\\.jar";
 
     /**
-     * Copies a product's jars and its bill of materials, and unpacks the native libraries for this architecture. Netty
+     * Copies a product's jars and its bill of materials, and unpacks the native libraries for the architecture. Netty
      * could not unpack them at run time on a read-only file system.
      *
      * @param target the build folder of the product's module, with its jar, and its dependencies in {@code lib}
      */
-    static Staged of(Path root, Path target, Product product, String version, Instant time) throws IOException {
+    static Staged of(Path root, Path target, Product product, Architecture architecture, String version, Instant time) throws IOException {
         var own = target.resolve(product.module() + "-" + version + ".jar");
         for (var needed : List.of(own, target.resolve("lib"), target.resolve("bom.json"))) {
             if (!Files.exists(needed)) {
@@ -46,7 +46,7 @@ record Staged(Path root, List<Path> jars) {
         jars.add(copy(own, lib, time));
         for (var jar : sorted(target.resolve("lib"))) {
             if (jar.toString().matches(NATIVE_JAR)) {
-                unpackNatives(jar, natives);
+                unpackNatives(jar, natives, architecture);
             } else {
                 jars.add(copy(jar, lib, time));
             }
@@ -62,10 +62,10 @@ record Staged(Path root, List<Path> jars) {
         return copy;
     }
 
-    private static void unpackNatives(Path jar, Path folder) throws IOException {
+    private static void unpackNatives(Path jar, Path folder, Architecture architecture) throws IOException {
         try (var contents = new JarFile(jar.toFile())) {
             for (var entry : contents.stream()
-                    .filter(candidate -> candidate.getName().endsWith(machine() + ".so"))
+                    .filter(candidate -> candidate.getName().endsWith(architecture.nettyName() + ".so"))
                     .toList()) {
                 try (var bytes = contents.getInputStream(entry)) {
                     Files.copy(
@@ -75,11 +75,6 @@ record Staged(Path root, List<Path> jars) {
                 }
             }
         }
-    }
-
-    /** Returns Netty's name for this architecture. */
-    private static String machine() {
-        return Machine.isArm() ? "aarch_64" : "x86_64";
     }
 
     Path javaHome() {

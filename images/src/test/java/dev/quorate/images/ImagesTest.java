@@ -33,6 +33,7 @@ class ImagesTest {
             "--root=..",
             "--output=" + elsewhere,
             "--base=" + System.getProperty("quorate.base"),
+            "--registry=" + System.getProperty("quorate.registry"),
             "--version=" + System.getProperty("quorate.version"),
             "--timestamp=" + System.getProperty("quorate.timestamp")
         });

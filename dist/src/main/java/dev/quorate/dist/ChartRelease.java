@@ -1,0 +1,64 @@
+package dev.quorate.dist;
+
+import com.marcnuri.helm.Helm;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** A copy of the operator's chart whose default images are in a given registry. */
+final class ChartRelease {
+    private static final String NAMESPACE = "quorate-system";
+    private static final String KUBERNETES_VERSION = "1.30";
+
+    private final Helm chart;
+
+    private ChartRelease(Path folder) {
+        this.chart = new Helm(folder);
+    }
+
+    /** Copies the chart from {@code source} to {@code copy}, which must not exist. */
+    static ChartRelease forRegistry(Path source, Path copy, String registry) throws IOException {
+        try (Stream<Path> files = Files.walk(source)) {
+            for (Path file : files.toList()) {
+                Files.copy(file, copy.resolve(source.relativize(file)));
+            }
+        }
+        for (String name : List.of("values.yaml", "values.schema.json")) {
+            Path file = copy.resolve(name);
+            Files.writeString(
+                    file,
+                    Files.readString(file).replaceAll("(?<=[ \"])quorate(?=/(ensemble|operator|tools)\\b)", registry));
+        }
+        return new ChartRelease(copy);
+    }
+
+    void packageInto(Path folder) {
+        chart.packageIt().withDestination(folder).call();
+    }
+
+    /** Returns the objects of an operator that manages all namespaces, for {@code kubectl apply}. */
+    String installYaml() {
+        String rendered = chart.template()
+                .withName("quorate")
+                .withNamespace(NAMESPACE)
+                .withKubeVersion(KUBERNETES_VERSION)
+                .set("watch.allNamespaces", true)
+                .set("commonLabels.app\\.kubernetes\\.io/managed-by", "kubectl")
+                .call();
+        String objects = Stream.of(rendered.split("(?m)^---\n"))
+                .filter(object -> !object.isBlank() && !object.contains("helm.sh/hook"))
+                .map(object -> "---\n" + object.strip() + "\n")
+                .collect(Collectors.joining());
+        return """
+                # Installs Quorate's operator for all namespaces: kubectl apply --server-side -f install.yaml
+                # Do not uninstall with kubectl delete -f. That deletes the CRDs, and with them every Ensemble.
+                apiVersion: v1
+                kind: Namespace
+                metadata:
+                  name: %s
+                """.formatted(NAMESPACE) + objects;
+    }
+}

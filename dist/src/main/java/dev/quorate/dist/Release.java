@@ -1,0 +1,97 @@
+package dev.quorate.dist;
+
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.DigestOutputStream;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.Comparator;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/** Collects the images, the chart, {@code install.yaml}, the tarball, SBOMs and checksums in one folder. */
+public final class Release {
+    /** The Maven module of each image. */
+    private static final Map<String, String> IMAGES =
+            Map.of("ensemble", "ensemble", "operator", "operator", "tools", "cli");
+
+    private final Path root;
+    private final Path folder;
+    private final String version;
+
+    private Release(Path root, String version) {
+        this.root = root;
+        this.folder = root.resolve("dist/target/release");
+        this.version = version;
+    }
+
+    /** Takes the root of the checkout, the registry and the version. */
+    public static void main(String[] args) throws IOException, NoSuchAlgorithmException {
+        var release = new Release(Path.of(args[0]), args[2]);
+        delete(release.folder);
+        release.addImages();
+        release.addChart(args[1]);
+        release.addTarball();
+        release.addChecksums();
+    }
+
+    private void addImages() throws IOException {
+        Path images = Files.createDirectories(folder.resolve("images"));
+        Path sboms = Files.createDirectories(folder.resolve("sbom"));
+        boolean isArm = System.getProperty("os.arch").equals("aarch64");
+        for (var image : IMAGES.entrySet()) {
+            String name = image.getKey() + "-" + version;
+            Path own = root.resolve("images/target/" + image.getKey() + ".tar");
+            Files.copy(own, images.resolve(name + (isArm ? "-arm64.tar" : "-amd64.tar")));
+            Path other = root.resolve("images/target/other-architecture/" + image.getKey() + ".tar");
+            if (Files.exists(other)) {
+                Files.copy(other, images.resolve(name + (isArm ? "-amd64.tar" : "-arm64.tar")));
+            }
+            Files.copy(root.resolve(image.getValue() + "/target/bom.json"), sboms.resolve(name + ".cdx.json"));
+        }
+    }
+
+    private void addChart(String registry) throws IOException {
+        Path copy = root.resolve("dist/target/quorate-operator");
+        delete(copy);
+        var chart = ChartRelease.forRegistry(root.resolve("charts/quorate-operator"), copy, registry);
+        chart.packageInto(folder);
+        Files.writeString(folder.resolve("install.yaml"), chart.installYaml());
+    }
+
+    private void addTarball() throws IOException {
+        String name = "quorate-" + version + ".tar.gz";
+        Files.copy(root.resolve("dist/target").resolve(name), folder.resolve(name));
+    }
+
+    /** Uses the format that {@code sha256sum --check} reads. */
+    private void addChecksums() throws IOException, NoSuchAlgorithmException {
+        var sums = new StringBuilder();
+        for (Path file : walk(folder, Comparator.naturalOrder())) {
+            if (Files.isRegularFile(file)) {
+                var digest = MessageDigest.getInstance("SHA-256");
+                Files.copy(file, new DigestOutputStream(OutputStream.nullOutputStream(), digest));
+                sums.append(HexFormat.of().formatHex(digest.digest()) + "  " + folder.relativize(file) + "\n");
+            }
+        }
+        Files.writeString(folder.resolve("SHA256SUMS"), sums);
+    }
+
+    private static void delete(Path tree) throws IOException {
+        if (Files.exists(tree)) {
+            for (Path file : walk(tree, Comparator.reverseOrder())) {
+                Files.delete(file);
+            }
+        }
+    }
+
+    private static List<Path> walk(Path tree, Comparator<Path> order) throws IOException {
+        try (Stream<Path> files = Files.walk(tree)) {
+            return files.sorted(order).toList();
+        }
+    }
+}
