@@ -52,7 +52,7 @@ public record EnsembleSpec(
         @JsonPropertyDescription("The CPU and memory of each member, as in a container. A resource with neither a "
                 + "request nor a limit gets a request of 100m CPU or 256Mi memory, because a busy node can otherwise "
                 + "stall a member for seconds. The default memory limit is 1Gi, or the request if that is higher. "
-                + "The heap is 45% of the limit.")
+                + "The heap is 45% of the limit, unless jvm.heapPercent is set.")
         @Nullable
         ResourceSpec resources,
 
@@ -77,7 +77,9 @@ public record EnsembleSpec(
                 message = "config.minSessionTimeout must not be greater than config.maxSessionTimeout")
         Map<String, String> config,
 
-        @JsonPropertyDescription("Additional metadata, scheduling and security settings for the member Pods.") @Nullable
+        @JsonPropertyDescription("Additional metadata, scheduling, security settings and containers for the member "
+                + "Pods.")
+        @Nullable
         PodTemplate podTemplate,
 
         @JsonPropertyDescription("Stops the operator from adding, removing or restarting members to apply a spec "
@@ -114,7 +116,35 @@ public record EnsembleSpec(
         MaintenanceSpec maintenance,
 
         @JsonPropertyDescription("Authorizes recovery after a majority of the voters is permanently lost.") @Nullable
-        RecoverySpec recovery) {
+        RecoverySpec recovery,
+
+        @JsonPropertyDescription("The heap size and other options of the members' JVM.")
+        @Nullable
+        JvmSpec jvm,
+
+        @JsonPropertyDescription("Requests a rolling restart whenever it gets a new value, for example the current "
+                + "time. Removing it restarts no member.")
+        @Nullable
+        String restartedAt,
+
+        @JsonPropertyDescription("Stops all members and keeps their data. Set it to false or remove it to start them "
+                + "again.")
+        @Nullable
+        Boolean hibernated,
+
+        @JsonPropertyDescription("The type, labels and annotations of the Services.")
+        @Nullable
+        ServicesSpec services,
+
+        @JsonPropertyDescription("Labels for every object of the ensemble, including Pods and PVCs. A change "
+                + "restarts no member.")
+        @Nullable
+        Map<String, String> commonLabels,
+
+        @JsonPropertyDescription("Annotations for every object of the ensemble, including Pods and PVCs. A change "
+                + "restarts no member.")
+        @Nullable
+        Map<String, String> commonAnnotations) {
 
     /** The default of {@code replicas}. */
     public static final int DEFAULT_REPLICAS = 3;
@@ -139,10 +169,52 @@ public record EnsembleSpec(
         heal = heal == null ? HealSpec.defaults() : heal;
     }
 
+    /** Creates a spec with the fields of the first release. {@link #toBuilder} sets the others. */
+    public EnsembleSpec(
+            Integer replicas,
+            Integer maxVoters,
+            String image,
+            StorageSpec storage,
+            @Nullable ResourceSpec resources,
+            @Nullable Map<String, String> config,
+            @Nullable PodTemplate podTemplate,
+            Boolean paused,
+            Integer readyTimeoutSeconds,
+            Integer levelSettleSeconds,
+            HealSpec heal,
+            @Nullable MaintenanceSpec maintenance,
+            @Nullable RecoverySpec recovery) {
+        this(
+                replicas,
+                maxVoters,
+                image,
+                storage,
+                resources,
+                config,
+                podTemplate,
+                paused,
+                readyTimeoutSeconds,
+                levelSettleSeconds,
+                heal,
+                maintenance,
+                recovery,
+                null,
+                null,
+                null,
+                null,
+                null,
+                null);
+    }
+
     /** Returns a spec with the given fields and defaults for all others. */
     @SuppressWarnings("NullAway") // null selects the default
     public static EnsembleSpec of(int replicas, String image, StorageSpec storage) {
         return new EnsembleSpec(replicas, null, image, storage, null, null, null, null, null, null, null, null, null);
+    }
+
+    /** Returns a builder that starts with this spec's fields. */
+    public EnsembleSpecBuilder toBuilder() {
+        return new EnsembleSpecBuilder(this);
     }
 
     /** Returns the number of voters: the largest odd number up to {@code replicas} and {@code maxVoters}. */

@@ -12,7 +12,10 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Additional metadata, scheduling and security settings for the member Pods. */
+/**
+ * Additional settings for the member Pods. Containers, volumes and similar parts of the Pod API are plain maps: their
+ * schemas would make the CRD too large for {@code kubectl apply}, so the operator validates them.
+ */
 @JsonIgnoreProperties(ignoreUnknown = true)
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record PodTemplate(
@@ -45,10 +48,103 @@ public record PodTemplate(
         @JsonPropertyDescription("Always, IfNotPresent or Never. If omitted, it is IfNotPresent.") @Nullable
         String imagePullPolicy,
 
-        @JsonPropertyDescription("The Pods' spec.securityContext, replacing the operator's default. An empty one ({}) "
-                + "lets the cluster assign the user and group, as OpenShift requires.")
+        @JsonPropertyDescription("The Pods' spec.securityContext, merged with the operator's default. The default "
+                + "runs as user, group and fsGroup 10001 with the seccomp profile RuntimeDefault. An empty one ({}) "
+                + "sets nothing and lets the cluster assign the user and group, as OpenShift requires.")
         @Nullable
-        PodSecurityContext securityContext) {
+        PodSecurityContext securityContext,
+
+        @JsonPropertyDescription("The member container's securityContext, merged with the operator's default. The "
+                + "default drops all capabilities, forbids privilege escalation and makes the root "
+                + "file system read-only.")
+        @Nullable
+        Map<String, Object> containerSecurityContext,
+
+        @JsonPropertyDescription("Additional environment variables for the member container. Names that start with "
+                + "QUORATE_ are reserved.")
+        @Nullable
+        List<Map<String, Object>> env,
+
+        @JsonPropertyDescription("ConfigMaps and Secrets whose keys become environment variables of the member "
+                + "container.")
+        @Nullable
+        List<Map<String, Object>> envFrom,
+
+        @JsonPropertyDescription("Additional volumes for the Pods.")
+        @Nullable
+        List<Map<String, Object>> volumes,
+
+        @JsonPropertyDescription("Additional volume mounts for the member container.")
+        @Nullable
+        List<Map<String, Object>> volumeMounts,
+
+        @JsonPropertyDescription("Containers that run to completion before the sidecars and the member start.")
+        @Nullable
+        List<Map<String, Object>> initContainers,
+
+        @JsonPropertyDescription("Containers that run beside the member. They are native sidecars: they start before "
+                + "the member and stop after it.")
+        @Nullable
+        List<Map<String, Object>> sidecars,
+
+        @JsonPropertyDescription("An existing ServiceAccount for the Pods. If omitted, they use NAME-members, which "
+                + "the operator creates.")
+        @Nullable
+        String serviceAccountName,
+
+        @JsonPropertyDescription("Whether the ServiceAccount's token is mounted, for sidecars that need it. If "
+                + "omitted, it is not.")
+        @Nullable
+        Boolean automountServiceAccountToken,
+
+        @JsonPropertyDescription("The Pods' spec.dnsPolicy. Members must still resolve the cluster's Service names.")
+        @Nullable
+        String dnsPolicy,
+
+        @JsonPropertyDescription("The Pods' spec.dnsConfig.")
+        @Nullable
+        Map<String, Object> dnsConfig,
+
+        @JsonPropertyDescription("The Pods' spec.hostAliases.")
+        @Nullable
+        List<Map<String, Object>> hostAliases) {
+
+    /** Creates a template with only metadata, scheduling and Pod security settings. */
+    public PodTemplate(
+            @Nullable Map<String, String> labels,
+            @Nullable Map<String, String> annotations,
+            @Nullable Affinity affinity,
+            @Nullable List<Toleration> tolerations,
+            @Nullable Map<String, String> nodeSelector,
+            @Nullable List<TopologySpreadConstraint> topologySpreadConstraints,
+            @Nullable String priorityClassName,
+            @Nullable List<LocalObjectReference> imagePullSecrets,
+            @Nullable String imagePullPolicy,
+            @Nullable PodSecurityContext securityContext) {
+        this(
+                labels,
+                annotations,
+                affinity,
+                tolerations,
+                nodeSelector,
+                topologySpreadConstraints,
+                priorityClassName,
+                imagePullSecrets,
+                imagePullPolicy,
+                securityContext,
+                null,
+                null,
+                null,
+                null,
+                null,
+                null,
+                null,
+                null,
+                null,
+                null,
+                null,
+                null);
+    }
 
     /** Returns a template that adds nothing to the operator's defaults. */
     public static PodTemplate empty() {

@@ -14,7 +14,7 @@ public record StorageSpec(
         @JsonPropertyDescription("The size of each member's volume, for example 500Mi. Default: 10Gi.")
         @Default("10Gi")
         @ValidationRule(
-                value = "self.matches('^[1-9][0-9]*([.][0-9]+)?(k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$')",
+                value = StorageSpec.IS_SIZE,
                 message = "storage.size must be a quantity of bytes such as 500Mi or 10Gi")
         String size,
 
@@ -32,10 +32,18 @@ public record StorageSpec(
                 + "drivers support, Kubernetes itself prevents a second Pod from using the volume. If omitted, it is "
                 + "ReadWriteOnce, which every driver supports.")
         @Nullable
-        AccessMode accessMode) {
+        AccessMode accessMode,
+
+        @JsonPropertyDescription("A separate volume for each member's transaction log. Adding or removing it, or "
+                + "changing its class, replaces the members one at a time. If omitted, the log is on the data volume.")
+        @Nullable
+        LogVolumeSpec log) {
 
     /** The default of {@code size}. */
     public static final String DEFAULT_SIZE = "10Gi";
+
+    /** The validation rule for the size of a volume. */
+    static final String IS_SIZE = "self.matches('^[1-9][0-9]*([.][0-9]+)?(k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$')";
 
     /** What happens to a PVC when the Ensemble is deleted or its member is removed. */
     public enum ClaimPolicy {
@@ -65,10 +73,26 @@ public record StorageSpec(
             @Nullable String size,
             @Nullable String className,
             @Nullable ClaimPolicy claimPolicy,
-            @Nullable AccessMode accessMode) {
+            @Nullable AccessMode accessMode,
+            @Nullable LogVolumeSpec log) {
         this.size = size == null ? DEFAULT_SIZE : size;
         this.className = className;
         this.claimPolicy = claimPolicy == null ? ClaimPolicy.Retain : claimPolicy;
         this.accessMode = accessMode;
+        this.log = log;
+    }
+
+    /** Creates a spec without a log volume. Null selects the default. */
+    public StorageSpec(
+            @Nullable String size,
+            @Nullable String className,
+            @Nullable ClaimPolicy claimPolicy,
+            @Nullable AccessMode accessMode) {
+        this(size, className, claimPolicy, accessMode, null);
+    }
+
+    /** Returns a copy with another log volume, or with none. */
+    public StorageSpec withLog(@Nullable LogVolumeSpec other) {
+        return new StorageSpec(size, className, claimPolicy, accessMode, other);
     }
 }

@@ -19,11 +19,24 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Properties;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
 /** Generates the CRD from the {@link Ensemble} classes, and adds what the fabric8 generator cannot derive. */
 final class DefinitionGenerator {
+    /** The fields of {@link PodTemplate} whose content the operator validates instead of the API server. */
+    private static final Set<String> UNTYPED_POD_FIELDS = Set.of(
+            "containerSecurityContext",
+            "env",
+            "envFrom",
+            "volumes",
+            "volumeMounts",
+            "initContainers",
+            "sidecars",
+            "dnsConfig",
+            "hostAliases");
+
     private DefinitionGenerator() {}
 
     static CustomResourceDefinition generate() {
@@ -114,7 +127,16 @@ final class DefinitionGenerator {
         property(windows.getItems().getSchema(), "days").setMaxItems(7L);
         property(root, "spec", "maintenance", "timeZone").setMaxLength(64L);
         property(root, "spec", "recovery", "lostMembers").setMaxItems(99L);
+        property(root, "spec", "restartedAt").setMaxLength(64L);
+        UNTYPED_POD_FIELDS.forEach(name -> keepAsGiven(property(root, "spec", "podTemplate", name)));
         describe("podTemplate", property(root, "spec", "podTemplate"), podApi());
+    }
+
+    /** Makes the API server store an object, or each object of a list, without pruning its fields. */
+    private static void keepAsGiven(JSONSchemaProps field) {
+        JSONSchemaProps object = field.getItems() == null ? field : field.getItems().getSchema();
+        object.setAdditionalProperties(null);
+        object.setXKubernetesPreserveUnknownFields(true);
     }
 
     /** Adds descriptions to fields from the Pod API, whose classes have none. */

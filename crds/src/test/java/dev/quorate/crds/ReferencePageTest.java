@@ -143,7 +143,7 @@ class ReferencePageTest {
     }
 
     private static String type(String name, JSONSchemaProps schema) {
-        if (POD_API_FIELDS.contains(name)) {
+        if (POD_API_FIELDS.contains(name) || Boolean.TRUE.equals(items(schema).getXKubernetesPreserveUnknownFields())) {
             return "as in a Pod";
         }
         if (schema.getItems() != null) {
@@ -159,6 +159,10 @@ class ReferencePageTest {
                                 schema.getEnum().stream()
                                         .map(one -> "`" + one.asText() + "`")
                                         .toList());
+    }
+
+    private static JSONSchemaProps items(JSONSchemaProps schema) {
+        return schema.getItems() == null ? schema : schema.getItems().getSchema();
     }
 
     /** A quantity is a number or a string, so its schema has no type. */

@@ -5,16 +5,21 @@ import com.fasterxml.jackson.databind.MapperFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.quorate.crds.EnsembleSpec;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** Computes short, stable hashes of the inputs that require a member to restart. */
 public final class InputHash {
     private static final int BYTES = 5;
+    private static final List<String> FIRST_RELEASE_FIELDS = List.of("image", "resources", "config", "podTemplate");
 
     private static final ObjectMapper CANONICAL = JsonMapper.builder()
             .enable(MapperFeature.SORT_PROPERTIES_ALPHABETICALLY)
@@ -28,9 +33,15 @@ public final class InputHash {
      * adds itself, which is why an operator upgrade restarts no member.
      */
     public static String of(EnsembleSpec spec) {
+        var inputs = new ArrayList<@Nullable Object>(
+                Arrays.asList(spec.image(), spec.resources(), ServerSettings.atStart(spec), spec.podTemplate()));
+        // Fields that were added after the first release count only if they are set.
+        ObjectNode later = CANONICAL.valueToTree(PodInputs.of(spec));
+        if (!later.remove(FIRST_RELEASE_FIELDS).isEmpty()) {
+            inputs.add(later);
+        }
         try {
-            return ofText(CANONICAL.writeValueAsString(
-                    Arrays.asList(spec.image(), spec.resources(), ServerSettings.atStart(spec), spec.podTemplate())));
+            return ofText(CANONICAL.writeValueAsString(inputs));
         } catch (JsonProcessingException e) {
             throw new IllegalStateException("Cannot serialize the spec", e);
         }

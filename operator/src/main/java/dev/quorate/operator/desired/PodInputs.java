@@ -7,7 +7,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import dev.quorate.crds.EnsembleSpec;
-import dev.quorate.crds.MaintenanceSpec;
+import dev.quorate.crds.JvmSpec;
 import dev.quorate.crds.PodTemplate;
 import dev.quorate.crds.ResourceSpec;
 import java.util.Map;
@@ -25,13 +25,17 @@ public record PodInputs(
         String image,
         @Nullable ResourceSpec resources,
         @Nullable Map<String, String> config,
-        @Nullable PodTemplate podTemplate) {
+        @Nullable PodTemplate podTemplate,
+        @Nullable JvmSpec jvm,
+        @Nullable String restartedAt) {
     private static final ObjectMapper JSON = JsonMapper.builder()
             .enable(SerializationFeature.ORDER_MAP_ENTRIES_BY_KEYS)
             .build();
 
-    static PodInputs of(EnsembleSpec spec) {
-        return new PodInputs(spec.image(), spec.resources(), spec.config(), spec.podTemplate());
+    /** Returns the inputs that the spec asks for. */
+    public static PodInputs of(EnsembleSpec spec) {
+        return new PodInputs(
+                spec.image(), spec.resources(), spec.config(), spec.podTemplate(), spec.jvm(), spec.restartedAt());
     }
 
     /** Parses the annotation of a Pod or PVC. Returns empty if it is missing or malformed. */
@@ -55,29 +59,19 @@ public record PodInputs(
     }
 
     /** Returns the spec with these inputs in place of its own. */
-    EnsembleSpec into(EnsembleSpec spec) {
-        return into(spec, spec.paused(), spec.maintenance());
+    public EnsembleSpec into(EnsembleSpec spec) {
+        return spec.toBuilder()
+                .image(image)
+                .resources(resources)
+                .config(config)
+                .podTemplate(podTemplate)
+                .jvm(jvm)
+                .restartedAt(restartedAt)
+                .build();
     }
 
     /** Returns the spec with these inputs, paused so that no member is added, removed or restarted for it. */
     public EnsembleSpec intoPaused(EnsembleSpec spec) {
-        return into(spec, true, null);
-    }
-
-    private EnsembleSpec into(EnsembleSpec spec, boolean paused, @Nullable MaintenanceSpec maintenance) {
-        return new EnsembleSpec(
-                spec.replicas(),
-                spec.maxVoters(),
-                image,
-                spec.storage(),
-                resources,
-                config,
-                podTemplate,
-                paused,
-                spec.readyTimeoutSeconds(),
-                spec.levelSettleSeconds(),
-                spec.heal(),
-                maintenance,
-                spec.recovery());
+        return into(spec).toBuilder().paused(true).maintenance(null).build();
     }
 }

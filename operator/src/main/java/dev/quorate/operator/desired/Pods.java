@@ -73,6 +73,7 @@ final class Pods {
         ResourceNames names = desired.names();
         EnsembleSpec spec = desired.spec();
         PodTemplate template = Objects.requireNonNullElse(spec.podTemplate(), PodTemplate.empty());
+        PodParts parts = PodParts.of(names, spec);
         return new PodBuilder()
                 .withNewMetadata()
                 .withName(names.pod(id))
@@ -95,8 +96,9 @@ final class Pods {
                 .withPriorityClassName(template.priorityClassName())
                 .withImagePullSecrets(orEmpty(template.imagePullSecrets()))
                 .withTopologySpreadConstraints(orEmpty(template.topologySpreadConstraints()))
-                .withContainers(container(desired, template, id, pvcUid))
+                .withContainers(container(desired, template, parts, id, pvcUid))
                 .withVolumes(volumes(desired, id))
+                .addAllToVolumes(parts.volumes)
                 .endSpec()
                 .build();
     }
@@ -187,7 +189,8 @@ final class Pods {
                 .build();
     }
 
-    private static Container container(DesiredState desired, PodTemplate template, int id, String pvcUid) {
+    private static Container container(
+            DesiredState desired, PodTemplate template, PodParts parts, int id, String pvcUid) {
         return new ContainerBuilder()
                 .withName(CONTAINER)
                 .withImage(desired.spec().image())
@@ -197,13 +200,16 @@ final class Pods {
                         env("QUORATE_CLUSTER_ID", desired.identity().clusterId()),
                         env(PVC_UID, pvcUid),
                         bootstrapped())
+                .addAllToEnv(parts.env)
                 .withPorts(
                         port("client", ServerConfig.CLIENT_PORT),
                         port("peer", ServerConfig.PEER_PORT),
                         port("admin", ServerConfig.ADMIN_PORT))
+                .addAllToPorts(parts.ports)
                 .withResources(resources(desired.spec().resources()))
                 .withSecurityContext(restricted())
                 .withVolumeMounts(mounts())
+                .addAllToVolumeMounts(parts.mounts)
                 .withStartupProbe(probe("/livez", 1, 2, STARTUP_PROBES))
                 .withLivenessProbe(probe("/livez", 10, 5, 6))
                 .withReadinessProbe(probe("/readyz", 1, 1, 3))
@@ -229,7 +235,7 @@ final class Pods {
                 .build();
     }
 
-    private static ContainerPort port(String name, int port) {
+    static ContainerPort port(String name, int port) {
         return new ContainerPortBuilder()
                 .withName(name)
                 .withContainerPort(port)

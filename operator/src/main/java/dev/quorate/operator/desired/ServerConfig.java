@@ -26,6 +26,7 @@ final class ServerConfig {
         line(text, "admin.serverPort", ADMIN_PORT);
         line(text, "quorate.peerKeyFile", CREDENTIALS_DIRECTORY + "/" + Credentials.PEER_KEY);
         line(text, "quorate.adminTokenFile", CREDENTIALS_DIRECTORY + "/" + Credentials.ADMIN_TOKEN);
+        PodParts.of(names, spec).settings.forEach((key, value) -> line(text, key, value));
         var config = spec.config();
         if (config != null) {
             new TreeMap<>(config).forEach((key, value) -> line(text, key, value));

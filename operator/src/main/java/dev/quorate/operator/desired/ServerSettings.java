@@ -79,6 +79,16 @@ public final class ServerSettings {
         return part(spec, true);
     }
 
+    /**
+     * Returns the settings of {@code base} with the dynamic settings of {@code spec} that every release offers, or null
+     * if there are none.
+     */
+    public static @Nullable SortedMap<String, String> withLiveOf(EnsembleSpec base, EnsembleSpec spec) {
+        SortedMap<String, String> settings = part(base, false);
+        settings.putAll(live(spec));
+        return settings.isEmpty() ? null : settings;
+    }
+
     /** Returns the settings in the spec that require a restart, or null if there are none. */
     static @Nullable SortedMap<String, String> atStart(EnsembleSpec spec) {
         SortedMap<String, String> settings = part(spec, false);

@@ -33,6 +33,7 @@ public final class SpecCheck {
         if (template != null) {
             template(template, problems);
         }
+        PodFeatures.ALL.forEach(feature -> problems.addAll(feature.problems(spec)));
         var maintenance = spec.maintenance();
         if (maintenance != null && zone(maintenance).isEmpty()) {
             problems.add("spec.maintenance.timeZone: '" + maintenance.timeZone()

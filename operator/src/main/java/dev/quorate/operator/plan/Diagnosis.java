@@ -26,9 +26,11 @@ public final class Diagnosis {
     private Diagnosis() {}
 
     /** Returns everything that is wrong or unfinished. The list is empty for a healthy, settled ensemble. */
-    public static List<Problem> of(ObservedState observed) {
+    public static List<Problem> of(ObservedState requested) {
+        ObservedState observed = UpgradeGate.apply(requested);
         var problems = new ArrayList<Problem>();
         Planner.blockingProblem(observed).ifPresent(problems::add);
+        UpgradeGate.problem(requested).ifPresent(problems::add);
         Optional<ClusterIdentity> identity = IdentityResolver.of(observed);
         if (identity.isPresent()) {
             Membership membership = Membership.of(observed, identity.get());
@@ -55,6 +57,9 @@ public final class Diagnosis {
                 newcomer(observed, identity.get(), id).ifPresent(problems::add);
             }
         }
+        // The gate may pause the plan, but the user did not.
+        problems.removeIf(problem ->
+                problem.reason() == Reason.Paused && !requested.spec().paused());
         problems.sort(Comparator.comparing(Problem::severity));
         return problems;
     }

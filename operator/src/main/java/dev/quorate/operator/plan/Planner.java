@@ -124,12 +124,13 @@ public final class Planner {
      *
      * @param refused the names of the rules whose steps were refused
      */
-    public static Decision plan(ObservedState observed, Set<String> refused) {
+    public static Decision plan(ObservedState requested, Set<String> refused) {
+        ObservedState observed = UpgradeGate.apply(requested);
         return firstDecision(POD_ADMISSION.stream().filter(rule -> !refused.contains(rule.name())), observed)
                 .or(() -> planWithLastValidSpec(observed, refused))
                 .or(() -> planWhileBlocked(observed, refused))
                 .or(() -> evaluate(observed, refused, rule -> true))
-                .orElseGet(() -> waitOrDone(observed));
+                .orElseGet(() -> waitOrDone(requested));
     }
 
     /** Whether all other rules continue when the named rule's step is refused. */

@@ -44,11 +44,10 @@ final class RollingUpdate {
     }
 
     private static List<ObservedPod> pods(ObservedState observed, Membership membership, boolean updated) {
-        String hash = observed.inputHash();
         return membership.running().stream()
                 .filter(id -> observed.pods().containsKey(id))
                 .map(id -> Objects.requireNonNull(observed.pods().get(id)))
-                .filter(pod -> pod.ours() && hash.equals(pod.inputHash()) == updated)
+                .filter(pod -> pod.ours() && observed.isCurrent(pod) == updated)
                 .toList();
     }
 
@@ -85,7 +84,7 @@ final class RollingUpdate {
 
     /** Whether the Pod has the new spec while others still have the old one. */
     static boolean isCanary(ObservedState observed, Membership membership, ObservedPod pod) {
-        return observed.inputHash().equals(pod.inputHash())
+        return observed.isCurrent(pod)
                 && !outdated(observed, membership).isEmpty();
     }
 

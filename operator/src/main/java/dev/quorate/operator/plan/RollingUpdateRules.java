@@ -43,8 +43,8 @@ final class RollingUpdateRules {
                         && (!Replacements.losesVolume(observed, pod.id()) || hasNeverRun(observed, pod))
                         && (!halted
                                 || membership.joining().contains(pod.id())
-                                || StartupSpecSelector.wasReadyWithCurrentSpec(observed, desired, pod.id()))
-                        && mayRestart(observed, desired, membership, pod))
+                                || StartupSpecSelector.wasReadyWithCurrentSpec(observed, pod.id()))
+                        && mayRestart(observed, membership, pod))
                 .flatMap(pod -> successor(observed, desired, membership, pod).stream()
                         .map(next -> (Step) new Step.RestartBroken(
                                 pod.id(),
@@ -77,8 +77,7 @@ final class RollingUpdateRules {
                 && observed.report(pod.id()).isEmpty();
     }
 
-    private static boolean mayRestart(
-            ObservedState observed, DesiredState desired, Membership membership, ObservedPod pod) {
+    private static boolean mayRestart(ObservedState observed, Membership membership, ObservedPod pod) {
         if (RollingUpdate.isFailing(pod) || membership.joining().contains(pod.id())) {
             return true;
         }
@@ -90,7 +89,7 @@ final class RollingUpdateRules {
         long limitMs = observed.spec().readyTimeoutSeconds() * 1000L;
         return pod.unreadyMs() > ELECTION_MS
                 && observed.pods().values().stream().noneMatch(ObservedPod::ready)
-                && (StartupSpecSelector.wasReadyWithCurrentSpec(observed, desired, pod.id())
+                && (StartupSpecSelector.wasReadyWithCurrentSpec(observed, pod.id())
                         || RollingUpdate.updated(observed, membership).stream()
                                 .allMatch(other ->
                                         observed.report(other.id()).isPresent() || other.unreadyMs() > limitMs));

@@ -1,7 +1,6 @@
 package dev.quorate.operator.plan;
 
 import dev.quorate.operator.desired.DesiredState;
-import dev.quorate.operator.desired.InputHash;
 import dev.quorate.operator.desired.PodInputs;
 import dev.quorate.operator.desired.SpecCheck;
 import dev.quorate.operator.plan.state.Membership;
@@ -104,8 +103,7 @@ final class StartupSpecSelector {
                         others,
                         membership.all().stream().flatMap(other -> ranWith(observed, other).stream()))
                 .flatMap(inputs -> inputs)
-                .map(desired::with)
-                .map(other -> InputHash.of(other.spec()).equals(observed.inputHash()) ? desired : other);
+                .map(inputs -> observed.isCurrent(inputs) ? desired : desired.with(inputs));
     }
 
     private static Optional<PodInputs> ranWith(ObservedState observed, int id) {
@@ -113,11 +111,8 @@ final class StartupSpecSelector {
     }
 
     /** Whether the member was last Ready with the current spec, so that returning to it cannot make things worse. */
-    static boolean wasReadyWithCurrentSpec(ObservedState observed, DesiredState desired, int id) {
-        return ranWith(observed, id)
-                .map(desired::with)
-                .filter(before -> InputHash.of(before.spec()).equals(observed.inputHash()))
-                .isPresent();
+    static boolean wasReadyWithCurrentSpec(ObservedState observed, int id) {
+        return ranWith(observed, id).filter(observed::isCurrent).isPresent();
     }
 
     /**
@@ -149,7 +144,7 @@ final class StartupSpecSelector {
         boolean late = pod.unreadyMs() > observed.spec().readyTimeoutSeconds() * 1000L;
         return !observed.spec().paused()
                 && !pod.ready()
-                && !observed.inputHash().equals(pod.inputHash())
+                && !observed.isCurrent(pod)
                 && ((RollingUpdate.isFailing(pod) && pod.node() != null)
                         || (late
                                 && (Diagnosis.isInSync(observed, pod.id())

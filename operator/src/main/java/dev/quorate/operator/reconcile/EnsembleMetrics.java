@@ -133,7 +133,7 @@ final class EnsembleMetrics extends Collector implements Collector.Describable {
 
     private static int updated(ObservedState observed) {
         return (int) observed.pods().values().stream()
-                .filter(pod -> pod.ours() && observed.inputHash().equals(pod.inputHash()))
+                .filter(pod -> pod.ours() && observed.isCurrent(pod))
                 .count();
     }
 

@@ -2,8 +2,10 @@ package dev.quorate.operator.desired;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.crds.EnsembleSpec;
 import dev.quorate.crds.PodTemplate;
 import dev.quorate.crds.ResourceSpec;
+import dev.quorate.crds.StorageSpec;
 import io.fabric8.kubernetes.api.model.AffinityBuilder;
 import io.fabric8.kubernetes.api.model.LocalObjectReference;
 import io.fabric8.kubernetes.api.model.PodSecurityContext;
@@ -48,11 +50,11 @@ class PodInputsTest {
                 List.of(new LocalObjectReference("pull")),
                 "Always",
                 new PodSecurityContext());
-        var given = new PodInputs(
-                "i:1",
-                new ResourceSpec(Map.of("cpu", "1"), Map.of("memory", "1Gi")),
-                Map.of("tickTime", "2000"),
-                template);
+        PodInputs given = PodInputs.of(EnsembleSpec.of(3, "i:1", StorageSpec.defaults()).toBuilder()
+                .resources(new ResourceSpec(Map.of("cpu", "1"), Map.of("memory", "1Gi")))
+                .config(Map.of("tickTime", "2000"))
+                .podTemplate(template)
+                .build());
         PodInputs read = PodInputs.parse(given.text()).orElseThrow();
         assertThat(PodInputs.parse(read.text())).contains(read);
         assertThat(read.podTemplate()).isEqualTo(template);

@@ -36,90 +36,29 @@ final class Specs {
     }
 
     static EnsembleSpec withImage(EnsembleSpec spec, String image) {
-        return new EnsembleSpec(
-                spec.replicas(),
-                spec.maxVoters(),
-                image,
-                spec.storage(),
-                null,
-                spec.config(),
-                null,
-                spec.paused(),
-                600,
-                spec.levelSettleSeconds(),
-                spec.heal(),
-                spec.maintenance(),
-                spec.recovery());
+        return spec.toBuilder().image(image).build();
     }
 
     static EnsembleSpec with(EnsembleSpec spec, StorageSpec storage) {
-        return new EnsembleSpec(
-                spec.replicas(),
-                spec.maxVoters(),
-                spec.image(),
-                storage,
-                null,
-                spec.config(),
-                null,
-                spec.paused(),
-                600,
-                spec.levelSettleSeconds(),
-                spec.heal(),
-                spec.maintenance(),
-                spec.recovery());
+        return spec.toBuilder().storage(storage).build();
     }
 
     static EnsembleSpec with(
             EnsembleSpec spec, int levelSettleSeconds, HealSpec heal, @Nullable MaintenanceSpec maintenance) {
-        return new EnsembleSpec(
-                spec.replicas(),
-                spec.maxVoters(),
-                spec.image(),
-                spec.storage(),
-                null,
-                spec.config(),
-                null,
-                spec.paused(),
-                600,
-                levelSettleSeconds,
-                heal,
-                maintenance,
-                spec.recovery());
+        return spec.toBuilder()
+                .levelSettleSeconds(levelSettleSeconds)
+                .heal(heal)
+                .maintenance(maintenance)
+                .build();
     }
 
     /** Returns the spec with the given settings. Tests use the key {@code no} to make it invalid. */
     static EnsembleSpec with(EnsembleSpec spec, Map<String, String> config) {
-        return new EnsembleSpec(
-                spec.replicas(),
-                spec.maxVoters(),
-                spec.image(),
-                spec.storage(),
-                null,
-                config,
-                null,
-                spec.paused(),
-                600,
-                spec.levelSettleSeconds(),
-                spec.heal(),
-                spec.maintenance(),
-                spec.recovery());
+        return spec.toBuilder().config(config).build();
     }
 
     /** Returns the spec with {@code recovery.lostMembers} set. */
     static EnsembleSpec withLostMembers(EnsembleSpec spec, List<Integer> lostMembers) {
-        return new EnsembleSpec(
-                spec.replicas(),
-                spec.maxVoters(),
-                spec.image(),
-                spec.storage(),
-                null,
-                spec.config(),
-                null,
-                spec.paused(),
-                600,
-                spec.levelSettleSeconds(),
-                spec.heal(),
-                spec.maintenance(),
-                new RecoverySpec(lostMembers));
+        return spec.toBuilder().recovery(new RecoverySpec(lostMembers)).build();
     }
 }

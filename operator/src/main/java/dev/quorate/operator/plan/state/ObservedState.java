@@ -3,6 +3,8 @@ package dev.quorate.operator.plan.state;
 import dev.quorate.crds.EnsembleSpec;
 import dev.quorate.operator.desired.InputHash;
 import dev.quorate.operator.desired.Owner;
+import dev.quorate.operator.desired.PodEquivalence;
+import dev.quorate.operator.desired.PodInputs;
 import dev.quorate.operator.desired.ResourceNames;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import java.time.Instant;
@@ -207,9 +209,18 @@ public record ObservedState(
         return pod.isRejected() && pod.unreadyMs() < Math.min(missingMs, MAX_BACKOFF_MS);
     }
 
-    /** Returns the hash of the spec fields that require a restart. */
-    public String inputHash() {
-        return InputHash.of(spec);
+    /**
+     * Whether the Pod has the current spec, or one that defines the same Pod. A crashing Pod needs the exact spec,
+     * because an earlier operator may have built it differently, and restarting it costs nothing.
+     */
+    public boolean isCurrent(ObservedPod pod) {
+        return InputHash.of(spec).equals(pod.inputHash())
+                || (pod.inputs() != null && !pod.crashing() && PodEquivalence.holds(names, pod.inputs(), spec));
+    }
+
+    /** Whether the inputs define the same Pod as the current spec. */
+    public boolean isCurrent(PodInputs inputs) {
+        return PodEquivalence.holds(names, inputs, spec);
     }
 
     /** Returns all reports that are fresh and use the supported admin API version. */

@@ -6,6 +6,8 @@ import static dev.quorate.operator.plan.state.Problem.Severity.NEEDS_ACTION;
 import static dev.quorate.operator.plan.state.Problem.Severity.PLANNED;
 import static dev.quorate.operator.plan.state.Problem.Severity.TRANSIENT;
 
+import dev.quorate.crds.MaintenanceWindow;
+
 /**
  * A reason why the ensemble is not in its desired state, as shown in conditions and events.
  *
@@ -48,6 +50,7 @@ public record Problem(Reason reason, String message) {
         StepFailed(BROKEN),
         RollHalted(BROKEN),
         DowngradeRefused(BROKEN),
+        UpgradeRequired(BROKEN),
         Paused(NEEDS_ACTION),
         StorageDiffers(NEEDS_ACTION),
         VolumeCannotGrow(NEEDS_ACTION),
@@ -57,6 +60,7 @@ public record Problem(Reason reason, String message) {
         Scaling(PLANNED),
         Rolling(PLANNED),
         Replacing(PLANNED),
+        UpgradePending(PLANNED),
         VolumesGrowing(PLANNED),
         MaintenanceWindow(DEFERRED),
         LevelSettling(DEFERRED),

@@ -1,0 +1,41 @@
+package dev.quorate.operator.desired;
+
+import dev.quorate.crds.EnsembleSpec;
+import io.fabric8.kubernetes.api.model.Pod;
+import java.util.List;
+
+/**
+ * Decides whether a restart would change a member. Specs with different input hashes can define the same Pod, for
+ * example if one of them spells out a default.
+ */
+public final class PodEquivalence {
+    private static final Owner OWNER = new Owner("", "");
+    private static final ClusterIdentity IDENTITY = new ClusterIdentity("", List.of());
+
+    private PodEquivalence() {}
+
+    /**
+     * Whether a member that was started with {@code inputs} runs what the spec asks for. Both Pods are built by this
+     * operator, so changes to the operator's own template make no difference.
+     */
+    public static boolean holds(ResourceNames names, PodInputs inputs, EnsembleSpec spec) {
+        if (!inputs.image().equals(spec.image())
+                || (spec.restartedAt() != null && !spec.restartedAt().equals(inputs.restartedAt()))) {
+            return false;
+        }
+        EnsembleSpec started = inputs.into(spec);
+        return started.equals(spec)
+                || (SpecCheck.problems(spec).isEmpty()
+                        && SpecCheck.problems(started).isEmpty()
+                        && pod(names, started).equals(pod(names, spec)));
+    }
+
+    /** The Pod names its ConfigMap by content, so comparing Pods compares the settings that need a restart too. */
+    private static Pod pod(ResourceNames names, EnsembleSpec spec) {
+        EnsembleSpec atStart =
+                spec.toBuilder().config(ServerSettings.atStart(spec)).build();
+        Pod pod = new DesiredState(names, OWNER, atStart, IDENTITY, List.of()).pod(1, "", true, List.of());
+        pod.getMetadata().getAnnotations().keySet().removeAll(List.of(Labels.INPUT_HASH, Labels.INPUTS));
+        return pod;
+    }
+}

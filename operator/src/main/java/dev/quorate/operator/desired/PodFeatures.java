@@ -1,0 +1,18 @@
+package dev.quorate.operator.desired;
+
+import dev.quorate.crds.EnsembleSpec;
+import java.util.List;
+
+/** Lists the optional features of the members' Pods. */
+public final class PodFeatures {
+    static final List<PodFeature> ALL = List.of(new JvmOptions());
+
+    private PodFeatures() {}
+
+    /** Returns what a valid spec needs from the members. It is empty if the first release can run the spec. */
+    public static List<Requirement> requirements(EnsembleSpec spec) {
+        return ALL.stream()
+                .flatMap(feature -> feature.requirements(spec).stream())
+                .toList();
+    }
+}
