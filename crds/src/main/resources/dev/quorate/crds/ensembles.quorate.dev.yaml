@@ -46,6 +46,18 @@ spec:
           spec:
             description: "The desired state of the ensemble."
             properties:
+              commonAnnotations:
+                additionalProperties:
+                  type: "string"
+                description: "Annotations for every object of the ensemble, including\
+                  \ Pods and PVCs. A change restarts no member."
+                type: "object"
+              commonLabels:
+                additionalProperties:
+                  type: "string"
+                description: "Labels for every object of the ensemble, including Pods\
+                  \ and PVCs. A change restarts no member."
+                type: "object"
               config:
                 additionalProperties:
                   maxLength: 1024
@@ -98,6 +110,10 @@ spec:
                         \ because most lost members come back within minutes"
                       rule: "self >= 60 && self <= 31536000"
                 type: "object"
+              hibernated:
+                description: "Stops all members and keeps their data. Set it to false\
+                  \ or remove it to start them again."
+                type: "boolean"
               image:
                 description: "The members' container image, for example quorate/ensemble:0.1.0."
                 type: "string"
@@ -105,6 +121,23 @@ spec:
                 - message: "image must name a container image of at most 1024 characters,\
                     \ for example quorate/ensemble:0.1.0"
                   rule: "self.size() > 0 && self.size() <= 1024"
+              jvm:
+                description: "The heap size and other options of the members' JVM."
+                properties:
+                  heapPercent:
+                    description: "The maximum heap, as a percentage of the memory\
+                      \ limit. Network and disk buffers live outside the heap, so\
+                      \ leave room for them. If omitted, it is 45."
+                    maximum: 80.0
+                    minimum: 10.0
+                    type: "integer"
+                  options:
+                    description: "JVM options, one in each item, for example -XX:MaxGCPauseMillis=10.\
+                      \ They override the image's options and heapPercent."
+                    items:
+                      type: "string"
+                    type: "array"
+                type: "object"
               levelSettleSeconds:
                 default: 3600
                 description: "How long all members must serve on a new release before\
@@ -188,8 +221,8 @@ spec:
                   \ it is. Lost members are still restarted. Default: false."
                 type: "boolean"
               podTemplate:
-                description: "Additional metadata, scheduling and security settings\
-                  \ for the member Pods."
+                description: "Additional metadata, scheduling, security settings and\
+                  \ containers for the member Pods."
                 properties:
                   affinity:
                     description: "The Pods' spec.affinity."
@@ -758,6 +791,45 @@ spec:
                       type: "string"
                     description: "Additional annotations for the Pods."
                     type: "object"
+                  automountServiceAccountToken:
+                    description: "Whether the ServiceAccount's token is mounted, for\
+                      \ sidecars that need it. If omitted, it is not."
+                    type: "boolean"
+                  containerSecurityContext:
+                    description: "The member container's securityContext, merged with\
+                      \ the operator's default. The default drops all capabilities,\
+                      \ forbids privilege escalation and makes the root file system\
+                      \ read-only."
+                    type: "object"
+                    x-kubernetes-preserve-unknown-fields: true
+                  dnsConfig:
+                    description: "The Pods' spec.dnsConfig."
+                    type: "object"
+                    x-kubernetes-preserve-unknown-fields: true
+                  dnsPolicy:
+                    description: "The Pods' spec.dnsPolicy. Members must still resolve\
+                      \ the cluster's Service names."
+                    type: "string"
+                  env:
+                    description: "Additional environment variables for the member\
+                      \ container. Names that start with QUORATE_ are reserved."
+                    items:
+                      type: "object"
+                      x-kubernetes-preserve-unknown-fields: true
+                    type: "array"
+                  envFrom:
+                    description: "ConfigMaps and Secrets whose keys become environment\
+                      \ variables of the member container."
+                    items:
+                      type: "object"
+                      x-kubernetes-preserve-unknown-fields: true
+                    type: "array"
+                  hostAliases:
+                    description: "The Pods' spec.hostAliases."
+                    items:
+                      type: "object"
+                      x-kubernetes-preserve-unknown-fields: true
+                    type: "array"
                   imagePullPolicy:
                     description: "Always, IfNotPresent or Never. If omitted, it is\
                       \ IfNotPresent."
@@ -770,6 +842,13 @@ spec:
                           description: "The name of a Secret in the Ensemble's namespace."
                           type: "string"
                       type: "object"
+                    type: "array"
+                  initContainers:
+                    description: "Containers that run to completion before the sidecars\
+                      \ and the member start."
+                    items:
+                      type: "object"
+                      x-kubernetes-preserve-unknown-fields: true
                     type: "array"
                   labels:
                     additionalProperties:
@@ -785,9 +864,11 @@ spec:
                     description: "The Pods' PriorityClass."
                     type: "string"
                   securityContext:
-                    description: "The Pods' spec.securityContext, replacing the operator's\
-                      \ default. An empty one ({}) lets the cluster assign the user\
-                      \ and group, as OpenShift requires."
+                    description: "The Pods' spec.securityContext, merged with the\
+                      \ operator's default. The default runs as user, group and fsGroup\
+                      \ 10001 with the seccomp profile RuntimeDefault. An empty one\
+                      \ ({}) sets nothing and lets the cluster assign the user and\
+                      \ group, as OpenShift requires."
                     properties:
                       appArmorProfile:
                         description: "The AppArmor profile of the containers."
@@ -899,6 +980,18 @@ spec:
                             type: "string"
                         type: "object"
                     type: "object"
+                  serviceAccountName:
+                    description: "An existing ServiceAccount for the Pods. If omitted,\
+                      \ they use NAME-members, which the operator creates."
+                    type: "string"
+                  sidecars:
+                    description: "Containers that run beside the member. They are\
+                      \ native sidecars: they start before the member and stop after\
+                      \ it."
+                    items:
+                      type: "object"
+                      x-kubernetes-preserve-unknown-fields: true
+                    type: "array"
                   tolerations:
                     description: "The Pods' spec.tolerations."
                     items:
@@ -1004,6 +1097,18 @@ spec:
                           type: "string"
                       type: "object"
                     type: "array"
+                  volumeMounts:
+                    description: "Additional volume mounts for the member container."
+                    items:
+                      type: "object"
+                      x-kubernetes-preserve-unknown-fields: true
+                    type: "array"
+                  volumes:
+                    description: "Additional volumes for the Pods."
+                    items:
+                      type: "object"
+                      x-kubernetes-preserve-unknown-fields: true
+                    type: "array"
                 type: "object"
               readyTimeoutSeconds:
                 default: 600
@@ -1061,7 +1166,8 @@ spec:
                   \ A resource with neither a request nor a limit gets a request of\
                   \ 100m CPU or 256Mi memory, because a busy node can otherwise stall\
                   \ a member for seconds. The default memory limit is 1Gi, or the\
-                  \ request if that is higher. The heap is 45% of the limit."
+                  \ request if that is higher. The heap is 45% of the limit, unless\
+                  \ jvm.heapPercent is set."
                 properties:
                   limits:
                     additionalProperties:
@@ -1074,6 +1180,143 @@ spec:
                       x-kubernetes-int-or-string: true
                     description: "The resource requests of each member, for example\
                       \ cpu: 500m and memory: 1Gi."
+                    type: "object"
+                type: "object"
+              restartedAt:
+                description: "Requests a rolling restart whenever it gets a new value,\
+                  \ for example the current time. Removing it restarts no member."
+                maxLength: 64
+                type: "string"
+              services:
+                description: "The type, labels and annotations of the Services."
+                properties:
+                  advertiseMembers:
+                    description: "Whether /zookeeper/config lists the members' client\
+                      \ addresses. Curator replaces its connect string with them,\
+                      \ and they resolve only inside the cluster. If omitted, they\
+                      \ are listed unless a Service has the type NodePort or LoadBalancer.\
+                      \ A change restarts no member."
+                    type: "boolean"
+                  client:
+                    description: "The Service NAME-client, which selects the Ready\
+                      \ members."
+                    properties:
+                      annotations:
+                        additionalProperties:
+                          type: "string"
+                        description: "Additional annotations for the Service."
+                        type: "object"
+                      externalTrafficPolicy:
+                        description: "The Service's spec.externalTrafficPolicy. With\
+                          \ Local, members see the clients' own addresses, which maxClientCnxns\
+                          \ and ip ACLs need."
+                        enum:
+                        - "Cluster"
+                        - "Local"
+                        type: "string"
+                      labels:
+                        additionalProperties:
+                          type: "string"
+                        description: "Additional labels for the Service."
+                        type: "object"
+                      loadBalancerClass:
+                        description: "The Service's spec.loadBalancerClass."
+                        type: "string"
+                      loadBalancerSourceRanges:
+                        description: "The CIDR ranges that may connect to the load\
+                          \ balancer."
+                        items:
+                          type: "string"
+                        type: "array"
+                      nodePort:
+                        description: "The node port of the client port, for the types\
+                          \ NodePort and LoadBalancer. If omitted, Kubernetes assigns\
+                          \ one."
+                        maximum: 65535.0
+                        minimum: 1.0
+                        type: "integer"
+                      type:
+                        description: "The Service's type. If omitted, it is ClusterIP."
+                        enum:
+                        - "ClusterIP"
+                        - "LoadBalancer"
+                        - "NodePort"
+                        type: "string"
+                    type: "object"
+                  leader:
+                    description: "The Service NAME-leader, which selects the leader."
+                    properties:
+                      annotations:
+                        additionalProperties:
+                          type: "string"
+                        description: "Additional annotations for the Service."
+                        type: "object"
+                      externalTrafficPolicy:
+                        description: "The Service's spec.externalTrafficPolicy. With\
+                          \ Local, members see the clients' own addresses, which maxClientCnxns\
+                          \ and ip ACLs need."
+                        enum:
+                        - "Cluster"
+                        - "Local"
+                        type: "string"
+                      labels:
+                        additionalProperties:
+                          type: "string"
+                        description: "Additional labels for the Service."
+                        type: "object"
+                      loadBalancerClass:
+                        description: "The Service's spec.loadBalancerClass."
+                        type: "string"
+                      loadBalancerSourceRanges:
+                        description: "The CIDR ranges that may connect to the load\
+                          \ balancer."
+                        items:
+                          type: "string"
+                        type: "array"
+                      nodePort:
+                        description: "The node port of the client port, for the types\
+                          \ NodePort and LoadBalancer. If omitted, Kubernetes assigns\
+                          \ one."
+                        maximum: 65535.0
+                        minimum: 1.0
+                        type: "integer"
+                      type:
+                        description: "The Service's type. If omitted, it is ClusterIP."
+                        enum:
+                        - "ClusterIP"
+                        - "LoadBalancer"
+                        - "NodePort"
+                        type: "string"
+                    type: "object"
+                  members:
+                    description: "The headless Service NAME-members, through which\
+                      \ members find each other."
+                    properties:
+                      annotations:
+                        additionalProperties:
+                          type: "string"
+                        description: "Additional annotations for the Service."
+                        type: "object"
+                      labels:
+                        additionalProperties:
+                          type: "string"
+                        description: "Additional labels for the Service."
+                        type: "object"
+                    type: "object"
+                  metrics:
+                    description: "The headless Service NAME-metrics, through which\
+                      \ members are scraped."
+                    properties:
+                      annotations:
+                        additionalProperties:
+                          type: "string"
+                        description: "Additional annotations for the Service."
+                        type: "object"
+                      labels:
+                        additionalProperties:
+                          type: "string"
+                        description: "Additional labels for the Service."
+                        type: "object"
                     type: "object"
                 type: "object"
               storage:
@@ -1107,6 +1350,27 @@ spec:
                     description: "The StorageClass of the PVCs. If omitted, the cluster's\
                       \ default class is used."
                     type: "string"
+                  log:
+                    description: "A separate volume for each member's transaction\
+                      \ log. Adding or removing it, or changing its class, replaces\
+                      \ the members one at a time. If omitted, the log is on the data\
+                      \ volume."
+                    properties:
+                      className:
+                        description: "The StorageClass of the log PVCs. If omitted,\
+                          \ the cluster's default class is used."
+                        type: "string"
+                      size:
+                        description: "The size of each member's log volume, for example\
+                          \ 5Gi."
+                        type: "string"
+                        x-kubernetes-validations:
+                        - message: "storage.log.size must be a quantity of bytes such\
+                            \ as 500Mi or 10Gi"
+                          rule: "self.matches('^[1-9][0-9]*([.][0-9]+)?(k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$')"
+                    required:
+                    - "size"
+                    type: "object"
                   size:
                     default: "10Gi"
                     description: "The size of each member's volume, for example 500Mi.\
