@@ -29,5 +29,8 @@ public final class Routes {
     /** POST {@link RuntimeSettings}: the settings that are then in force. */
     public static final String SETTINGS = "/v1/settings";
 
+    /** POST a {@link HistoryRequest}: a binary stream of a snapshot and the committed log after it. */
+    public static final String HISTORY = "/v1/history";
+
     private Routes() {}
 }

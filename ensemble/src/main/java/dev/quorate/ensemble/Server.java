@@ -6,6 +6,7 @@ import dev.quorate.ensemble.admin.AdminPages;
 import dev.quorate.ensemble.admin.CommandPages;
 import dev.quorate.ensemble.admin.Diagnostics;
 import dev.quorate.ensemble.admin.FourLetterWords;
+import dev.quorate.ensemble.admin.HistoryRoute;
 import dev.quorate.ensemble.admin.LoopGateway;
 import dev.quorate.ensemble.admin.MemberView;
 import dev.quorate.ensemble.admin.MembershipCommands;
@@ -288,27 +289,42 @@ public final class Server implements AutoCloseable {
                         new RecoverCommand(this::recover)::recover,
                         Routes.SETTINGS,
                         new SettingsCommand(live)::set));
+        var history =
+                new HistoryRoute(ask, commands, member::submit, member.inspector()::treeDigest, storage.exports()::open);
         return new HttpServer.Handler() {
             @Override
+            public void post(
+                    String path,
+                    String bearer,
+                    String body,
+                    Consumer<HttpServer.Answer> answer,
+                    HttpServer.Streamer streamer) {
+                if (path.equals(Routes.HISTORY)) {
+                    history.post(bearer, body, replyTo(answer), streamer::begin);
+                } else {
+                    post(path, bearer, body, answer);
+                }
+            }
+
+            @Override
+            public void post(String path, String bearer, String body, Consumer<HttpServer.Answer> answer) {
+                commands.post(path, bearer, body, replyTo(answer));
+            }
+
+            @Override
             public void get(String path, Consumer<HttpServer.Answer> answer) {
-                AdminPages.Reply reply =
-                        (status, type, text) -> answer.accept(new HttpServer.Answer(status, type, text));
+                var reply = replyTo(answer);
                 if (CommandPages.serves(path)) {
                     commandPages.get(path, reply);
                 } else {
                     pages.get(path, reply);
                 }
             }
-
-            @Override
-            public void post(String path, String bearer, String body, Consumer<HttpServer.Answer> answer) {
-                commands.post(
-                        path,
-                        bearer,
-                        body,
-                        (status, type, text) -> answer.accept(new HttpServer.Answer(status, type, text)));
-            }
         };
+    }
+
+    private static AdminPages.Reply replyTo(Consumer<HttpServer.Answer> answer) {
+        return (status, type, text) -> answer.accept(new HttpServer.Answer(status, type, text));
     }
 
     private void recover(List<Integer> lost, CompletableFuture<ForcedRecoveryResult> answer) {

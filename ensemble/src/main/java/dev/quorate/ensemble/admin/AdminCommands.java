@@ -14,6 +14,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -76,19 +77,29 @@ public final class AdminCommands {
 
     private void dispatch(String path, String bearer, String body, Reply reply) {
         var command = commands.get(path);
+        var refusal = checkToken(bearer);
         if (command == null) {
             var paths = String.join(", ", new TreeSet<>(commands.keySet()));
             send(CommandResult.error(404, "No such command. Available: " + paths), reply);
-        } else if (token.length == 0) {
-            send(CommandResult.error(403, "Admin commands are disabled: set quorate.adminTokenFile"), reply);
-        } else if (!MessageDigest.isEqual(token, bearer.getBytes(StandardCharsets.UTF_8))) {
-            send(CommandResult.error(401, "Missing or wrong admin token: send Authorization: Bearer TOKEN"), reply);
+        } else if (refusal != null) {
+            send(refusal, reply);
         } else {
             loop.call(
                     command.parse(body)::start,
                     result -> sendWhenDone(result, reply),
                     () -> send(CommandResult.error(503, LoopGateway.NO_RESPONSE), reply));
         }
+    }
+
+    /** Returns the response that refuses a request with this token, or null if the token is right. */
+    @Nullable
+    CommandResult checkToken(String bearer) {
+        if (token.length == 0) {
+            return CommandResult.error(403, "Admin commands are disabled: set quorate.adminTokenFile");
+        }
+        return MessageDigest.isEqual(token, bearer.getBytes(StandardCharsets.UTF_8))
+                ? null
+                : CommandResult.error(401, "Missing or wrong admin token: send Authorization: Bearer TOKEN");
     }
 
     private void sendWhenDone(CompletionStage<CommandResult> result, Reply reply) {
@@ -105,7 +116,7 @@ public final class AdminCommands {
         return CommandResult.error(500, "The command failed: see this member's log");
     }
 
-    private static void send(CommandResult result, Reply reply) {
+    static void send(CommandResult result, Reply reply) {
         reply.send(result.status(), AdminPages.JSON, AdminJson.write(result.body()) + "\n");
     }
 

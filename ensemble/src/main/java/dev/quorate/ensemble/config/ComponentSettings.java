@@ -8,6 +8,7 @@ import dev.quorate.ensemble.storage.io.StorageSettings;
 import dev.quorate.ensemble.wire.TxnCodec;
 import dev.quorate.ensemble.zab.PeerSettings;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.function.IntConsumer;
 
 /** Derives the settings of the storage, the protocol and the member from a {@link Config}. */
@@ -24,7 +25,8 @@ public final class ComponentSettings {
                 defaults.batchBytes(),
                 config.get(Settings.SNAP_RETAIN_COUNT),
                 defaults.logKeptBytes(),
-                config.get(Settings.DISK_RESERVE_BYTES));
+                config.get(Settings.DISK_RESERVE_BYTES),
+                TimeUnit.MINUTES.toMillis(config.get(Settings.LOG_RETENTION_MINUTES)));
         return new StorageSettings(
                 config.get(Settings.DATA_DIR).toString(),
                 config.get(Settings.DATA_LOG_DIR).toString(),

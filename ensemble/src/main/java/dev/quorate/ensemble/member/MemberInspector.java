@@ -54,6 +54,10 @@ public final class MemberInspector {
                 .toList();
     }
 
+    public long treeDigest() {
+        return replica.tree().digest();
+    }
+
     public List<DigestLog.Digest> digests() {
         return replica.digests().list();
     }

@@ -254,6 +254,12 @@ public final class Settings {
             clamped(1, 1000, "snapshots", 3),
             "3",
             "Snapshots to keep, with the log that follows them.");
+    public static final Setting<Long> LOG_RETENTION_MINUTES = define(
+            "quorate.logRetentionMinutes",
+            number(0, 525_600, "minutes"),
+            "0",
+            "Keeps the log and the snapshots that `quorate backup --at` needs to go back this far, unless the member "
+                    + "is low on disk space.");
     public static final Setting<Long> DISK_RESERVE_BYTES = define(
             "quorate.diskReserveBytes",
             number(0, 1L << 50, "bytes"),

@@ -56,6 +56,10 @@ final class DataDirRecovery {
     }
 
     RecoveredDataDir run() throws IOException {
+        if (disk.list(settings.dataDir()).contains(DataDirImport.MARKER)) {
+            throw new UnusableDataDirException("A restore into " + settings.dataDir()
+                    + " was interrupted. Run the same command again.");
+        }
         return switch (epochFile.read()) {
             case EpochFile.ReadResult.State result -> recoverExisting(result.state());
             case EpochFile.ReadResult.Nothing nothing ->

@@ -101,6 +101,11 @@ public final class FileStorage implements Storage {
         listener = newListener;
     }
 
+    /** Returns the way for other threads to read the history. */
+    public HistoryExports exports() {
+        return new HistoryExports(work, reader, () -> store().current());
+    }
+
     @Override
     public DiskIdentity identity() {
         return dataDir.identity();

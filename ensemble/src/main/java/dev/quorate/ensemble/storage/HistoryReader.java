@@ -8,6 +8,7 @@ import dev.quorate.ensemble.storage.log.Segment;
 import dev.quorate.ensemble.storage.log.TxnLog;
 import dev.quorate.ensemble.storage.snapshot.SnapshotReader;
 import dev.quorate.ensemble.storage.snapshot.SnapshotStore;
+import dev.quorate.ensemble.wire.history.HistoryRange;
 import dev.quorate.ensemble.zab.Entry;
 import dev.quorate.ensemble.zab.Payload;
 import dev.quorate.ensemble.zab.Zxid;
@@ -17,6 +18,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,6 +32,7 @@ final class HistoryReader implements Closeable {
     private final Disk disk;
     private final ReadWindow window;
     private final Map<Long, Long> reads = new HashMap<>();
+    private final List<HistoryExport> exports = new ArrayList<>();
     private @Nullable Load load;
 
     /** A load in progress: first a snapshot, then the log up to where it ended when the load began. */
@@ -137,11 +140,25 @@ final class HistoryReader implements Closeable {
         history.snapshots().closeRead(token);
     }
 
-    /** Returns the lowest zxid after which a read or load still needs the log. */
+    HistoryExport beginExport(Supplier<StoredHistory> current, HistoryRange range) throws IOException {
+        var export = new HistoryExport(disk, window, current, range);
+        exports.add(export);
+        return export;
+    }
+
+    void endExport(HistoryExport export) throws IOException {
+        exports.remove(export);
+        export.close();
+    }
+
+    /** Returns the lowest zxid after which a read, export or load still needs the log. */
     long lowestZxidInUse() {
         long lowest = load == null ? Long.MAX_VALUE : load.afterZxid;
         for (long each : reads.values()) {
             lowest = Math.min(lowest, each);
+        }
+        for (HistoryExport each : exports) {
+            lowest = Math.min(lowest, each.afterZxid());
         }
         return lowest;
     }

@@ -385,11 +385,18 @@ final class HistoryStore implements Closeable {
     /** Applies the retention limits. When disk space is low, keeps only what a restart needs. */
     private void purge(long readFrom) throws IOException {
         StorageSettings.Limits limits = settings.limits();
-        Long oldest = current.snapshots().purge(freeSpace.isLow() ? 1 : limits.snapshotsKept());
+        LogRetention retention = freeSpace.isLow() || limits.logRetentionMs() == 0
+                ? LogRetention.NONE
+                : LogRetention.of(
+                        current.snapshots().list(), current.log().end().timeMs(), limits.logRetentionMs());
+        Long oldest =
+                current.snapshots().purge(freeSpace.isLow() ? 1 : limits.snapshotsKept(), retention.snapshotZxids());
         if (oldest == null) {
             return;
         }
-        current.log().purge(Math.min(oldest, readFrom), freeSpace.isLow() ? 0 : limits.logKeptBytes());
+        if (!retention.keepsWholeLog()) {
+            current.log().purge(Math.min(oldest, readFrom), freeSpace.isLow() ? 0 : limits.logKeptBytes());
+        }
         if (!recoveredLog.earlier().isEmpty()) {
             recoveredLog = recoveredLog.withEarlier(List.of());
             current.log().deleteOthers(List.of());

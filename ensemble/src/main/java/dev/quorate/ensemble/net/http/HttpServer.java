@@ -30,6 +30,7 @@ import io.netty.handler.flow.FlowControlHandler;
 import io.netty.handler.timeout.ReadTimeoutException;
 import io.netty.handler.timeout.ReadTimeoutHandler;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.TimeUnit;
@@ -91,6 +92,17 @@ public final class HttpServer implements AutoCloseable {
          * @param bearer the token from the header {@code Authorization: Bearer TOKEN}, or empty if there is none
          */
         void post(String path, String bearer, String body, Consumer<Answer> answer);
+
+        /** Handles a POST request that may be answered with a stream instead of with {@code answer}. */
+        default void post(String path, String bearer, String body, Consumer<Answer> answer, Streamer streamer) {
+            post(path, bearer, body, answer);
+        }
+    }
+
+    /** Starts a response with status 200 and a body of unknown length. */
+    public interface Streamer {
+        /** This call and the writes block, so they must not run on a network thread. */
+        OutputStream begin(String contentType) throws IOException;
     }
 
     /** An HTTP response. */
@@ -221,7 +233,10 @@ public final class HttpServer implements AutoCloseable {
             if (head || request.method().equals(HttpMethod.GET)) {
                 handler.get(path, answer);
             } else if (request.method().equals(HttpMethod.POST)) {
-                handler.post(path, bearer(request), request.content().toString(StandardCharsets.UTF_8), answer);
+                var channel = context.channel();
+                Streamer streamer = type -> StreamedBody.begin(channel, type, () -> connections.markActive(channel));
+                handler.post(
+                        path, bearer(request), request.content().toString(StandardCharsets.UTF_8), answer, streamer);
             } else {
                 write(context, Answer.line(405, "Only GET, HEAD and POST are supported"), false);
             }

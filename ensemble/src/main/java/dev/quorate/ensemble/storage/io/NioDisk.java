@@ -147,7 +147,7 @@ public final class NioDisk implements Disk {
         return null;
     }
 
-    private record NioFile(FileChannel channel, LongConsumer fsyncListener) implements DiskFile {
+    record NioFile(FileChannel channel, LongConsumer fsyncListener) implements DiskFile {
         private static final ByteBuffer ZEROS = ByteBuffer.allocateDirect(ZEROS_BYTES);
 
         @Override

@@ -35,6 +35,7 @@ public record StorageSettings(
      * @param logKeptBytes the minimum amount of log to retain, so that a returning learner can catch up without a
      *     snapshot
      * @param reserveBytes the free space below which the disk counts as low on space; 0 for no reserve
+     * @param logRetentionMs the period for which the tree can be rebuilt from the retained files; 0 for no minimum
      */
     public record Limits(
             long segmentBytes,
@@ -43,8 +44,21 @@ public record StorageSettings(
             int batchBytes,
             int snapshotsKept,
             long logKeptBytes,
-            long reserveBytes) {
+            long reserveBytes,
+            long logRetentionMs) {
         public static final Limits DEFAULT = new Limits(64 << 20, 1 << 20, 4096, 2 << 20, 3, 64 << 20, 64 << 20);
+
+        /** Creates limits without a retention period. */
+        public Limits(
+                long segmentBytes,
+                int allocateBytes,
+                int sectorBytes,
+                int batchBytes,
+                int snapshotsKept,
+                long logKeptBytes,
+                long reserveBytes) {
+            this(segmentBytes, allocateBytes, sectorBytes, batchBytes, snapshotsKept, logKeptBytes, reserveBytes, 0);
+        }
 
         public Limits {
             if (Integer.bitCount(sectorBytes) != 1

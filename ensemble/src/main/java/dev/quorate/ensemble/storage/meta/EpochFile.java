@@ -124,6 +124,20 @@ public final class EpochFile implements Closeable {
         return new ReadResult.State(best.state);
     }
 
+    /** Returns the state of the newer valid copy, or null if there is none. Changes nothing. */
+    public @Nullable DiskState peek() throws IOException {
+        List<String> names = disk.list(dir);
+        Copy best = null;
+        for (int i = 0; i < 2; i++) {
+            if (names.contains(NAMES.get(i))) {
+                try (DiskFile file = disk.open(path(i))) {
+                    best = newer(best, parse(file));
+                }
+            }
+        }
+        return best == null ? null : best.state;
+    }
+
     /**
      * Returns true if the first copy is known to be durable, and not just in the page cache after a kill. The second
      * copy is written only after the first is durable. So a second copy that is torn or has the same generation proves

@@ -1,9 +1,11 @@
 package dev.quorate.ensemble.storage.snapshot;
 
 import dev.quorate.ensemble.storage.io.Disk;
+import dev.quorate.ensemble.storage.io.DiskFile;
 import dev.quorate.ensemble.zab.Zxid;
 import java.io.Closeable;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -31,6 +33,9 @@ public final class SnapshotStore implements Closeable {
     /** A verified snapshot and the time of its last transaction. */
     public record Intact(long zxid, long timeMs) {}
 
+    /** A snapshot that may not have been verified, and the time of its last transaction. */
+    public record Dated(long zxid, long timeMs) {}
+
     /** The snapshot that one read token has open. */
     public record OpenRead(long zxid, SnapshotReader reader) {}
 
@@ -48,6 +53,44 @@ public final class SnapshotStore implements Closeable {
     /** Returns the number of snapshots, which may include damaged ones. */
     public int count() {
         return zxids.size();
+    }
+
+    /** Returns the zxids of all snapshots, which may include damaged ones, ascending. */
+    public List<Long> zxids() {
+        return List.copyOf(zxids);
+    }
+
+    /** Returns the snapshots that are not known to be damaged, oldest first. Reads only their trailers. */
+    public List<Dated> list() {
+        List<Dated> dated = new ArrayList<>();
+        for (long zxid : zxids) {
+            try {
+                if (!damaged.contains(zxid)) {
+                    dated.add(new Dated(zxid, timeMs(zxid)));
+                }
+            } catch (IOException e) {
+                damaged.add(zxid);
+                LOG.warn("Skipping the snapshot at zxid {}: {}", Zxid.text(zxid), e.getMessage());
+            }
+        }
+        return dated;
+    }
+
+    /** Returns the time of the last transaction in a snapshot, without verifying the file. */
+    public long timeMs(long zxid) throws IOException {
+        Long known = intact.get(zxid);
+        if (known != null) {
+            return known;
+        }
+        try (DiskFile file = disk.open(path(zxid))) {
+            ByteBuffer trailer = ByteBuffer.allocate(SnapshotFormat.TRAILER_BYTES);
+            long position = Math.max(0, file.size() - SnapshotFormat.TRAILER_BYTES);
+            file.read(trailer, position);
+            if (trailer.hasRemaining() || trailer.getInt(0) != SnapshotFormat.TRAILER_LENGTH) {
+                throw new SnapshotReader.CorruptSnapshotException(path(zxid), position);
+            }
+            return trailer.getLong(SnapshotFormat.CHUNK_HEADER_BYTES);
+        }
     }
 
     public SnapshotReader open(long zxid) throws IOException {
@@ -148,15 +191,15 @@ public final class SnapshotStore implements Closeable {
     }
 
     /**
-     * Deletes all snapshots except the newest {@code kept} and those being read. Snapshots known to be damaged do not
-     * count and are deleted.
+     * Deletes all snapshots except the newest {@code kept}, {@code alsoKept} and those being read. Snapshots known to be
+     * damaged do not count and are deleted.
      *
      * @return the zxid of the oldest remaining snapshot, or null if no usable one remains
      */
-    public @Nullable Long purge(int kept) throws IOException {
+    public @Nullable Long purge(int kept, List<Long> alsoKept) throws IOException {
         List<Long> good = zxids.stream().filter(zxid -> !damaged.contains(zxid)).toList();
         List<Long> newest = good.subList(Math.max(0, good.size() - kept), good.size());
-        delete(zxid -> !newest.contains(zxid));
+        delete(zxid -> !newest.contains(zxid) && !alsoKept.contains(zxid));
         return good.isEmpty() ? null : zxids.getFirst();
     }
 

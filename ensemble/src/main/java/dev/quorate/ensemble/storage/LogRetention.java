@@ -1,0 +1,38 @@
+package dev.quorate.ensemble.storage;
+
+import dev.quorate.ensemble.storage.snapshot.SnapshotStore;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * What a purge must leave, so that the tree can be rebuilt for any moment of the retention period.
+ *
+ * @param snapshotZxids the snapshots to keep besides the newest ones
+ * @param keepsWholeLog true while no snapshot is older than the period
+ */
+record LogRetention(List<Long> snapshotZxids, boolean keepsWholeLog) {
+    static final LogRetention NONE = new LogRetention(List.of(), false);
+
+    /** Each kept snapshot later becomes the start of the period. More of them would shorten the log but cost space. */
+    private static final int SNAPSHOTS_PER_PERIOD = 4;
+
+    /**
+     * @param snapshots oldest first
+     * @param nowMs the time of the last transaction
+     */
+    static LogRetention of(List<SnapshotStore.Dated> snapshots, long nowMs, long periodMs) {
+        int first = -1;
+        while (first + 1 < snapshots.size() && snapshots.get(first + 1).timeMs() <= nowMs - periodMs) {
+            first++;
+        }
+        var kept = new ArrayList<Long>();
+        long nextMs = Long.MIN_VALUE;
+        for (SnapshotStore.Dated each : snapshots.subList(Math.max(0, first), snapshots.size())) {
+            if (each.timeMs() >= nextMs) {
+                kept.add(each.zxid());
+                nextMs = each.timeMs() + periodMs / SNAPSHOTS_PER_PERIOD;
+            }
+        }
+        return new LogRetention(kept, first < 0);
+    }
+}

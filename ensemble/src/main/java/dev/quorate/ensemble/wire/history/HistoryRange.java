@@ -1,0 +1,19 @@
+package dev.quorate.ensemble.wire.history;
+
+/**
+ * Selects a part of a history. Times are in milliseconds since 1970, and {@link #NO_LIMIT} leaves a limit open.
+ *
+ * @param toZxid the highest zxid to include
+ * @param toTimeMs the latest time to include
+ * @param fromTimeMs the range starts with the newest snapshot that is not later than this, or else with the oldest
+ */
+public record HistoryRange(long toZxid, long toTimeMs, long fromTimeMs) {
+    public static final long NO_LIMIT = Long.MAX_VALUE;
+
+    /** The shortest range that leads to the current tree. */
+    public static final HistoryRange LATEST = new HistoryRange(NO_LIMIT, NO_LIMIT, NO_LIMIT);
+
+    public boolean includes(long zxid, long timeMs) {
+        return zxid <= toZxid && timeMs <= toTimeMs;
+    }
+}
