@@ -1,5 +1,7 @@
 package dev.quorate.operator;
 
+import dev.quorate.operator.client.ApiGuard;
+import dev.quorate.operator.client.LeaseFence;
 import io.fabric8.kubernetes.api.model.coordination.v1.Lease;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
@@ -10,57 +12,81 @@ import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import io.fabric8.kubernetes.client.extended.leaderelection.LeaderCallbacks;
 import io.javaoperatorsdk.operator.api.config.LeaderElectionConfiguration;
 import io.javaoperatorsdk.operator.api.config.LeaderElectionConfigurationBuilder;
+import java.time.InstantSource;
+import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Elects one active operator through a Lease, and fills two gaps of the framework. The framework keeps running after it
- * loses the Lease, so this class requests a restart. The framework also keeps the Lease at shutdown, so this class
- * releases it for the next operator.
+ * Elects one active operator through a Lease, and fills the gaps of the framework. The framework notices a lost Lease
+ * only when a call returns, and keeps running afterward, so this class watches a {@link LeaseFence} and requests a
+ * restart. The framework also keeps the Lease at shutdown, so this class releases it for the next operator.
  */
 final class LeaderElection {
     /** The release must finish before Kubernetes kills the terminating Pod. */
     private static final int TIMEOUT_MS = 2_000;
+
+    private static final long CHECK_PERIOD_MS = 100;
 
     private static final Logger LOG = LoggerFactory.getLogger(LeaderElection.class);
 
     private final KubernetesClient client;
     private final Settings.Lease lease;
     private final Consumer<Throwable> onLoss;
+    private final LeaseFence fence = new LeaseFence(InstantSource.system(), System::nanoTime);
+    private final CountDownLatch shutdown = new CountDownLatch(1);
     private volatile boolean lost;
-    private volatile boolean shuttingDown;
 
-    /** @param onLoss called when another operator may have become active */
+    /** @param onLoss called when another operator may become active; the fence is closed by then */
     LeaderElection(KubernetesClient client, Settings.Lease lease, Consumer<Throwable> onLoss) {
-        this.client = client;
+        this.client = ApiGuard.guard(client, Optional.empty()); // The release comes after the fence has closed.
         this.lease = lease;
         this.onLoss = onLoss;
+    }
+
+    /** Returns the fence for the client that the election and all reconcilers use. */
+    LeaseFence fence() {
+        return fence;
     }
 
     LeaderElectionConfiguration configuration() {
         return LeaderElectionConfigurationBuilder.aLeaderElectionConfiguration(lease.name())
                 .withLeaseNamespace(lease.namespace())
                 .withIdentity(lease.identity())
-                .withLeaderCallbacks(new LeaderCallbacks(() -> {}, this::onStoppedLeading, leader -> {}))
+                .withLeaseDuration(LeaseFence.LEASE_DURATION)
+                .withRenewDeadline(LeaseFence.RENEW_DEADLINE)
+                .withLeaderCallbacks(new LeaderCallbacks(this::onStartedLeading, fence::close, leader -> {}))
                 .build();
     }
 
-    private void onStoppedLeading() {
-        if (!shuttingDown) {
-            lost = true;
-            // Use another thread: the election waits for this callback, and the shutdown waits for the election.
-            Thread.ofPlatform()
-                    .daemon()
-                    .name("lease-lost")
-                    .start(() -> onLoss.accept(new IllegalStateException(
-                            "Lost Lease " + lease.name() + ", so another operator may be active")));
+    private void onStartedLeading() {
+        LOG.info("Acquired Lease {}/{}: this operator is now active", lease.namespace(), lease.name());
+        Thread.ofPlatform().daemon().name("lease-watchdog").start(this::watchFence);
+    }
+
+    /** Has its own thread, because the election's thread may hang in a call, and the shutdown waits for that one. */
+    private void watchFence() {
+        try {
+            while (!shutdown.await(CHECK_PERIOD_MS, TimeUnit.MILLISECONDS)) {
+                if (fence.isClosed() && shutdown.getCount() > 0) {
+                    lost = true;
+                    onLoss.accept(new IllegalStateException("Lost Lease " + lease.name() + ": it was not renewed for "
+                            + LeaseFence.RENEW_DEADLINE.toSeconds() + " seconds, or another operator holds it"));
+                    return;
+                }
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
         }
     }
 
-    /** Marks the start of a shutdown, after which the end of the election is not a loss of the Lease. */
+    /** Stops this operator from acting. From now on, the end of the election is not a loss of the Lease. */
     void beginShutdown() {
-        shuttingDown = true;
+        shutdown.countDown();
+        fence.close();
     }
 
     /** Lets the next operator take over. This operator must have stopped all work. */

@@ -1,6 +1,7 @@
 package dev.quorate.operator;
 
 import dev.quorate.crds.Ensemble;
+import dev.quorate.operator.client.ApiGuard;
 import dev.quorate.operator.reconcile.EnsembleReconciler;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.javaoperatorsdk.operator.RegisteredController;
@@ -56,10 +57,11 @@ public final class Operator implements AutoCloseable {
      *     Lease is lost
      * @throws io.javaoperatorsdk.operator.OperatorException if the API server is unreachable or denies access
      */
-    public static Operator start(KubernetesClient client, Settings settings, Consumer<Throwable> onRestartNeeded) {
+    public static Operator start(KubernetesClient connection, Settings settings, Consumer<Throwable> onRestartNeeded) {
+        var election = settings.lease().map(lease -> new LeaderElection(connection, lease, onRestartNeeded));
+        KubernetesClient client = ApiGuard.guard(connection, election.map(LeaderElection::fence));
         Set<String> readable = NamespaceAccessMonitor.readable(client, settings.namespaces());
         var registry = new CollectorRegistry();
-        var election = settings.lease().map(lease -> new LeaderElection(client, lease, onRestartNeeded));
         var framework = new io.javaoperatorsdk.operator.Operator(
                 overrider -> configure(overrider, client, election, onRestartNeeded));
         var reconciler = new EnsembleReconciler(client, registry, settings.busyPoll(), settings.settledPoll());
@@ -75,6 +77,7 @@ public final class Operator implements AutoCloseable {
                     framework, http, NamespaceAccessMonitor.watch(client, unreadable, onRestartNeeded), election);
         } catch (RuntimeException e) {
             http.ifPresent(OperatorHttp::close);
+            election.ifPresent(LeaderElection::beginShutdown);
             cleanUpFailedStart(framework, controller);
             reconciler.close();
             throw e;

@@ -6,6 +6,7 @@ import dev.quorate.admin.ReconfigRequest;
 import dev.quorate.admin.RecoverRequest;
 import dev.quorate.admin.RequestRefusedException;
 import dev.quorate.admin.RuntimeSettings;
+import dev.quorate.operator.client.ApiGuard;
 import dev.quorate.operator.desired.Credentials;
 import dev.quorate.operator.desired.DesiredState;
 import dev.quorate.operator.desired.ResourceNames;
@@ -25,6 +26,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.regex.Pattern;
 
 /**
  * Sends admin commands to members. Each command first checks its precondition against the member's live status. Each
@@ -32,6 +34,7 @@ import java.util.concurrent.TimeoutException;
  */
 final class MemberCommands {
     private static final long TIMEOUT_SECONDS = 12;
+    private static final Pattern HEADER_VALUE = Pattern.compile("[ -~]+");
 
     private final KubernetesClient client;
     private final AdminClient admin;
@@ -169,6 +172,7 @@ final class MemberCommands {
         return AdminClient.address(member.ip(), DesiredState.adminPort());
     }
 
+    /** Returns the admin token. Every command needs it, so this is the last check of the Lease before one is sent. */
     private String token(ResourceNames names) {
         Secret secret = client.secrets()
                 .inNamespace(names.namespace())
@@ -177,7 +181,20 @@ final class MemberCommands {
         if (secret == null || !Credentials.isComplete(secret)) {
             throw new StaleViewException("Secret " + names.credentials() + " is missing or incomplete");
         }
-        return new String(
-                Base64.getDecoder().decode(secret.getData().get(Credentials.ADMIN_TOKEN)), StandardCharsets.UTF_8);
+        // Members also ignore a byte order mark and surrounding white space.
+        String token = new String(
+                        Base64.getDecoder().decode(secret.getData().get(Credentials.ADMIN_TOKEN)),
+                        StandardCharsets.UTF_8)
+                .replaceFirst("^\uFEFF", "")
+                .strip();
+        if (!HEADER_VALUE.matcher(token).matches()) {
+            // The HTTP client's own error would quote the token.
+            throw new StepRefusedException(
+                    Reason.CredentialsIncomplete,
+                    "The key " + Credentials.ADMIN_TOKEN + " of Secret " + names.credentials()
+                            + " must be one line of printable ASCII characters");
+        }
+        ApiGuard.requireLease(client, "a command to a member");
+        return token;
     }
 }

@@ -158,7 +158,7 @@ final class EnsembleObserver {
     private SortedMap<Integer, ObservedPvc> pvcs(Ensemble ensemble, ResourceNames names, Owner owner) {
         var pvcs = new TreeMap<Integer, ObservedPvc>();
         for (PersistentVolumeClaim pvc : caches.all(PersistentVolumeClaim.class, ensemble)) {
-            Labels.memberId(pvc, names::pvc).ifPresent(id -> pvcs.put(id, ObservedStateMapper.pvc(id, pvc, owner)));
+            Labels.memberId(pvc, names::pvc).ifPresent(id -> pvcs.put(id, pvc(id, pvc, owner)));
         }
         // A bootstrap would create these PVCs, and the cache may not have them yet.
         boolean bootstrapped = ObservedStateMapper.annotation(ensemble, Labels.FOUNDED) != null;
@@ -166,10 +166,14 @@ final class EnsembleObserver {
             int member = id;
             if (!bootstrapped && !pvcs.containsKey(member)) {
                 caches.find(PersistentVolumeClaim.class, names.namespace(), names.pvc(member))
-                        .ifPresent(pvc -> pvcs.put(member, ObservedStateMapper.pvc(member, pvc, owner)));
+                        .ifPresent(pvc -> pvcs.put(member, pvc(member, pvc, owner)));
             }
         }
         return pvcs;
+    }
+
+    private static ObservedPvc pvc(int id, PersistentVolumeClaim pvc, Owner owner) {
+        return UnreadableObjectException.naming(pvc, () -> ObservedStateMapper.pvc(id, pvc, owner));
     }
 
     private SortedMap<Integer, ObservedPod> pods(
@@ -188,8 +192,10 @@ final class EnsembleObserver {
     }
 
     private ObservedPod pod(int id, Pod pod, Ensemble ensemble, Owner owner) {
-        return ObservedStateMapper.pod(
-                id, pod, owner, timers.unreadyMs(ResourceID.fromResource(ensemble), pod, clockMs.getAsLong()));
+        return UnreadableObjectException.naming(
+                pod,
+                () -> ObservedStateMapper.pod(
+                        id, pod, owner, timers.unreadyMs(ResourceID.fromResource(ensemble), pod, clockMs.getAsLong())));
     }
 
     /** Adds the node state to the PVCs of members that have no fresh report. */

@@ -1,6 +1,7 @@
 package dev.quorate.operator.reconcile;
 
 import dev.quorate.admin.AdminClient;
+import dev.quorate.crds.Condition.Status;
 import dev.quorate.crds.Ensemble;
 import dev.quorate.crds.EnsembleStatus;
 import dev.quorate.operator.act.Actuator;
@@ -29,6 +30,7 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -54,6 +56,10 @@ public final class EnsembleReconciler implements Reconciler<Ensemble>, AutoClose
     /** The delay before a failed role label is retried. */
     private static final Duration LABEL_RETRY = Duration.ofSeconds(1);
 
+    /** The conditions of an Ensemble that cannot be reconciled. Its members may still be serving. */
+    private static final Map<String, Status> FAILED = Map.of(
+            "Available", Status.Unknown, "Ready", Status.False, "Progressing", Status.False, "Degraded", Status.True);
+
     private static final Logger LOG = LoggerFactory.getLogger(EnsembleReconciler.class);
 
     private final StepRunner steps;
@@ -61,6 +67,7 @@ public final class EnsembleReconciler implements Reconciler<Ensemble>, AutoClose
     private final Events events;
     private final OperatorMetrics metrics;
     private final EnsembleMetrics ensembles;
+    private final FaultIsolation<Ensemble> faults;
     private final MemberPoller poller;
     private final MemberStateTimers timers = new MemberStateTimers();
     private final SecretCache secrets;
@@ -84,6 +91,7 @@ public final class EnsembleReconciler implements Reconciler<Ensemble>, AutoClose
         this.metrics = new OperatorMetrics(registry);
         this.steps = new StepRunner(new Actuator(client, admin), metrics);
         this.ensembles = new EnsembleMetrics(EnsembleReconciler::monotonicMs).register(registry);
+        this.faults = new FaultIsolation<>(client, metrics, FAILED, ensemble -> ensembles.forget(names(ensemble)));
         this.poller = new MemberPoller(
                 admin, EnsembleReconciler::monotonicMs, new MemberPoller.Periods(busyPoll, settledPoll), this::forget);
     }
@@ -121,6 +129,10 @@ public final class EnsembleReconciler implements Reconciler<Ensemble>, AutoClose
 
     @Override
     public UpdateControl<Ensemble> reconcile(Ensemble ensemble, Context<Ensemble> context) {
+        return faults.run(ensemble, context, () -> reconcileDecoded(ensemble, context));
+    }
+
+    private UpdateControl<Ensemble> reconcileDecoded(Ensemble ensemble, Context<Ensemble> context) {
         Histogram.Timer timer = metrics.startReconciliation();
         try {
             var id = ResourceID.fromResource(ensemble);
@@ -146,13 +158,10 @@ public final class EnsembleReconciler implements Reconciler<Ensemble>, AutoClose
             forgetIfDeleted(ensemble, context);
             boolean written = update(ensemble, status, context);
             if (outcome.failure() != null) {
-                throw outcome.failure();
+                throw new ReportedFailureException(outcome.failure());
             }
             Duration next = labeled ? outcome.next() : min(outcome.next(), LABEL_RETRY);
             return UpdateControl.<Ensemble>noUpdate().rescheduleAfter(written ? next : min(next, CACHE_DELAY));
-        } catch (RuntimeException e) {
-            metrics.onReconciliationFailed();
-            throw e;
         } finally {
             timer.observeDuration();
         }

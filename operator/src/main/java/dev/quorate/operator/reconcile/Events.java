@@ -8,6 +8,7 @@ import dev.quorate.operator.desired.InputHash;
 import dev.quorate.operator.plan.state.Problem.Reason;
 import io.fabric8.kubernetes.api.model.Event;
 import io.fabric8.kubernetes.api.model.EventBuilder;
+import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.net.HttpURLConnection;
@@ -50,7 +51,7 @@ final class Events {
                             .filter(other -> other.type().equals(condition.type()))
                             .findFirst();
             if (shouldPublish(old, condition)) {
-                write(ensemble, condition, now);
+                write(ensemble, condition, type(condition), now);
             }
         }
     }
@@ -70,9 +71,14 @@ final class Events {
                                 || !old.get().reason().equals(condition.reason()));
     }
 
-    private void write(Ensemble ensemble, Condition condition, Instant now) {
+    /** Writes a Warning for a condition of any kind of resource. */
+    void warn(HasMetadata subject, Condition condition, Instant now) {
+        write(subject, condition, "Warning", now);
+    }
+
+    private void write(HasMetadata subject, Condition condition, String type, Instant now) {
         try {
-            Event event = event(ensemble, condition, now);
+            Event event = event(subject, condition, type, now);
             var resource = client.v1()
                     .events()
                     .inNamespace(event.getMetadata().getNamespace())
@@ -91,22 +97,23 @@ final class Events {
             }
         } catch (KubernetesClientException e) {
             LOG.warn(
-                    "Failed to write Event {} for Ensemble {}: {}",
+                    "Failed to write Event {} for {} {}: {}",
                     condition.reason(),
-                    ensemble.getMetadata().getName(),
+                    subject.getKind(),
+                    subject.getMetadata().getName(),
                     e.getMessage());
         }
     }
 
-    private static Event event(Ensemble ensemble, Condition condition, Instant now) {
+    private static Event event(HasMetadata subject, Condition condition, String type, Instant now) {
         String key = InputHash.ofText(
-                ensemble.getMetadata().getUid() + condition.type() + condition.status() + condition.reason());
+                subject.getMetadata().getUid() + condition.type() + condition.status() + condition.reason());
         return new EventBuilder()
                 .withNewMetadata()
-                .withName(ensemble.getMetadata().getName() + "." + key)
-                .withNamespace(ensemble.getMetadata().getNamespace())
+                .withName(subject.getMetadata().getName() + "." + key)
+                .withNamespace(subject.getMetadata().getNamespace())
                 .endMetadata()
-                .withType(type(condition))
+                .withType(type)
                 .withReason(condition.reason())
                 .withMessage(condition.type() + " is " + condition.status() + ": " + condition.message())
                 .withCount(1)
@@ -119,11 +126,11 @@ final class Events {
                 .withReportingInstance("quorate-operator")
                 .withAction("Report")
                 .withNewInvolvedObject()
-                .withApiVersion(ensemble.getApiVersion())
-                .withKind(Ensemble.KIND)
-                .withName(ensemble.getMetadata().getName())
-                .withNamespace(ensemble.getMetadata().getNamespace())
-                .withUid(ensemble.getMetadata().getUid())
+                .withApiVersion(subject.getApiVersion())
+                .withKind(subject.getKind())
+                .withName(subject.getMetadata().getName())
+                .withNamespace(subject.getMetadata().getNamespace())
+                .withUid(subject.getMetadata().getUid())
                 .endInvolvedObject()
                 .build();
     }

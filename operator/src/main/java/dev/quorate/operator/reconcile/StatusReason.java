@@ -14,6 +14,7 @@ enum StatusReason {
     Settled,
     WaitsForHuman,
     Sound,
+    ReconcileFailed,
     Founded,
     Founding
 }

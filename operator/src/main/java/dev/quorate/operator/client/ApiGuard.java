@@ -1,0 +1,102 @@
+package dev.quorate.operator.client;
+
+import io.fabric8.kubernetes.api.model.coordination.v1.Lease;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.RequestConfig;
+import io.fabric8.kubernetes.client.RequestConfigBuilder;
+import io.fabric8.kubernetes.client.http.HttpClient;
+import io.fabric8.kubernetes.client.http.HttpRequest;
+import io.fabric8.kubernetes.client.http.HttpResponse;
+import io.fabric8.kubernetes.client.impl.BaseClient;
+import io.fabric8.kubernetes.client.impl.KubernetesClientImpl;
+import io.fabric8.kubernetes.client.utils.KubernetesSerialization;
+import java.io.ByteArrayInputStream;
+import java.time.Duration;
+import java.util.Optional;
+
+/** Derives the client through which an operator makes all its calls to the API server. */
+public final class ApiGuard implements GuardedHttpClient.Guard {
+    /** Exceeds all attempts of a call at the library's default timeout of 10 seconds. */
+    private static final Duration CALL_DEADLINE = Duration.ofSeconds(35);
+
+    /** The library's default of 10 would go on long after the deadline. A failed reconciliation is retried anyway. */
+    private static final int MAX_RETRIES = 2;
+
+    /** Leaves time for another renewal if one hangs. */
+    private static final Duration LEASE_CALL_DEADLINE = Duration.ofSeconds(4);
+
+    private final KubernetesSerialization serialization;
+    private final Optional<LeaseFence> fence;
+    private final Duration callDeadline;
+
+    private ApiGuard(KubernetesSerialization serialization, Optional<LeaseFence> fence, Duration callDeadline) {
+        this.serialization = serialization;
+        this.fence = fence;
+        this.callDeadline = callDeadline;
+    }
+
+    /**
+     * Returns a client whose calls have deadlines. It shares the connections of the given client, and closes with it.
+     *
+     * @param fence learns of each renewal of the Lease and must allow each change; empty without leader election
+     */
+    public static KubernetesClient guard(KubernetesClient client, Optional<LeaseFence> fence) {
+        return guard(client, fence, CALL_DEADLINE);
+    }
+
+    static KubernetesClient guard(KubernetesClient client, Optional<LeaseFence> fence, Duration callDeadline) {
+        RequestConfig requests = client.getConfiguration().getRequestConfig();
+        HttpClient.DerivedClientBuilder http = client.getHttpClient()
+                .newBuilder()
+                .tag(new RequestConfigBuilder(requests)
+                        .withRequestRetryBackoffLimit(Math.min(requests.getRequestRetryBackoffLimit(), MAX_RETRIES))
+                        .build());
+        if (fence.isPresent()) {
+            http = http.addOrReplaceInterceptor("lease", new LeaseInterceptor(fence.get()));
+        }
+        BaseClient base = client.adapt(BaseClient.class);
+        var guarded = new KubernetesClientImpl(
+                new GuardedHttpClient(
+                        http.build(), new ApiGuard(client.getKubernetesSerialization(), fence, callDeadline)),
+                client.getConfiguration(),
+                base::getExecutor,
+                client.getKubernetesSerialization());
+        base.addToCloseable(guarded);
+        return guarded;
+    }
+
+    /**
+     * Checks the fence of a client before a change that bypasses the API server, such as a command to a member.
+     *
+     * @throws io.fabric8.kubernetes.client.KubernetesClientException if the operator does not hold the Lease
+     */
+    public static void requireLease(KubernetesClient client, String change) {
+        if (client.getHttpClient() instanceof GuardedHttpClient http
+                && !http.guard().mayAct()) {
+            throw new LeaseNotHeldException(change);
+        }
+    }
+
+    @Override
+    public Duration deadline(HttpRequest request) {
+        return LeaseInterceptor.isLease(request) ? LEASE_CALL_DEADLINE : callDeadline;
+    }
+
+    /** The election writes the Lease only to acquire or renew it, and the framework reports neither renew time. */
+    @Override
+    public void onResponse(HttpRequest request, HttpResponse<?> response) {
+        if (fence.isPresent()
+                && LeaseInterceptor.isLease(request)
+                && !request.method().equals("GET")
+                && response.isSuccessful()
+                && response.body() instanceof byte[] body) {
+            Lease lease = serialization.unmarshal(new ByteArrayInputStream(body), Lease.class);
+            fence.get().onRenewed(lease.getSpec().getRenewTime().toInstant());
+        }
+    }
+
+    @Override
+    public boolean mayAct() {
+        return fence.map(LeaseFence::isOpen).orElse(true);
+    }
+}
