@@ -16,6 +16,7 @@
     </license>
   </licenses>
   <modules>
+    <module>testca</module>
     <module>admin-api</module>
     <module>crds</module>
     <module>ensemble</module>
@@ -129,6 +130,11 @@
       <dependency>
         <groupId>dev.quorate</groupId>
         <artifactId>admin-api</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.quorate</groupId>
+        <artifactId>testca</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

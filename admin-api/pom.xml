@@ -16,5 +16,10 @@
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
     </dependency>
+    <dependency>
+      <groupId>dev.quorate</groupId>
+      <artifactId>testca</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 </project>

@@ -38,6 +38,10 @@
       <groupId>org.hdrhistogram</groupId>
       <artifactId>HdrHistogram</artifactId>
     </dependency>
+    <dependency>
+      <groupId>dev.quorate</groupId>
+      <artifactId>testca</artifactId>
+    </dependency>
   </dependencies>
 
   <build>
@@ -65,7 +69,7 @@
             <goals><goal>build-classpath</goal></goals>
             <configuration>
               <includeScope>runtime</includeScope>
-              <excludeArtifactIds>zookeeper,zookeeper-jute,audience-annotations,metrics-core,snappy-java,commons-io,picocli,HdrHistogram,netty-tcnative-boringssl-static,netty-tcnative-classes</excludeArtifactIds>
+              <excludeArtifactIds>zookeeper,zookeeper-jute,audience-annotations,metrics-core,snappy-java,commons-io,picocli,HdrHistogram,testca,bcpkix-jdk18on,bcprov-jdk18on,bcutil-jdk18on,netty-tcnative-boringssl-static,netty-tcnative-classes</excludeArtifactIds>
               <outputFile>${project.build.directory}/quorate.classpath</outputFile>
             </configuration>
           </execution>

@@ -89,6 +89,11 @@
       <artifactId>bcpkix-jdk18on</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>dev.quorate</groupId>
+      <artifactId>testca</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>

@@ -88,6 +88,11 @@
       <artifactId>awaitility</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>dev.quorate</groupId>
+      <artifactId>testca</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>

@@ -8,6 +8,7 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import javax.net.ssl.SSLContext;
 
 /**
  * An asynchronous, thread-safe client for the admin API. One instance can call any number of members, each identified
@@ -31,17 +32,34 @@ public final class AdminClient implements AutoCloseable {
 
     /** @param statusTimeout also limits the time to connect */
     public AdminClient(Duration statusTimeout, Duration commandTimeout) {
+        this(statusTimeout, commandTimeout, HttpClient.newBuilder());
+    }
+
+    /** @param tls verifies the members at {@code https} URIs; see {@link dev.quorate.admin.tls.AdminTls} */
+    public AdminClient(Duration statusTimeout, Duration commandTimeout, SSLContext tls) {
+        this(statusTimeout, commandTimeout, HttpClient.newBuilder().sslContext(tls));
+    }
+
+    private AdminClient(Duration statusTimeout, Duration commandTimeout, HttpClient.Builder builder) {
         this.statusTimeout = statusTimeout;
         this.commandTimeout = commandTimeout;
-        this.http = HttpClient.newBuilder()
-                .version(HttpClient.Version.HTTP_1_1)
+        this.http = builder.version(HttpClient.Version.HTTP_1_1)
                 .connectTimeout(statusTimeout)
                 .build();
     }
 
     /** Returns the base URI of an admin port. The host is a name, an IPv4 address or an IPv6 address. */
     public static URI address(String host, int port) {
-        return URI.create("http://" + (host.contains(":") ? "[" + host + "]" : host) + ":" + port);
+        return address("http", host, port);
+    }
+
+    /** Like {@link #address}, for a member with {@code admin.portUnification} or {@code admin.forceHttps}. */
+    public static URI httpsAddress(String host, int port) {
+        return address("https", host, port);
+    }
+
+    private static URI address(String scheme, String host, int port) {
+        return URI.create(scheme + "://" + (host.contains(":") ? "[" + host + "]" : host) + ":" + port);
     }
 
     /** Fetches the status of a member. */

@@ -34,6 +34,7 @@ import org.jspecify.annotations.Nullable;
  * @param diskShort whether the free space is below the reserve
  * @param writesRefused whether writes that grow the data are refused because no quorum has free space
  * @param treeSize the tree's size and its limit; null if the member's release has no limit
+ * @param tls the TLS modes and the loaded certificates; null if the member's release has no TLS
  * @param settings the runtime settings that are set, by zoo.cfg key
  */
 public record MemberStatus(
@@ -74,6 +75,7 @@ public record MemberStatus(
         boolean diskShort,
         boolean writesRefused,
         @MayBeAbsent @Nullable TreeSize treeSize,
+        @MayBeAbsent @Nullable TlsStatus tls,
         SortedMap<String, String> settings) {
 
     /** The version of the admin API. */

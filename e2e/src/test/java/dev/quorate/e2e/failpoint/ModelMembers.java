@@ -203,6 +203,7 @@ final class ModelMembers {
                 false,
                 false,
                 null,
+                null,
                 new TreeMap<>()));
     }
 }

@@ -79,6 +79,7 @@ final class StatusPage {
                         tree.size().bytes(),
                         tree.size().limitBytes(),
                         tree.size().isFull()),
+                null,
                 settings.get());
     }
 

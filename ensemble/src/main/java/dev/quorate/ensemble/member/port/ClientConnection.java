@@ -2,6 +2,8 @@ package dev.quorate.ensemble.member.port;
 
 import dev.quorate.ensemble.tree.model.Response;
 import dev.quorate.ensemble.tree.model.WatchEvent;
+import java.security.cert.X509Certificate;
+import java.util.List;
 
 /**
  * The connection to one client. All calls come from the loop and never block. Output is queued in call order and
@@ -10,6 +12,11 @@ import dev.quorate.ensemble.tree.model.WatchEvent;
 public interface ClientConnection {
     /** Returns the client's address without the port, in the form used by {@code ip} ACLs. */
     String remoteAddress();
+
+    /** Returns the client's verified certificate, followed by its issuers. Empty if the client presented none. */
+    default List<X509Certificate> certificateChain() {
+        return List.of();
+    }
 
     /** Whether the client's connect request says that it accepts a member in read-only mode. */
     boolean acceptsReadOnly();

@@ -1,0 +1,106 @@
+package dev.quorate.admin.tls;
+
+import java.net.InetAddress;
+import java.security.GeneralSecurityException;
+import java.security.MessageDigest;
+import java.security.PrivateKey;
+import java.security.Signature;
+import java.security.cert.CertificateParsingException;
+import java.security.cert.X509Certificate;
+import java.security.interfaces.RSAKey;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Answers questions about one certificate. Nothing here uses the network. */
+public final class Certificates {
+    private static final int DNS_NAME = 2;
+    private static final int IP_ADDRESS = 7;
+
+    private Certificates() {}
+
+    /** Returns the SHA-256 fingerprint in lower-case hexadecimal. */
+    public static String sha256(X509Certificate certificate) {
+        try {
+            return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(certificate.getEncoded()));
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException("Cannot compute the fingerprint of a certificate", e);
+        }
+    }
+
+    /**
+     * Returns whether a subject alternative name matches the host, which is a DNS name or an IP address. A wildcard
+     * stands for exactly the first label. The common name never counts.
+     */
+    public static boolean isValidFor(X509Certificate certificate, String host) {
+        var address = parseAddress(host);
+        if (address != null) {
+            return names(certificate, IP_ADDRESS).stream().anyMatch(name -> address.equals(parseAddress(name)));
+        }
+        var wanted = normalize(host);
+        int dot = wanted.indexOf('.');
+        var wildcard = dot > 0 ? "*" + wanted.substring(dot) : wanted;
+        return dnsNames(certificate).stream()
+                .map(Certificates::normalize)
+                .anyMatch(name -> name.equals(wanted) || name.equals(wildcard));
+    }
+
+    /** Returns the DNS names among the subject alternative names. */
+    public static List<String> dnsNames(X509Certificate certificate) {
+        return names(certificate, DNS_NAME);
+    }
+
+    /** Returns the DNS names and IP addresses among the subject alternative names. */
+    public static List<String> hosts(X509Certificate certificate) {
+        return Stream.concat(dnsNames(certificate).stream(), names(certificate, IP_ADDRESS).stream())
+                .toList();
+    }
+
+    /** Returns whether the certificate verifies a signature of the key. */
+    static boolean hasKey(X509Certificate certificate, PrivateKey key) throws GeneralSecurityException {
+        if (key instanceof RSAKey own && certificate.getPublicKey() instanceof RSAKey certified) {
+            return own.getModulus().equals(certified.getModulus());
+        }
+        var signature = Signature.getInstance(
+                switch (key.getAlgorithm()) {
+                    case "EC" -> "SHA256withECDSA";
+                    case "DSA" -> "SHA256withDSA";
+                    default -> key.getAlgorithm();
+                });
+        byte[] message = certificate.getSignature();
+        signature.initSign(key);
+        signature.update(message);
+        byte[] signed = signature.sign();
+        signature.initVerify(certificate.getPublicKey());
+        signature.update(message);
+        return signature.verify(signed);
+    }
+
+    private static List<String> names(X509Certificate certificate, int type) {
+        try {
+            var names = certificate.getSubjectAlternativeNames();
+            return names == null
+                    ? List.of()
+                    : names.stream()
+                            .filter(name -> name.getFirst().equals(type))
+                            .map(name -> (String) name.get(1))
+                            .toList();
+        } catch (CertificateParsingException damaged) {
+            return List.of();
+        }
+    }
+
+    private static String normalize(String name) {
+        return (name.endsWith(".") ? name.substring(0, name.length() - 1) : name).toLowerCase(Locale.ROOT);
+    }
+
+    private static @Nullable InetAddress parseAddress(String host) {
+        try {
+            return InetAddress.ofLiteral(host);
+        } catch (IllegalArgumentException notAnAddress) {
+            return null;
+        }
+    }
+}

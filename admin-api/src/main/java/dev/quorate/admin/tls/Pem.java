@@ -1,0 +1,202 @@
+package dev.quorate.admin.tls;
+
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.math.BigInteger;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.security.GeneralSecurityException;
+import java.security.KeyException;
+import java.security.KeyFactory;
+import java.security.KeyStore;
+import java.security.PrivateKey;
+import java.security.PublicKey;
+import java.security.cert.CRLException;
+import java.security.cert.CertificateException;
+import java.security.cert.CertificateFactory;
+import java.security.cert.X509CRL;
+import java.security.cert.X509Certificate;
+import java.security.spec.InvalidKeySpecException;
+import java.security.spec.PKCS8EncodedKeySpec;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.List;
+import java.util.regex.Pattern;
+import javax.crypto.EncryptedPrivateKeyInfo;
+import javax.crypto.SecretKeyFactory;
+import javax.crypto.spec.PBEKeySpec;
+
+/** Reads certificates and private keys in PEM. It ignores text outside the blocks. No message quotes the input. */
+public final class Pem {
+    private static final Pattern BLOCK =
+            Pattern.compile("-----BEGIN ([A-Z0-9 ]+)-----(.*?)-----END \\1-----", Pattern.DOTALL);
+    private static final String BEGIN = "-----BEGIN ";
+
+    private static final int DER_OCTET_STRING = 0x04;
+    private static final int DER_SEQUENCE = 0x30;
+    private static final byte[] DER_VERSION_ZERO = {0x02, 1, 0};
+
+    private record Block(String label, String body) {
+        byte[] decode() throws GeneralSecurityException {
+            try {
+                return Base64.getDecoder().decode(body.replaceAll("\\s", ""));
+            } catch (IllegalArgumentException notBase64) {
+                throw new GeneralSecurityException("the " + label + " block is not valid base64", notBase64);
+            }
+        }
+    }
+
+    private Pem() {}
+
+    /** Returns whether the bytes contain the start of a PEM block. */
+    public static boolean isPem(byte[] file) {
+        return text(file).contains(BEGIN);
+    }
+
+    /**
+     * Returns the certificates in the order of the file.
+     *
+     * @throws GeneralSecurityException if there is none, or one is damaged
+     */
+    public static List<X509Certificate> certificates(byte[] file) throws GeneralSecurityException {
+        var factory = CertificateFactory.getInstance("X.509");
+        var certificates = new ArrayList<X509Certificate>();
+        for (var block : blocks(file)) {
+            if (block.label().endsWith("CERTIFICATE")) {
+                certificates.add((X509Certificate) factory.generateCertificate(new ByteArrayInputStream(block.decode())));
+            }
+        }
+        if (certificates.isEmpty()) {
+            throw new CertificateException("there is no PEM block BEGIN CERTIFICATE");
+        }
+        return List.copyOf(certificates);
+    }
+
+    /** Returns the revocation lists of a PEM file, or the single one of a DER file. */
+    public static List<X509CRL> revocationLists(byte[] file) throws GeneralSecurityException {
+        var factory = CertificateFactory.getInstance("X.509");
+        if (!isPem(file)) {
+            return List.of((X509CRL) factory.generateCRL(new ByteArrayInputStream(file)));
+        }
+        var lists = new ArrayList<X509CRL>();
+        for (var block : blocks(file)) {
+            if (block.label().equals("X509 CRL")) {
+                lists.add((X509CRL) factory.generateCRL(new ByteArrayInputStream(block.decode())));
+            }
+        }
+        if (lists.isEmpty()) {
+            throw new CRLException("there is no PEM block BEGIN X509 CRL");
+        }
+        return List.copyOf(lists);
+    }
+
+    /**
+     * Reads a certificate chain and the private key of its first certificate. Both may be in the same file.
+     *
+     * @param keyFile a key in PKCS#8, PKCS#1 or SEC1
+     * @param password decrypts an encrypted PKCS#8 key; empty if there is none
+     * @throws GeneralSecurityException if a file is damaged, or the key belongs to another certificate
+     */
+    public static KeyStore.PrivateKeyEntry keyEntry(byte[] certificateFile, byte[] keyFile, char[] password)
+            throws GeneralSecurityException {
+        var chain = certificates(certificateFile);
+        var publicKey = chain.getFirst().getPublicKey();
+        var encoded = keySpec(keyFile, publicKey, password);
+        PrivateKey key;
+        try {
+            key = KeyFactory.getInstance(publicKey.getAlgorithm()).generatePrivate(encoded);
+        } catch (InvalidKeySpecException unusable) {
+            throw new KeyException(
+                    "the private key is damaged, or is not the " + publicKey.getAlgorithm() + " key of the certificate",
+                    unusable);
+        }
+        if (!Certificates.hasKey(chain.getFirst(), key)) {
+            throw new KeyException("the private key does not belong to the first certificate");
+        }
+        return new KeyStore.PrivateKeyEntry(key, chain.toArray(X509Certificate[]::new));
+    }
+
+    private static PKCS8EncodedKeySpec keySpec(byte[] file, PublicKey publicKey, char[] password)
+            throws GeneralSecurityException {
+        var block = blocks(file).stream()
+                .filter(each -> each.label().endsWith("PRIVATE KEY"))
+                .findFirst()
+                .orElseThrow(() -> new KeyException("there is no PEM block BEGIN PRIVATE KEY"));
+        if (block.body().contains("Proc-Type:")) {
+            throw new KeyException("the key has OpenSSL's legacy encryption: convert it with openssl pkcs8 -topk8");
+        }
+        return switch (block.label()) {
+            case "PRIVATE KEY" -> new PKCS8EncodedKeySpec(block.decode());
+            case "ENCRYPTED PRIVATE KEY" -> decrypt(block.decode(), password);
+            case "RSA PRIVATE KEY", "EC PRIVATE KEY" -> wrapInPkcs8(block.decode(), publicKey);
+            default -> throw new KeyException("the key format " + block.label() + " is not supported: use PKCS#8");
+        };
+    }
+
+    private static PKCS8EncodedKeySpec decrypt(byte[] encrypted, char[] password) throws KeyException {
+        try {
+            var info = new EncryptedPrivateKeyInfo(encrypted);
+            return info.getKeySpec(SecretKeyFactory.getInstance(info.getAlgName()).generateSecret(new PBEKeySpec(password)));
+        } catch (IOException | GeneralSecurityException failed) {
+            throw new KeyException(
+                    "the private key cannot be decrypted: the password is wrong, or the cipher is not AES", failed);
+        }
+    }
+
+    /** The JDK reads only PKCS#8, which is a traditional key with the algorithm that also starts the public key. */
+    private static PKCS8EncodedKeySpec wrapInPkcs8(byte[] traditional, PublicKey publicKey) {
+        var keyInfo = ByteBuffer.wrap(publicKey.getEncoded());
+        readDerHeader(keyInfo);
+        byte[] algorithm = new byte[readDerHeader(keyInfo)];
+        keyInfo.get(algorithm);
+        return new PKCS8EncodedKeySpec(
+                der(DER_SEQUENCE, DER_VERSION_ZERO, der(DER_SEQUENCE, algorithm), der(DER_OCTET_STRING, traditional)));
+    }
+
+    /** Skips the tag and the length of a value, and returns the length. */
+    private static int readDerHeader(ByteBuffer in) {
+        in.get();
+        byte first = in.get();
+        if (first >= 0) {
+            return first;
+        }
+        byte[] length = new byte[first & 0x7f];
+        in.get(length);
+        return new BigInteger(1, length).intValueExact();
+    }
+
+    private static byte[] der(int tag, byte[]... parts) {
+        int length = Arrays.stream(parts).mapToInt(part -> part.length).sum();
+        var out = new ByteArrayOutputStream();
+        out.write(tag);
+        if (length > 0xff) {
+            out.write(0x82);
+            out.write(length >> 8);
+        } else if (length > 0x7f) {
+            out.write(0x81);
+        }
+        out.write(length);
+        Arrays.stream(parts).forEach(out::writeBytes);
+        return out.toByteArray();
+    }
+
+    /** A half-written bundle is an error, because it would silently lack its last certificates. */
+    private static List<Block> blocks(byte[] file) throws GeneralSecurityException {
+        var text = text(file);
+        var blocks = BLOCK.matcher(text)
+                .results()
+                .map(match -> new Block(match.group(1), match.group(2)))
+                .toList();
+        if (blocks.size() != text.split(BEGIN, -1).length - 1) {
+            throw new GeneralSecurityException("a PEM block has no END line, so the file is truncated");
+        }
+        return blocks;
+    }
+
+    /** PEM is ASCII, so dropping zero bytes also decodes the UTF-16 that Windows shells write. */
+    private static String text(byte[] file) {
+        return new String(file, StandardCharsets.ISO_8859_1).replace("\0", "");
+    }
+}
