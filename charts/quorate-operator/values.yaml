@@ -11,6 +11,12 @@ fullnameOverride: ""
 watch:
   allNamespaces: false
   namespaces: []
+ensemble:
+  create: false
+  name: zk
+  namespace: ""
+  spec: {}
+  installHook: true
 crds:
   install: true
 rbac:

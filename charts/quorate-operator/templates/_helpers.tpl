@@ -69,3 +69,12 @@ app.kubernetes.io/component: operator
 {{- define "operator.nodeRules" -}}
 {{- toYaml (index (splitList "\n---\n" (.Files.Get "files/rbac.yaml")) 1 | fromYaml).rules -}}
 {{- end -}}
+
+{{- /* The labels of an object that the operator's selector must not match. Takes the context and a component. */ -}}
+{{- define "operator.otherLabels" -}}
+{{- set (include "operator.labels" (first .) | fromYaml) "app.kubernetes.io/component" (last .) | toYaml -}}
+{{- end -}}
+
+{{- define "operator.ensembleNamespace" -}}
+{{- (.Values.ensemble).namespace | default (default (list .Release.Namespace) .Values.watch.namespaces | first) -}}
+{{- end -}}
