@@ -102,6 +102,7 @@ public final class Actuator {
             case Step.EvictMember evict -> members.evict(evict, names);
             case Step.RestartBroken restart -> members.restart(restart, names);
             case Step.RestartUnready restart -> members.restart(restart, names);
+            case Step.StopReplaced stop -> members.stop(stop, names);
             case Step.DeleteRemovedPod deletion -> members.deleteRemovedPod(deletion, names);
             case Step.MarkPvcsRemoved markRemoved -> members.markPvcsRemoved(markRemoved, names);
             case Step.UnmarkPvcs unmark -> members.unmarkPvcs(unmark, names);

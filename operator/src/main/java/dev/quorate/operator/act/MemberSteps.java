@@ -6,10 +6,11 @@ import dev.quorate.operator.desired.Labels;
 import dev.quorate.operator.desired.Owner;
 import dev.quorate.operator.desired.ResourceNames;
 import dev.quorate.operator.plan.state.MemberReport;
+import dev.quorate.operator.plan.state.NodeTrouble;
 import dev.quorate.operator.plan.state.Problem;
 import dev.quorate.operator.plan.state.VoterBudget;
-import dev.quorate.operator.plan.step.Step;
 import dev.quorate.operator.plan.step.Step.Contact;
+import dev.quorate.operator.plan.step.Step;
 import io.fabric8.kubernetes.api.model.DeleteOptionsBuilder;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
@@ -18,6 +19,7 @@ import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.api.model.policy.v1.EvictionBuilder;
 import io.fabric8.kubernetes.client.KubernetesClientException;
+import io.fabric8.kubernetes.client.readiness.Readiness;
 import java.math.BigDecimal;
 import java.net.HttpURLConnection;
 import java.util.List;
@@ -172,28 +174,73 @@ final class MemberSteps {
                     "The API server rejects the Pod that the spec defines, so " + step.pod() + " is not restarted: "
                             + e.getStatus().getMessage() + ". Correct the spec");
         }
+        evict(step.pod(), step.uid(), names);
+        return true;
+    }
+
+    private void evict(String pod, String uid, ResourceNames names) {
         var eviction = new EvictionBuilder()
                 .withNewMetadata()
-                .withName(step.pod())
+                .withName(pod)
                 .withNamespace(names.namespace())
                 .endMetadata()
                 .withDeleteOptions(new DeleteOptionsBuilder()
                         .withNewPreconditions()
-                        .withUid(step.uid())
+                        .withUid(uid)
                         .endPreconditions()
                         .build())
                 .build();
         boolean evicted = api.noRetries(client -> client.pods()
                 .inNamespace(names.namespace())
-                .withName(step.pod())
+                .withName(pod)
                 .evict(eviction));
         if (!evicted) {
             throw new StepRefusedException(
                     Problem.Reason.EvictionRefused,
-                    "The disruption budget does not allow the restart of " + step.pod()
+                    "The disruption budget does not allow the restart of " + pod
                             + " now. The restart waits until all voters are Ready");
         }
+    }
+
+    boolean stop(Step.StopReplaced step, ResourceNames names) {
+        switch (step.method()) {
+            case EVICT -> {
+                requirePod(names, step.pod(), step.uid());
+                evict(step.pod(), step.uid(), names);
+            }
+            case DELETE -> {
+                Pod pod = requirePod(names, step.pod(), step.uid());
+                String ip = pod.getStatus().getPodIP();
+                if (Readiness.isPodReady(pod)
+                        || (ip != null && commands.isInSync(new Contact(step.id(), step.uid(), ip)))) {
+                    throw new StaleViewException("Member " + step.id() + " is serving now");
+                }
+                delete(pod);
+            }
+            case FORCE -> forceDelete(step.pod(), step.uid(), names);
+        }
         return true;
+    }
+
+    /** On a Ready node, a Pod that is gone counts as proof that its process has exited. */
+    private void forceDelete(String name, String uid, ResourceNames names) {
+        Pod pod = api.client().pods().inNamespace(names.namespace()).withName(name).get();
+        if (pod == null
+                || !pod.getMetadata().getUid().equals(uid)
+                || new Nodes(api.client())
+                        .trouble(pod.getSpec().getNodeName())
+                        .filter(trouble -> trouble.kind() == NodeTrouble.Kind.NOT_READY)
+                        .isEmpty()) {
+            throw new StaleViewException("Pod " + name + " is gone, or its node is Ready again");
+        }
+        // The client's typed calls cannot combine a grace period with a precondition.
+        var options = new DeleteOptionsBuilder()
+                .withGracePeriodSeconds(0L)
+                .withNewPreconditions()
+                .withUid(uid)
+                .endPreconditions()
+                .build();
+        api.client().raw("/api/v1/namespaces/" + names.namespace() + "/pods/" + name, "DELETE", options);
     }
 
     /**

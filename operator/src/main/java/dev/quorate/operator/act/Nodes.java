@@ -1,8 +1,12 @@
 package dev.quorate.operator.act;
 
+import dev.quorate.operator.plan.state.NodeTrouble;
 import dev.quorate.operator.plan.state.ObservedPvc.NodeState;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.PersistentVolume;
+import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
+import io.fabric8.kubernetes.api.model.PersistentVolumeSpec;
+import io.fabric8.kubernetes.api.model.VolumeNodeAffinity;
 import io.fabric8.kubernetes.api.model.storage.CSIDriver;
 import io.fabric8.kubernetes.api.model.storage.VolumeAttachment;
 import io.fabric8.kubernetes.client.KubernetesClient;
@@ -11,6 +15,7 @@ import java.net.HttpURLConnection;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Reads live Nodes to determine whether a member's previous process may still be running. Only zones are cached. */
@@ -18,6 +23,8 @@ public final class Nodes {
     private static final String OUT_OF_SERVICE = "node.kubernetes.io/out-of-service";
 
     private static final String ZONE = "topology.kubernetes.io/zone";
+    private static final String HOSTNAME = "kubernetes.io/hostname";
+    private static final String SELECTED_NODE = "volume.kubernetes.io/selected-node";
 
     private final KubernetesClient client;
     private final Map<String, Optional<String>> zones = new ConcurrentHashMap<>();
@@ -68,15 +75,66 @@ public final class Nodes {
     }
 
     private boolean isAttachable(@Nullable PersistentVolume volume) {
-        if (volume == null || volume.getSpec().getCsi() == null) {
-            return false;
-        }
-        CSIDriver driver = client.storage()
-                .v1()
-                .csiDrivers()
-                .withName(volume.getSpec().getCsi().getDriver())
-                .get();
+        String name = volume == null ? null : csiDriver(volume.getSpec());
+        CSIDriver driver =
+                name == null ? null : client.storage().v1().csiDrivers().withName(name).get();
         return driver != null && !Boolean.FALSE.equals(driver.getSpec().getAttachRequired());
+    }
+
+    /** A volume of a migrated in-tree class, such as gp2 on EKS, has the in-tree form although CSI attaches it. */
+    private static @Nullable String csiDriver(PersistentVolumeSpec volume) {
+        if (volume.getCsi() != null) {
+            return volume.getCsi().getDriver();
+        }
+        if (volume.getAwsElasticBlockStore() != null) {
+            return "ebs.csi.aws.com";
+        }
+        if (volume.getGcePersistentDisk() != null) {
+            return "pd.csi.storage.gke.io";
+        }
+        if (volume.getAzureDisk() != null) {
+            return "disk.csi.azure.com";
+        }
+        if (volume.getCinder() != null) {
+            return "cinder.csi.openstack.org";
+        }
+        return volume.getVsphereVolume() == null ? null : "csi.vsphere.vmware.com";
+    }
+
+    /** Returns what keeps Pods from running on a node, or empty if nothing does or the node cannot be read. */
+    public Optional<NodeTrouble> trouble(String name) {
+        return ifReadable(() -> client.nodes().withName(name).get()).flatMap(node -> {
+            if (!isReady(node)) {
+                return Optional.of(new NodeTrouble(name, NodeTrouble.Kind.NOT_READY));
+            }
+            return node.getSpec() != null && Boolean.TRUE.equals(node.getSpec().getUnschedulable())
+                    ? Optional.of(new NodeTrouble(name, NodeTrouble.Kind.CORDONED))
+                    : Optional.empty();
+        });
+    }
+
+    /** Returns the node to which a local volume is tied, or else the node for which the volume was provisioned. */
+    public Optional<String> home(PersistentVolumeClaim pvc) {
+        return Optional.ofNullable(pvc.getSpec().getVolumeName())
+                .flatMap(name ->
+                        ifReadable(() -> client.persistentVolumes().withName(name).get()))
+                .map(volume -> volume.getSpec().getNodeAffinity())
+                .map(VolumeNodeAffinity::getRequired)
+                .flatMap(required -> required.getNodeSelectorTerms().stream()
+                        .flatMap(term -> term.getMatchExpressions().stream())
+                        .filter(match -> HOSTNAME.equals(match.getKey()) && "In".equals(match.getOperator()))
+                        .flatMap(match -> match.getValues().stream())
+                        .findFirst())
+                .or(() -> Optional.ofNullable(ApiCalls.annotation(pvc, SELECTED_NODE)));
+    }
+
+    /** For facts whose absence only delays a step or makes a message less specific. */
+    private static <T> Optional<T> ifReadable(Supplier<@Nullable T> read) {
+        try {
+            return Optional.ofNullable(read.get());
+        } catch (KubernetesClientException e) {
+            return Optional.empty();
+        }
     }
 
     /** Returns the zone of a node, or empty if it has none or cannot be read. The result is cached. */
@@ -107,10 +165,13 @@ public final class Nodes {
     static boolean hasStoppedDeletedPods(Node node) {
         boolean outOfService = node.getSpec() != null
                 && node.getSpec().getTaints().stream().anyMatch(taint -> OUT_OF_SERVICE.equals(taint.getKey()));
-        return outOfService
-                || (node.getStatus() != null
-                        && node.getStatus().getConditions().stream()
-                                .anyMatch(condition -> condition.getType().equals("Ready")
-                                        && condition.getStatus().equals("True")));
+        return outOfService || isReady(node);
+    }
+
+    private static boolean isReady(Node node) {
+        return node.getStatus() != null
+                && node.getStatus().getConditions().stream()
+                        .anyMatch(condition -> condition.getType().equals("Ready")
+                                && condition.getStatus().equals("True"));
     }
 }

@@ -78,6 +78,9 @@ public final class Labels {
     /** Annotation on Ensembles: the ids of members to replace, such as {@code 2} or {@code 2,3}. */
     public static final String REPLACE = "quorate.dev/replace";
 
+    /** The prefix of a label on Pods. The rest of the key is the name of a Pod that this one replaces. */
+    public static final String REPLACES = "quorate.dev/replaces-";
+
     /** Annotation on Pods: the hash of the spec fields that require a restart. */
     public static final String INPUT_HASH = "quorate.dev/input-hash";
 

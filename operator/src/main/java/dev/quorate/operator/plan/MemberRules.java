@@ -1,11 +1,12 @@
 package dev.quorate.operator.plan;
 
+import dev.quorate.operator.desired.AntiAffinity;
 import dev.quorate.operator.desired.DesiredState;
 import dev.quorate.operator.desired.Labels;
 import dev.quorate.operator.plan.state.Membership;
 import dev.quorate.operator.plan.state.ObservedPod;
-import dev.quorate.operator.plan.state.ObservedPvc;
 import dev.quorate.operator.plan.state.ObservedPvc.PvcOwner;
+import dev.quorate.operator.plan.state.ObservedPvc;
 import dev.quorate.operator.plan.state.ObservedState;
 import dev.quorate.operator.plan.step.Step;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -15,6 +16,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Rules that start, clean up and label the Pods of single members. None of them stops a serving member. */
@@ -118,16 +120,14 @@ final class MemberRules {
             if (observed.live(selected.config()).isEmpty()) {
                 return Optional.of(new Step.ApplyObjects(List.of(selected.config())));
             }
+            List<Integer> replaced = PlacementRules.predecessors(observed, membership, pvc.id());
+            Function<DesiredState, Pod> pod = state -> AntiAffinity.exempting(
+                    state.pod(pvc.id(), pvc.uid(), bootstrapped, leaving), observed.names(), replaced);
             Pod former = StartupSpecSelector.former(observed, desired, membership, pvc.id())
                     .filter(other -> observed.live(other.config()).isPresent())
-                    .map(other -> other.pod(pvc.id(), pvc.uid(), bootstrapped, leaving))
+                    .map(pod)
                     .orElse(null);
-            starts.add(new Step.StartMembers.Start(
-                    selected.pod(pvc.id(), pvc.uid(), bootstrapped, leaving),
-                    pvc.name(),
-                    pvc.uid(),
-                    pvc.node(),
-                    former));
+            starts.add(new Step.StartMembers.Start(pod.apply(selected), pvc.name(), pvc.uid(), pvc.node(), former));
         }
         return starts.isEmpty() ? Optional.empty() : Optional.of(new Step.StartMembers(starts));
     }

@@ -92,7 +92,8 @@ public final class Planner {
             rule("retire", ScaleRules::retire),
             rule("hand-over-first", ScaleRules::handOverBefore),
             rule("change-members", ScaleRules::changeMembers),
-            rule("add-learners", ScaleRules::addLearners).dispensable());
+            rule("add-learners", ScaleRules::addLearners).dispensable(),
+            rule("unblock-placement", PlacementRules::unblock).dispensable());
 
     /** A new feature level needs all members updated, and a restart applies the dynamic settings as well. */
     private static final List<Rule<Rule.Input>> UPDATE = List.of(

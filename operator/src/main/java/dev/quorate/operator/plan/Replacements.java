@@ -6,17 +6,23 @@ import dev.quorate.operator.plan.state.ObservedPvc;
 import dev.quorate.operator.plan.state.ObservedState;
 import java.util.Comparator;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * Selects the members to replace with new members that have new ids.
  *
- * <p>A member is replaced if it is lost, if the replace annotation names it, if its PVC is being deleted, or if its PVC
- * has a different StorageClass than the spec. The new member first synchronizes as a learner. One reconfiguration then
- * adds it and keeps the old member from ever voting again. Serving members are replaced one at a time.
+ * <p>A member is replaced if it is lost, if the replace annotation names it, if its PVC is gone or being deleted, or
+ * if its PVC has a different StorageClass than the spec. The new member first synchronizes as a learner. One
+ * reconfiguration then adds it and keeps the old member from ever voting again. Serving members are replaced one at a
+ * time.
  */
 final class Replacements {
+    /** The delay before a member without its PVC is replaced. It lets a restore tool delete and recreate the PVC. */
+    static final int PVC_GRACE_SECONDS = 15;
+
     private Replacements() {}
 
     /** Returns the members to replace now, by id, each with the reason. */
@@ -40,7 +46,34 @@ final class Replacements {
                     .ifPresent(
                             id -> replaced.put(id, requestReason(observed, id).orElseThrow()));
         }
+        for (int id : membership.joining()) {
+            if (isMisplaced(observed, membership, id, replaced.keySet())) {
+                replaced.put(id, "it may run next to a member that is no longer being replaced");
+            }
+        }
         return replaced;
+    }
+
+    /** Whether a joining member is exempt from required anti-affinity toward a member that stays after all. */
+    private static boolean isMisplaced(ObservedState observed, Membership membership, int id, Set<Integer> replaced) {
+        ObservedPod pod = observed.pods().get(id);
+        return pod != null
+                && pod.placement().exclusive()
+                && !membership.changing()
+                && pod.placement().replaces().stream()
+                        .anyMatch(other -> membership.all().contains(other)
+                                && Diagnosis.serves(observed, other)
+                                && !replaced.contains(other)
+                                && !isRequested(observed, other));
+    }
+
+    /** Returns a joining member whose Pod was created to replace this member. */
+    static Optional<Integer> successor(ObservedState observed, Membership membership, int id) {
+        return membership.joining().stream()
+                .flatMap(joining -> Stream.ofNullable(observed.pods().get(joining)))
+                .filter(pod -> pod.placement().replaces().contains(id))
+                .map(ObservedPod::id)
+                .findFirst();
     }
 
     /** Whether a replacement of the member is requested, now or later. */
@@ -59,6 +92,12 @@ final class Replacements {
     private static Optional<String> lost(ObservedState observed, Membership membership, int id) {
         if (observed.planningInputs().replace().contains(id)) {
             return requestReason(observed, id);
+        }
+        boolean losesData = !observed.pvcs().containsKey(id) || losesVolume(observed, id);
+        if (losesData
+                && (observed.planningInputs().steadyMs(id) >= PVC_GRACE_SECONDS * 1000L
+                        || successor(observed, membership, id).isPresent())) {
+            return Optional.of(losesVolume(observed, id) ? "its PVC is being deleted" : "its PVC is gone");
         }
         Integer limitSeconds = observed.spec().heal().replaceAfterSeconds();
         return limitSeconds == null
@@ -95,7 +134,9 @@ final class Replacements {
                 .filter(id -> Diagnosis.serves(observed, id)
                         && isRequested(observed, id)
                         && (begun || mayBegin(observed, membership, id)))
-                .min(Comparator.<Integer>comparingInt(id -> MemberContacts.isLeader(observed, id) ? 1 : 0)
+                .min(Comparator.<Integer>comparingInt(
+                                id -> successor(observed, membership, id).isPresent() ? 0 : 1)
+                        .thenComparingInt(id -> MemberContacts.isLeader(observed, id) ? 1 : 0)
                         .thenComparingInt(id -> membership.voters().contains(id) ? 1 : 0)
                         .thenComparing(Comparator.reverseOrder()));
     }

@@ -11,10 +11,11 @@ import dev.quorate.operator.desired.ResourceNames;
 import dev.quorate.operator.plan.Diagnosis;
 import dev.quorate.operator.plan.state.IdentityResolver;
 import dev.quorate.operator.plan.state.Membership;
+import dev.quorate.operator.plan.state.NodeTrouble;
 import dev.quorate.operator.plan.state.ObservedPod;
 import dev.quorate.operator.plan.state.ObservedPvc;
-import dev.quorate.operator.plan.state.ObservedState;
 import dev.quorate.operator.plan.state.ObservedState.PlanningInputs;
+import dev.quorate.operator.plan.state.ObservedState;
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
@@ -35,6 +36,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Builds the planner's view of an ensemble from the caches, the API server and the members' reports. */
 final class EnsembleObserver {
+    /** A Pod's node is read only when the Pod has not been Ready for this long, which spares most healthy starts. */
+    private static final long NODE_CHECK_AFTER_MS = 2_000;
+
     private final Nodes nodes;
     private final Caches caches;
     private final SecretCache secrets;
@@ -101,7 +105,27 @@ final class EnsembleObserver {
                 ObservedStateMapper.membersToReplace(ensemble),
                 timers.steadyMs(ResourceID.fromResource(ensemble), observed, identity),
                 timers.cutOffMs(ResourceID.fromResource(ensemble), observed),
-                zones(observed));
+                zones(observed),
+                nodeTroubles(observed));
+    }
+
+    /** Reads the nodes of members that are not Ready. A cordon matters only to a Pod that has no node yet. */
+    private SortedMap<Integer, NodeTrouble> nodeTroubles(ObservedState observed) {
+        var troubles = new TreeMap<Integer, NodeTrouble>();
+        for (ObservedPod pod : observed.pods().values()) {
+            String node = pod.node();
+            Optional<NodeTrouble> trouble = Optional.empty();
+            if (node == null && pod.trouble() != null) {
+                ResourceNames names = observed.names();
+                trouble = caches.find(PersistentVolumeClaim.class, names.namespace(), names.pvc(pod.id()))
+                        .flatMap(nodes::home)
+                        .flatMap(nodes::trouble);
+            } else if (node != null && pod.unreadyMs() > NODE_CHECK_AFTER_MS) {
+                trouble = nodes.trouble(node).filter(found -> found.kind() == NodeTrouble.Kind.NOT_READY);
+            }
+            trouble.ifPresent(found -> troubles.put(pod.id(), found));
+        }
+        return troubles;
     }
 
     private SortedMap<String, String> zones(ObservedState observed) {

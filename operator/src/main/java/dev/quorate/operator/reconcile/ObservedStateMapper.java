@@ -1,14 +1,15 @@
 package dev.quorate.operator.reconcile;
 
+import dev.quorate.operator.desired.AntiAffinity;
 import dev.quorate.operator.desired.ClusterIdentity;
 import dev.quorate.operator.desired.DesiredState;
 import dev.quorate.operator.desired.Labels;
 import dev.quorate.operator.desired.Owner;
 import dev.quorate.operator.desired.PodInputs;
 import dev.quorate.operator.plan.state.ObservedPod;
-import dev.quorate.operator.plan.state.ObservedPvc;
 import dev.quorate.operator.plan.state.ObservedPvc.NodeState;
 import dev.quorate.operator.plan.state.ObservedPvc.PvcOwner;
+import dev.quorate.operator.plan.state.ObservedPvc;
 import io.fabric8.kubernetes.api.model.ContainerState;
 import io.fabric8.kubernetes.api.model.ContainerStateTerminated;
 import io.fabric8.kubernetes.api.model.ContainerStatus;
@@ -80,7 +81,8 @@ final class ObservedStateMapper {
                 className(pvc),
                 owner.uid().equals(annotation(pvc, Labels.INPUTS_OF))
                         ? PodInputs.parse(annotation(pvc, Labels.INPUTS)).orElse(null)
-                        : null);
+                        : null,
+                PvcExpansion.stalled(pvc).orElse(null));
     }
 
     private static @Nullable String className(PersistentVolumeClaim pvc) {
@@ -111,7 +113,8 @@ final class ObservedStateMapper {
                 pvc.size(),
                 pvc.capacity(),
                 pvc.className(),
-                pvc.inputs());
+                pvc.inputs(),
+                pvc.stalledExpansion());
     }
 
     private static PvcOwner pvcOwner(PersistentVolumeClaim pvc, Owner owner) {
@@ -125,6 +128,8 @@ final class ObservedStateMapper {
     static ObservedPod pod(int id, Pod pod, Owner owner, long unreadyMs) {
         boolean terminal = ObservedPod.isTerminal(pod);
         boolean terminating = pod.getMetadata().getDeletionTimestamp() != null;
+        PodInputs inputs = PodInputs.parse(annotation(pod, Labels.INPUTS)).orElse(null);
+        String createdAt = pod.getMetadata().getCreationTimestamp();
         return new ObservedPod(
                 id,
                 pod.getMetadata().getName(),
@@ -144,10 +149,12 @@ final class ObservedStateMapper {
                 isCrashing(pod),
                 exitCode(pod),
                 terminating ? null : (terminal ? rejection(pod) : trouble(pod, unreadyMs)).orElse(null),
-                PodInputs.parse(annotation(pod, Labels.INPUTS)).orElse(null),
+                inputs,
                 DesiredState.pvcUid(pod),
                 DesiredState.admission(pod),
-                ObservedPod.hasStarted(pod));
+                ObservedPod.hasStarted(pod),
+                AntiAffinity.placement(pod, inputs),
+                createdAt == null ? Instant.EPOCH : Instant.parse(createdAt));
     }
 
     static boolean isReady(Pod pod) {
@@ -250,7 +257,7 @@ final class ObservedStateMapper {
     /** Returns why a Pod cannot run, if Kubernetes reports a cause. */
     private static Optional<String> trouble(Pod pod, long unreadyMs) {
         return condition(pod, "PodScheduled", "False")
-                .map(scheduled -> "cannot be scheduled: " + scheduled.getMessage())
+                .flatMap(scheduled -> SchedulingFailure.describe(scheduled.getMessage(), unreadyMs))
                 .or(() -> isStuck(pod, unreadyMs)
                         ? Optional.of("node " + pod.getSpec().getNodeName() + " has not started the Pod for "
                                 + STUCK_MS / 60_000 + " minutes, often because a volume is in use elsewhere or cannot"

@@ -128,6 +128,8 @@ final class StepRunner {
         Step step = decision.step();
         if (step instanceof Step.Wait wait) {
             boolean soon = resolvesItself(wait.until())
+                    || wait.until().reason() == Problem.Reason.ClaimLost
+                    || wait.until().reason() == Problem.Reason.ClaimTerminating
                     || observed.pods().values().stream().anyMatch(observed::isBackingOff);
             return Outcome.of(decision, soon ? WAITING : RESYNC);
         }

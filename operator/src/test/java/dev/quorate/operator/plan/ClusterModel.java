@@ -12,6 +12,7 @@ import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudget;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -44,6 +45,10 @@ final class ClusterModel {
         boolean terminal;
         boolean terminating;
         long unreadySinceMs;
+        long createdAtMs;
+
+        /** Whether required anti-affinity ruled out a node at the last attempt to schedule the Pod. */
+        boolean repelled;
 
         @Nullable
         String voterLabel;
@@ -95,6 +100,7 @@ final class ClusterModel {
     HasMetadata credentials;
 
     private final Set<String> downNodes = new TreeSet<>();
+    final Set<String> cordoned = new TreeSet<>();
     private final Set<String> goneNodes = new TreeSet<>();
     /** Members whose Pods every node rejects. */
     final Set<Integer> rejected = new TreeSet<>();
@@ -139,7 +145,7 @@ final class ClusterModel {
                 begin(member, pvc);
             }
         });
-        pvcs.values().forEach(pvc -> pvc.capacity = pvc.size);
+        pvcs.values().stream().filter(pvc -> pvc.stalledExpansion == null).forEach(pvc -> pvc.capacity = pvc.size);
         bootstrap();
         learn();
         elect();
@@ -155,10 +161,15 @@ final class ClusterModel {
 
     private void schedule(int id, Member member, ModelPvc pvc) {
         // A volume pins its Pod to one node, as local volumes do. A new volume is placed on any available node.
-        String home = pvc.home != null ? pvc.home : availableNode(id);
+        String home = pvc.home != null ? pvc.home : availableNode(id, member);
+        member.repelled = member.node == null && isRepelled(member, home);
         if (member.node == null && rejected.contains(id)) {
             member.terminal = true;
-        } else if (member.node == null && !unschedulable.contains(id) && !downNodes.contains(home)) {
+        } else if (member.node == null
+                && !unschedulable.contains(id)
+                && !downNodes.contains(home)
+                && !cordoned.contains(home)
+                && !member.repelled) {
             member.node = home;
             pvc.home = home;
         }
@@ -180,11 +191,19 @@ final class ClusterModel {
         return objects.containsKey("ConfigMap/" + DesiredState.admission(member.pod));
     }
 
-    private String availableNode(int id) {
+    /** Like the scheduler, checks terms in both directions and counts terminating Pods. Each node is a zone. */
+    private boolean isRepelled(Member member, String node) {
+        return pods.values().stream()
+                .filter(other -> node.equals(other.node) && !other.terminal)
+                .anyMatch(other ->
+                        ModelAntiAffinity.repels(member.pod, other.pod) || ModelAntiAffinity.repels(other.pod, member.pod));
+    }
+
+    private String availableNode(int id, Member member) {
         return IntStream.range(id, id + NODES)
                 .mapToObj(n -> "node" + n % NODES)
                 .filter(node -> !downNodes.contains(node))
-                .findFirst()
+                .min(Comparator.comparing(node -> isRepelled(member, node)))
                 .orElse("node" + id % NODES);
     }
 

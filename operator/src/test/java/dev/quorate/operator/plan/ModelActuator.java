@@ -138,6 +138,7 @@ final class ModelActuator {
                     cluster.deletePod(restart.id());
                 }
             }
+            case Step.StopReplaced stop -> stop(stop);
             case Step.DeleteRemovedPod end -> {
                 if (isLeader(end.leader()) && !cluster.isMember(end.id()) && has(end.id(), end.uid())) {
                     cluster.deletePod(end.id());
@@ -162,7 +163,9 @@ final class ModelActuator {
         }
         var lost = new TreeSet<>(before);
         lost.removeAll(cluster.serving());
-        boolean restarts = step instanceof Step.EvictMember || step instanceof Step.RestartUnready;
+        boolean restarts = step instanceof Step.EvictMember
+                || step instanceof Step.RestartUnready
+                || (step instanceof Step.StopReplaced stop && stop.method() == Step.StopReplaced.Method.EVICT);
         int most = restarts ? 1 : 0;
         boolean left = step instanceof ChangeMembers;
         boolean alone = restarts && cluster.voters.size() == 1;
@@ -172,6 +175,25 @@ final class ModelActuator {
         ClusterModel.check(!quorum || cluster.quorumRuns() || alone, step + " cost the quorum");
         ClusterModel.check(
                 cluster.voters.isEmpty() || cluster.voters.size() % 2 == 1, "Even number of voters: " + cluster.voters);
+    }
+
+    private void stop(Step.StopReplaced step) {
+        if (!has(step.id(), step.uid())) {
+            return;
+        }
+        switch (step.method()) {
+            case EVICT -> cluster.evict(step.id());
+            case DELETE -> {
+                if (!cluster.inSync(step.id())) {
+                    cluster.deletePod(step.id());
+                }
+            }
+            case FORCE -> {
+                if (cluster.nodeState(Objects.requireNonNull(cluster.pods.get(step.id())).node) == NodeState.NOT_READY) {
+                    cluster.podDeleted(step.id());
+                }
+            }
+        }
     }
 
     private boolean has(int id, String podUid) {
@@ -332,6 +354,7 @@ final class ModelActuator {
                         DesiredState.withStartGate(start.pod(), cluster.uid()),
                         ServerSettings.live(cluster.spec));
                 member.unreadySinceMs = cluster.nowMs;
+                member.createdAtMs = cluster.nowMs;
                 cluster.pods.put(id, member);
             }
         }

@@ -1,17 +1,19 @@
 package dev.quorate.operator.plan;
 
+import dev.quorate.operator.desired.AntiAffinity;
 import dev.quorate.operator.desired.DesiredState;
 import dev.quorate.operator.desired.Labels;
 import dev.quorate.operator.desired.PodInputs;
 import dev.quorate.operator.plan.state.IdentityResolver;
-import dev.quorate.operator.plan.state.MemberReport;
 import dev.quorate.operator.plan.state.MemberReport.Committed;
 import dev.quorate.operator.plan.state.MemberReport.Role;
+import dev.quorate.operator.plan.state.MemberReport;
 import dev.quorate.operator.plan.state.Membership;
+import dev.quorate.operator.plan.state.NodeTrouble;
 import dev.quorate.operator.plan.state.ObservedPod;
-import dev.quorate.operator.plan.state.ObservedPvc;
 import dev.quorate.operator.plan.state.ObservedPvc.NodeState;
 import dev.quorate.operator.plan.state.ObservedPvc.PvcOwner;
+import dev.quorate.operator.plan.state.ObservedPvc;
 import dev.quorate.operator.plan.state.ObservedState;
 import java.time.Instant;
 import java.util.List;
@@ -57,7 +59,8 @@ final class ModelObserver {
                         pvc.capacity,
                         pvc.className,
                         PodInputs.parse(cluster.inputs.get(cluster.owner.uid() + pvc.uid))
-                                .orElse(null))));
+                                .orElse(null),
+                        pvc.stalledExpansion)));
         var pods = new TreeMap<Integer, ObservedPod>();
         var reports = new TreeMap<Integer, MemberReport>();
         cluster.pods.forEach((id, member) -> {
@@ -82,13 +85,30 @@ final class ModelObserver {
                 cluster.replace,
                 steadyMs(observed),
                 cutOffMs(observed),
-                cluster.zones));
+                cluster.zones,
+                nodeTroubles()));
+    }
+
+    private SortedMap<Integer, NodeTrouble> nodeTroubles() {
+        var troubles = new TreeMap<Integer, NodeTrouble>();
+        cluster.pods.forEach((id, member) -> {
+            ModelPvc pvc = cluster.pvcs.get(id);
+            String node = member.node != null || pvc == null ? member.node : pvc.home;
+            if (node != null && cluster.nodeState(node) == NodeState.NOT_READY) {
+                troubles.put(id, new NodeTrouble(node, NodeTrouble.Kind.NOT_READY));
+            } else if (node != null && member.node == null && cluster.cordoned.contains(node)) {
+                troubles.put(id, new NodeTrouble(node, NodeTrouble.Kind.CORDONED));
+            }
+        });
+        return troubles;
     }
 
     private ObservedPod pod(int id, ClusterModel.Member member) {
         ModelPvc pvc = cluster.pvcs.get(id);
         boolean hasProcess = pvc != null && pvc.processNode != null;
         boolean ready = cluster.isReady(id);
+        PodInputs inputs = PodInputs.parse(member.pod.getMetadata().getAnnotations().get(Labels.INPUTS))
+                .orElse(null);
         return new ObservedPod(
                 id,
                 ClusterModel.NAMES.pod(id),
@@ -108,11 +128,12 @@ final class ModelObserver {
                 cluster.isBad(member),
                 cluster.isTooOld(ClusterModel.image(member)) ? BUILD_TOO_OLD : null,
                 trouble(id, member, pvc),
-                PodInputs.parse(member.pod.getMetadata().getAnnotations().get(Labels.INPUTS))
-                        .orElse(null),
+                inputs,
                 DesiredState.pvcUid(member.pod),
                 DesiredState.admission(member.pod),
-                member.started);
+                member.started,
+                AntiAffinity.placement(member.pod, inputs),
+                Instant.ofEpochMilli(member.createdAtMs));
     }
 
     private @Nullable String trouble(int id, ClusterModel.Member member, @Nullable ModelPvc pvc) {
@@ -124,6 +145,12 @@ final class ModelObserver {
         }
         if (member.node == null && pvc != null && pvc.home != null && cluster.nodeState(pvc.home) != NodeState.READY) {
             return "cannot be scheduled: its volume is on an unavailable node";
+        }
+        if (member.node == null && pvc != null && pvc.home != null && cluster.cordoned.contains(pvc.home)) {
+            return "cannot be scheduled: 1 node(s) were unschedulable";
+        }
+        if (member.node == null && member.repelled) {
+            return "cannot be scheduled: 3 node(s) didn't match pod anti-affinity rules";
         }
         return pvc == null ? "cannot be scheduled: its PVC does not exist" : null;
     }

@@ -1,6 +1,7 @@
 package dev.quorate.operator.plan;
 
 import dev.quorate.operator.desired.ClusterIdentity;
+import dev.quorate.operator.plan.state.ObservedPvc.StalledExpansion;
 import org.jspecify.annotations.Nullable;
 
 /** A PVC and its volume in the {@link ClusterModel}. Its content outlives Pods. */
@@ -37,6 +38,9 @@ final class ModelPvc {
 
     @Nullable
     String diskOf;
+    @Nullable
+    StalledExpansion stalledExpansion;
+
     /** The last logged zxid. */
     long logged;
 

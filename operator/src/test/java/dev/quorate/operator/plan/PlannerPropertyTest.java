@@ -66,6 +66,61 @@ class PlannerPropertyTest {
         assertThat(recoveries.sum()).as("recoveries from permanent quorum loss").isPositive();
     }
 
+    /** Three members in three zones leave no place for a fourth Pod. Half of the seeds start from an older operator. */
+    @Test
+    void replacementsFinishUnderRequiredAntiAffinity() {
+        LongStream.range(0, SEEDS).parallel().forEach(seed -> replayable(seed, () -> playOnePerZone(new Random(seed))));
+    }
+
+    private void playOnePerZone(Random random) {
+        var cluster = new ClusterModel(3, new Owner("zk", "first"));
+        cluster.spec = ModelAntiAffinity.onePerZone(cluster.spec);
+        converge(cluster);
+        if (random.nextInt(1000) % 2 == 0) {
+            cluster.pods.values().forEach(member -> ModelAntiAffinity.removeExemptions(member.pod));
+        }
+        Deque<ObservedState> observedStates = new ArrayDeque<>();
+        for (int round = 0; round < ROUNDS; round++) {
+            injectReplacementFault(cluster, random);
+            observedStates.addFirst(cluster.observe());
+            int lag = random.nextInt(4) > 0 ? 0 : lag(random, observedStates.size());
+            ObservedState observed = observedStates.stream().skip(lag).findFirst().orElseThrow();
+            new ModelActuator(cluster).perform(planWithRefusals(observed, random), observed.owner());
+        }
+        cluster.nodesReturn();
+
+        assertThat(converge(cluster)).isInstanceOf(Step.Done.class);
+        assertThat(cluster.serving()).hasSize(3).isEqualTo(cluster.voters).noneMatch(cluster.replace::contains);
+        assertThat(cluster.pods.values()).extracting(member -> member.node).doesNotHaveDuplicates();
+    }
+
+    /** At most one member is without its data at a time, so the quorum can always come back. */
+    private static void injectReplacementFault(ClusterModel cluster, Random random) {
+        int id = List.copyOf(cluster.voters).get(random.nextInt(3));
+        boolean intact = cluster.voters.stream()
+                .allMatch(voter -> cluster.pvcs.containsKey(voter) && !cluster.pvcs.get(voter).terminating);
+        int fault = random.nextInt(30);
+        switch (fault) {
+            case 0, 1 -> cluster.replace.add(id);
+            case 2 -> cluster.replace.clear();
+            case 3 -> cluster.deletePod(random.nextInt(8) + 1);
+            case 4 -> cluster.nodeFails(random.nextInt(3));
+            case 5, 6 -> cluster.nodesReturn();
+            case 7, 8, 9 -> {
+                if (intact && cluster.pods.size() == 3) {
+                    if (fault == 7) {
+                        cluster.deletePod(id);
+                    }
+                    cluster.pvcDeleted(id);
+                    if (fault == 8) {
+                        cluster.deletePod(id);
+                    }
+                }
+            }
+            default -> cluster.settle();
+        }
+    }
+
     private static void replayable(long seed, Executable play) {
         try {
             play.execute();
@@ -243,7 +298,8 @@ class PlannerPropertyTest {
                     .as("after " + given + " are declared lost: " + last)
                     .isTrue();
         }
-        boolean lost = nodeGone || cluster.anyPvcLost() || anyPvcTerminating(cluster);
+        boolean replaceable = cluster.quorumRuns() && !cluster.spec.paused();
+        boolean lost = nodeGone || (!replaceable && (cluster.anyPvcLost() || anyPvcTerminating(cluster)));
         // A joining member on a lost node is replaced only on request. The operator also cannot tell whether the node
         // or the new spec keeps the first updated member from running.
         boolean hangs = nodeGone
@@ -275,6 +331,9 @@ class PlannerPropertyTest {
             last = plan(cluster.observe());
             new ModelActuator(cluster).perform(last);
             quiet = last instanceof Step.Wait || last instanceof Step.Done || isRefused(cluster, last) ? quiet + 1 : 0;
+            if (quiet == 1 && (cluster.anyPvcLost() || anyPvcTerminating(cluster))) {
+                cluster.nowMs += Replacements.PVC_GRACE_SECONDS * 1000L;
+            }
         }
         return last;
     }

@@ -1,8 +1,10 @@
 package dev.quorate.operator.plan.state;
 
+import dev.quorate.operator.desired.AntiAffinity.Placement;
 import dev.quorate.operator.desired.DesiredState;
 import dev.quorate.operator.desired.PodInputs;
 import io.fabric8.kubernetes.api.model.Pod;
+import java.time.Instant;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -25,6 +27,8 @@ import org.jspecify.annotations.Nullable;
  * @param pvcUid the uid of the PVC for which it was created, or null if not recorded
  * @param admission the name of the ConfigMap that it needs in order to start, or null
  * @param started whether its container has ever run
+ * @param placement the members next to which it may run
+ * @param createdAt its creation time, on the API server's clock
  */
 public record ObservedPod(
         int id,
@@ -48,7 +52,9 @@ public record ObservedPod(
         @Nullable PodInputs inputs,
         @Nullable String pvcUid,
         @Nullable String admission,
-        boolean started) {
+        boolean started,
+        Placement placement,
+        Instant createdAt) {
     /** Creates a Pod with no recorded PVC uid and no start gate. */
     public ObservedPod(
             int id,
@@ -92,7 +98,9 @@ public record ObservedPod(
                 inputs,
                 null,
                 null,
-                false);
+                false,
+                Placement.ANYWHERE,
+                Instant.EPOCH);
     }
 
     /** Whether the Pod is in a terminal phase, so that Kubernetes never restarts it. */

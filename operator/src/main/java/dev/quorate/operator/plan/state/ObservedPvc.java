@@ -2,6 +2,7 @@ package dev.quorate.operator.plan.state;
 
 import dev.quorate.operator.desired.ClusterIdentity;
 import dev.quorate.operator.desired.PodInputs;
+import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param className the StorageClass that the spec asked for, or else the PVC's own, or null
  * @param inputs the spec fields with which its member was last Ready; null if it never was, or can no longer run with
  *     them
+ * @param stalledExpansion why the volume has not reached the requested size, or null if Kubernetes reports no cause
  */
 public record ObservedPvc(
         int id,
@@ -36,7 +38,8 @@ public record ObservedPvc(
         String size,
         @Nullable String capacity,
         @Nullable String className,
-        @Nullable PodInputs inputs) {
+        @Nullable PodInputs inputs,
+        @Nullable StalledExpansion stalledExpansion) {
     /** Creates a PVC whose member has never been Ready. */
     public ObservedPvc(
             int id,
@@ -70,8 +73,18 @@ public record ObservedPvc(
                 size,
                 capacity,
                 className,
+                null,
                 null);
     }
+
+    /**
+     * An expansion that the storage provider has not finished.
+     *
+     * @param failed whether it failed; otherwise only the file system has not grown yet, which may need a new Pod
+     * @param message the provider's explanation
+     * @param since when this state began, on the clock of a Kubernetes controller
+     */
+    public record StalledExpansion(boolean failed, String message, Instant since) {}
 
     /** The owner of a PVC for the purpose of garbage collection. */
     public enum PvcOwner {

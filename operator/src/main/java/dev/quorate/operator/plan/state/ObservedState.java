@@ -58,16 +58,18 @@ public record ObservedState(
      * @param steadyMs how long each member has been continuously serving, or continuously not serving, by member id
      * @param cutOffMs how long each member has been searching for a leader while one exists, by member id
      * @param zones the zone of each node that runs a member, by node name; nodes without a zone are absent
+     * @param nodeTroubles what is wrong with the node of a member that is not Ready, by member id
      */
     public record PlanningInputs(
             Instant time,
             SortedSet<Integer> replace,
             SortedMap<Integer, Long> steadyMs,
             SortedMap<Integer, Long> cutOffMs,
-            SortedMap<String, String> zones) {
+            SortedMap<String, String> zones,
+            SortedMap<Integer, NodeTrouble> nodeTroubles) {
         /** No requested replacements and no history. */
-        public static final PlanningInputs NONE =
-                new PlanningInputs(Instant.EPOCH, new TreeSet<>(), new TreeMap<>(), new TreeMap<>(), new TreeMap<>());
+        public static final PlanningInputs NONE = new PlanningInputs(
+                Instant.EPOCH, new TreeSet<>(), new TreeMap<>(), new TreeMap<>(), new TreeMap<>(), new TreeMap<>());
 
         public PlanningInputs {
             replace = Collections.unmodifiableSortedSet(new TreeSet<>(replace));
@@ -78,6 +80,12 @@ public record ObservedState(
         /** Returns how long the member has been continuously serving, or continuously not serving. */
         public long steadyMs(int id) {
             return steadyMs.getOrDefault(id, 0L);
+        }
+
+        /** Whether the member's node is known not to be Ready. */
+        public boolean isNodeNotReady(int id) {
+            NodeTrouble trouble = nodeTroubles.get(id);
+            return trouble != null && trouble.kind() == NodeTrouble.Kind.NOT_READY;
         }
 
         /** Returns how long the member has been cut off from the others, or 0. */

@@ -48,6 +48,7 @@ public sealed interface Step {
                 case EvictMember unused -> StepReason.EvictMember;
                 case RestartBroken unused -> StepReason.RestartBroken;
                 case RestartUnready unused -> StepReason.RestartUnready;
+                case StopReplaced unused -> StepReason.StopReplaced;
                 case DeleteRemovedPod unused -> StepReason.EndRemoved;
                 case MarkPvcsRemoved unused -> StepReason.GiveUpClaims;
                 case UnmarkPvcs unused -> StepReason.KeepClaims;
@@ -331,6 +332,24 @@ public sealed interface Step {
         @Override
         public String summary() {
             return "Restarting " + pod + ", which is in sync but not Ready, to apply the spec change";
+        }
+    }
+
+    /** Stops a member that is being replaced, because the anti-affinity of its Pod keeps the new member pending. */
+    record StopReplaced(int id, String pod, String uid, Method method) implements Action {
+        /** How the Pod is stopped. */
+        public enum Method {
+            /** The member is serving, so the PodDisruptionBudget must allow it. */
+            EVICT,
+            /** The Pod is deleted if the member is still not serving. */
+            DELETE,
+            /** The Pod is terminating on a node that is not Ready, and is removed without the node's confirmation. */
+            FORCE
+        }
+
+        @Override
+        public String summary() {
+            return "Stopping " + pod + ", whose anti-affinity keeps its replacement from being scheduled";
         }
     }
 

@@ -1,0 +1,98 @@
+package dev.quorate.operator.plan;
+
+import dev.quorate.operator.desired.AntiAffinity;
+import dev.quorate.operator.desired.DesiredState;
+import dev.quorate.operator.plan.state.Membership;
+import dev.quorate.operator.plan.state.ObservedPod;
+import dev.quorate.operator.plan.state.ObservedState;
+import dev.quorate.operator.plan.step.Step.StopReplaced.Method;
+import dev.quorate.operator.plan.step.Step;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Gets a replacement past required anti-affinity when there is no spare zone or node.
+ *
+ * <p>Normally {@link AntiAffinity} lets the new Pod run next to the old one, which serves until the reconfiguration.
+ * The rule here repairs Pods that were created without that exemption.
+ */
+final class PlacementRules {
+    private PlacementRules() {}
+
+    /** Returns the members next to which a Pod may run: removed members, and those that a joining member replaces. */
+    static List<Integer> predecessors(ObservedState observed, Membership membership, int id) {
+        Stream<Integer> replaced = membership.joining().contains(id)
+                ? Replacements.of(observed, membership).keySet().stream()
+                : Stream.empty();
+        // The Pod of a removed member stays on a lost node, and the scheduler still counts it.
+        Stream<Integer> removed = observed.pods().keySet().stream()
+                .filter(other -> membership.known() && !membership.running().contains(other));
+        return Stream.concat(replaced, removed)
+                .filter(other -> other != id)
+                .sorted()
+                .toList();
+    }
+
+    /** Recreates a Pod that anti-affinity keeps pending, or stops the predecessor whose own terms repel it. */
+    static Optional<Step> unblock(ObservedState observed, DesiredState desired, Membership membership) {
+        if (!membership.known() || membership.changing() || observed.spec().paused()) {
+            return Optional.empty();
+        }
+        return observed.pods().values().stream()
+                .filter(pod -> membership.running().contains(pod.id()) && isRepelled(pod))
+                .flatMap(pod -> unblock(observed, membership, pod).stream())
+                .findFirst();
+    }
+
+    private static boolean isRepelled(ObservedPod pod) {
+        String trouble = pod.trouble();
+        return pod.node() == null && !pod.terminal() && trouble != null && trouble.contains("anti-affinity");
+    }
+
+    private static Optional<Step> unblock(ObservedState observed, Membership membership, ObservedPod pending) {
+        List<ObservedPod> predecessors = predecessors(observed, membership, pending.id()).stream()
+                .flatMap(id -> Stream.ofNullable(observed.pods().get(id)))
+                .filter(pod -> pod.ours() && pod.node() != null)
+                .toList();
+        if (predecessors.stream().anyMatch(pod -> !pending.placement().replaces().contains(pod.id()))) {
+            return Optional.of(new Step.DeleteObject(
+                    "Pod", pending.name(), pending.uid(), "it is recreated to run next to the member that it replaces"));
+        }
+        return predecessors.stream()
+                .filter(pod -> pod.placement().repelsSuccessor())
+                .flatMap(pod -> stop(observed, membership, pod).stream())
+                .findFirst();
+    }
+
+    /** The member starts again at once, in a Pod that tolerates its successor, unless its PVC or node is gone. */
+    private static Optional<Step> stop(ObservedState observed, Membership membership, ObservedPod pod) {
+        int id = pod.id();
+        if (pod.terminating()) {
+            // The PVC keeps the node annotation, so no second process starts on the volume.
+            return observed.planningInputs().isNodeNotReady(id) && !Diagnosis.serves(observed, id)
+                    ? Optional.of(new Step.StopReplaced(id, pod.name(), pod.uid(), Method.FORCE))
+                    : Optional.empty();
+        }
+        if (!Diagnosis.serves(observed, id)) {
+            long inSync = membership.voters().stream()
+                    .filter(voter -> Diagnosis.isInSync(observed, voter))
+                    .count();
+            return inSync >= membership.quorum()
+                    ? Optional.of(new Step.StopReplaced(id, pod.name(), pod.uid(), Method.DELETE))
+                    : Optional.empty();
+        }
+        // A member whose PVC is being deleted does not come back, so it must not hold the only vote.
+        boolean allowed = Replacements.losesVolume(observed, id)
+                ? !membership.voters().equals(List.of(id))
+                : MaintenanceWindows.isOpen(observed);
+        if (!allowed
+                || !RollingUpdate.areInSync(observed, membership)
+                || !Diagnosis.areReady(observed, membership, id)) {
+            return Optional.empty();
+        }
+        return MemberContacts.isLeader(observed, id) && membership.voters().size() > 1
+                ? MemberContacts.leader(observed).map(Step.HandOverLeader::new)
+                : Optional.of(new Step.StopReplaced(id, pod.name(), pod.uid(), Method.EVICT));
+    }
+}

@@ -1,0 +1,28 @@
+package dev.quorate.operator.reconcile;
+
+import java.util.Objects;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/** Interprets the scheduler's explanation of why a Pod has no node. */
+final class SchedulingFailure {
+    /** The scheduler reports a failure while a volume is being provisioned, which is part of a healthy start. */
+    private static final long PROVISIONING_MS = 60_000;
+
+    private static final Pattern WAITS_FOR_VOLUME = Pattern.compile("(?i)unbound immediate|persistentvolumeclaim .* not found");
+
+    /** After the cause, the scheduler lists the remedies that it tried in vain. */
+    private static final Pattern FAILED_REMEDIES =
+            Pattern.compile("(?s)[.,]? (no new claims to deallocate|preemption:).*");
+
+    private SchedulingFailure() {}
+
+    /** Returns the cause, or empty if the Pod only waits for its new volume. */
+    static Optional<String> describe(@Nullable String message, long unreadyMs) {
+        String text = Objects.requireNonNullElse(message, "the scheduler gives no reason");
+        return unreadyMs < PROVISIONING_MS && WAITS_FOR_VOLUME.matcher(text).find()
+                ? Optional.empty()
+                : Optional.of("cannot be scheduled: " + FAILED_REMEDIES.matcher(text).replaceFirst(""));
+    }
+}

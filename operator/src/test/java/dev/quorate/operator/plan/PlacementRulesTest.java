@@ -1,0 +1,117 @@
+package dev.quorate.operator.plan;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorate.operator.desired.Labels;
+import dev.quorate.operator.desired.Owner;
+import dev.quorate.operator.plan.step.Step;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodBuilder;
+import java.util.List;
+import java.util.Objects;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests the replacement of one of three members that must each have one of three zones to themselves. */
+class PlacementRulesTest {
+    private final ClusterModel cluster = new ClusterModel(3, new Owner("zk", "cr"));
+    private final ModelActuator operator = new ModelActuator(cluster);
+
+    @BeforeEach
+    void start() {
+        cluster.spec = ModelAntiAffinity.onePerZone(cluster.spec);
+        operator.rounds();
+    }
+
+    @Test
+    void oldMemberServesUntilItsSuccessorVotes() {
+        cluster.replace.add(2);
+        for (int round = 0; round < 40; round++) {
+            cluster.settle();
+            assertThat(cluster.serving()).hasSize(3);
+            operator.round();
+        }
+        assertOnePerZone(1, 3, 4);
+    }
+
+    @Test
+    void successorStillRepelsEveryOtherMember() {
+        cluster.replace.add(2);
+        operator.rounds();
+        Pod sameIdInAnotherEnsemble = new PodBuilder(pod(1))
+                .editMetadata()
+                .addToLabels(Labels.ENSEMBLE, "other")
+                .addToLabels(Labels.MEMBER_ID, "2")
+                .endMetadata()
+                .build();
+
+        assertThat(List.of(pod(1), pod(3), sameIdInAnotherEnsemble))
+                .allMatch(other -> ModelAntiAffinity.repels(pod(4), other));
+    }
+
+    @Test
+    void replacementThatHungUnderAnOlderOperatorFinishes() {
+        createdByOlderOperator();
+        cluster.replace.add(1);
+        operator.roundsWithout("unblock-placement");
+        createdByOlderOperator();
+        assertThat(cluster.voters).containsExactly(1, 2, 3);
+
+        assertThat(operator.rounds()).filteredOn(Step.StopReplaced.class::isInstance).hasSize(1);
+        assertOnePerZone(2, 3, 4);
+    }
+
+    @Test
+    void oldPodOnALostNodeIsRemovedWithoutRestartingItsMember() {
+        createdByOlderOperator();
+        cluster.nodeFails(2);
+        cluster.replace.add(2);
+        operator.rounds();
+        assertThat(cluster.pods).containsOnlyKeys(1, 3, 4);
+
+        cluster.nodesReturn();
+        operator.rounds();
+        assertOnePerZone(1, 3, 4);
+    }
+
+    @Test
+    void successorIsDroppedIfAnotherMemberIsToBeReplacedInstead() {
+        cluster.replace.add(2);
+        operator.roundsWithout("change-members");
+        cluster.replace.clear();
+        cluster.replace.add(3);
+        operator.rounds();
+        assertOnePerZone(1, 2, 5);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void memberWithoutItsPvcIsReplacedWhicheverWasDeletedFirst(boolean podFirst) {
+        if (podFirst) {
+            cluster.deletePod(2);
+        }
+        cluster.pvcDeleted(2);
+        cluster.deletePod(2);
+        operator.rounds();
+        assertThat(cluster.pvcs).as("a restore tool may still recreate the PVC").containsOnlyKeys(1, 3);
+
+        cluster.nowMs += Replacements.PVC_GRACE_SECONDS * 1000L;
+        operator.rounds();
+        assertOnePerZone(1, 3, 4);
+    }
+
+    private void createdByOlderOperator() {
+        cluster.pods.values().forEach(member -> ModelAntiAffinity.removeExemptions(member.pod));
+    }
+
+    private Pod pod(int id) {
+        return Objects.requireNonNull(cluster.pods.get(id)).pod;
+    }
+
+    private void assertOnePerZone(Integer... voters) {
+        assertThat(cluster.serving()).containsExactly(voters).isEqualTo(cluster.voters);
+        assertThat(cluster.pods.values()).extracting(member -> member.node).hasSize(3).doesNotHaveDuplicates();
+    }
+}
