@@ -79,7 +79,10 @@ class PlacementRulesTest {
     @Test
     void successorIsDroppedIfAnotherMemberIsToBeReplacedInstead() {
         cluster.replace.add(2);
-        operator.roundsWithout("change-members");
+        for (int round = 0; round < 20 && !cluster.runs(4); round++) {
+            operator.round();
+            cluster.settle();
+        }
         cluster.replace.clear();
         cluster.replace.add(3);
         operator.rounds();

@@ -54,7 +54,9 @@ class RestartRulesTest {
                             pod.inputs(),
                             pod.pvcUid(),
                             pod.admission(),
-                            pod.started()));
+                            pod.started(),
+                            pod.placement(),
+                            pod.createdAt()));
             reports.remove(id);
         }
         return new ObservedState(
