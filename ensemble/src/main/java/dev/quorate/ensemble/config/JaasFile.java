@@ -1,0 +1,123 @@
+package dev.quorate.ensemble.config;
+
+import java.io.IOException;
+import java.io.StreamTokenizer;
+import java.io.StringReader;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Parses a JAAS login configuration. The JDK's parser is not used, because it rejects a byte order mark, and because
+ * its error messages quote the text at fault, which may be a password.
+ *
+ * <pre>
+ * Section { module.Class required option="value" ...; ... };
+ * </pre>
+ */
+final class JaasFile {
+    private static final Pattern PROPERTY = Pattern.compile("\\$\\{([^}]+)}");
+
+    /** One login module of a section. */
+    record Module(String className, Map<String, String> options) {}
+
+    private final StreamTokenizer tokens;
+    private final Function<String, @Nullable String> properties;
+
+    private JaasFile(String text, Function<String, @Nullable String> properties) {
+        this.properties = properties;
+        tokens = new StreamTokenizer(new StringReader(text));
+        tokens.resetSyntax();
+        tokens.wordChars('!', 0xFF);
+        tokens.whitespaceChars(0, ' ');
+        "{};=/".chars().forEach(tokens::ordinaryChar);
+        tokens.quoteChar('"');
+        tokens.slashSlashComments(true);
+        tokens.slashStarComments(true);
+    }
+
+    /**
+     * Returns the modules of each section.
+     *
+     * @param properties looks up the system properties that values name as <code>${name}</code>
+     * @throws IOException if the text is malformed; the message names the line and quotes nothing
+     */
+    static Map<String, List<Module>> parse(String text, Function<String, @Nullable String> properties)
+            throws IOException {
+        return new JaasFile(text, properties).sections();
+    }
+
+    private Map<String, List<Module>> sections() throws IOException {
+        var sections = new HashMap<String, List<Module>>();
+        while (!skip(StreamTokenizer.TT_EOF)) {
+            var modules = new ArrayList<Module>();
+            if (sections.put(text("a section name"), modules) != null) {
+                throw malformed("a section name that was not used before");
+            }
+            expect('{');
+            while (!skip('}')) {
+                modules.add(module());
+            }
+            expect(';');
+        }
+        return sections;
+    }
+
+    private Module module() throws IOException {
+        String className = text("a login module or }");
+        if (!text("required").matches("(?i)required|requisite|sufficient|optional")) {
+            throw malformed("required, requisite, sufficient or optional");
+        }
+        var options = new HashMap<String, String>();
+        while (!skip(';')) {
+            String key = text("an option or ;");
+            expect('=');
+            options.put(key, expand(text("a value in double quotes")));
+        }
+        return new Module(className, Map.copyOf(options));
+    }
+
+    private String expand(String value) throws IOException {
+        var expanded = new StringBuilder();
+        Matcher reference = PROPERTY.matcher(value);
+        while (reference.find()) {
+            String replacement = reference.group(1).equals("/") ? "/" : properties.apply(reference.group(1));
+            if (replacement == null) {
+                throw malformed("the name of a system property in ${...}");
+            }
+            reference.appendReplacement(expanded, Matcher.quoteReplacement(replacement));
+        }
+        return reference.appendTail(expanded).toString();
+    }
+
+    private String text(String expected) throws IOException {
+        if (!skip(StreamTokenizer.TT_WORD) && !skip('"')) {
+            throw malformed(expected);
+        }
+        return tokens.sval;
+    }
+
+    private void expect(char symbol) throws IOException {
+        if (!skip(symbol)) {
+            throw malformed(String.valueOf(symbol));
+        }
+    }
+
+    /** Consumes the next token if it has this type. */
+    private boolean skip(int type) throws IOException {
+        if (tokens.nextToken() == type) {
+            return true;
+        }
+        tokens.pushBack();
+        return false;
+    }
+
+    private IOException malformed(String expected) {
+        return new IOException("line " + tokens.lineno() + ": expected " + expected);
+    }
+}

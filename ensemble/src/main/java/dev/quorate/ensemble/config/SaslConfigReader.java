@@ -1,0 +1,169 @@
+package dev.quorate.ensemble.config;
+
+import dev.quorate.ensemble.auth.KerberosService;
+import dev.quorate.ensemble.auth.PrincipalRules;
+import dev.quorate.ensemble.auth.SaslSettings;
+import dev.quorate.ensemble.settings.SettingValues;
+import dev.quorate.ensemble.settings.Settings;
+import dev.quorate.ensemble.tree.model.AuthIdentity;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Builds the {@link SaslSettings} from a zoo.cfg, its JAAS file and its directory of users. */
+final class SaslConfigReader {
+    private static final String USER_PREFIX = "user_";
+
+    /** These modules only carry the {@code user_} options. Many Kafka installations use the second one. */
+    private static final Set<String> PASSWORD_MODULES = Set.of(
+            "org.apache.zookeeper.server.auth.DigestLoginModule",
+            "org.apache.kafka.common.security.plain.PlainLoginModule");
+
+    private static final String KERBEROS_MODULE = "com.sun.security.auth.module.Krb5LoginModule";
+
+    private final ConfigFile file;
+    private final SettingValues values;
+    private final Map<String, String> jaasUsers = new HashMap<>();
+    private boolean hasPasswordModule;
+    private @Nullable KerberosService kerberos;
+
+    SaslConfigReader(ConfigFile file, SettingValues values) {
+        this.file = file;
+        this.values = values;
+    }
+
+    /**
+     * Returns null if no mechanism is configured.
+     *
+     * @param superPassword returns the content of {@code quorate.superPasswordFile}
+     */
+    @Nullable
+    SaslSettings read(Supplier<String> superPassword) {
+        readJaasSection().forEach(this::addModule);
+        Path usersDir = usersDir();
+        boolean hasSuperPassword = file.has(Settings.SUPER_PASSWORD_FILE);
+        boolean hasPasswords = hasPasswordModule || usersDir != null || hasSuperPassword;
+        if (!hasPasswords && kerberos == null) {
+            return null;
+        }
+        if (file.has(Settings.SASL_SUPER_PASSWORD)) {
+            // As in ZooKeeper, it replaces the password of a user that the JAAS file must list.
+            jaasUsers.replace(AuthIdentity.SUPER_USER, values.get(Settings.SASL_SUPER_PASSWORD));
+        }
+        var listed = Map.copyOf(jaasUsers);
+        SaslSettings.Passwords passwords = user -> {
+            if (hasSuperPassword && user.equals(AuthIdentity.SUPER_USER)) {
+                return superPassword.get();
+            }
+            return listed.containsKey(user) || usersDir == null ? listed.get(user) : readPassword(usersDir, user);
+        };
+        return new SaslSettings(
+                hasPasswords ? passwords : null,
+                kerberos,
+                rules(),
+                file.valuesOfFamily(Settings.SASL_SUPER_USER),
+                hasSuperPassword);
+    }
+
+    private List<JaasFile.Module> readJaasSection() {
+        if (!file.has(Settings.JAAS_FILE)) {
+            return List.of();
+        }
+        Path jaasFile = values.get(Settings.JAAS_FILE);
+        String name = values.get(Settings.JAAS_SECTION);
+        try {
+            var section = JaasFile.parse(TextFiles.read(jaasFile), System::getProperty)
+                    .get(name);
+            if (section != null) {
+                return section;
+            }
+            file.warning("The JAAS file " + jaasFile + " has no section " + name + ", so it configures no SASL");
+        } catch (IOException unusable) {
+            file.problem("Cannot read the JAAS file " + jaasFile + ": " + TextFiles.describe(unusable));
+        }
+        return List.of();
+    }
+
+    private void addModule(JaasFile.Module module) {
+        if (PASSWORD_MODULES.contains(module.className())) {
+            hasPasswordModule = true;
+            module.options().forEach((key, password) -> {
+                if (key.startsWith(USER_PREFIX)) {
+                    jaasUsers.put(key.substring(USER_PREFIX.length()), password);
+                }
+            });
+        } else if (module.className().equals(KERBEROS_MODULE)) {
+            addKerberos(module.options());
+        } else {
+            file.problem("The JAAS login module " + module.className() + " is not supported: use"
+                    + " org.apache.zookeeper.server.auth.DigestLoginModule, " + KERBEROS_MODULE + " or "
+                    + Settings.SASL_USERS_DIR);
+        }
+    }
+
+    private void addKerberos(Map<String, String> options) {
+        String keytab = options.get("keyTab");
+        String principal = options.get("principal");
+        if (keytab == null || principal == null || kerberos != null) {
+            file.problem("The JAAS section needs one Krb5LoginModule with the options keyTab and principal");
+            return;
+        }
+        try {
+            Path keytabFile = Path.of(keytab.replaceFirst("^(?i)file:", ""));
+            byte[] content = Files.readAllBytes(keytabFile);
+            if (content.length < 2 || content[0] != 5) {
+                file.problem("The file " + keytab + " is not a keytab");
+                return;
+            }
+            kerberos = new KerberosService(principal, keytabFile);
+        } catch (IOException unreadable) {
+            file.problem("Cannot read the keytab " + keytab + ": " + TextFiles.describe(unreadable));
+        } catch (InvalidPathException invalid) {
+            file.problem("The JAAS option keyTab is not a path: " + keytab);
+        } catch (IllegalArgumentException unusable) {
+            file.problem("Cannot use the Kerberos principal " + principal + ": " + unusable.getMessage());
+        }
+    }
+
+    private @Nullable Path usersDir() {
+        if (!file.has(Settings.SASL_USERS_DIR)) {
+            return null;
+        }
+        Path directory = values.get(Settings.SASL_USERS_DIR);
+        if (!Files.isDirectory(directory) || !Files.isReadable(directory)) {
+            file.problem(Settings.SASL_USERS_DIR + " " + directory + " is not a readable directory");
+        }
+        return directory;
+    }
+
+    /** The name comes from the client. It must be a plain file name, and not one of Kubernetes' hidden links. */
+    private static @Nullable String readPassword(Path directory, String user) throws IOException {
+        if (!user.matches("[^./\\\\\\p{Cntrl}][^/\\\\\\p{Cntrl}]*") || !Files.isRegularFile(directory.resolve(user))) {
+            return null;
+        }
+        String password = TextFiles.read(directory.resolve(user)).strip();
+        return password.isEmpty() ? null : password;
+    }
+
+    private PrincipalRules rules() {
+        String realm = values.get(Settings.KERBEROS_REALM);
+        if (realm.isEmpty() && kerberos != null) {
+            realm = KerberosService.defaultRealm();
+        }
+        boolean removeHost = values.get(Settings.KERBEROS_REMOVE_HOST);
+        boolean removeRealm = values.get(Settings.KERBEROS_REMOVE_REALM);
+        try {
+            return new PrincipalRules(values.get(Settings.AUTH_TO_LOCAL), realm, removeHost, removeRealm);
+        } catch (IllegalArgumentException malformed) {
+            file.problem(Settings.AUTH_TO_LOCAL + ": " + malformed.getMessage());
+            return new PrincipalRules("", realm, removeHost, removeRealm);
+        }
+    }
+}
