@@ -18,8 +18,10 @@ import dev.quorate.ensemble.config.ComponentSettings;
 import dev.quorate.ensemble.config.Config;
 import dev.quorate.ensemble.config.HeapBudget;
 import dev.quorate.ensemble.config.LiveSettings;
+import dev.quorate.ensemble.config.SecretFiles;
 import dev.quorate.ensemble.lifecycle.DeferredExecutor;
 import dev.quorate.ensemble.lifecycle.GracefulShutdown;
+import dev.quorate.ensemble.lifecycle.SecurityServices;
 import dev.quorate.ensemble.lifecycle.WatermarkThread;
 import dev.quorate.ensemble.member.Loop;
 import dev.quorate.ensemble.member.Member;
@@ -76,6 +78,7 @@ public final class Server implements AutoCloseable {
     private final HttpServer http;
     private final HttpServer metricsHttp;
     private final LiveSettings live;
+    private final SecurityServices security;
     private final WatermarkThread watermarkThread;
     private final CompletableFuture<Restart> restart = new CompletableFuture<>();
     private volatile boolean shuttingDown;
@@ -117,9 +120,10 @@ public final class Server implements AutoCloseable {
         transport = new PeerTransport(
                 network, config.peers(), rollbackDetector, loopExecutor, () -> storage.queuedBytes() > maxQueuedBytes);
         watermarkThread = new WatermarkThread(rollbackDetector, transport, loopExecutor);
+        security = new SecurityServices(config, transport, loopExecutor);
         live = new LiveSettings(config.live(), this::onSettingsChanged);
         member = new Member(
-                ComponentSettings.member(config, live, this::clientPort),
+                ComponentSettings.member(config, live, this::clientPort, security.forClients()),
                 ComponentSettings.protocol(config, storage.identity().incarnation()),
                 storage,
                 transport,
@@ -158,7 +162,7 @@ public final class Server implements AutoCloseable {
                 latencies.request,
                 metrics.clients());
         var pages = pages(ask, metrics);
-        http = new HttpServer(network, adminRoutes(ask, pages, new CommandPages(diagnostics), config.adminToken()));
+        http = new HttpServer(network, adminRoutes(ask, pages, new CommandPages(diagnostics), config.secrets()));
         metricsHttp = new HttpServer(network, new MetricsRoutes(pages));
     }
 
@@ -181,6 +185,7 @@ public final class Server implements AutoCloseable {
         }
         var server = new Server(config, disk, fatal);
         server.listen(config);
+        server.security.start();
         server.loop.start();
         server.loop.post(server.member::start);
         server.watermarkThread.start();
@@ -216,6 +221,7 @@ public final class Server implements AutoCloseable {
             clients.close();
             transport.close();
             watermarkThread.close();
+            security.close();
             storage.close();
             network.close();
         } catch (InterruptedException interrupted) {
@@ -268,15 +274,19 @@ public final class Server implements AutoCloseable {
                 "peer_messages_unwritable",
                 "Messages to other members that could not be encoded. Each one closed its connection.",
                 transport.counters()::unwritable);
+        metrics.addCounter(
+                "audit_events_dropped",
+                "Audit events that were not written, because the output was too slow or failed.",
+                security::droppedAuditEvents);
         return new AdminPages(ask, metrics, live::overrides, build.version(), FeatureLevels.SUPPORTED.highest());
     }
 
     private HttpServer.Handler adminRoutes(
-            LoopGateway ask, AdminPages pages, CommandPages commandPages, String adminToken) {
+            LoopGateway ask, AdminPages pages, CommandPages commandPages, SecretFiles secrets) {
         var membership = new MembershipCommands(member::submit);
         var commands = new AdminCommands(
                 ask,
-                adminToken,
+                secrets::adminTokens,
                 COMMAND_LIMIT_MS,
                 Map.of(
                         Routes.HAND_OVER,
@@ -308,7 +318,10 @@ public final class Server implements AutoCloseable {
 
             @Override
             public void post(String path, String bearer, String body, Consumer<HttpServer.Answer> answer) {
-                commands.post(path, bearer, body, replyTo(answer));
+                commands.post(path, bearer, body, (status, type, text) -> {
+                    security.onAdminCommand(path, status);
+                    answer.accept(new HttpServer.Answer(status, type, text));
+                });
             }
 
             @Override

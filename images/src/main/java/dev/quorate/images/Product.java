@@ -26,14 +26,17 @@ record Product(
         List<String> modules,
         List<String> options,
         boolean archiveJars) {
-    /** Required by logback, the JVM metrics and Netty. */
+    /** Required by logback, the JVM metrics, Netty and SASL. */
     private static final List<String> COMMON_MODULES = List.of(
             "java.base",
             "java.logging",
             "java.management",
             "java.naming",
+            "java.security.jgss",
+            "java.security.sasl",
             "java.xml",
             "jdk.management",
+            "jdk.security.jgss",
             "jdk.unsupported");
 
     private static final List<String> COMMON_OPTIONS = List.of(

@@ -6,6 +6,7 @@ import dev.quorate.ensemble.admin.AdminPages.Reply;
 import dev.quorate.ensemble.zab.MemberIds;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
@@ -14,6 +15,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -26,7 +28,7 @@ public final class AdminCommands {
     private static final Logger LOG = LoggerFactory.getLogger(AdminCommands.class);
 
     private final LoopGateway loop;
-    private final byte[] token;
+    private final Supplier<List<String>> tokens;
     private final int timeoutMs;
     private final Map<String, Command> commands;
     private final Executor worker;
@@ -44,17 +46,19 @@ public final class AdminCommands {
     }
 
     /**
-     * @param token the required bearer token; if it is empty, all commands are refused
+     * @param tokens returns the accepted bearer tokens; if there are none, all commands are refused
      * @param timeoutMs how long to wait for the result of a command
      * @param commands the handlers by path
      */
-    public AdminCommands(LoopGateway loop, String token, int timeoutMs, Map<String, Command> commands) {
-        this(loop, token, timeoutMs, commands, ForkJoinPool.commonPool());
+    public AdminCommands(
+            LoopGateway loop, Supplier<List<String>> tokens, int timeoutMs, Map<String, Command> commands) {
+        this(loop, tokens, timeoutMs, commands, ForkJoinPool.commonPool());
     }
 
-    AdminCommands(LoopGateway loop, String token, int timeoutMs, Map<String, Command> commands, Executor worker) {
+    AdminCommands(
+            LoopGateway loop, Supplier<List<String>> tokens, int timeoutMs, Map<String, Command> commands, Executor worker) {
         this.loop = loop;
-        this.token = token.getBytes(StandardCharsets.UTF_8);
+        this.tokens = tokens;
         this.timeoutMs = timeoutMs;
         this.commands = commands;
         this.worker = worker;
@@ -94,12 +98,18 @@ public final class AdminCommands {
     /** Returns the response that refuses a request with this token, or null if the token is right. */
     @Nullable
     CommandResult checkToken(String bearer) {
-        if (token.length == 0) {
+        if (tokens.get().isEmpty()) {
             return CommandResult.error(403, "Admin commands are disabled: set quorate.adminTokenFile");
         }
-        return MessageDigest.isEqual(token, bearer.getBytes(StandardCharsets.UTF_8))
+        return isAccepted(bearer)
                 ? null
                 : CommandResult.error(401, "Missing or wrong admin token: send Authorization: Bearer TOKEN");
+    }
+
+    private boolean isAccepted(String bearer) {
+        byte[] given = bearer.getBytes(StandardCharsets.UTF_8);
+        return tokens.get().stream()
+                .anyMatch(token -> MessageDigest.isEqual(token.getBytes(StandardCharsets.UTF_8), given));
     }
 
     private void sendWhenDone(CompletionStage<CommandResult> result, Reply reply) {

@@ -1,5 +1,6 @@
 package dev.quorate.ensemble.config;
 
+import dev.quorate.ensemble.member.port.ClientSecurity;
 import dev.quorate.ensemble.member.port.MemberSettings;
 import dev.quorate.ensemble.member.port.MemberSettings.ServerLine;
 import dev.quorate.ensemble.member.port.RandomSource;
@@ -45,7 +46,8 @@ public final class ComponentSettings {
                 .withConfigurations(TxnCodec::configuration);
     }
 
-    public static MemberSettings member(Config config, LiveSettings live, IntConsumer clientPortListener) {
+    public static MemberSettings member(
+            Config config, LiveSettings live, IntConsumer clientPortListener, ClientSecurity security) {
         int id = config.identity().id();
         List<ServerLine> lines = config.servers().stream()
                 .map(server ->
@@ -56,6 +58,7 @@ public final class ComponentSettings {
                 .snapshotBufferBytes(HeapBudget.queueBytes(MemberSettings.DEFAULT_SNAPSHOT_BUFFER_BYTES))
                 .clusterId(config.identity().clusterId())
                 .clientPortListener(clientPortListener)
+                .security(security)
                 .build();
     }
 }

@@ -1,5 +1,6 @@
 package dev.quorate.ensemble.config;
 
+import dev.quorate.ensemble.auth.SaslSettings;
 import dev.quorate.ensemble.net.client.ClientLimits;
 import dev.quorate.ensemble.net.peer.TransportSettings;
 import dev.quorate.ensemble.settings.Setting;
@@ -21,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * them or from the environment. {@link #load} creates it.
  *
  * @param servers the {@code server.N} lines in the order of their ids; empty for a standalone member
- * @param adminToken the bearer token for admin commands that change state; empty if those commands are disabled
+ * @param sasl null if this member does not offer SASL
  * @param warnings problems that do not prevent a start, to be logged once logging is configured
  * @param ignoredKeys the keys of ZooKeeper that are set and have no effect here
  */
@@ -32,7 +33,8 @@ public record Config(
         Ports ports,
         ClientLimits clients,
         TransportSettings peers,
-        String adminToken,
+        SecretFiles secrets,
+        @Nullable SaslSettings sasl,
         List<String> warnings,
         List<String> ignoredKeys) {
 

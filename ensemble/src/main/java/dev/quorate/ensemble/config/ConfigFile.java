@@ -22,6 +22,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -156,6 +157,15 @@ final class ConfigFile {
         return values.with(setting, parse(setting));
     }
 
+    /** Returns the values of the setting's key, and of that key followed by a dot and any suffix. */
+    Set<String> valuesOfFamily(Setting<String> setting) {
+        return lines.stringPropertyNames().stream()
+                .filter(key -> key.equals(setting.key()) || key.startsWith(setting.key() + "."))
+                .map(lines::getProperty)
+                .filter(value -> !value.isEmpty())
+                .collect(Collectors.toUnmodifiableSet());
+    }
+
     /** Returns the text of each live setting that this file sets, by key. */
     SortedMap<String, String> liveTexts() {
         var texts = new TreeMap<String, String>();
@@ -223,8 +233,12 @@ final class ConfigFile {
         }
     }
 
+    private static boolean isRead(String key) {
+        return Settings.isDeclared(key) || key.startsWith(Settings.SASL_SUPER_USER.key() + ".");
+    }
+
     private void checkKey(String key) {
-        if (!key.startsWith(SERVER_PREFIX) && !Settings.isDeclared(key)) {
+        if (!key.startsWith(SERVER_PREFIX) && !isRead(key)) {
             classify(key, lines.getProperty(key), key, lines::getProperty);
         }
     }
@@ -237,7 +251,7 @@ final class ConfigFile {
             warning("The flag -D" + flag + " has no effect: the configuration file sets " + key);
         } else if (key.equals(Settings.DYNAMIC_CONFIG_FILE.key())) {
             problem("-D" + flag + ": set " + key + " in the configuration file");
-        } else if (Settings.isDeclared(key)) {
+        } else if (isRead(key)) {
             lines.setProperty(key, value);
         } else {
             classify(

@@ -9,7 +9,6 @@ import dev.quorate.ensemble.tree.model.ServerLine;
 import dev.quorate.ensemble.zab.MemberIds;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -20,16 +19,13 @@ import org.jspecify.annotations.Nullable;
 
 /** Builds a {@link Config} from a zoo.cfg and the environment, and checks the rules that span several settings. */
 final class ConfigReader {
-    private static final int MIN_KEY_BYTES = 16;
     private static final int MAX_NETWORK_THREADS = 8;
-    /** The marks of UTF-8 and UTF-16, read as ISO 8859-1. */
-    private static final List<String> BYTE_ORDER_MARKS = List.of("ï»¿", "ÿþ", "þÿ");
-
     private final ConfigFile file;
     private final Map<String, String> environment;
     private final @Nullable String bind;
     private final List<ServerLine> servers;
     private final SettingValues values;
+    private final SecretFiles secrets;
 
     ConfigReader(ConfigFile file, Map<String, String> environment, @Nullable String bind) {
         this.file = file;
@@ -37,6 +33,7 @@ final class ConfigReader {
         this.bind = bind;
         this.servers = file.servers();
         this.values = resolveDefaults(parseSettings());
+        this.secrets = new SecretFiles(file);
     }
 
     Config read() throws ConfigException {
@@ -58,6 +55,8 @@ final class ConfigReader {
         checkPeerType(own);
         checkSessionTimeouts();
         checkDirectoriesExist();
+        var sasl = new SaslConfigReader(file, values).read(secrets::superPassword);
+        ClientAuthChecks.check(file, values, sasl != null);
         var config = new Config(
                 identity,
                 new Config.Live(values, file.liveTexts()),
@@ -65,7 +64,8 @@ final class ConfigReader {
                 ports(own, standalone),
                 clients(),
                 peers(members, standalone ? null : own),
-                adminToken(),
+                secrets,
+                sasl,
                 file.warnings(),
                 file.ignoredKeys());
         file.throwProblems();
@@ -327,7 +327,7 @@ final class ConfigReader {
             if (authDisabled) {
                 file.problem("quorate.peerKeyFile and quorate.peerAuth=none are mutually exclusive: remove one");
             }
-            return readKey(values.get(Settings.PEER_KEY_FILE));
+            return secrets.peerKeys().getFirst();
         }
         if (!authDisabled && !members.stream().allMatch(ServerLine::isLoopback)) {
             file.problem("Peer authentication is not configured: give all members the same secret (head -c 32"
@@ -339,43 +339,6 @@ final class ConfigReader {
                     + ": any process that reaches a peer port can change the data");
         }
         return null;
-    }
-
-    /** The key is the bytes of the file, which may be binary. Decoding it could change the key of a running ensemble. */
-    private byte @Nullable [] readKey(Path keyFile) {
-        try {
-            var key = Files.readString(keyFile, StandardCharsets.ISO_8859_1).strip();
-            if (BYTE_ORDER_MARKS.stream().anyMatch(key::startsWith)) {
-                file.warning("The key in " + keyFile + " starts with a byte order mark, which counts as part of the"
-                        + " key: give every member an exact copy of this file");
-            }
-            if (key.length() >= MIN_KEY_BYTES) {
-                return key.getBytes(StandardCharsets.ISO_8859_1);
-            }
-            file.problem("The key in " + keyFile + " is shorter than " + MIN_KEY_BYTES
-                    + " bytes: head -c 32 /dev/urandom | base64 > " + keyFile);
-        } catch (IOException unreadable) {
-            file.problem("Cannot read quorate.peerKeyFile " + keyFile + ": " + TextFiles.describe(unreadable));
-        }
-        return null;
-    }
-
-    private String adminToken() {
-        if (!file.has(Settings.ADMIN_TOKEN_FILE)) {
-            return "";
-        }
-        var tokenFile = values.get(Settings.ADMIN_TOKEN_FILE);
-        try {
-            var token = TextFiles.read(tokenFile).strip();
-            if (token.isEmpty()) {
-                file.problem("quorate.adminTokenFile " + tokenFile + " is empty: head -c 32 /dev/urandom | base64 > "
-                        + tokenFile);
-            }
-            return token;
-        } catch (IOException unreadable) {
-            file.problem("Cannot read quorate.adminTokenFile " + tokenFile + ": " + TextFiles.describe(unreadable));
-            return "";
-        }
     }
 
     private InetSocketAddress address(@Nullable String host, int port) {

@@ -5,7 +5,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,8 +12,8 @@ import org.jspecify.annotations.Nullable;
  * quorums are counted, or would turn off security that the administrator asked for.
  */
 final class UnsupportedSettings {
-    private static final String NO_SASL = "client authentication cannot be enforced, because SASL is not supported:"
-            + " restrict access to the client port, protect znodes with ACLs, and remove this setting";
+    private static final String NOT_A_ZOOKEEPER_SETTING = "ZooKeeper ignores this setting and admits every client."
+            + " Remove it, and set sessionRequireClientSASLAuth=true to require SASL";
     private static final String NO_TLS = "TLS is not supported: restrict access to the port or terminate TLS in a"
             + " proxy, and remove this setting";
     private static final String USE_PEER_KEY =
@@ -37,9 +36,7 @@ final class UnsupportedSettings {
     private record SecuritySetting(String keyPrefix, String masterSwitch, String rejection) {}
 
     private static final List<SecuritySetting> SECURITY_SETTINGS = List.of(
-            new SecuritySetting("enforce.auth.", "enforce.auth.enabled", NO_SASL),
-            new SecuritySetting("sessionRequireClientSASLAuth", "", NO_SASL),
-            new SecuritySetting("requireClientAuthScheme", "", NO_SASL),
+            new SecuritySetting("requireClientAuthScheme", "", NOT_A_ZOOKEEPER_SETTING),
             new SecuritySetting("secureClientPort", "secureClientPort", NO_TLS),
             new SecuritySetting("ssl.clientAuth", "", NO_TLS),
             new SecuritySetting("admin.forceHttps", "", NO_TLS),
@@ -52,19 +49,36 @@ final class UnsupportedSettings {
     private static final Map<String, String> MISSING_FEATURES = Map.of(
             "client.portUnification", "TLS is not supported, so clients must connect in plain text",
             "admin.portUnification", "TLS is not supported, so the admin port serves only HTTP",
-            "portUnification", "TLS is not supported, so peer traffic is not encrypted",
-            "authProvider.", "SASL, TLS and custom authentication providers are not supported",
-            "audit.enable", "there is no audit log");
+            "portUnification", "TLS is not supported, so peer traffic is not encrypted");
 
-    /** The authentication providers whose schemes need no {@code authProvider.N} line here. */
-    private static final Pattern BUILT_IN_PROVIDER =
-            Pattern.compile("org\\.apache\\.zookeeper\\.server\\.auth\\.(Ensemble|Digest|IP)AuthenticationProvider");
+    /**
+     * Settings that name a plug-in. No class is loaded, so only the names of what is built in are accepted.
+     *
+     * @param keyPrefix the start of their keys
+     */
+    private record PlugIn(String keyPrefix, String builtInPattern, String rejection) {}
+
+    private static final List<PlugIn> PLUG_INS = List.of(
+            new PlugIn(
+                    "authProvider.",
+                    "org\\.apache\\.zookeeper\\.server\\.auth\\.(Ensemble|Digest|IP|SASL|X509)AuthenticationProvider",
+                    "authentication plug-ins are not supported: use the built-in scheme sasl"
+                            + " (java.security.auth.login.config), x509 (secureClientPort), digest or ip"),
+            new PlugIn(
+                    "ssl.authProvider",
+                    "x509",
+                    "authentication plug-ins are not supported: remove this setting to use the built-in scheme x509"),
+            new PlugIn(
+                    "audit.impl.class",
+                    "org\\.apache\\.zookeeper\\.audit\\.Slf4jAuditLogger",
+                    "audit plug-ins are not supported: remove this setting, and collect the JSON lines from standard"
+                            + " output or from quorate.auditFile"));
 
     private UnsupportedSettings() {}
 
     /** Returns which feature the administrator expects from this setting and does not get, or null. */
     static @Nullable String missingFeature(String key, String value) {
-        if (isOff(value) || BUILT_IN_PROVIDER.matcher(value).matches()) {
+        if (isOff(value)) {
             return null;
         }
         return MISSING_FEATURES.entrySet().stream()
@@ -83,6 +97,11 @@ final class UnsupportedSettings {
         var always = ALWAYS_REJECTED.get(key.replaceFirst("\\.\\d+$", ""));
         if (always != null || isOff(value)) {
             return always;
+        }
+        for (var plugIn : PLUG_INS) {
+            if (key.startsWith(plugIn.keyPrefix()) && !value.matches(plugIn.builtInPattern())) {
+                return plugIn.rejection();
+            }
         }
         for (var setting : SECURITY_SETTINGS) {
             if (key.startsWith(setting.keyPrefix())) {

@@ -17,6 +17,7 @@ final class ZooKeeperKeys {
     /** ZooKeeper reads these system properties without the prefix {@code zookeeper.}. */
     private static final List<String> BARE_FLAG_PREFIXES = List.of(
             "jute.maxbuffer",
+            "java.security.auth.login.config",
             "readonlymode.enabled",
             "znode.container.",
             "fsync.warningthresholdms",
@@ -65,7 +66,7 @@ final class ZooKeeperKeys {
             """;
     private static final String MONITORING = """
             admin.commandURL admin.idleTimeout admin.httpVersion admin.rateLimiterIntervalInMS admin.snapshot.enabled
-            admin.restore.enabled audit.enable audit.impl.class jmx.log4j.disable jmx.log4j.mbean jvm.pause.monitor
+            admin.restore.enabled audit.impl.class jmx.log4j.disable jmx.log4j.mbean jvm.pause.monitor
             jvm.pause.sleep.time.ms jvm.pause.warn-threshold.ms jvm.pause.info-threshold.ms messageTracker.BufferSize
             messageTracker.Enabled pathStats.delay pathStats.enabled pathStats.initialDelay pathStats.maxDepth
             pathStats.sampleRate pathStats.slotCapacity pathStats.slotDuration pathStats.topPathMax
@@ -74,12 +75,9 @@ final class ZooKeeperKeys {
     private static final String SECURITY = """
             secureClientPort secureClientPortAddress sslQuorum sslQuorumReloadCertFiles portUnification
             client.portUnification client.certReload admin.portUnification admin.forceHttps admin.needClientAuth
-            fips-mode X509AuthenticationProvider.superUser IPAuthenticationProvider.usexforwardedfor
-            enforce.auth.enabled enforce.auth.schemes sessionRequireClientSASLAuth requireClientAuthScheme
-            allowSaslFailedClients superUser letAnySaslUserDoX SASLAuthenticationProvider.superPassword
-            sasl.serverconfig jaasLoginRenew kinit requireKerberosConfig security.auth_to_local
-            kerberos.canonicalizeHostNames kerberos.minReLoginTimeMs kerberos.removeHostFromPrincipal
-            kerberos.removeRealmFromPrincipal quorum.auth.enableSasl quorum.auth.learnerRequireSasl
+            fips-mode IPAuthenticationProvider.usexforwardedfor requireClientAuthScheme jaasLoginRenew kinit
+            requireKerberosConfig kerberos.canonicalizeHostNames kerberos.minReLoginTimeMs
+            quorum.auth.enableSasl quorum.auth.learnerRequireSasl
             quorum.auth.serverRequireSasl quorum.auth.learner.saslLoginContext quorum.auth.server.saslLoginContext
             quorum.auth.kerberos.servicePrincipal
             """;

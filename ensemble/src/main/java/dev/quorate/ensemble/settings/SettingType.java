@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 record SettingType<T>(String accepted, Function<String, @Nullable T> parser, Function<String, @Nullable T> substitute) {
     static final SettingType<Path> PATH = new SettingType<>("a path", SettingType::parsePath);
+    static final SettingType<String> TEXT = new SettingType<>("text", text -> text);
     static final SettingType<String> HOST = new SettingType<>("a host name or address", text -> text);
     static final SettingType<Integer> PORT = integer(0, 65_535, "port");
     static final SettingType<Boolean> BOOLEAN = new SettingType<>(

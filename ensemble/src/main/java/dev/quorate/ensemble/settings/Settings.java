@@ -222,6 +222,76 @@ public final class Settings {
             "Allows `reconfig` by clients that may write `/zookeeper/config`, initially only the superuser. "
                     + "Does not affect the admin port.");
 
+    // Authentication of clients, and the audit log.
+
+    public static final Setting<Path> SUPER_PASSWORD_FILE = optional(
+            "quorate.superPasswordFile",
+            PATH,
+            Path.of(""),
+            "File with the password of the user `super`, who bypasses all ACLs, by `digest` or by SASL.");
+    public static final Setting<Path> JAAS_FILE = optional(
+            "java.security.auth.login.config",
+            PATH,
+            Path.of(""),
+            "The JAAS file with the DIGEST-MD5 users or the Kerberos keytab. It turns SASL on.");
+    public static final Setting<String> JAAS_SECTION =
+            define("sasl.serverconfig", SettingType.TEXT, "Server", "The section of the JAAS file that is used.");
+    public static final Setting<Path> SASL_USERS_DIR = optional(
+            "quorate.saslUsersDir",
+            PATH,
+            Path.of(""),
+            "Directory with a password file for each DIGEST-MD5 user, named after the user. It turns SASL on.");
+    public static final Setting<String> SASL_SUPER_USER = optional(
+            "superUser", SettingType.TEXT, "", "The `sasl` id that bypasses all ACLs. `superUser.N` names further ones.");
+    public static final Setting<String> SASL_SUPER_PASSWORD = optional(
+            "SASLAuthenticationProvider.superPassword",
+            SettingType.TEXT,
+            "",
+            "Replaces the password of `user_super` in the JAAS file.",
+            SECRET);
+    public static final Setting<String> SASL_ALIAS = optional(
+            "letAnySaslUserDoX", SettingType.TEXT, "", "A `sasl` ACL entry with this id matches every SASL user.");
+    public static final Setting<Boolean> ALLOW_SASL_FAILED_CLIENTS = define(
+            "allowSaslFailedClients",
+            BOOLEAN,
+            "false",
+            "Keeps a client connected, without an identity, after its SASL authentication fails.");
+    public static final Setting<String> AUTH_TO_LOCAL = define(
+            "security.auth_to_local", SettingType.TEXT, "DEFAULT", "Rules that map a Kerberos principal to a name.");
+    public static final Setting<String> KERBEROS_REALM = optional(
+            "quorate.kerberosRealm",
+            SettingType.TEXT,
+            "",
+            "The realm to which the rule `DEFAULT` applies; the default realm of krb5.conf if unset.");
+    public static final Setting<Boolean> KERBEROS_REMOVE_HOST = define(
+            "kerberos.removeHostFromPrincipal", BOOLEAN, "false", "Omits the host from the `sasl` id of a principal.");
+    public static final Setting<Boolean> KERBEROS_REMOVE_REALM = define(
+            "kerberos.removeRealmFromPrincipal",
+            BOOLEAN,
+            "false",
+            "Omits the realm from the `sasl` id of a principal.");
+    public static final Setting<String> X509_SUPER_USER = optional(
+            "X509AuthenticationProvider.superUser",
+            SettingType.TEXT,
+            "",
+            "The subject of the client certificate that bypasses all ACLs, as `whoami` prints it.");
+    public static final Setting<Boolean> ENFORCE_AUTH = define(
+            "enforce.auth.enabled",
+            BOOLEAN,
+            "false",
+            "Disconnects clients that have no identity in one of `enforce.auth.schemes`.");
+    public static final Setting<Set<String>> ENFORCED_SCHEMES =
+            optional("enforce.auth.schemes", SettingType.NAMES, Set.of(), "Any of `sasl`, `x509`, `digest` and `ip`.");
+    public static final Setting<Boolean> REQUIRE_SASL = define(
+            "sessionRequireClientSASLAuth",
+            BOOLEAN,
+            "false",
+            "Disconnects clients that have no `sasl` identity. Overrides `enforce.auth.*`.");
+    public static final Setting<Boolean> AUDIT_ENABLED =
+            define("audit.enable", BOOLEAN, "false", "Logs each write of this member's clients as a line of JSON.");
+    public static final Setting<Path> AUDIT_FILE = optional(
+            "quorate.auditFile", PATH, Path.of(""), "File to append the audit log to; standard output if unset.");
+
     // Memory.
 
     public static final Setting<Long> TREE_BYTES = optional(

@@ -20,6 +20,9 @@ final class AccessControl {
     private static final String IP = "ip";
     private static final String AUTH = "auth";
 
+    /** As in ZooKeeper, this user matches every {@code sasl} entry. */
+    private static final AuthIdentity SASL_SUPER = new AuthIdentity(AuthIdentity.SASL, AuthIdentity.SUPER_USER);
+
     private AccessControl() {}
 
     /** Returns true if the ACL grants at least one of {@code perms}. */
@@ -51,13 +54,14 @@ final class AccessControl {
 
     /**
      * Returns the ACL to store for a requested one: duplicates are removed, and {@code auth} is expanded to the
-     * client's digest identities. Returns null if the ACL is invalid or too long. A long ACL would slow down every
+     * client's proved identities. Returns null if the ACL is invalid or too long. A long ACL would slow down every
      * request that checks it.
      *
-     * @param ignoreTrailingColons true from feature level 2: as in ZooKeeper, the digest id {@code user:} has no hash
+     * @param levelTwo true from feature level 2, which adds the schemes {@code sasl} and {@code x509}. It also ignores
+     *     trailing colons: as in ZooKeeper, the digest id {@code user:} has no hash
      */
     static @Nullable List<Acl> resolve(
-            List<Acl> requested, List<AuthIdentity> identities, boolean ignoreTrailingColons) {
+            List<Acl> requested, List<AuthIdentity> identities, boolean levelTwo) {
         if (requested.size() == 1 && requested.getFirst().equals(Acl.OPEN.getFirst())) {
             return Acl.OPEN;
         }
@@ -71,10 +75,10 @@ final class AccessControl {
                 continue;
             }
             if (entry.identity().scheme().equals(AUTH)) {
-                if (!expand(entry.perms(), identities, resolved)) {
+                if (!expand(entry.perms(), identities, levelTwo, resolved)) {
                     return null;
                 }
-            } else if (isValid(entry.identity(), ignoreTrailingColons)) {
+            } else if (isValid(entry.identity(), levelTwo)) {
                 resolved.add(entry);
             } else {
                 return null;
@@ -103,10 +107,10 @@ final class AccessControl {
         return masked;
     }
 
-    private static boolean expand(int perms, List<AuthIdentity> identities, List<Acl> into) {
+    private static boolean expand(int perms, List<AuthIdentity> identities, boolean levelTwo, List<Acl> into) {
         boolean any = false;
         for (AuthIdentity identity : identities) {
-            if (identity.scheme().equals(DIGEST)) {
+            if (identity.scheme().equals(DIGEST) || (levelTwo && identity.isSaslOrX509())) {
                 into.add(new Acl(perms, identity));
                 any = true;
             }
@@ -114,20 +118,34 @@ final class AccessControl {
         return any;
     }
 
-    private static boolean isValid(AuthIdentity identity, boolean ignoreTrailingColons) {
+    private static boolean isValid(AuthIdentity identity, boolean levelTwo) {
         return switch (identity.scheme()) {
             case "world" -> identity.equals(AuthIdentity.ANYONE);
-            case DIGEST -> identity.id().split(":", ignoreTrailingColons ? 0 : -1).length == 2;
+            case DIGEST -> identity.id().split(":", levelTwo ? 0 : -1).length == 2;
             case IP -> IpScheme.isValid(identity.id());
+            case AuthIdentity.SASL -> levelTwo && isPrincipal(identity.id());
+            // The JDK's parser of distinguished names is not used, because its rules may differ between members.
+            case AuthIdentity.X509 -> levelTwo && (identity.id().isEmpty() || identity.id().indexOf('=') > 0);
             default -> false;
         };
+    }
+
+    /** A name without a realm is any text. With one, it is {@code name@REALM} or {@code name/host@REALM}. */
+    private static boolean isPrincipal(String id) {
+        int at = id.indexOf('@');
+        int slash = id.indexOf('/');
+        return at < 0 || (at == id.lastIndexOf('@') && slash == id.lastIndexOf('/') && slash < at);
     }
 
     /** @param known the same identities, possibly as a set for faster lookup */
     private static boolean matches(AuthIdentity wanted, List<AuthIdentity> identities, Collection<AuthIdentity> known) {
         return switch (wanted.scheme()) {
             case "world" -> wanted.equals(AuthIdentity.ANYONE);
-            case DIGEST -> known.contains(wanted);
+            case DIGEST, AuthIdentity.X509 -> known.contains(wanted);
+            case AuthIdentity.SASL ->
+                known.contains(wanted)
+                        || known.contains(SASL_SUPER)
+                        || known.contains(new AuthIdentity(AuthIdentity.SASL_ALIAS, wanted.id()));
             case IP -> matchesAddress(wanted.id(), identities);
             default -> false;
         };

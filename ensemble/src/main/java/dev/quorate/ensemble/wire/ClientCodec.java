@@ -85,7 +85,7 @@ public final class ClientCodec {
         int start = begin(out);
         out.writeInt(xid);
         out.writeLong(zxid);
-        out.writeInt(response instanceof Response.Failed failed ? failed.error().code() : 0);
+        out.writeInt(response.error().code());
         ResponseWriter.write(response, out);
         end(start, out);
     }

@@ -12,6 +12,7 @@ import dev.quorate.ensemble.tree.model.Request.ReplyShape;
 import dev.quorate.ensemble.tree.model.WatcherType;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Decodes the bodies of client requests. Trailing bytes are ignored, as in ZooKeeper. */
@@ -61,6 +62,7 @@ final class RequestReader {
             case OpCode.PING -> new Request.Ping();
             case OpCode.CLOSE_SESSION -> new Request.CloseSession();
             case OpCode.AUTH -> new Request.Auth(in.readInt(), in.readString(), in.readNullableBytes());
+            case OpCode.SASL -> new Request.Sasl(Objects.requireNonNullElse(in.readNullableBytes(), Bytes.utf8("")));
             case OpCode.WHO_AM_I -> new Request.WhoAmI();
             case OpCode.GET_EPHEMERALS -> new Request.GetEphemerals(in.readNullableString());
             case OpCode.GET_ALL_CHILDREN_NUMBER -> new Request.GetAllChildrenNumber(in.readString());

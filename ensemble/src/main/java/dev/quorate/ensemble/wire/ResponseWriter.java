@@ -38,6 +38,7 @@ final class ResponseWriter {
             case Response.Ephemerals ephemerals -> JuteWriter.strings(ephemerals.paths(), out);
             case Response.ChildrenNumber number -> out.writeInt(number.count());
             case Response.WhoAmI whoAmI -> whoAmI(whoAmI, out);
+            case Response.Sasl sasl -> JuteWriter.bytes(sasl.token(), out);
             case Response.Synced synced -> JuteWriter.string(synced.path(), out);
             case Response.WatchAdded added -> out.writeInt(0);
             case Response.Multi multi -> multi(multi, out);
@@ -90,8 +91,11 @@ final class ResponseWriter {
         int count = 0;
         boolean authenticated = false;
         for (AuthIdentity identity : whoAmI.identities()) {
-            authenticated |= identity.scheme().equals("digest");
-            // A super identity that precedes every digest identity stands for skipACL, which ZooKeeper does not list.
+            if (identity.scheme().equals(AuthIdentity.SASL_ALIAS)) {
+                continue;
+            }
+            authenticated |= identity.scheme().equals("digest") || identity.isSaslOrX509();
+            // A super identity that precedes every proved identity stands for skipACL, which ZooKeeper does not list.
             if (authenticated || !identity.scheme().equals(AuthIdentity.SUPER.scheme())) {
                 int colon = identity.scheme().equals("digest") ? identity.id().indexOf(':') : -1;
                 JuteWriter.string(identity.scheme(), out);

@@ -31,7 +31,7 @@ class AdminCommandsTest {
         var response = new CompletableFuture<String>();
         new AdminCommands(
                         new LoopGateway(Runnable::run, () -> member, 1000),
-                        token,
+                        () -> token.isEmpty() ? List.of() : List.of(token),
                         1000,
                         Map.of("/v1/handover", AdminCommands.handOver(handedOver::add)))
                 .post(path, bearer, "", (code, type, text) -> response.complete(code + " " + text));
@@ -89,7 +89,7 @@ class AdminCommandsTest {
         var response = new CompletableFuture<String>();
         new AdminCommands(
                         new LoopGateway(Runnable::run, () -> memberView(view(RoleName.FOLLOWING, 3, true)), 1000),
-                        "secret",
+                        () -> List.of("secret"),
                         1000,
                         Map.of("/v1/settings", new SettingsCommand(store)::set))
                 .post("/v1/settings", "secret", body, (code, type, text) -> response.complete(code + " " + text));
@@ -151,7 +151,7 @@ class AdminCommandsTest {
             throw new IllegalStateException("Planted failure");
         };
         var gateway = new LoopGateway(Runnable::run, () -> memberView(view(RoleName.LEADING, 1, true)), 1000);
-        var commands = new AdminCommands(gateway, "secret", 1000, Map.of("/v1/level", failing));
+        var commands = new AdminCommands(gateway, () -> List.of("secret"), 1000, Map.of("/v1/level", failing));
         Map.of("secret", 500, "wrong", 401).forEach((bearer, expected) -> {
             var status = new CompletableFuture<Integer>();
             commands.post("/v1/level", bearer, "{}", (code, type, text) -> {

@@ -148,7 +148,7 @@ class MembershipCommandsTest {
         var response = new CompletableFuture<String>();
         new AdminCommands(
                         new LoopGateway(Runnable::run, () -> memberView, 1000),
-                        "secret",
+                        () -> List.of("secret"),
                         timeoutMs,
                         Map.of("/v1/reconfig", membership::reconfig, "/v1/level", membership::raiseLevel),
                         Runnable::run)

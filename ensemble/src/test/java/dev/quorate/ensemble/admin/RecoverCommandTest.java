@@ -114,7 +114,7 @@ class RecoverCommandTest {
         var response = new CompletableFuture<String>();
         new AdminCommands(
                         new LoopGateway(Runnable::run, () -> memberView, 1000),
-                        "secret",
+                        () -> List.of("secret"),
                         timeoutMs,
                         Map.of("/v1/recover", command::recover),
                         Runnable::run)

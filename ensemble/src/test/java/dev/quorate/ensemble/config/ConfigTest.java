@@ -279,10 +279,14 @@ class ConfigTest {
             clientPort=1\\nadmin.enableServer=yes => admin.enableServer=yes: expected true or false
             clientPort=1\\ndynamicConfigFile=x => x does not exist: correct dynamicConfigFile
             clientPort=1\\nweight.1=2 => weighted quorums are not supported
-            clientPort=1\\nenforce.auth.enabled=true => enforce.auth.enabled: client authentication cannot be enforced
-            clientPort=1\\nenforce.auth.schemes=sasl => enforce.auth.schemes: client authentication cannot be enforced
-            clientPort=1\\nsessionRequireClientSASLAuth=true => client authentication cannot be enforced
-            clientPort=1\\nrequireClientAuthScheme=sasl => client authentication cannot be enforced
+            clientPort=1\\nenforce.auth.enabled=true => enforce.auth.enabled needs enforce.auth.schemes
+            clientPort=1\\nenforce.auth.enabled=true\\nenforce.auth.schemes=key => lists the unknown scheme "key"
+            clientPort=1\\nsessionRequireClientSASLAuth=true => requires SASL, but no mechanism is configured
+            clientPort=1\\nauthProvider.1=com.example.Provider => use the built-in scheme sasl
+            clientPort=1\\nssl.authProvider=custom => use the built-in scheme x509
+            clientPort=1\\naudit.impl.class=com.example.Audit => quorate.auditFile
+            clientPort=1\\naudit.enable=true\\nquorate.auditFile=missing/audit => Cannot write quorate.auditFile
+            clientPort=1\\nrequireClientAuthScheme=sasl => set sessionRequireClientSASLAuth=true
             clientPort=1\\nsecureClientPort=2281 => secureClientPort: TLS is not supported
             clientPort=1\\nssl.clientAuth=need => ssl.clientAuth: TLS is not supported
             clientPort=1\\nadmin.forceHttps=true => admin.forceHttps: TLS is not supported
@@ -330,7 +334,7 @@ class ConfigTest {
                 sslQuorum=false
                 quorum.auth.enableSasl=false
                 quorum.auth.learner.saslLoginContext=QuorumLearner
-                """).ignoredKeys()).hasSize(8);
+                """).ignoredKeys()).hasSize(5);
     }
 
     @Test
@@ -370,9 +374,9 @@ class ConfigTest {
                 .containsExactlyInAnyOrder(
                         "The flag -Dzookeeper.forceSink is not known and has no effect",
                         "The flag -Dzookeeper.snapCount has no effect: the configuration file sets snapCount");
-        flags.setProperty("zookeeper.enforce.auth.enabled", "true");
+        flags.setProperty("zookeeper.quorum.auth.enableSasl", "true");
         assertThatThrownBy(() -> load("clientPort=1\n", flags))
-                .hasMessageContaining("-Dzookeeper.enforce.auth.enabled: client authentication cannot be enforced");
+                .hasMessageContaining("-Dzookeeper.quorum.auth.enableSasl: members authenticate with a shared key");
     }
 
     @Test

@@ -49,7 +49,7 @@ class ZooKeeperFilesTest {
         var config = Config.load(file, Map.of(), null);
         assertThat(config.get(Settings.DATA_DIR)).isEqualTo(folder);
         assertThat(config.identity().id()).isEqualTo(1);
-        assertThat(config.adminToken()).isEqualTo("secret");
+        assertThat(config.secrets().adminTokens()).containsExactly("secret");
         assertThat(config.warnings()).noneMatch(warning -> warning.contains("not known"));
     }
 
@@ -207,7 +207,6 @@ class ZooKeeperFilesTest {
                 audit.enable=false
                 """).warnings())
                 .satisfiesExactly(
-                        warning -> assertThat(warning).startsWith("authProvider.1 has no effect: SASL"),
                         warning -> assertThat(warning).startsWith("client.portUnification has no effect: TLS"));
     }
 

@@ -121,7 +121,7 @@ class ClientCodecTest {
 
     @Test
     void unsupportedOpcodeIsDecodedAsUnknown() throws Exception {
-        for (int opcode : List.of(OpCode.sasl, OpCode.check, OpCode.deleteContainer, 4711)) {
+        for (int opcode : List.of(OpCode.check, OpCode.deleteContainer, 4711)) {
             assertThat(decode(ReferenceServer.request(1, opcode, null))).isEqualTo(new Request.Unknown(opcode));
         }
     }

@@ -1,5 +1,6 @@
 package dev.quorate.ensemble.member.client;
 
+import dev.quorate.ensemble.member.port.ClientConnection;
 import dev.quorate.ensemble.member.port.MemberSettings;
 import dev.quorate.ensemble.metrics.SessionMetrics;
 import dev.quorate.ensemble.settings.Settings;
@@ -12,15 +13,18 @@ import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Authenticates clients with ZooKeeper's {@code digest}, {@code ip} and {@code ensemble} schemes. A client's identities
- * are copied into each of its writes, on every member's disk, so their number and size are limited.
+ * Derives a client's identities from its connection, its auth requests and its SASL user. They are copied into each of
+ * its writes, on every member's disk, so their number and size are limited.
  */
 final class Authentication {
     static final String DIGEST = "digest";
+    static final String SASL = AuthIdentity.SASL;
     private static final String ENSEMBLE = "ensemble";
 
     /** The maximum number of identities of a client, including its address. */
@@ -36,6 +40,12 @@ final class Authentication {
     private final MessageDigest hash;
     private final Set<String> ensembleNames;
     private final boolean skipAcl;
+    private final Supplier<String> superPassword;
+    private final String x509Superuser;
+    private final String saslAlias;
+
+    /** A client needs an identity in one of these schemes. Empty if authentication is optional. */
+    private final Set<String> requiredSchemes;
 
     Authentication(MemberSettings settings) {
         superDigest = settings.superDigest().getBytes(StandardCharsets.UTF_8);
@@ -43,15 +53,55 @@ final class Authentication {
         hash = messageDigest(settings.get(Settings.DIGEST_ALGORITHM));
         ensembleNames = settings.get(Settings.ENSEMBLE_AUTH_NAMES);
         skipAcl = settings.get(Settings.SKIP_ACL);
+        superPassword = settings.security().superPassword();
+        x509Superuser = settings.get(Settings.X509_SUPER_USER);
+        saslAlias = settings.get(Settings.SASL_ALIAS);
+        if (settings.get(Settings.REQUIRE_SASL)) {
+            requiredSchemes = Set.of(SASL);
+        } else {
+            requiredSchemes = settings.get(Settings.ENFORCE_AUTH) ? settings.get(Settings.ENFORCED_SCHEMES) : Set.of();
+        }
     }
 
     /**
      * Returns the caller of a new connection. With {@code skipACL} it is a superuser. That identity travels in each
      * write, so members with another setting or an older build reach the same outcome.
      */
-    Caller newCaller(String remoteAddress) {
-        AuthIdentity address = new AuthIdentity("ip", remoteAddress);
-        return new Caller(0, skipAcl ? List.of(address, AuthIdentity.SUPER) : List.of(address));
+    Caller newCaller(ClientConnection connection) {
+        AuthIdentity address = new AuthIdentity("ip", connection.remoteAddress());
+        Caller caller = new Caller(0, skipAcl ? List.of(address, AuthIdentity.SUPER) : List.of(address));
+        if (connection.certificateChain().isEmpty()) {
+            return caller;
+        }
+        String subject = connection.certificateChain().getFirst().getSubjectX500Principal().getName();
+        boolean isSuper = !subject.isEmpty() && subject.equals(x509Superuser);
+        return Objects.requireNonNullElse(extend(caller, new AuthIdentity(AuthIdentity.X509, subject), isSuper), caller);
+    }
+
+    Set<String> requiredSchemes() {
+        return requiredSchemes;
+    }
+
+    /** Returns whether the caller may send requests other than those that authenticate it. */
+    boolean meetsRequirement(Caller caller) {
+        if (requiredSchemes.isEmpty()) {
+            return true;
+        }
+        for (int i = 0; i < caller.identities().size(); i++) {
+            if (requiredSchemes.contains(caller.identities().get(i).scheme())) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Returns the caller with a user added that SASL has proved, or null if the identities would exceed a limit. */
+    @Nullable
+    Caller withSaslUser(Caller caller, String user, boolean isSuper) {
+        Caller extended = extend(caller, new AuthIdentity(SASL, user), isSuper);
+        return extended == null || saslAlias.isEmpty()
+                ? extended
+                : extend(extended, new AuthIdentity(AuthIdentity.SASL_ALIAS, saslAlias), false);
     }
 
     /** Counts a request of the {@code ensemble} scheme by its result, and ignores other schemes. */
@@ -85,6 +135,9 @@ final class Authentication {
     Caller authenticate(Caller caller, String scheme, @Nullable Bytes credentials) {
         return switch (scheme) {
             case "ip", ENSEMBLE -> caller;
+            // The TLS handshake has already added this identity.
+            case AuthIdentity.X509 ->
+                caller.identities().stream().anyMatch(known -> known.scheme().equals(scheme)) ? caller : null;
             // Oversized credentials are not hashed, because that would stall the loop.
             case DIGEST ->
                 !digestEnabled || credentials == null || credentials.length() > MAX_BYTES
@@ -108,10 +161,21 @@ final class Authentication {
     private @Nullable Caller digest(Caller caller, byte[] userAndPassword) {
         String user = userOf(userAndPassword);
         String id = user + ":" + Base64.getEncoder().encodeToString(hash.digest(userAndPassword));
-        List<AuthIdentity> identities = new ArrayList<>(caller.identities());
-        add(identities, new AuthIdentity(DIGEST, id));
-        boolean isSuper =
+        boolean hasSuperDigest =
                 superDigest.length > 0 && MessageDigest.isEqual(superDigest, id.getBytes(StandardCharsets.UTF_8));
+        return extend(caller, new AuthIdentity(DIGEST, id), hasSuperDigest || hasSuperPassword(userAndPassword));
+    }
+
+    private boolean hasSuperPassword(byte[] userAndPassword) {
+        String password = superPassword.get();
+        byte[] expected = (AuthIdentity.SUPER_USER + ":" + password).getBytes(StandardCharsets.UTF_8);
+        return !password.isEmpty() && MessageDigest.isEqual(userAndPassword, expected);
+    }
+
+    /** Returns null if the identities would exceed a limit. */
+    private static @Nullable Caller extend(Caller caller, AuthIdentity identity, boolean isSuper) {
+        List<AuthIdentity> identities = new ArrayList<>(caller.identities());
+        add(identities, identity);
         if (isSuper) {
             add(identities, AuthIdentity.SUPER);
         }

@@ -2,6 +2,7 @@ package dev.quorate.ensemble.member.client;
 
 import dev.quorate.ensemble.member.port.ClientConnection;
 import dev.quorate.ensemble.tree.model.Caller;
+import org.jspecify.annotations.Nullable;
 
 /** One client connection and the identities it has proved. Its output, requests and lease are separate objects. */
 public final class Client {
@@ -12,6 +13,7 @@ public final class Client {
     private Caller caller;
     private int identityBytes;
     private boolean closed;
+    private AuthGate.@Nullable Negotiation negotiation;
     /** True once the client has read {@link KeeperFeatureFlags}. */
     private boolean keeperDialect;
 
@@ -25,6 +27,7 @@ public final class Client {
         this.output = new ClientOutput(connection, batch);
         this.lease = new SessionLease(nowMs);
         this.caller = caller;
+        this.identityBytes = caller.identities().size() == 1 ? 0 : Authentication.identityBytes(caller);
         this.pipeline = new RequestPipeline(this, services);
     }
 
@@ -83,6 +86,15 @@ public final class Client {
     void setAuthenticated(Caller authenticated) {
         caller = authenticated;
         identityBytes = Authentication.identityBytes(authenticated);
+    }
+
+    /** Returns null unless a SASL negotiation is in progress. */
+    AuthGate.@Nullable Negotiation negotiation() {
+        return negotiation;
+    }
+
+    void setNegotiation(AuthGate.@Nullable Negotiation negotiation) {
+        this.negotiation = negotiation;
     }
 
     /** Marks the client as closed and drops its unanswered requests. */

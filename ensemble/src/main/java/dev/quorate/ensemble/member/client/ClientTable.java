@@ -8,10 +8,7 @@ import dev.quorate.ensemble.member.port.MemberSettings;
 import dev.quorate.ensemble.member.replica.Forwarder;
 import dev.quorate.ensemble.member.replica.Replica;
 import dev.quorate.ensemble.metrics.SessionMetrics;
-import dev.quorate.ensemble.tree.model.Caller;
-import dev.quorate.ensemble.tree.model.ErrorCode;
 import dev.quorate.ensemble.tree.model.Request;
-import dev.quorate.ensemble.tree.model.Response;
 import dev.quorate.ensemble.tree.model.WatchEvent;
 import dev.quorate.ensemble.zab.MemberMessage;
 import java.util.HashMap;
@@ -24,8 +21,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The clients connected to this member. It admits and closes connections, and routes each event to the part that
- * handles it: {@link SessionHandshake} for a connect request, the client's {@link RequestPipeline} for reads and
- * writes, and {@link SessionLiveness} for pings and reports to the leader.
+ * handles it: {@link SessionHandshake} for a connect request, {@link AuthGate} for authentication, the client's
+ * {@link RequestPipeline} for reads and writes, and {@link SessionLiveness} for pings and reports to the leader.
  */
 public final class ClientTable implements ClientListener {
     private final MemberSettings settings;
@@ -41,6 +38,7 @@ public final class ClientTable implements ClientListener {
 
     private final ClientOutput.Batch output = new ClientOutput.Batch();
     private final Authentication authentication;
+    private final AuthGate authGate;
     private final SessionMetrics metrics = new SessionMetrics();
     private final WatchMeter watchMeter = new WatchMeter(metrics);
     private final RefusalLog refusals;
@@ -82,8 +80,10 @@ public final class ClientTable implements ClientListener {
         this.reads = new ReadScheduler(replica, settings.reads(), clock);
         this.liveness = new SessionLiveness(clock, replica);
         this.handshake = new SessionHandshake(settings, forwarder, syncs, replica, new EstablishedSessions(), refusals);
+        var audit = new WriteAudit(settings.security().audit());
         this.pipelineServices = new RequestPipeline.Services(
-                settings, forwarder, syncs, replica, reads, diskPressure, serving, refusals, this::close);
+                settings, forwarder, syncs, replica, reads, diskPressure, serving, refusals, audit, this::close);
+        this.authGate = new AuthGate(pipelineServices, authentication, metrics, this::process);
     }
 
     @Override
@@ -115,12 +115,17 @@ public final class ClientTable implements ClientListener {
             return;
         }
         liveness.touch(client);
+        process(client, requests);
+    }
+
+    private void process(Client client, List<ClientRequest> requests) {
         for (int i = 0; i < requests.size() && !client.isClosed(); i++) {
             ClientRequest next = requests.get(i);
+            if (!authGate.passes(client, next)) {
+                continue;
+            }
             if (next.request() instanceof Request.Ping) {
                 liveness.onPing(client);
-            } else if (next.request() instanceof Request.Auth auth) {
-                authenticate(client, next.xid(), auth);
             } else {
                 client.pipeline().add(next.xid(), next.request());
             }
@@ -296,7 +301,7 @@ public final class ClientTable implements ClientListener {
     Client newClient(ClientConnection connection) {
         return new Client(
                 connection,
-                authentication.newCaller(connection.remoteAddress()),
+                authentication.newCaller(connection),
                 output,
                 pipelineServices,
                 clock.monotonicMs());
@@ -325,29 +330,6 @@ public final class ClientTable implements ClientListener {
 
     public SessionMetrics metrics() {
         return metrics;
-    }
-
-    /** Answers ahead of queued requests. The reply echoes the xid: most clients send -4, but the Go client does not. */
-    private void authenticate(Client client, int xid, Request.Auth auth) {
-        authentication.countEnsembleRequest(auth.scheme(), auth.credentials(), metrics);
-        if (authentication.namesAnotherEnsemble(auth.scheme(), auth.credentials())) {
-            // Without an AUTH_FAILED reply, the client tries the other servers of its connect string.
-            refusals.onWrongEnsemble(client, auth);
-            close(client);
-            return;
-        }
-        Caller caller = authentication.authenticate(client.caller(), auth.scheme(), auth.credentials());
-        if (caller == null) {
-            refusals.onAuthFailed(client, auth);
-            client.output().reply(xid, 0, new Response.Failed(ErrorCode.AUTH_FAILED));
-            close(client);
-            return;
-        }
-        if (!caller.equals(client.caller())) {
-            client.setAuthenticated(caller);
-            replica.tree().updateIdentities(caller);
-        }
-        client.output().reply(xid, 0, Response.Done.DONE);
     }
 
     private void close(Client client) {

@@ -8,6 +8,7 @@ import dev.quorate.ensemble.member.port.MemberSettings;
 import dev.quorate.ensemble.settings.Settings;
 import dev.quorate.ensemble.tree.ZnodePaths;
 import dev.quorate.ensemble.tree.model.Acl;
+import dev.quorate.ensemble.tree.model.AuthIdentity;
 import dev.quorate.ensemble.tree.model.Command;
 import dev.quorate.ensemble.tree.model.ErrorCode;
 import dev.quorate.ensemble.tree.model.FeatureLevel;
@@ -16,6 +17,8 @@ import dev.quorate.ensemble.tree.model.QuotaViolation;
 import dev.quorate.ensemble.tree.model.Request;
 import dev.quorate.ensemble.tree.model.Response;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import org.slf4j.Logger;
 
 /**
@@ -45,6 +48,10 @@ final class RefusalLog {
         LEASE_LAPSED,
         IDENTITIES,
         BAD_AUTH,
+        UNAUTHENTICATED,
+        SASL_FAILED,
+        SASL_NOT_CONFIGURED,
+        SASL_OVERLOADED,
         WRONG_ENSEMBLE,
         LOW_DISK_SPACE,
         TREE_SIZE,
@@ -228,6 +235,35 @@ final class RefusalLog {
         }
     }
 
+    void onUnauthenticated(Client client, Set<String> requiredSchemes) {
+        warn(
+                Cause.UNAUTHENTICATED,
+                DISCONNECTED,
+                client,
+                "it sent a request without authenticating by " + String.join(" or ", new TreeSet<>(requiredSchemes))
+                        + " (enforce.auth.schemes, sessionRequireClientSASLAuth)");
+    }
+
+    void onSaslFailed(Client client, String reason, boolean staysConnected) {
+        warn(
+                Cause.SASL_FAILED,
+                staysConnected ? REFUSED_REQUEST : DISCONNECTED,
+                client,
+                "SASL authentication failed: " + LogText.quote(reason));
+    }
+
+    void onSaslNotConfigured(Client client) {
+        warn(
+                Cause.SASL_NOT_CONFIGURED,
+                REFUSED_REQUEST,
+                client,
+                "it uses SASL, which this member does not offer (java.security.auth.login.config)");
+    }
+
+    void onSaslOverloaded(Client client) {
+        warn(Cause.SASL_OVERLOADED, DISCONNECTED, client, "too many SASL tokens wait to be evaluated (fixed limit)");
+    }
+
     void onWrongEnsemble(Client client, Request.Auth auth) {
         String name = auth.credentials() == null ? "" : auth.credentials().text();
         warn(
@@ -314,12 +350,12 @@ final class RefusalLog {
     }
 
     /** Logs the outcome if it reports an exceeded limit. A success allocates nothing. */
-    void checkWrite(Client client, Command command, Outcome outcome) {
+    void checkWrite(Client client, Command command, Outcome outcome, boolean levelTwo) {
         if (outcome instanceof Outcome.Failed failed) {
-            onWriteFailed(client, command, failed.error());
+            onWriteFailed(client, command, failed.error(), levelTwo);
         } else if (outcome instanceof Outcome.MultiFailed failed && command instanceof Command.Multi multi) {
             for (int i = 0; i < failed.results().size(); i++) {
-                onWriteFailed(client, multi.ops().get(i), failed.results().get(i));
+                onWriteFailed(client, multi.ops().get(i), failed.results().get(i), levelTwo);
             }
         }
     }
@@ -350,7 +386,7 @@ final class RefusalLog {
         }
     }
 
-    private void onWriteFailed(Client client, Command command, ErrorCode error) {
+    private void onWriteFailed(Client client, Command command, ErrorCode error, boolean levelTwo) {
         if (error == ErrorCode.MARSHALLING_ERROR) {
             warn(
                     Cause.TRANSACTION_BYTES,
@@ -369,11 +405,11 @@ final class RefusalLog {
                 && ZnodePaths.isQuotaPath(create.path())) {
             onFeatureLevelTooLow(client, FeatureLevel.TWO);
         } else if (error == ErrorCode.INVALID_ACL && command instanceof Command.Create create) {
-            checkAcl(client, create.path(), create.acl());
+            checkAcl(client, create.path(), create.acl(), levelTwo);
         } else if (error == ErrorCode.INVALID_ACL && command instanceof Command.CreateIfNotExists conditional) {
-            checkAcl(client, conditional.path(), conditional.create().acl());
+            checkAcl(client, conditional.path(), conditional.create().acl(), levelTwo);
         } else if (error == ErrorCode.INVALID_ACL && command instanceof Command.SetAcl set) {
-            checkAcl(client, set.path(), set.acl());
+            checkAcl(client, set.path(), set.acl(), levelTwo);
         } else if (error == ErrorCode.BAD_ARGUMENTS) {
             switch (command) {
                 case Command.Op op -> checkPath(client, op.path());
@@ -383,7 +419,15 @@ final class RefusalLog {
         }
     }
 
-    private void checkAcl(Client client, String path, List<Acl> acl) {
+    private void checkAcl(Client client, String path, List<Acl> acl, boolean levelTwo) {
+        boolean hasNewIdentity = client.caller().identities().stream().anyMatch(AuthIdentity::isSaslOrX509);
+        if (!levelTwo
+                && acl.stream()
+                        .map(Acl::identity)
+                        .anyMatch(id -> id.isSaslOrX509()
+                                || (hasNewIdentity && id.scheme().equals("auth")))) {
+            onFeatureLevelTooLow(client, FeatureLevel.TWO);
+        }
         // An "auth" entry expands to one entry for each identity except the client's address.
         int perAuthEntry = Math.max(1, client.caller().identities().size() - 1);
         long entries = 0;

@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>Another connection is taking over the session.
  * </ul>
  *
- * <p>Pings and auth requests bypass the pipeline.
+ * <p>Pings, auth requests and SASL requests bypass the pipeline.
  */
 final class RequestPipeline {
     private static final long MAX_REPLY_BYTES_BEFORE_WRITE = 1 << 20;
@@ -45,16 +45,16 @@ final class RequestPipeline {
     private static final long MAX_IDENTITY_BYTES_IN_FLIGHT = 1 << 20;
 
     /** Replaces a rejected reconfig. It is not proposed, because each member has its own setting. */
-    private static final Request RECONFIG_DISABLED =
+    private static final Request.Malformed RECONFIG_DISABLED =
             new Request.Malformed(ErrorCode.RECONFIG_DISABLED, "reconfigEnabled is false on this member");
     /** Replaces a write that needs a higher feature level. It is not proposed, because older builds cannot decode it. */
-    private static final Request LEVEL_TOO_LOW =
+    private static final Request.Malformed LEVEL_TOO_LOW =
             new Request.Malformed(ErrorCode.UNIMPLEMENTED, "the ensemble's feature level is too low");
     /** Replaces a write that is rejected for lack of disk space. It is not proposed. */
-    private static final Request LOW_DISK_SPACE =
+    private static final Request.Malformed LOW_DISK_SPACE =
             new Request.Malformed(ErrorCode.SYSTEM_ERROR, "no quorum has enough free disk space");
     /** Replaces a write or a sync of a read-only session. */
-    private static final Request NOT_READ_ONLY =
+    private static final Request.Malformed NOT_READ_ONLY =
             new Request.Malformed(ErrorCode.NOT_READ_ONLY, "this member is in read-only mode");
 
     /**
@@ -71,6 +71,7 @@ final class RequestPipeline {
             DiskPressure diskPressure,
             ServingState serving,
             RefusalLog refusals,
+            WriteAudit audit,
             Consumer<Client> closer) {}
 
     /** A queued request. It receives the outcome of a write, or the release of a sync. */
@@ -107,6 +108,7 @@ final class RequestPipeline {
             this.zxid = zxid;
             this.outcome = outcome;
             quotaViolation = services.replica().tree().quotaViolation();
+            services.audit().onApplied(caller, request, zxid, outcome);
             drain(true); // the reads behind this write cannot wait, even without a quorum
         }
 
@@ -162,6 +164,7 @@ final class RequestPipeline {
             case Request.Malformed malformed -> enqueue(xid, request);
             case Request.Ping ping -> throw new IllegalArgumentException("Pings are not queued");
             case Request.Auth auth -> throw new IllegalArgumentException("Auth requests are not queued");
+            case Request.Sasl sasl -> throw new IllegalArgumentException("SASL requests are not queued");
         }
     }
 
@@ -187,7 +190,8 @@ final class RequestPipeline {
                 && last.request instanceof Request.CloseSession
                 && last.heldCommand != null
                 && takeovers == 0) {
-            services.forwarder().submit(last.caller, last.heldCommand, (zxid, outcome) -> {});
+            services.forwarder().submit(last.caller, last.heldCommand, (zxid, outcome) -> services.audit()
+                    .onApplied(last.caller, last.request, zxid, outcome));
         }
     }
 
@@ -207,12 +211,18 @@ final class RequestPipeline {
         return pending;
     }
 
+    /** Queues the refusal in place of the request. */
+    private Pending refuse(int xid, Request request, Request.Malformed refusal) {
+        services.audit().onRefused(client.caller(), request, refusal.error());
+        return enqueue(xid, refusal);
+    }
+
     /** Nothing of a read-only session goes to the leader, not even its close. */
     private void addReadOnly(int xid, Request request) {
         boolean needsLeader = request instanceof Request.Write
                 || request instanceof Request.WriteMulti
                 || request instanceof Request.Sync;
-        Pending pending = enqueue(xid, needsLeader ? NOT_READ_ONLY : request);
+        Pending pending = needsLeader ? refuse(xid, request, NOT_READ_ONLY) : enqueue(xid, request);
         if (request instanceof Request.CloseSession) {
             pending.outcome = new Outcome.SessionClosed(client.sessionId());
             pending.zxid = services.replica().tree().lastZxid();
@@ -231,13 +241,13 @@ final class RequestPipeline {
         Command command = TtlGate.hasTtl(requested) ? admitTtl(requested) : requested;
         if (!services.replica().tree().hasLevel(command.requiredLevel())) {
             services.refusals().onFeatureLevelTooLow(client, command.requiredLevel());
-            enqueue(xid, LEVEL_TOO_LOW);
+            refuse(xid, request, LEVEL_TOO_LOW);
         } else if (services.diskPressure().rejects(command)) {
             services.refusals().onLowDiskSpace(client);
-            enqueue(xid, LOW_DISK_SPACE);
+            refuse(xid, request, LOW_DISK_SPACE);
         } else if (command instanceof Command.Reconfig && !services.settings().reconfigEnabled()) {
             services.refusals().onReconfigDisabled(client);
-            enqueue(xid, RECONFIG_DISABLED);
+            refuse(xid, request, RECONFIG_DISABLED);
         } else {
             submitOrHold(enqueue(xid, request), command);
         }
@@ -389,6 +399,7 @@ final class RequestPipeline {
             case Request.Malformed malformed -> reply(pending, new Response.Failed(malformed.error()));
             case Request.Ping ping -> throw new IllegalStateException("Pings are not queued");
             case Request.Auth auth -> throw new IllegalStateException("Auth requests are not queued");
+            case Request.Sasl sasl -> throw new IllegalStateException("SASL requests are not queued");
         }
         return true;
     }
@@ -432,7 +443,7 @@ final class RequestPipeline {
             services.refusals()
                     .onTreeSizeLimit(client, tree.sizeBytes(), tree.sizeLimit().bytes());
         } else if (violation == null || !violation.refused()) {
-            services.refusals().checkWrite(client, command, outcome);
+            services.refusals().checkWrite(client, command, outcome, tree.hasLevel(FeatureLevel.TWO));
         }
     }
 

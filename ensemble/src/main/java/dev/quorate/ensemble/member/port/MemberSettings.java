@@ -31,6 +31,7 @@ public final class MemberSettings {
     private final long snapshotBufferBytes;
     private final IntConsumer clientPortListener;
     private final FeatureLevels levels;
+    private final ClientSecurity security;
 
     private MemberSettings(Builder builder) {
         id = builder.id;
@@ -43,6 +44,7 @@ public final class MemberSettings {
         snapshotBufferBytes = builder.snapshotBufferBytes;
         clientPortListener = builder.clientPortListener;
         levels = builder.levels;
+        security = builder.security;
     }
 
     /**
@@ -141,6 +143,10 @@ public final class MemberSettings {
         return levels;
     }
 
+    public ClientSecurity security() {
+        return security;
+    }
+
     /** Returns the {@link TxnFlags} of this member's client writes. */
     public int txnFlags() {
         return (get(Settings.ENFORCE_QUOTA) ? TxnFlags.ENFORCE_QUOTA : TxnFlags.NONE)
@@ -205,6 +211,7 @@ public final class MemberSettings {
         private long snapshotBufferBytes = DEFAULT_SNAPSHOT_BUFFER_BYTES;
         private IntConsumer clientPortListener = port -> {};
         private FeatureLevels levels = FeatureLevels.SUPPORTED;
+        private ClientSecurity security = ClientSecurity.NONE;
 
         private Builder(int id, String clientAddress, Supplier<SettingValues> values) {
             this.id = id;
@@ -246,6 +253,11 @@ public final class MemberSettings {
 
         public Builder levels(FeatureLevels levels) {
             this.levels = levels;
+            return this;
+        }
+
+        public Builder security(ClientSecurity security) {
+            this.security = security;
             return this;
         }
 

@@ -4,7 +4,6 @@ import dev.quorate.ensemble.metrics.ClientMetrics;
 import dev.quorate.ensemble.metrics.ConnectionStats;
 import dev.quorate.ensemble.tree.model.ErrorCode;
 import dev.quorate.ensemble.tree.model.Request;
-import dev.quorate.ensemble.tree.model.Response;
 import java.util.ArrayDeque;
 
 /** Records the traffic of one connection, in its own statistics and in the port's. Runs on the channel's thread. */
@@ -81,7 +80,8 @@ final class ConnectionMeter {
         metrics.latencyNs.record(latencyNs);
         metrics.replyBytes.record(bytes);
         metrics.totalReplyBytes.add(bytes);
-        if (reply.response() instanceof Response.Failed failed && failed.error() == ErrorCode.AUTH_FAILED) {
+        ErrorCode error = reply.response().error();
+        if (error == ErrorCode.AUTH_FAILED || error == ErrorCode.SESSION_CLOSED_REQUIRE_SASL_AUTH) {
             metrics.authFailures.increment();
         }
         stats.onReply(operation.name(), reply.xid(), reply.zxid(), latencyNs, nowNs);

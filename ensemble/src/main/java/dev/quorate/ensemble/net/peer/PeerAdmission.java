@@ -8,6 +8,7 @@ import dev.quorate.ensemble.net.EvictingConnectionLimit;
 import dev.quorate.ensemble.zab.MemberIds;
 import io.netty.channel.Channel;
 import java.security.SecureRandom;
+import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -33,7 +34,7 @@ final class PeerAdmission {
     /** Holds the dialed id and not the id in the hello, which an unauthenticated peer can choose freely. */
     private record LogKey(Refusal cause, int dialedId) {}
 
-    private final @Nullable PeerProof proof;
+    private volatile @Nullable PeerProof proof;
     private final DiskRollbackDetector rollbackDetector;
     private final PeerCounters counters;
     private final RateLimitedLog warnings;
@@ -45,7 +46,7 @@ final class PeerAdmission {
 
     /** @param key the shared key, or null if peers are not authenticated */
     PeerAdmission(byte @Nullable [] key, DiskRollbackDetector rollbackDetector, PeerCounters counters, Logger log) {
-        this.proof = key == null ? null : new PeerProof(key);
+        this.proof = key == null ? null : new PeerProof(List.of(key));
         this.rollbackDetector = rollbackDetector;
         this.counters = counters;
         this.warnings = new RateLimitedLog(log);
@@ -67,6 +68,11 @@ final class PeerAdmission {
     @Nullable
     PeerProof proof() {
         return proof;
+    }
+
+    /** Any thread may call this. */
+    void setKeys(List<byte[]> keys) {
+        proof = keys.isEmpty() ? null : new PeerProof(keys);
     }
 
     DiskRollbackDetector rollbackDetector() {

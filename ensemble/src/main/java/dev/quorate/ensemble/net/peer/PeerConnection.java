@@ -391,9 +391,7 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
         byte[] given = ByteBufUtil.getBytes(body.readSlice(PeerProof.BYTES));
         byte[] sentEvidence = ByteBufUtil.getBytes(body);
         var proof = admission.proof();
-        if (proof != null
-                && !PeerProof.matches(
-                        proof.compute(dialedId == ACCEPTED, sentEvidence, peerHelloBytes, ownHelloBytes), given)) {
+        if (proof != null && !proof.accepts(given, dialedId == ACCEPTED, sentEvidence, peerHelloBytes, ownHelloBytes)) {
             refuse(Refusal.WRONG_KEY, "the peer keys differ. Give all members the same quorate.peerKeyFile");
         } else if (sentEvidence.length > 0) {
             var against = text(body);

@@ -2,6 +2,8 @@ package dev.quorate.ensemble.net.peer;
 
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
+import java.util.HexFormat;
+import java.util.List;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
@@ -10,16 +12,20 @@ import javax.crypto.spec.SecretKeySpec;
  *
  * <p>The proof is an HMAC-SHA-256 over the prover's role (dialer or acceptor), its rollback evidence and both hellos.
  * The hellos contain both ids and both nonces, so a proof is valid for one connection and one direction only.
+ *
+ * <p>During a rotation a member has two keys. It proves with the first, and accepts a proof with either.
  */
 final class PeerProof {
     static final int BYTES = 32;
 
     private static final String ALGORITHM = "HmacSHA256";
 
-    private final byte[] key;
+    private static final int KEY_ID_BYTES = 4;
 
-    PeerProof(byte[] key) {
-        this.key = key;
+    private final List<byte[]> keys;
+
+    PeerProof(List<byte[]> keys) {
+        this.keys = keys;
     }
 
     /**
@@ -27,6 +33,30 @@ final class PeerProof {
      * @param evidence the prover's evidence that the verifier's disk was rolled back; usually empty
      */
     byte[] compute(boolean dialer, byte[] evidence, byte[] proverHello, byte[] verifierHello) {
+        return compute(keys.getFirst(), dialer, evidence, proverHello, verifierHello);
+    }
+
+    /** Compares in constant time. The other parameters are those of {@link #compute}. */
+    boolean accepts(byte[] given, boolean dialer, byte[] evidence, byte[] proverHello, byte[] verifierHello) {
+        return keys.stream()
+                .anyMatch(key ->
+                        MessageDigest.isEqual(compute(key, dialer, evidence, proverHello, verifierHello), given));
+    }
+
+    /** Returns a fingerprint of each key: the start of its SHA-256 hash, in hex. */
+    List<String> keyIds() {
+        try {
+            var hash = MessageDigest.getInstance("SHA-256");
+            return keys.stream()
+                    .map(key -> HexFormat.of().formatHex(hash.digest(key), 0, KEY_ID_BYTES))
+                    .toList();
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException("The JDK does not provide SHA-256", e);
+        }
+    }
+
+    private static byte[] compute(
+            byte[] key, boolean dialer, byte[] evidence, byte[] proverHello, byte[] verifierHello) {
         try {
             var mac = Mac.getInstance(ALGORITHM);
             mac.init(new SecretKeySpec(key, ALGORITHM));
@@ -40,11 +70,6 @@ final class PeerProof {
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException("The JDK does not provide " + ALGORITHM, e);
         }
-    }
-
-    /** Compares in constant time. */
-    static boolean matches(byte[] expected, byte[] given) {
-        return MessageDigest.isEqual(expected, given);
     }
 
     private static byte[] lengthOf(byte[] bytes) {

@@ -86,6 +86,21 @@ public final class PeerTransport implements Transport, WatermarkSender, AutoClos
         }
     }
 
+    /**
+     * Replaces the keys for new connections. Established links stay. Any thread may call this.
+     *
+     * @param keys the key to prove with, and then any other that is accepted; empty if peers are not authenticated
+     */
+    public void setKeys(List<byte[]> keys) {
+        admission.setKeys(keys);
+    }
+
+    /** Returns a fingerprint of each key, which reveals nothing useful about a random key. Any thread may call this. */
+    public List<String> keyIds() {
+        var proof = admission.proof();
+        return proof == null ? List.of() : proof.keyIds();
+    }
+
     public PeerCounters counters() {
         return counters;
     }

@@ -1,12 +1,30 @@
 package dev.quorate.ensemble.tree.model;
 
 /**
- * An identity in one of ZooKeeper's ACL schemes: {@code world:anyone}, {@code ip:10.0.0.1}, {@code digest:user:hash} or
- * {@code super:}. In a request, {@code auth:} stands for the caller's authenticated identities.
+ * An identity in one of ZooKeeper's ACL schemes: {@code world:anyone}, {@code ip:10.0.0.1}, {@code digest:user:hash},
+ * {@code sasl:user@REALM}, {@code x509:CN=user} or {@code super:}. In a request, {@code auth:} stands for the caller's
+ * authenticated identities.
  */
 public record AuthIdentity(String scheme, String id) {
     public static final AuthIdentity ANYONE = new AuthIdentity("world", "anyone");
 
     /** Has all permissions. */
     public static final AuthIdentity SUPER = new AuthIdentity("super", "");
+
+    public static final String SASL = "sasl";
+    public static final String X509 = "x509";
+
+    /**
+     * The scheme of an identity that matches the {@code sasl} entries with its id, and is otherwise invisible. It
+     * carries the origin's {@code letAnySaslUserDoX} in a transaction.
+     */
+    public static final String SASL_ALIAS = "sasl-alias";
+
+    /** The name of the user whose password is in {@code quorate.superPasswordFile}. */
+    public static final String SUPER_USER = "super";
+
+    /** Whether the scheme is one that ACLs may use only from feature level 2. */
+    public boolean isSaslOrX509() {
+        return scheme.equals(SASL) || scheme.equals(X509);
+    }
 }

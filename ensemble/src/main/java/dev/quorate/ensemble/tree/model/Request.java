@@ -91,6 +91,9 @@ public sealed interface Request {
     /** @param credentials for the digest scheme, {@code user:password} */
     record Auth(int type, String scheme, @Nullable Bytes credentials) implements Request {}
 
+    /** The client's next token in a SASL negotiation. */
+    record Sasl(Bytes token) implements Request {}
+
     record CloseSession() implements Request {}
 
     /** An unsupported operation, including {@code check} outside a multi. It is answered with UNIMPLEMENTED. */

@@ -12,6 +12,11 @@ public sealed interface Response {
     /** The approximate overhead of a string. */
     int STRING_BYTES = 32;
 
+    /** Returns the error in the header of the reply. */
+    default ErrorCode error() {
+        return ErrorCode.OK;
+    }
+
     /** Returns the approximate size of the reply, in memory and on the wire. */
     default long bytes() {
         return switch (this) {
@@ -78,6 +83,9 @@ public sealed interface Response {
     record ChildrenNumber(int count) implements Response {}
 
     record WhoAmI(List<AuthIdentity> identities) implements Response {}
+
+    /** The server's next SASL token. Unlike other replies, it has a body even if it reports an error. */
+    record Sasl(ErrorCode error, @Nullable Bytes token) implements Response {}
 
     record Synced(String path) implements Response {}
 

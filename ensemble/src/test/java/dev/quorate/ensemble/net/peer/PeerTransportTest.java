@@ -214,7 +214,7 @@ class PeerTransportTest {
 
     @Test
     void proofCoversTheEvidence() {
-        var proof = new PeerProof(KEY);
+        var proof = new PeerProof(List.of(KEY));
         byte[] hello = {1};
         assertThat(proof.compute(true, new byte[] {1}, hello, hello))
                 .isNotEqualTo(proof.compute(true, new byte[] {2}, hello, hello));
