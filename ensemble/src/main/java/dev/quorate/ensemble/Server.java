@@ -310,7 +310,10 @@ public final class Server implements AutoCloseable {
                     Consumer<HttpServer.Answer> answer,
                     HttpServer.Streamer streamer) {
                 if (path.equals(Routes.HISTORY)) {
-                    history.post(bearer, body, replyTo(answer), streamer::begin);
+                    history.post(bearer, body, auditedReplyTo(path, answer), type -> {
+                        security.onAdminCommand(path, 200);
+                        return streamer.begin(type);
+                    });
                 } else {
                     post(path, bearer, body, answer);
                 }
@@ -318,10 +321,7 @@ public final class Server implements AutoCloseable {
 
             @Override
             public void post(String path, String bearer, String body, Consumer<HttpServer.Answer> answer) {
-                commands.post(path, bearer, body, (status, type, text) -> {
-                    security.onAdminCommand(path, status);
-                    answer.accept(new HttpServer.Answer(status, type, text));
-                });
+                commands.post(path, bearer, body, auditedReplyTo(path, answer));
             }
 
             @Override
@@ -334,6 +334,13 @@ public final class Server implements AutoCloseable {
                 }
             }
         };
+    }
+
+    private AdminPages.Reply auditedReplyTo(String path, Consumer<HttpServer.Answer> answer) {
+        return replyTo(result -> {
+            security.onAdminCommand(path, result.status());
+            answer.accept(result);
+        });
     }
 
     private static AdminPages.Reply replyTo(Consumer<HttpServer.Answer> answer) {
