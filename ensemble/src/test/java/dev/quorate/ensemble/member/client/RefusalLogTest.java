@@ -202,9 +202,9 @@ class RefusalLogTest extends ClientRig {
         RefusalLog refusals = new RefusalLog(settings(false), clock, log);
         RecordedConnection connection = new RecordedConnection();
         Client client = clients.newClient(connection);
-        refusals.checkWrite(client, createWithAcl("/a", 1), new Outcome.Failed(ErrorCode.QUOTA_EXCEEDED));
+        refusals.checkWrite(client, createWithAcl("/a", 1), new Outcome.Failed(ErrorCode.QUOTA_EXCEEDED), true);
         assertWarned(connection, "Refused a request from", "ephemeral znodes (fixed limit)");
-        refusals.checkWrite(client, createWithAcl("/a", 1), new Outcome.Failed(ErrorCode.MARSHALLING_ERROR));
+        refusals.checkWrite(client, createWithAcl("/a", 1), new Outcome.Failed(ErrorCode.MARSHALLING_ERROR), true);
         assertWarned(connection, "Refused a request from", "transaction (fixed limit)");
     }
 }
