@@ -22,6 +22,7 @@ crds:
 rbac:
   create: true
   readNodes: true
+  aggregateRoles: true
 serviceAccount:
   create: true
   name: ""

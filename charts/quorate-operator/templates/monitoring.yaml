@@ -9,10 +9,7 @@ metadata:
   name: {{ $name }}
   namespace: {{ $.Release.Namespace | quote }}
   labels:
-    {{- $labels | nindent 4 }}
-    {{- with .labels }}
-    {{- toYaml . | nindent 4 }}
-    {{- end }}
+    {{- merge (dict) .labels (fromYaml $labels) | toYaml | nindent 4 }}
 spec:
   selector:
     matchLabels:
@@ -49,10 +46,7 @@ metadata:
   name: {{ $name }}
   namespace: {{ $.Release.Namespace | quote }}
   labels:
-    {{- $labels | nindent 4 }}
-    {{- with .labels }}
-    {{- toYaml . | nindent 4 }}
-    {{- end }}
+    {{- merge (dict) .labels (fromYaml $labels) | toYaml | nindent 4 }}
 spec:
   selector:
     matchLabels:
@@ -73,10 +67,7 @@ metadata:
   name: {{ $name }}-members
   namespace: {{ $.Release.Namespace | quote }}
   labels:
-    {{- $labels | nindent 4 }}
-    {{- with .labels }}
-    {{- toYaml . | nindent 4 }}
-    {{- end }}
+    {{- merge (dict) .labels (fromYaml $labels) | toYaml | nindent 4 }}
 spec:
   namespaceSelector:
     {{- if $.Values.watch.allNamespaces }}
@@ -105,10 +96,7 @@ metadata:
   name: {{ $name }}-members
   namespace: {{ $.Release.Namespace | quote }}
   labels:
-    {{- $labels | nindent 4 }}
-    {{- with .labels }}
-    {{- toYaml . | nindent 4 }}
-    {{- end }}
+    {{- merge (dict) .labels (fromYaml $labels) | toYaml | nindent 4 }}
 spec:
   namespaceSelector:
     {{- if $.Values.watch.allNamespaces }}
@@ -137,10 +125,7 @@ metadata:
   name: {{ $name }}
   namespace: {{ $.Release.Namespace | quote }}
   labels:
-    {{- $labels | nindent 4 }}
-    {{- with .labels }}
-    {{- toYaml . | nindent 4 }}
-    {{- end }}
+    {{- merge (dict) .labels (fromYaml $labels) | toYaml | nindent 4 }}
 spec:
   {{- with .docsUrl }}
   {{- $spec := $.Files.Get "files/alerts.yaml" | fromYaml }}
@@ -165,10 +150,7 @@ metadata:
   name: {{ $name }}-dashboard
   namespace: {{ $.Release.Namespace | quote }}
   labels:
-    {{- $labels | nindent 4 }}
-    {{- with .labels }}
-    {{- toYaml . | nindent 4 }}
-    {{- end }}
+    {{- merge (dict) .labels (fromYaml $labels) | toYaml | nindent 4 }}
 data:
   quorate.json: |-
     {{- $.Files.Get "files/dashboard.json" | nindent 4 }}

@@ -10,6 +10,33 @@ metadata:
     app.kubernetes.io/part-of: "quorate"
     app.kubernetes.io/version: "0.1.0-SNAPSHOT"
     helm.sh/chart: "quorate-operator-0.1.0-SNAPSHOT"
+    rbac.authorization.k8s.io/aggregate-to-edit: "true"
+    rbac.authorization.k8s.io/aggregate-to-admin: "true"
+  name: "quorate-system-quorate-quorate-operator-edit"
+rules:
+- apiGroups:
+  - "quorate.dev"
+  resources:
+  - "ensembles"
+  - "ensembles/scale"
+  verbs:
+  - "create"
+  - "update"
+  - "patch"
+  - "delete"
+  - "deletecollection"
+---
+apiVersion: "rbac.authorization.k8s.io/v1"
+kind: "ClusterRole"
+metadata:
+  labels:
+    app.kubernetes.io/component: "operator"
+    app.kubernetes.io/instance: "quorate"
+    app.kubernetes.io/managed-by: "Helm"
+    app.kubernetes.io/name: "quorate-operator"
+    app.kubernetes.io/part-of: "quorate"
+    app.kubernetes.io/version: "0.1.0-SNAPSHOT"
+    helm.sh/chart: "quorate-operator-0.1.0-SNAPSHOT"
   name: "quorate-system-quorate-quorate-operator-nodes"
 rules:
 - apiGroups:
@@ -36,6 +63,33 @@ rules:
   - "volumeattachments"
   verbs:
   - "list"
+---
+apiVersion: "rbac.authorization.k8s.io/v1"
+kind: "ClusterRole"
+metadata:
+  labels:
+    app.kubernetes.io/component: "operator"
+    app.kubernetes.io/instance: "quorate"
+    app.kubernetes.io/managed-by: "Helm"
+    app.kubernetes.io/name: "quorate-operator"
+    app.kubernetes.io/part-of: "quorate"
+    app.kubernetes.io/version: "0.1.0-SNAPSHOT"
+    helm.sh/chart: "quorate-operator-0.1.0-SNAPSHOT"
+    rbac.authorization.k8s.io/aggregate-to-view: "true"
+    rbac.authorization.k8s.io/aggregate-to-edit: "true"
+    rbac.authorization.k8s.io/aggregate-to-admin: "true"
+  name: "quorate-system-quorate-quorate-operator-view"
+rules:
+- apiGroups:
+  - "quorate.dev"
+  resources:
+  - "ensembles"
+  - "ensembles/status"
+  - "ensembles/scale"
+  verbs:
+  - "get"
+  - "list"
+  - "watch"
 ---
 apiVersion: "rbac.authorization.k8s.io/v1"
 kind: "ClusterRoleBinding"

@@ -67,11 +67,13 @@ metadata:
 spec:
   clusterIP: "None"
   ports:
-  - name: "client"
+  - appProtocol: "tcp"
+    name: "client"
     port: 2181
     protocol: "TCP"
     targetPort: "client"
-  - name: "peer"
+  - appProtocol: "tcp"
+    name: "peer"
     port: 2888
     protocol: "TCP"
     targetPort: "peer"
@@ -135,7 +137,8 @@ metadata:
     uid: "uid-of-zk"
 spec:
   ports:
-  - name: "client"
+  - appProtocol: "tcp"
+    name: "client"
     port: 2181
     protocol: "TCP"
     targetPort: "client"
@@ -164,7 +167,8 @@ metadata:
     uid: "uid-of-zk"
 spec:
   ports:
-  - name: "client"
+  - appProtocol: "tcp"
+    name: "client"
     port: 2181
     protocol: "TCP"
     targetPort: "client"
@@ -275,7 +279,7 @@ metadata:
       :{\"note\":\"b\"},\"tolerations\":[{\"key\":\"dedicated\",\"operator\":\"Exists\"\
       }],\"nodeSelector\":{\"disk\":\"ssd\"},\"topologySpreadConstraints\":[],\"priorityClassName\"\
       :\"high\",\"imagePullPolicy\":\"Always\",\"securityContext\":{}}}"
-    quorate.dev/template-revision: "8"
+    quorate.dev/template-revision: "9"
   labels:
     app.kubernetes.io/component: "member"
     app.kubernetes.io/instance: "zk"
@@ -284,6 +288,7 @@ metadata:
     quorate.dev/ensemble: "zk"
     quorate.dev/member-id: "1"
     team: "a"
+    velero.io/exclude-from-backup: "true"
   name: "zk-1"
   namespace: "prod"
   ownerReferences:

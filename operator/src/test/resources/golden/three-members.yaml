@@ -60,11 +60,13 @@ metadata:
 spec:
   clusterIP: "None"
   ports:
-  - name: "client"
+  - appProtocol: "tcp"
+    name: "client"
     port: 2181
     protocol: "TCP"
     targetPort: "client"
-  - name: "peer"
+  - appProtocol: "tcp"
+    name: "peer"
     port: 2888
     protocol: "TCP"
     targetPort: "peer"
@@ -129,7 +131,8 @@ metadata:
     uid: "uid-of-zk"
 spec:
   ports:
-  - name: "client"
+  - appProtocol: "tcp"
+    name: "client"
     port: 2181
     protocol: "TCP"
     targetPort: "client"
@@ -158,7 +161,8 @@ metadata:
     uid: "uid-of-zk"
 spec:
   ports:
-  - name: "client"
+  - appProtocol: "tcp"
+    name: "client"
     port: 2181
     protocol: "TCP"
     targetPort: "client"
@@ -263,7 +267,7 @@ metadata:
     quorate.dev/founded: "true"
     quorate.dev/input-hash: "f71f66f11a"
     quorate.dev/inputs: "{\"image\":\"quorate/ensemble:0.1.0\"}"
-    quorate.dev/template-revision: "8"
+    quorate.dev/template-revision: "9"
   labels:
     app.kubernetes.io/component: "member"
     app.kubernetes.io/instance: "zk"
@@ -271,6 +275,7 @@ metadata:
     app.kubernetes.io/name: "quorate"
     quorate.dev/ensemble: "zk"
     quorate.dev/member-id: "1"
+    velero.io/exclude-from-backup: "true"
   name: "zk-1"
   namespace: "prod"
   ownerReferences:

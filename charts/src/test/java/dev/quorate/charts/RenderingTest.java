@@ -98,9 +98,14 @@ class RenderingTest {
                 .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
                 .build());
         for (String text : Chart.render(
-                        "commonLabels.team=a", "podLabels.team=b", "commonLabels.app\\.kubernetes\\.io/name=mine")
+                        "commonLabels.team=a", "podLabels.team=b",
+                        "metrics.podMonitor.enabled=true", "metrics.podMonitor.labels.team=c",
+                        "metrics.dashboard.enabled=true", "metrics.dashboard.labels.team=c", "commonLabels.app\\.kubernetes\\.io/name=mine")
                 .split("(?m)^---$")) {
             JsonNode object = strict.readTree(text);
+            if (object.path("kind").asText().equals("PodMonitor")) {
+                assertThat(object.at("/metadata/labels/team").asText()).isEqualTo("c");
+            }
             if (object.path("kind").asText().equals("Deployment")) {
                 JsonNode labels = object.at("/spec/template/metadata/labels");
                 assertThat(labels.path("team").asText()).isEqualTo("b");
@@ -118,7 +123,8 @@ class RenderingTest {
         assertThat(definition)
                 .singleElement()
                 .satisfies(crd -> assertThat(crd.getMetadata().getAnnotations())
-                        .containsEntry("helm.sh/resource-policy", "keep"));
+                        .containsEntry("helm.sh/resource-policy", "keep")
+                        .containsEntry("argocd.argoproj.io/sync-options", "Prune=false,Delete=false"));
         assertThat(Chart.render("crds.install=false")).doesNotContain("CustomResourceDefinition");
     }
 
@@ -129,12 +135,39 @@ class RenderingTest {
             if (role.getKind().endsWith("Role")) {
                 assertThat(Serialization.asYaml(role)).doesNotContain("*");
             }
-            if (role.getKind().equals("ClusterRole")) {
+            if (role.getKind().equals("ClusterRole") && !isForUsers(role)) {
                 assertThat(role.getMetadata().getName()).endsWith("-nodes");
                 assertThat(Serialization.asYaml(role.get("rules")))
                         .doesNotContain("create", "patch", "update", "delete", "secrets");
             }
         }
+    }
+
+    private static boolean isForUsers(GenericKubernetesResource object) {
+        return object.getMetadata().getLabels().containsKey("rbac.authorization.k8s.io/aggregate-to-admin");
+    }
+
+    @Test
+    void viewersMayOnlyReadAndNoUserMayWriteTheStatus() {
+        var roles = Chart.objects(Chart.render()).stream()
+                .filter(RenderingTest::isForUsers)
+                .toList();
+        assertThat(roles).hasSize(2).allSatisfy(role -> {
+            assertThat(role.<List<String>>get("rules", 0, "apiGroups")).containsExactly("quorate.dev");
+            List<String> resources = role.get("rules", 0, "resources");
+            assertThat(resources).contains("ensembles", "ensembles/scale");
+            if (role.getMetadata().getLabels().containsKey("rbac.authorization.k8s.io/aggregate-to-view")) {
+                assertThat(role.<List<String>>get("rules", 0, "verbs")).containsExactly("get", "list", "watch");
+            } else {
+                assertThat(resources).noneMatch(resource -> resource.endsWith("/status"));
+            }
+        });
+        assertThat(Chart.render("rbac.aggregateRoles=false")).doesNotContain("aggregate-to");
+    }
+
+    @Test
+    void releaseForOneNamespaceNeedsNoClusterRole() {
+        assertThat(Chart.render("crds.install=false", "rbac.readNodes=false")).doesNotContain("ClusterRole");
     }
 
     @Test

@@ -10,6 +10,7 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Interprets the API server's message about a quota that a new Pod would exceed: {@code exceeded quota: NAME,
@@ -63,9 +64,22 @@ final class ExceededQuota {
         }
         boolean limits = resource.startsWith("limits.");
         String name = resource.substring(resource.indexOf('.') + 1);
-        return pod.getSpec().getContainers().stream()
+        // Sidecars are init containers that keep running. Each other one runs alone, beside the sidecars before it.
+        BigDecimal sidecars = BigDecimal.ZERO;
+        BigDecimal initPeak = BigDecimal.ZERO;
+        for (Container init : pod.getSpec().getInitContainers()) {
+            BigDecimal running = sidecars.add(amount(init, limits, name));
+            initPeak = initPeak.max(running);
+            if ("Always".equals(init.getRestartPolicy())) {
+                sidecars = running;
+            }
+        }
+        BigDecimal usage = pod.getSpec().getContainers().stream()
                 .map(container -> amount(container, limits, name))
-                .reduce(BigDecimal.ZERO, BigDecimal::add);
+                .reduce(sidecars, BigDecimal::add)
+                .max(initPeak);
+        // A RuntimeClass adds its overhead to each request, and to each limit that is set.
+        return limits && usage.signum() == 0 ? usage : usage.add(amount(pod.getSpec().getOverhead(), name));
     }
 
     private static BigDecimal amount(Container container, boolean limits, String name) {
@@ -75,6 +89,10 @@ final class ExceededQuota {
         Map<String, Quantity> amounts = limits
                 ? container.getResources().getLimits()
                 : container.getResources().getRequests();
+        return amount(amounts, name);
+    }
+
+    private static BigDecimal amount(@Nullable Map<String, Quantity> amounts, String name) {
         Quantity amount =
                 Objects.requireNonNullElse(amounts, Map.<String, Quantity>of()).get(name);
         return amount == null ? BigDecimal.ZERO : Quantity.getAmountInBytes(amount);

@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
 /** Builds the Pod of one member. */
 final class Pods {
     /** Incremented when the operator's part of the template changes. A member gets it when its Pod is next created. */
-    static final int TEMPLATE_REVISION = 8;
+    static final int TEMPLATE_REVISION = 9;
 
     static final String CONTAINER = "member";
 
@@ -119,7 +119,10 @@ final class Pods {
     }
 
     private static Map<String, String> labels(ResourceNames names, PodTemplate template, int id) {
-        var labels = new TreeMap<>(Objects.requireNonNullElse(template.labels(), Map.of()));
+        var labels = new TreeMap<String, String>();
+        // Velero restores a Pod without its owner. It could never start, and would hold the member's name.
+        labels.put(PodStartGate.NOT_IN_BACKUPS, "true");
+        labels.putAll(Objects.requireNonNullElse(template.labels(), Map.of()));
         labels.putAll(Labels.common(names));
         labels.put(Labels.MEMBER_ID, Integer.toString(id));
         return labels;

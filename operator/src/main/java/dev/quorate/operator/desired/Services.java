@@ -36,8 +36,8 @@ final class Services {
                 .withPublishNotReadyAddresses(true)
                 .withSelector(Labels.selector(names))
                 .withPorts(
-                        port("client", ServerConfig.CLIENT_PORT),
-                        port("peer", ServerConfig.PEER_PORT),
+                        opaquePort("client", ServerConfig.CLIENT_PORT),
+                        opaquePort("peer", ServerConfig.PEER_PORT),
                         port("admin", ServerConfig.ADMIN_PORT))
                 .endSpec()
                 .build();
@@ -48,7 +48,7 @@ final class Services {
                 .withMetadata(metadata(names, owner, names.client()))
                 .withNewSpec()
                 .withSelector(Labels.selector(names))
-                .withPorts(port("client", ServerConfig.CLIENT_PORT))
+                .withPorts(opaquePort("client", ServerConfig.CLIENT_PORT))
                 .endSpec()
                 .build();
     }
@@ -61,7 +61,7 @@ final class Services {
                 .withMetadata(metadata(names, owner, names.leader()))
                 .withNewSpec()
                 .withSelector(selector)
-                .withPorts(port("client", ServerConfig.CLIENT_PORT))
+                .withPorts(opaquePort("client", ServerConfig.CLIENT_PORT))
                 .endSpec()
                 .build();
     }
@@ -88,6 +88,11 @@ final class Services {
                 .withMetadata(metadata(names, owner, names.serviceAccount()))
                 .withAutomountServiceAccountToken(false)
                 .build();
+    }
+
+    /** Tells a service mesh to forward the bytes without trying to detect their protocol. */
+    private static ServicePort opaquePort(String name, int port) {
+        return new ServicePortBuilder(port(name, port)).withAppProtocol("tcp").build();
     }
 
     private static ServicePort port(String name, int port) {

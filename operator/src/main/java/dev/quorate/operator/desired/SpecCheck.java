@@ -15,6 +15,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Validates the parts of a spec that the CRD's schema cannot check. Each error message says how to fix it. */
 public final class SpecCheck {
+    private static final int MAX_QUANTITY_DIGITS = 64;
+
     private SpecCheck() {}
 
     /** Returns the validation errors in a stable order. The list is empty for a valid spec. */
@@ -56,13 +58,21 @@ public final class SpecCheck {
             return;
         }
         new TreeMap<>(quantities).forEach((resource, quantity) -> {
-            try {
-                Quantity.getAmountInBytes(Quantity.parse(quantity));
-            } catch (IllegalArgumentException | ArithmeticException e) {
+            if (!isQuantity(quantity)) {
                 problems.add(path + "." + resource + ": '" + quantity
                         + "' is not a valid quantity: use a value such as 500m, 2 or 1Gi");
             }
         });
+    }
+
+    /** Arithmetic on a number such as 1e999999999 would exhaust the heap, which all ensembles share. */
+    private static boolean isQuantity(String text) {
+        try {
+            return text.length() <= MAX_QUANTITY_DIGITS
+                    && Math.abs((long) Quantity.getAmountInBytes(Quantity.parse(text)).scale()) <= MAX_QUANTITY_DIGITS;
+        } catch (IllegalArgumentException | ArithmeticException e) {
+            return false;
+        }
     }
 
     private static void template(PodTemplate template, List<String> problems) {

@@ -1,10 +1,12 @@
 package dev.quorate.operator.plan;
 
+import dev.quorate.operator.desired.ClusterIdentity;
 import dev.quorate.operator.desired.Credentials;
 import dev.quorate.operator.desired.DesiredState;
 import dev.quorate.operator.desired.Labels;
 import dev.quorate.operator.desired.SpecCheck;
 import dev.quorate.operator.plan.state.IdentityResolver;
+import dev.quorate.operator.plan.state.ObservedPvc;
 import dev.quorate.operator.plan.state.ObservedPvc.PvcOwner;
 import dev.quorate.operator.plan.state.ObservedState;
 import dev.quorate.operator.plan.state.Problem;
@@ -14,6 +16,7 @@ import io.fabric8.kubernetes.api.model.OwnerReference;
 import io.fabric8.kubernetes.api.model.Secret;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -35,7 +38,10 @@ final class Blockers {
                     Reason.ClaimsDisagree,
                     "The annotations quorate.dev/cluster-id and "
                             + "quorate.dev/founders on this ensemble's PVCs are missing or do not agree on one cluster. "
-                            + "Move away the PVCs that belong to another ensemble, or restore the annotations"));
+                            + "Move away the PVCs that belong to another ensemble, or restore the annotations: "
+                            + observed.memberPvcs().stream()
+                                    .map(Blockers::describeIdentity)
+                                    .collect(Collectors.joining(", "))));
         }
         String bootstrapped = observed.bootstrappedClusterId();
         boolean other = bootstrapped != null
@@ -52,6 +58,14 @@ final class Blockers {
                                 + "the annotation quorate.dev/founded from the Ensemble to adopt the data on the existing "
                                 + "PVCs"))
                 : Optional.empty();
+    }
+
+    private static String describeIdentity(ObservedPvc pvc) {
+        ClusterIdentity identity = pvc.identity();
+        return pvc.name()
+                + (identity == null
+                        ? " has no valid annotations"
+                        : " has cluster " + identity.clusterId() + " and initial members " + identity.initialMembersText());
     }
 
     static Optional<Problem> dataLost(ObservedState observed) {

@@ -88,6 +88,8 @@ class SpecCheckTest {
         assertThat(problems(null, new ResourceSpec(Map.of("memory", "1Gx"), Map.of("cpu", "")), null))
                 .anyMatch(problem -> problem.contains("requests.memory: '1Gx'"))
                 .anyMatch(problem -> problem.contains("limits.cpu: ''"));
+        assertThat(problems(null, new ResourceSpec(Map.of("memory", "1e99999999"), Map.of("cpu", "1e-99999999")), null))
+                .hasSize(2);
     }
 
     @Test

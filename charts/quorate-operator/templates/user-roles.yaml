@@ -1,0 +1,42 @@
+{{- /* A release without any other cluster-scoped object must stay installable by a namespace's administrator. */}}
+{{- $clusterScoped := or .Values.crds.install .Values.rbac.readNodes .Values.watch.allNamespaces }}
+{{- if and .Values.rbac.create .Values.rbac.aggregateRoles $clusterScoped }}
+{{- $name := printf "%s-%s" .Release.Namespace (include "operator.fullname" .) }}
+{{- $readable := list }}
+{{- $writable := list }}
+{{- range $path, $bytes := .Files.Glob "files/*.quorate.dev.yaml" }}
+{{- $crd := ($.Files.Get $path | fromYaml).spec }}
+{{- $readable = concat $readable (list $crd.names.plural (printf "%s/status" $crd.names.plural)) }}
+{{- $writable = append $writable $crd.names.plural }}
+{{- if (first $crd.versions).subresources.scale }}
+{{- $readable = append $readable (printf "%s/scale" $crd.names.plural) }}
+{{- $writable = append $writable (printf "%s/scale" $crd.names.plural) }}
+{{- end }}
+{{- end }}
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: {{ $name }}-view
+  labels:
+    {{- include "operator.labels" . | nindent 4 }}
+    rbac.authorization.k8s.io/aggregate-to-view: "true"
+    rbac.authorization.k8s.io/aggregate-to-edit: "true"
+    rbac.authorization.k8s.io/aggregate-to-admin: "true"
+rules:
+  - apiGroups: [quorate.dev]
+    resources: {{ toJson $readable }}
+    verbs: [get, list, watch]
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: {{ $name }}-edit
+  labels:
+    {{- include "operator.labels" . | nindent 4 }}
+    rbac.authorization.k8s.io/aggregate-to-edit: "true"
+    rbac.authorization.k8s.io/aggregate-to-admin: "true"
+rules:
+  - apiGroups: [quorate.dev]
+    resources: {{ toJson $writable }}
+    verbs: [create, update, patch, delete, deletecollection]
+{{- end }}
