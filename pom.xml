@@ -52,6 +52,7 @@
     <assertj.version>3.27.7</assertj.version>
     <awaitility.version>4.3.0</awaitility.version>
     <archunit.version>1.5.0</archunit.version>
+    <kerby.version>2.1.2</kerby.version>
     <zookeeper.version>3.9.5</zookeeper.version>
     <zookeeper.metrics.version>4.1.12.1</zookeeper.metrics.version>
     <zookeeper.cli.version>1.5.0</zookeeper.cli.version>
@@ -241,6 +242,18 @@
         <groupId>org.awaitility</groupId>
         <artifactId>awaitility</artifactId>
         <version>${awaitility.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.kerby</groupId>
+        <artifactId>kerb-simplekdc</artifactId>
+        <version>${kerby.version}</version>
+        <exclusions>
+          <!-- Only Kerby's command-line tools use it. -->
+          <exclusion>
+            <groupId>org.jline</groupId>
+            <artifactId>*</artifactId>
+          </exclusion>
+        </exclusions>
       </dependency>
       <dependency>
         <groupId>com.tngtech.archunit</groupId>
