@@ -56,22 +56,11 @@ public record EnsembleSpec(
         @Nullable
         ResourceSpec resources,
 
-        @JsonPropertyDescription("Server settings by their names in zoo.cfg. The supported settings, with unit and "
-                + "default, are: tickTime (ms, 3000), maxClientCnxns (connections per address, 60), "
-                + "minSessionTimeout (ms, 2 ticks), maxSessionTimeout (ms, 20 ticks), snapCount (transactions, "
-                + "100000), autopurge.snapRetainCount (snapshots, 3), autopurge.purgeInterval (ignored), "
-                + "4lw.commands.whitelist (four-letter words, \"srvr, stat, mntr, conf, isro, ruok\"), "
-                + "jute.maxbuffer (bytes, 1048575) and quorate.peerTimeoutMs (ms, 1000). Values are strings, so "
-                + "quote numbers. Running members apply maxClientCnxns, snapCount and 4lw.commands.whitelist "
-                + "immediately. Changing any other setting causes a rolling restart.")
+        @JsonPropertyDescription("Server settings by their names in zoo.cfg. Every setting is allowed, except for "
+                + "files, ports, addresses, secrets and those that the operator manages. Values are strings, so quote "
+                + "numbers and booleans. Running members apply maxClientCnxns, snapCount, 4lw.commands.whitelist and "
+                + "quorate.logLevel immediately. Changing any other setting causes a rolling restart.")
         @Nullable
-        @ValidationRule(
-                value = SettingsRules.KNOWN,
-                message = "config must contain only supported settings: " + SettingsRules.NAMES)
-        @ValidationRule(
-                value = SettingsRules.NUMBERS,
-                message = "config values must be quoted numbers of up to 10 digits, except for "
-                        + "4lw.commands.whitelist")
         @ValidationRule(
                 value = SettingsRules.TIMEOUTS,
                 message = "config.minSessionTimeout must not be greater than config.maxSessionTimeout")

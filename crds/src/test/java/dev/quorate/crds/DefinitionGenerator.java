@@ -6,6 +6,7 @@ import io.fabric8.kubernetes.api.model.apiextensions.v1.CustomResourceDefinition
 import io.fabric8.kubernetes.api.model.apiextensions.v1.CustomResourceDefinitionVersion;
 import io.fabric8.kubernetes.api.model.apiextensions.v1.CustomResourceSubresourceScaleBuilder;
 import io.fabric8.kubernetes.api.model.apiextensions.v1.JSONSchemaProps;
+import io.fabric8.kubernetes.api.model.apiextensions.v1.ValidationRuleBuilder;
 import io.fabric8.kubernetes.client.utils.Serialization;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -14,6 +15,7 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -22,6 +24,7 @@ import java.util.Properties;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 
 /** Generates the CRD from the {@link Ensemble} classes, and adds what the fabric8 generator cannot derive. */
 final class DefinitionGenerator {
@@ -119,7 +122,8 @@ final class DefinitionGenerator {
         }
         // The API server estimates the worst-case cost of each rule, so the fields that rules read need bounds.
         JSONSchemaProps config = property(root, "spec", "config");
-        config.setMaxProperties(64L);
+        config.setMaxProperties(128L);
+        addSettingRules(config);
         config.getAdditionalProperties().getSchema().setMaxLength(1024L);
         JSONSchemaProps windows = property(root, "spec", "maintenance", "windows");
         windows.setMaxItems(32L);
@@ -130,6 +134,29 @@ final class DefinitionGenerator {
         property(root, "spec", "restartedAt").setMaxLength(64L);
         UNTYPED_POD_FIELDS.forEach(name -> keepAsGiven(property(root, "spec", "podTemplate", name)));
         describe("podTemplate", property(root, "spec", "podTemplate"), podApi());
+    }
+
+    private static void addSettingRules(JSONSchemaProps config) {
+        Set<String> keys = ServerSetting.all().keySet();
+        List<String> others = keys.stream()
+                .filter(key -> !Objects.requireNonNull(ServerSetting.all().get(key))
+                        .accepted()
+                        .matches("-?[0-9]+ to .*"))
+                .toList();
+        var rules = new ArrayList<>(config.getXKubernetesValidations());
+        rules.addFirst(new ValidationRuleBuilder()
+                .withRule("self.all(key, key in " + celList(others) + " || self[key].matches('^(-1|[0-9]{1,19})$'))")
+                .withMessage("config values must be quoted numbers, except for " + String.join(", ", others))
+                .build());
+        rules.addFirst(new ValidationRuleBuilder()
+                .withRule("self.all(key, key in " + celList(keys) + ")")
+                .withMessage("config must contain only supported settings: " + String.join(", ", keys))
+                .build());
+        config.setXKubernetesValidations(rules);
+    }
+
+    private static String celList(Collection<String> items) {
+        return items.stream().collect(Collectors.joining("', '", "['", "']"));
     }
 
     /** Makes the API server store an object, or each object of a list, without pruning its fields. */

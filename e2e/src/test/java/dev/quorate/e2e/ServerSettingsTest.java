@@ -14,6 +14,7 @@ import dev.quorate.operator.desired.ServerSettings;
 import dev.quorate.operator.desired.ServerSettings.Range;
 import dev.quorate.operator.desired.SpecCheck;
 import java.io.IOException;
+import java.math.BigInteger;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -44,7 +45,8 @@ class ServerSettingsTest {
     @ParameterizedTest
     @MethodSource("numbers")
     void operatorRefusesNumbersOutsideItsRange(String key, Range range) {
-        for (long number : List.of(range.min() - 1, range.max() + 1)) {
+        BigInteger above = BigInteger.valueOf(range.max()).add(BigInteger.ONE);
+        for (Number number : List.<Number>of(range.min() - 1, above)) {
             assertThat(problemsOfTheOperator(settingsWith(key, number)))
                     .singleElement()
                     .asString()
@@ -64,7 +66,9 @@ class ServerSettingsTest {
             assertAgreement(settings, true);
             long expected = number > 0 ? number : DEFAULT_SESSION_TIMEOUTS_MS.getOrDefault(key, number);
             Object value = load(settings).get(setting);
-            assertThat(value).as(key).hasToString(Long.toString(expected));
+            if (number != 0 || !key.equals("quorate.networkThreads")) { // 0 depends on the machine
+                assertThat(value).as(key).hasToString(Long.toString(expected));
+            }
         }
     }
 
@@ -88,8 +92,17 @@ class ServerSettingsTest {
     }
 
     @Test
+    void bothValidateSwitchesAndChoices() throws IOException {
+        assertAgreement(Map.of("initLimit", "10", "syncLimit", "5"), true);
+        assertAgreement(Map.of("readonlymode.enabled", "true", "quorate.logFormat", "JSON"), true);
+        assertAgreement(Map.of("readonlymode.enabled", "on"), false);
+        assertAgreement(Map.of("quorate.logLevel", "loud"), false);
+    }
+
+    @Test
     void bothAgreeOnLiveSettings() throws Exception {
         var text = new StringBuilder("dataDir=" + folder + "\nclientPort=2181\n4lw.commands.whitelist=ruok\n");
+        text.append("quorate.logLevel=warn\n");
         ServerSettings.RANGES.forEach(
                 (key, range) -> text.append(key).append('=').append(range.max()).append('\n'));
         var config = Config.load(Files.writeString(folder.resolve("zoo.cfg"), text), Map.of(), null);
@@ -138,9 +151,9 @@ class ServerSettingsTest {
     }
 
     /** Sets the other session timeout bound so that it does not conflict with the number. */
-    private static Map<String, String> settingsWith(String key, long number) {
+    private static Map<String, String> settingsWith(String key, Number number) {
         var settings = new HashMap<>(Map.of("minSessionTimeout", "1", "maxSessionTimeout", "86400000"));
-        settings.put(key, Long.toString(number));
+        settings.put(key, number.toString());
         return settings;
     }
 }

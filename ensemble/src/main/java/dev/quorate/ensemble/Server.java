@@ -23,6 +23,7 @@ import dev.quorate.ensemble.lifecycle.DeferredExecutor;
 import dev.quorate.ensemble.lifecycle.GracefulShutdown;
 import dev.quorate.ensemble.lifecycle.SecurityServices;
 import dev.quorate.ensemble.lifecycle.WatermarkThread;
+import dev.quorate.ensemble.logging.Logging;
 import dev.quorate.ensemble.member.Loop;
 import dev.quorate.ensemble.member.Member;
 import dev.quorate.ensemble.member.port.DataLoss;
@@ -253,6 +254,7 @@ public final class Server implements AutoCloseable {
 
     private void onSettingsChanged(SettingValues values) {
         clients.setConnectionsPerAddress(values.get(Settings.MAX_CLIENT_CNXNS));
+        Logging.changeLevel(values.get(Settings.LOG_LEVEL));
     }
 
     private int clientPort() {

@@ -53,7 +53,11 @@ public final class LiveSettings implements SettingsCommand.SettingsStore {
     public String replace(Map<String, String> settings) {
         try {
             var file = new ConfigFile(settings);
-            var next = new Config.Live(file.parse(LIVE, values()), file.liveTexts());
+            // A setting that was not given and is not given now keeps its value, which may come from the environment.
+            List<Setting<?>> given = LIVE.stream()
+                    .filter(setting -> file.has(setting) || overrides().containsKey(setting.key()))
+                    .toList();
+            var next = new Config.Live(file.parse(given, values()), file.liveTexts());
             file.throwProblems();
             current = next;
             listener.accept(next.effective());

@@ -1,6 +1,10 @@
 package dev.quorate.ensemble.logging;
 
+import ch.qos.logback.classic.LoggerContext;
+import ch.qos.logback.classic.filter.ThresholdFilter;
 import java.util.Locale;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Selects the logback configuration of the server process. Both formats write one line per event to standard error.
@@ -38,5 +42,22 @@ public final class Logging {
             System.setProperty(CONFIGURATION_PROPERTY, format.resource());
             System.setProperty(LEVEL_PROPERTY, level.name());
         }
+    }
+
+    /** Changes the level while the process runs. It has no effect if another configuration file decides the level. */
+    public static void changeLevel(Level level) {
+        if (System.getProperty(LEVEL_PROPERTY) != null
+                && LoggerFactory.getILoggerFactory() instanceof LoggerContext context) {
+            changeLevel(context, level);
+        }
+    }
+
+    static void changeLevel(LoggerContext context, Level level) {
+        var root = context.getLogger(Logger.ROOT_LOGGER_NAME);
+        root.setLevel(ch.qos.logback.classic.Level.toLevel(level.name()));
+        root.iteratorForAppenders()
+                .forEachRemaining(appender -> appender.getCopyOfAttachedFiltersList().stream()
+                        .filter(ThresholdFilter.class::isInstance)
+                        .forEach(filter -> ((ThresholdFilter) filter).setLevel(level.name())));
     }
 }

@@ -419,7 +419,8 @@ public final class Settings {
             "quorate.logLevel",
             oneOf(Logging.Level.class),
             "info",
-            "Lowest severity that is logged. `QUORATE_LOG_LEVEL` overrides it.");
+            "Lowest severity that is logged. `QUORATE_LOG_LEVEL` overrides the file.",
+            LIVE);
     public static final Setting<Logging.Format> LOG_FORMAT = define(
             "quorate.logFormat",
             oneOf(Logging.Format.class),

@@ -81,6 +81,21 @@ class LoggingTest {
         assertThat(capture(Level.ERROR, format, events)).hasSize(1);
     }
 
+    @ParameterizedTest
+    @EnumSource
+    void levelChangesWhileRunning(Format format) throws JoranException {
+        assertThat(capture(Level.INFO, format, loggers -> {
+                    Logging.changeLevel(loggers, Level.DEBUG);
+                    loggers.getLogger("a.Part").debug("Shown");
+                    Logging.changeLevel(loggers, Level.ERROR);
+                    loggers.getLogger("a.Part").info("Hidden");
+                    loggers.getLogger("io.netty.Part").warn("Hidden");
+                }))
+                .singleElement()
+                .asString()
+                .contains("Shown");
+    }
+
     private static List<String> capture(Level level, Format format, Consumer<LoggerContext> events)
             throws JoranException {
         var loggers = new LoggerContext();

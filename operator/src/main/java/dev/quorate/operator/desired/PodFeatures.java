@@ -2,6 +2,7 @@ package dev.quorate.operator.desired;
 
 import dev.quorate.crds.EnsembleSpec;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** Lists the optional features of the members' Pods. */
 public final class PodFeatures {
@@ -11,8 +12,9 @@ public final class PodFeatures {
 
     /** Returns what a valid spec needs from the members. It is empty if the first release can run the spec. */
     public static List<Requirement> requirements(EnsembleSpec spec) {
-        return ALL.stream()
-                .flatMap(feature -> feature.requirements(spec).stream())
+        return Stream.concat(
+                        ServerSettings.requirements(spec).stream(),
+                        ALL.stream().flatMap(feature -> feature.requirements(spec).stream()))
                 .toList();
     }
 }

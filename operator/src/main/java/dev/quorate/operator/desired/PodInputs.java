@@ -43,7 +43,8 @@ public record PodInputs(
         try {
             return text == null
                     ? Optional.empty()
-                    : Optional.of(JSON.readValue(text, PodInputs.class)).filter(inputs -> inputs.image != null);
+                    : Optional.ofNullable(JSON.readValue(text, PodInputs.class))
+                            .filter(inputs -> inputs.image != null);
         } catch (JsonProcessingException changed) {
             return Optional.empty();
         }

@@ -3,14 +3,19 @@ package dev.quorate.operator.desired;
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.ConfigMapBuilder;
 import io.fabric8.kubernetes.api.model.ConfigMapKeySelector;
+import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.EnvVar;
 import io.fabric8.kubernetes.api.model.EnvVarBuilder;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
+import io.fabric8.kubernetes.api.model.Volume;
+import io.fabric8.kubernetes.api.model.VolumeMount;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -60,7 +65,19 @@ final class PodStartGate {
                 .withNewConfigMapKeyRef(KEY, configMap, false)
                 .endValueFrom()
                 .build();
-        return new PodBuilder(pod)
+        var gated = new PodBuilder(pod).build();
+        // Init containers start before the member, and must not touch its data on a PVC that was never admitted.
+        Set<String> pvcs = gated.getSpec().getVolumes().stream()
+                .filter(volume -> volume.getPersistentVolumeClaim() != null)
+                .map(Volume::getName)
+                .collect(Collectors.toSet());
+        for (Container init : gated.getSpec().getInitContainers()) {
+            if (init.getVolumeMounts().stream().map(VolumeMount::getName).anyMatch(pvcs::contains)) {
+                init.getEnv().removeIf(other -> VARIABLE.equals(other.getName()));
+                init.getEnv().add(variable);
+            }
+        }
+        return new PodBuilder(gated)
                 .editSpec()
                 .editFirstContainer()
                 .removeMatchingFromEnv(other -> VARIABLE.equals(other.getName()))

@@ -9,21 +9,20 @@ import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.ContainerBuilder;
 import io.fabric8.kubernetes.api.model.ContainerPort;
 import io.fabric8.kubernetes.api.model.ContainerPortBuilder;
+import io.fabric8.kubernetes.api.model.EnvFromSource;
 import io.fabric8.kubernetes.api.model.EnvVar;
 import io.fabric8.kubernetes.api.model.EnvVarBuilder;
+import io.fabric8.kubernetes.api.model.HostAlias;
 import io.fabric8.kubernetes.api.model.LabelSelector;
 import io.fabric8.kubernetes.api.model.LabelSelectorBuilder;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
-import io.fabric8.kubernetes.api.model.PodSecurityContext;
-import io.fabric8.kubernetes.api.model.PodSecurityContextBuilder;
+import io.fabric8.kubernetes.api.model.PodDNSConfig;
 import io.fabric8.kubernetes.api.model.Probe;
 import io.fabric8.kubernetes.api.model.ProbeBuilder;
 import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.api.model.ResourceRequirements;
 import io.fabric8.kubernetes.api.model.ResourceRequirementsBuilder;
-import io.fabric8.kubernetes.api.model.SecurityContext;
-import io.fabric8.kubernetes.api.model.SecurityContextBuilder;
 import io.fabric8.kubernetes.api.model.Volume;
 import io.fabric8.kubernetes.api.model.VolumeBuilder;
 import io.fabric8.kubernetes.api.model.VolumeMount;
@@ -51,8 +50,6 @@ final class Pods {
 
     /** One hour, so that a member is not killed while it replays a long log. */
     private static final int STARTUP_PROBES = 3600;
-
-    private static final long USER = 10001;
 
     /**
      * Requests that apply if the spec sets none. Without a CPU request, a member on a busy node may stall for seconds
@@ -85,20 +82,26 @@ final class Pods {
                 .withNewSpec()
                 .withHostname(names.pod(id))
                 .withSubdomain(names.members())
-                .withServiceAccountName(names.serviceAccount())
-                .withAutomountServiceAccountToken(false)
+                .withServiceAccountName(
+                        Objects.requireNonNullElse(template.serviceAccountName(), names.serviceAccount()))
+                .withAutomountServiceAccountToken(Boolean.TRUE.equals(template.automountServiceAccountToken()))
                 .withEnableServiceLinks(false)
                 .withTerminationGracePeriodSeconds(TERMINATION_GRACE_SECONDS)
-                .withSecurityContext(securityContext(template))
+                .withSecurityContext(SecurityContexts.ofPod(template))
                 .withAffinity(affinity(names, template, leaving))
                 .withTolerations(orEmpty(template.tolerations()))
-                .withNodeSelector(template.nodeSelector())
-                .withPriorityClassName(template.priorityClassName())
+                .withNodeSelector(Objects.requireNonNullElse(template.nodeSelector(), Map.of()))
+                .withPriorityClassName("".equals(template.priorityClassName()) ? null : template.priorityClassName())
                 .withImagePullSecrets(orEmpty(template.imagePullSecrets()))
                 .withTopologySpreadConstraints(orEmpty(template.topologySpreadConstraints()))
+                .withDnsPolicy("ClusterFirst".equals(template.dnsPolicy()) ? null : template.dnsPolicy())
+                .withDnsConfig(dnsConfig(template))
+                .withHostAliases(PodApi.readAll(template.hostAliases(), HostAlias.class))
+                .withInitContainers(initContainers(template))
                 .withContainers(container(desired, template, parts, id, pvcUid))
                 .withVolumes(volumes(desired, id))
                 .addAllToVolumes(parts.volumes)
+                .addAllToVolumes(PodApi.readAll(template.volumes(), Volume.class))
                 .endSpec()
                 .build();
     }
@@ -140,22 +143,17 @@ final class Pods {
         return annotations;
     }
 
-    private static PodSecurityContext securityContext(PodTemplate template) {
-        PodSecurityContext own = template.securityContext();
-        if (own != null) {
-            return own;
-        }
-        // OnRootMismatch avoids walking every file of the volume at each start.
-        return new PodSecurityContextBuilder()
-                .withRunAsNonRoot(true)
-                .withRunAsUser(USER)
-                .withRunAsGroup(USER)
-                .withFsGroup(USER)
-                .withFsGroupChangePolicy("OnRootMismatch")
-                .withNewSeccompProfile()
-                .withType("RuntimeDefault")
-                .endSeccompProfile()
-                .build();
+    /** Sidecars are init containers that keep running, so they outlive the member and never keep its Pod alive. */
+    private static List<Container> initContainers(PodTemplate template) {
+        List<Container> sidecars = PodApi.readAll(template.sidecars(), Container.class);
+        sidecars.forEach(sidecar -> sidecar.setRestartPolicy("Always"));
+        return Stream.concat(PodApi.readAll(template.initContainers(), Container.class).stream(), sidecars.stream())
+                .toList();
+    }
+
+    private static @Nullable PodDNSConfig dnsConfig(PodTemplate template) {
+        Map<String, Object> given = template.dnsConfig();
+        return given == null || given.isEmpty() ? null : PodApi.read(given, PodDNSConfig.class);
     }
 
     /**
@@ -204,15 +202,18 @@ final class Pods {
                         env(PVC_UID, pvcUid),
                         bootstrapped())
                 .addAllToEnv(parts.env)
+                .addAllToEnv(PodApi.readAll(template.env(), EnvVar.class))
+                .withEnvFrom(PodApi.readAll(template.envFrom(), EnvFromSource.class))
                 .withPorts(
                         port("client", ServerConfig.CLIENT_PORT),
                         port("peer", ServerConfig.PEER_PORT),
                         port("admin", ServerConfig.ADMIN_PORT))
                 .addAllToPorts(parts.ports)
                 .withResources(resources(desired.spec().resources()))
-                .withSecurityContext(restricted())
+                .withSecurityContext(SecurityContexts.ofContainer(template))
                 .withVolumeMounts(mounts())
                 .addAllToVolumeMounts(parts.mounts)
+                .addAllToVolumeMounts(PodApi.readAll(template.volumeMounts(), VolumeMount.class))
                 .withStartupProbe(probe("/livez", 1, 2, STARTUP_PROBES))
                 .withLivenessProbe(probe("/livez", 10, 5, 6))
                 .withReadinessProbe(probe("/readyz", 1, 1, 3))
@@ -274,16 +275,6 @@ final class Pods {
         return quantities;
     }
 
-    private static SecurityContext restricted() {
-        return new SecurityContextBuilder()
-                .withAllowPrivilegeEscalation(false)
-                .withReadOnlyRootFilesystem(true)
-                .withNewCapabilities()
-                .withDrop("ALL")
-                .endCapabilities()
-                .build();
-    }
-
     private static Probe probe(String path, int periodSeconds, int timeoutSeconds, int failures) {
         return new ProbeBuilder()
                 .withNewHttpGet()
@@ -296,7 +287,7 @@ final class Pods {
                 .build();
     }
 
-    private static List<VolumeMount> mounts() {
+    static List<VolumeMount> mounts() {
         return List.of(
                 new VolumeMountBuilder()
                         .withName("data")

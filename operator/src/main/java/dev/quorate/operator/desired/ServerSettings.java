@@ -1,6 +1,8 @@
 package dev.quorate.operator.desired;
 
 import dev.quorate.crds.EnsembleSpec;
+import dev.quorate.crds.ServerSetting;
+import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -9,8 +11,10 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.TreeSet;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,7 +31,8 @@ public final class ServerSettings {
      */
     public record Range(long min, long max, String unit) {
         private boolean holds(String value) {
-            return INTEGER.matcher(value).matches() && Long.parseLong(value) >= min && Long.parseLong(value) <= max;
+            var number = new BigInteger(value);
+            return number.compareTo(BigInteger.valueOf(min)) >= 0 && number.compareTo(BigInteger.valueOf(max)) <= 0;
         }
     }
 
@@ -35,12 +40,12 @@ public final class ServerSettings {
      * The dynamic settings, which a member applies while it runs. All others require a restart. No dynamic setting
      * affects the outcome of a write.
      */
-    public static final Set<String> LIVE = Collections.unmodifiableSet(
-            new TreeSet<>(List.of("maxClientCnxns", "snapCount", "4lw.commands.whitelist")));
+    public static final Set<String> LIVE = ServerSetting.all().values().stream()
+            .filter(ServerSetting::live)
+            .map(ServerSetting::key)
+            .collect(Collectors.toUnmodifiableSet());
 
-    private static final Pattern INTEGER = Pattern.compile("-?[0-9]{1,12}");
-    private static final Pattern WORDS = Pattern.compile("\\*|[a-z]{4}( *, *[a-z]{4})*");
-    private static final String WHITELIST = "4lw.commands.whitelist";
+    private static final Pattern RANGE = Pattern.compile("(-?[0-9]+) to ([0-9]+) \\((.*)\\)");
     private static final String TICK_TIME = "tickTime";
     private static final String MIN_SESSION_TIMEOUT = "minSessionTimeout";
     private static final String MAX_SESSION_TIMEOUT = "maxSessionTimeout";
@@ -48,31 +53,45 @@ public final class ServerSettings {
     private static final int MIN_SESSION_TICKS = 2;
     private static final int MAX_SESSION_TICKS = 20;
 
-    /**
-     * The numeric settings and their ranges. These are the first release's ranges, some of which are narrower than the
-     * current server's: the operator may run members of that release, and they exit at startup on any other value.
-     */
-    public static final SortedMap<String, Range> RANGES = Collections.unmodifiableSortedMap(new TreeMap<>(Map.of(
-            TICK_TIME,
-            new Range(1, 3_600_000, "ms"),
-            "maxClientCnxns",
-            new Range(0, 10_000_000, "connections"),
-            MIN_SESSION_TIMEOUT,
-            new Range(-1, 86_400_000, "ms"),
-            MAX_SESSION_TIMEOUT,
-            new Range(-1, 86_400_000, "ms"),
-            "snapCount",
-            new Range(100, 1_000_000_000, "transactions"),
-            "autopurge.snapRetainCount",
-            new Range(1, 1000, "snapshots"),
-            "autopurge.purgeInterval",
-            new Range(0, 1_000_000, "h"),
-            "jute.maxbuffer",
-            new Range(1024, 64 << 20, "bytes"),
-            "quorate.peerTimeoutMs",
-            new Range(50, 600_000, "ms"))));
+    /** The ranges that are narrower in the first release, whose members exit at startup on any other value. */
+    private static final Map<String, Range> FIRST_RELEASE_RANGES = Map.ofEntries(
+            Map.entry(TICK_TIME, new Range(1, 3_600_000, "ms")),
+            Map.entry(MIN_SESSION_TIMEOUT, new Range(-1, 86_400_000, "ms")),
+            Map.entry(MAX_SESSION_TIMEOUT, new Range(-1, 86_400_000, "ms")),
+            Map.entry("snapCount", new Range(100, 1_000_000_000, "transactions")),
+            Map.entry("jute.maxbuffer", new Range(1024, 64 << 20, "bytes")));
+
+    /** The numeric settings and their ranges. */
+    public static final SortedMap<String, Range> RANGES = ranges();
 
     private ServerSettings() {}
+
+    private static SortedMap<String, Range> ranges() {
+        var ranges = new TreeMap<>(FIRST_RELEASE_RANGES);
+        ServerSetting.all().forEach((key, setting) -> {
+            Matcher range = RANGE.matcher(setting.accepted());
+            if (range.matches()) {
+                ranges.putIfAbsent(
+                        key, new Range(Long.parseLong(range.group(1)), Long.parseLong(range.group(2)), range.group(3)));
+            }
+        });
+        return Collections.unmodifiableSortedMap(ranges);
+    }
+
+    /** Returns what the settings in the spec need beyond the first release. */
+    static List<Requirement> requirements(EnsembleSpec spec) {
+        Map<String, String> config = Objects.requireNonNullElse(spec.config(), Map.of());
+        return config.keySet().stream()
+                .sorted()
+                .flatMap(key -> Stream.ofNullable(ServerSetting.all().get(key)))
+                .filter(setting -> setting.supportedLevel() > 1)
+                .map(setting -> new Requirement(field(setting.key()), setting.supportedLevel(), setting.activeLevel()))
+                .toList();
+    }
+
+    private static String field(String key) {
+        return key + " in spec.config";
+    }
 
     /** Returns the dynamic settings in the spec. */
     public static SortedMap<String, String> live(EnsembleSpec spec) {
@@ -80,12 +99,17 @@ public final class ServerSettings {
     }
 
     /**
-     * Returns the settings of {@code base} with the dynamic settings of {@code spec} that every release offers, or null
-     * if there are none.
+     * Returns the settings of {@code base} with the dynamic settings of {@code spec} that do not wait for one of the
+     * requirements, or null if there are none.
      */
-    public static @Nullable SortedMap<String, String> withLiveOf(EnsembleSpec base, EnsembleSpec spec) {
+    public static @Nullable SortedMap<String, String> withLiveOf(
+            EnsembleSpec base, EnsembleSpec spec, List<Requirement> unmet) {
         SortedMap<String, String> settings = part(base, false);
-        settings.putAll(live(spec));
+        live(spec).forEach((key, value) -> {
+            if (unmet.stream().noneMatch(requirement -> requirement.field().equals(field(key)))) {
+                settings.put(key, value);
+            }
+        });
         return settings.isEmpty() ? null : settings;
     }
 
@@ -105,17 +129,17 @@ public final class ServerSettings {
     static List<String> problems(Map<String, String> settings) {
         var problems = new ArrayList<String>();
         new TreeMap<>(settings).forEach((key, value) -> {
+            ServerSetting setting = ServerSetting.all().get(key);
             Range range = RANGES.get(key);
-            if (range != null) {
-                if (!range.holds(value)) {
-                    problems.add(invalidValue(key, value) + "a number from " + range.min() + " to " + range.max() + " ("
-                            + range.unit() + "), in quotes");
-                }
-            } else if (!key.equals(WHITELIST)) {
+            if (setting == null) {
                 problems.add("spec.config: '" + key + "' is not a supported setting: remove it or use one of "
-                        + String.join(", ", RANGES.keySet()) + ", " + WHITELIST);
-            } else if (!WORDS.matcher(value).matches()) {
-                problems.add(invalidValue(key, value) + "a comma-separated list of four-letter words, or *");
+                        + String.join(", ", ServerSetting.all().keySet()));
+            } else if (!value.matches(setting.pattern()) || (range != null && !range.holds(value))) {
+                problems.add(invalidValue(key, value)
+                        + (range == null
+                                ? setting.accepted()
+                                : "a number from " + range.min() + " to " + range.max() + " (" + range.unit()
+                                        + "), in quotes"));
             }
         });
         if (problems.isEmpty()) {

@@ -17,6 +17,9 @@ import org.jspecify.annotations.Nullable;
 public final class SpecCheck {
     private static final int MAX_QUANTITY_DIGITS = 64;
 
+    /** The names of volumes, variables and settings do not depend on the ensemble's name. */
+    private static final ResourceNames ANY_NAMES = new ResourceNames("namespace", "ensemble");
+
     private SpecCheck() {}
 
     /** Returns the validation errors in a stable order. The list is empty for a valid spec. */
@@ -25,6 +28,10 @@ public final class SpecCheck {
         var config = spec.config();
         if (config != null) {
             problems.addAll(ServerSettings.problems(config));
+            PodParts.of(ANY_NAMES, spec).settings.keySet().stream()
+                    .filter(config::containsKey)
+                    .forEach(key -> problems.add(
+                            "spec.config: another field of the spec already sets '" + key + "': remove it here"));
         }
         var resources = spec.resources();
         if (resources != null) {
@@ -34,6 +41,7 @@ public final class SpecCheck {
         var template = spec.podTemplate();
         if (template != null) {
             template(template, problems);
+            problems.addAll(PodTemplateCheck.problems(template, PodParts.of(ANY_NAMES, spec)));
         }
         PodFeatures.ALL.forEach(feature -> problems.addAll(feature.problems(spec)));
         var maintenance = spec.maintenance();
@@ -66,7 +74,7 @@ public final class SpecCheck {
     }
 
     /** Arithmetic on a number such as 1e999999999 would exhaust the heap, which all ensembles share. */
-    private static boolean isQuantity(String text) {
+    static boolean isQuantity(String text) {
         try {
             return text.length() <= MAX_QUANTITY_DIGITS
                     && Math.abs((long) Quantity.getAmountInBytes(Quantity.parse(text)).scale()) <= MAX_QUANTITY_DIGITS;

@@ -41,7 +41,7 @@ final class UpgradeGate {
         }
         EnsembleSpec spec = observed.spec();
         EnsembleSpec held = proven.getFirst().into(spec);
-        var builder = held.toBuilder().config(ServerSettings.withLiveOf(held, spec));
+        var builder = held.toBuilder().config(ServerSettings.withLiveOf(held, spec, unmet));
         if (tooNewForImage(observed).isEmpty()) {
             return observed.with(builder.image(spec.image()).build());
         }

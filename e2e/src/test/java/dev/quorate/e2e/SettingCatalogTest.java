@@ -1,0 +1,99 @@
+package dev.quorate.e2e;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.quorate.crds.ServerSetting;
+import dev.quorate.ensemble.settings.Setting;
+import dev.quorate.ensemble.settings.Settings;
+import dev.quorate.ensemble.tree.FeatureLevels;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Derives the settings that {@code spec.config} accepts from the server's declarations. {@code -Dquorate.update=true}
+ * rewrites the list, after which the CRD must be regenerated.
+ */
+@Tag("smoke")
+class SettingCatalogTest {
+    private static final Path FILE = Path.of("../crds/src/main/resources/dev/quorate/crds/server-settings.json");
+
+    /** Files, ports and addresses belong to the Pod, which the operator lays out. */
+    private static final Pattern POD_LAYOUT = Pattern.compile("a path|a host name or address|.*\\(port\\)");
+
+    /** Settings that would cut the operator off from the members, or take over what it or another field manages. */
+    private static final Pattern MANAGED = Pattern.compile("admin\\..*|metricsProvider\\..*|quorate\\.peerAuth"
+            + "|reconfigEnabled|standaloneEnabled|multiAddress\\.enabled|peerType|datadir\\.autocreate|ssl.*");
+
+    private static final Pattern NEEDS_LEVEL = Pattern.compile("Needs feature level (\\d+)");
+
+    @Test
+    void catalogMatchesTheServersSettings() throws IOException {
+        var json = new ObjectMapper();
+        var lines = new ArrayList<String>();
+        for (Setting<?> setting : Settings.all()) {
+            if (isForUsers(setting)) {
+                lines.add("  " + json.writeValueAsString(entry(setting)));
+            }
+        }
+        String text = lines.stream().sorted().collect(Collectors.joining(",\n", "[\n", "\n]\n"));
+        if (Boolean.getBoolean("quorate.update")) {
+            Files.writeString(FILE, text);
+        }
+        assertThat(FILE)
+                .as("stale: run this test with -Dquorate.update=true, and check that users may set each new key")
+                .content()
+                .isEqualTo(text);
+    }
+
+    @Test
+    void defaultsMatchThePatterns() {
+        assertThat(Settings.all())
+                .filteredOn(setting -> isForUsers(setting) && !setting.defaultText().isEmpty())
+                .isNotEmpty()
+                .allSatisfy(setting -> assertThat(setting.defaultText()).matches(pattern(setting.accepted())));
+    }
+
+    /** A secret would be readable in the spec, in a ConfigMap and in annotations. */
+    private static boolean isForUsers(Setting<?> setting) {
+        return !setting.is(Setting.Trait.SECRET)
+                && !POD_LAYOUT.matcher(setting.accepted()).matches()
+                && !MANAGED.matcher(setting.key()).matches();
+    }
+
+    /** A key keeps the feature level of the release that first listed it. */
+    private static ServerSetting entry(Setting<?> setting) {
+        ServerSetting before = ServerSetting.all().get(setting.key());
+        Matcher needs = NEEDS_LEVEL.matcher(setting.description());
+        return new ServerSetting(
+                setting.key(),
+                setting.accepted(),
+                pattern(setting.accepted()),
+                setting.is(Setting.Trait.LIVE),
+                before == null ? FeatureLevels.SUPPORTED.highest() : before.supportedLevel(),
+                needs.find() ? Integer.parseInt(needs.group(1)) : 1);
+    }
+
+    /** No pattern allows a line break or a backslash, which could add a line to zoo.cfg. */
+    private static String pattern(String accepted) {
+        if (accepted.matches("-?\\d+ to \\d+ \\(.*\\)")) {
+            return "-?[0-9]{1,19}";
+        }
+        if (accepted.startsWith("one of ")) {
+            return "(?i)" + accepted.substring("one of ".length()).replace(", ", "|");
+        }
+        return switch (accepted) {
+            case "true or false" -> "(?i)true|false";
+            case "yes; anything else means no" -> "yes|no";
+            case "four-letter words separated by commas, or *" -> "\\*|[a-z]{4}( *, *[a-z]{4})*";
+            default -> "(?! )[^\\p{Cntrl}\\\\]+(?<! )";
+        };
+    }
+}

@@ -1,0 +1,34 @@
+package dev.quorate.operator.desired;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorate.crds.EnsembleSpec;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.client.utils.Serialization;
+import java.util.List;
+
+/** Builds specs and their objects from YAML, as users write them. */
+public final class SpecYaml {
+    static final ResourceNames NAMES = new ResourceNames("ns", "zk");
+
+    private SpecYaml() {}
+
+    /** @param fields the fields of a spec in flow style, without braces */
+    public static EnsembleSpec spec(String fields) {
+        EnsembleSpec spec = Serialization.unmarshal("spec: {" + fields + "}", Holder.class)
+                .spec();
+        return spec.toBuilder().image("i:1").build();
+    }
+
+    record Holder(EnsembleSpec spec) {}
+
+    static DesiredState desired(String fields) {
+        var identity = new ClusterIdentity("cluster", List.of(1, 2, 3));
+        return new DesiredState(NAMES, new Owner("zk", "uid"), spec(fields), identity, identity.initialMembers());
+    }
+
+    static Pod pod(String fields) {
+        assertThat(SpecCheck.problems(spec(fields))).isEmpty();
+        return desired(fields).pod(1, "pvc", true, List.of());
+    }
+}
