@@ -62,30 +62,74 @@ spec:
                 additionalProperties:
                   maxLength: 1024
                   type: "string"
-                description: "Server settings by their names in zoo.cfg. The supported\
-                  \ settings, with unit and default, are: tickTime (ms, 3000), maxClientCnxns\
-                  \ (connections per address, 60), minSessionTimeout (ms, 2 ticks),\
-                  \ maxSessionTimeout (ms, 20 ticks), snapCount (transactions, 100000),\
-                  \ autopurge.snapRetainCount (snapshots, 3), autopurge.purgeInterval\
-                  \ (ignored), 4lw.commands.whitelist (four-letter words, \"srvr,\
-                  \ stat, mntr, conf, isro, ruok\"), jute.maxbuffer (bytes, 1048575)\
-                  \ and quorate.peerTimeoutMs (ms, 1000). Values are strings, so quote\
-                  \ numbers. Running members apply maxClientCnxns, snapCount and 4lw.commands.whitelist\
-                  \ immediately. Changing any other setting causes a rolling restart."
-                maxProperties: 64
+                description: "Server settings by their names in zoo.cfg. Every setting\
+                  \ is allowed, except for files, ports, addresses, secrets and those\
+                  \ that the operator manages. Values are strings, so quote numbers\
+                  \ and booleans. Running members apply maxClientCnxns, snapCount,\
+                  \ 4lw.commands.whitelist and quorate.logLevel immediately. Changing\
+                  \ any other setting causes a rolling restart."
+                maxProperties: 128
                 type: "object"
                 x-kubernetes-validations:
-                - message: "config must contain only supported settings: tickTime,\
-                    \ maxClientCnxns, minSessionTimeout, maxSessionTimeout, snapCount,\
-                    \ autopurge.snapRetainCount, autopurge.purgeInterval, 4lw.commands.whitelist,\
-                    \ jute.maxbuffer, quorate.peerTimeoutMs"
-                  rule: "self.all(key, key in ['tickTime', 'maxClientCnxns', 'minSessionTimeout',\
-                    \ 'maxSessionTimeout', 'snapCount', 'autopurge.snapRetainCount',\
-                    \ 'autopurge.purgeInterval', '4lw.commands.whitelist', 'jute.maxbuffer',\
-                    \ 'quorate.peerTimeoutMs'])"
-                - message: "config values must be quoted numbers of up to 10 digits,\
-                    \ except for 4lw.commands.whitelist"
-                  rule: "self.all(key, key == '4lw.commands.whitelist' || self[key].matches('^(-1|[0-9]{1,10})$'))"
+                - message: "config must contain only supported settings: 4lw.commands.whitelist,\
+                    \ DigestAuthenticationProvider.digestAlg, DigestAuthenticationProvider.enabled,\
+                    \ X509AuthenticationProvider.superUser, allowSaslFailedClients,\
+                    \ audit.enable, autopurge.purgeInterval, autopurge.snapRetainCount,\
+                    \ enforce.auth.enabled, enforce.auth.schemes, enforceQuota, ensembleAuthName,\
+                    \ extendedTypesEnabled, globalOutstandingLimit, initLimit, jute.maxbuffer,\
+                    \ kerberos.removeHostFromPrincipal, kerberos.removeRealmFromPrincipal,\
+                    \ letAnySaslUserDoX, maxClientCnxns, maxCnxns, maxSessionTimeout,\
+                    \ minSessionTimeout, quorate.adminDetails, quorate.clientQueueBytesLimit,\
+                    \ quorate.clientQueueLimit, quorate.connectionOutstandingLimit,\
+                    \ quorate.containerCheckMs, quorate.diskReserveBytes, quorate.drainMs,\
+                    \ quorate.handshakeTimeoutMs, quorate.kerberosRealm, quorate.logFormat,\
+                    \ quorate.logLevel, quorate.logRetentionMinutes, quorate.networkThreads,\
+                    \ quorate.noQuorumLimitMs, quorate.outstandingBytesLimit, quorate.peerQueueBytesLimit,\
+                    \ quorate.peerTimeoutMs, quorate.replyBytesLimit, quorate.sessionWatchBytesLimit,\
+                    \ quorate.slowClientTimeoutMs, quorate.treeBytesLimit, quorate.unappliedLimit,\
+                    \ quorate.unreadBytesLimit, quorate.watchBytesLimit, readonlymode.enabled,\
+                    \ sasl.serverconfig, security.auth_to_local, sessionRequireClientSASLAuth,\
+                    \ skipACL, snapCount, superUser, syncLimit, tickTime, znode.container.checkIntervalMs,\
+                    \ znode.container.maxNeverUsedIntervalMs, znode.container.maxPerMinute"
+                  rule: "self.all(key, key in ['4lw.commands.whitelist', 'DigestAuthenticationProvider.digestAlg',\
+                    \ 'DigestAuthenticationProvider.enabled', 'X509AuthenticationProvider.superUser',\
+                    \ 'allowSaslFailedClients', 'audit.enable', 'autopurge.purgeInterval',\
+                    \ 'autopurge.snapRetainCount', 'enforce.auth.enabled', 'enforce.auth.schemes',\
+                    \ 'enforceQuota', 'ensembleAuthName', 'extendedTypesEnabled',\
+                    \ 'globalOutstandingLimit', 'initLimit', 'jute.maxbuffer', 'kerberos.removeHostFromPrincipal',\
+                    \ 'kerberos.removeRealmFromPrincipal', 'letAnySaslUserDoX', 'maxClientCnxns',\
+                    \ 'maxCnxns', 'maxSessionTimeout', 'minSessionTimeout', 'quorate.adminDetails',\
+                    \ 'quorate.clientQueueBytesLimit', 'quorate.clientQueueLimit',\
+                    \ 'quorate.connectionOutstandingLimit', 'quorate.containerCheckMs',\
+                    \ 'quorate.diskReserveBytes', 'quorate.drainMs', 'quorate.handshakeTimeoutMs',\
+                    \ 'quorate.kerberosRealm', 'quorate.logFormat', 'quorate.logLevel',\
+                    \ 'quorate.logRetentionMinutes', 'quorate.networkThreads', 'quorate.noQuorumLimitMs',\
+                    \ 'quorate.outstandingBytesLimit', 'quorate.peerQueueBytesLimit',\
+                    \ 'quorate.peerTimeoutMs', 'quorate.replyBytesLimit', 'quorate.sessionWatchBytesLimit',\
+                    \ 'quorate.slowClientTimeoutMs', 'quorate.treeBytesLimit', 'quorate.unappliedLimit',\
+                    \ 'quorate.unreadBytesLimit', 'quorate.watchBytesLimit', 'readonlymode.enabled',\
+                    \ 'sasl.serverconfig', 'security.auth_to_local', 'sessionRequireClientSASLAuth',\
+                    \ 'skipACL', 'snapCount', 'superUser', 'syncLimit', 'tickTime',\
+                    \ 'znode.container.checkIntervalMs', 'znode.container.maxNeverUsedIntervalMs',\
+                    \ 'znode.container.maxPerMinute'])"
+                - message: "config values must be quoted numbers, except for 4lw.commands.whitelist,\
+                    \ DigestAuthenticationProvider.digestAlg, DigestAuthenticationProvider.enabled,\
+                    \ X509AuthenticationProvider.superUser, allowSaslFailedClients,\
+                    \ audit.enable, enforce.auth.enabled, enforce.auth.schemes, enforceQuota,\
+                    \ ensembleAuthName, extendedTypesEnabled, kerberos.removeHostFromPrincipal,\
+                    \ kerberos.removeRealmFromPrincipal, letAnySaslUserDoX, quorate.adminDetails,\
+                    \ quorate.kerberosRealm, quorate.logFormat, quorate.logLevel,\
+                    \ readonlymode.enabled, sasl.serverconfig, security.auth_to_local,\
+                    \ sessionRequireClientSASLAuth, skipACL, superUser"
+                  rule: "self.all(key, key in ['4lw.commands.whitelist', 'DigestAuthenticationProvider.digestAlg',\
+                    \ 'DigestAuthenticationProvider.enabled', 'X509AuthenticationProvider.superUser',\
+                    \ 'allowSaslFailedClients', 'audit.enable', 'enforce.auth.enabled',\
+                    \ 'enforce.auth.schemes', 'enforceQuota', 'ensembleAuthName',\
+                    \ 'extendedTypesEnabled', 'kerberos.removeHostFromPrincipal',\
+                    \ 'kerberos.removeRealmFromPrincipal', 'letAnySaslUserDoX', 'quorate.adminDetails',\
+                    \ 'quorate.kerberosRealm', 'quorate.logFormat', 'quorate.logLevel',\
+                    \ 'readonlymode.enabled', 'sasl.serverconfig', 'security.auth_to_local',\
+                    \ 'sessionRequireClientSASLAuth', 'skipACL', 'superUser'] || self[key].matches('^(-1|[0-9]{1,19})$'))"
                 - message: "config.minSessionTimeout must not be greater than config.maxSessionTimeout"
                   rule: "!['minSessionTimeout', 'maxSessionTimeout'].all(key, key\
                     \ in self && self[key].matches('^[1-9][0-9]{0,9}$')) || self['minSessionTimeout'].size()\
