@@ -27,11 +27,6 @@
       <artifactId>images</artifactId>
       <scope>provided</scope>
     </dependency>
-    <dependency>
-      <groupId>org.awaitility</groupId>
-      <artifactId>awaitility</artifactId>
-      <scope>test</scope>
-    </dependency>
   </dependencies>
 
   <build>
@@ -92,27 +87,6 @@
                 <argument>${REGISTRY}</argument>
                 <argument>${project.version}</argument>
               </arguments>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-surefire-plugin</artifactId>
-        <configuration>
-          <excludedGroups>packaged</excludedGroups>
-        </configuration>
-        <executions>
-          <execution>
-            <id>packaged</id>
-            <phase>integration-test</phase>
-            <goals><goal>test</goal></goals>
-            <configuration>
-              <excludedGroups combine.self="override"/>
-              <groups>packaged</groups>
-              <systemPropertyVariables>
-                <quorate.version>${project.version}</quorate.version>
-              </systemPropertyVariables>
             </configuration>
           </execution>
         </executions>

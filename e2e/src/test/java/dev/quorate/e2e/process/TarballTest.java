@@ -1,0 +1,121 @@
+package dev.quorate.e2e.process;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The tarball runs outside the checkout, read-only, and without root. */
+class TarballTest {
+    private static final Path BUILT = Path.of("../dist/target");
+    private static final Duration LIMIT = Duration.ofMinutes(2);
+
+    private final List<Process> members = new ArrayList<>();
+
+    @TempDir
+    Path folder;
+
+    private Path home = Path.of("");
+
+    @BeforeEach
+    void unpack() throws Exception {
+        assumeTrue(
+                Files.isDirectory(BUILT) || Boolean.getBoolean("quorate.test.requireTools"),
+                "skipped: mvn package builds the tarball");
+        home = Files.createDirectory(folder.resolve("a folder with spaces"));
+        try (var tarballs = Files.newDirectoryStream(BUILT, "quorate-*.tar.gz")) {
+            String tarball = tarballs.iterator().next().toString();
+            run(new ProcessBuilder("tar", "-xf", tarball, "--strip-components=1", "-C", home.toString()));
+        }
+        run(new ProcessBuilder("chmod", "-R", "a-w", home.toString()));
+        run(new ProcessBuilder("chmod", "777", folder.toString()));
+    }
+
+    @AfterEach
+    void stopMembers() throws InterruptedException {
+        for (Process member : members) {
+            member.destroyForcibly().waitFor();
+        }
+    }
+
+    @Test
+    void exampleConfigurationRunsThreeMembersThatTheCliCanUse() throws Exception {
+        Files.writeString(folder.resolve("peer.key"), "k".repeat(64) + "\n");
+        Files.writeString(folder.resolve("admin.token"), "t".repeat(64) + "\n");
+        var ports = new FreePorts();
+        String config = Files.readString(home.resolve("conf/zoo.cfg")).replace("/etc/quorate", folder.toString());
+        List<String> servers = new ArrayList<>();
+        List<String> endpoints = new ArrayList<>();
+        for (int id = 1; id <= 3; id++) {
+            servers.add("127.0.0.1:" + ports.next());
+            config = config.replace(
+                    "zk" + id + ":2888:3888;2181", "127.0.0.1:" + ports.next() + ":3888;" + servers.getLast());
+        }
+        for (int id = 1; id <= 3; id++) {
+            int adminPort = ports.next();
+            endpoints.add("127.0.0.1:" + adminPort);
+            startMember(id, config + "admin.serverAddress=127.0.0.1\nadmin.serverPort=" + adminPort + "\n");
+        }
+        await().atMost(LIMIT)
+                .pollInterval(Duration.ofSeconds(1))
+                .untilAsserted(() -> assertThat(quorate("status", "-e", String.join(",", endpoints)))
+                        .containsIgnoringCase("leader"));
+
+        quorate("create", "/greeting", "hello", "-s", servers.getFirst());
+        assertThat(quorate("get", "/greeting", "-s", servers.getFirst())).startsWith("hello");
+        assertThat(home.resolve("completion/quorate.bash")).content().contains("complete ");
+        assertThat(home.resolve("systemd/quorate.service")).content().contains("bin/quorate-server");
+        try (Stream<Path> jars = Files.list(home.resolve("lib/ensemble"))) {
+            assertThat(jars.map(jar -> jar.getFileName().toString()))
+                    .isNotEmpty()
+                    .noneMatch(name -> name.matches("(picocli|zookeeper|kubernetes|s3|tink|bc).*"));
+        }
+    }
+
+    private void startMember(int id, String config) throws Exception {
+        Path data = Files.createDirectory(folder.resolve("data" + id));
+        Files.writeString(data.resolve("myid"), id + "\n");
+        run(new ProcessBuilder("chmod", "777", data.toString()));
+        Path file = Files.writeString(folder.resolve(id + ".cfg"), config.replace("/var/lib/quorate", data.toString()));
+        members.add(asUser("quorate-server", file.toString())
+                .redirectErrorStream(true)
+                .redirectOutput(folder.resolve(id + ".log").toFile())
+                .start());
+    }
+
+    private String quorate(String... arguments) throws Exception {
+        return run(asUser("quorate", arguments));
+    }
+
+    /** Root would ignore the missing write permission, so it runs the scripts as another user. */
+    private ProcessBuilder asUser(String script, String... arguments) {
+        List<String> command = new ArrayList<>();
+        if (System.getProperty("user.name").equals("root")) {
+            command.addAll(List.of("setpriv", "--reuid=65534", "--regid=65534", "--clear-groups"));
+        }
+        command.add(home.resolve("bin").resolve(script).toString());
+        command.addAll(List.of(arguments));
+        var process = new ProcessBuilder(command).directory(folder.toFile());
+        process.environment().put("JAVA_HOME", System.getProperty("java.home"));
+        return process;
+    }
+
+    private static String run(ProcessBuilder command) throws IOException, InterruptedException {
+        Process process = command.redirectErrorStream(true).start();
+        String output = new String(process.getInputStream().readAllBytes(), UTF_8);
+        assertThat(process.waitFor()).as("%s: %s", command.command(), output).isZero();
+        return output;
+    }
+}
