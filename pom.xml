@@ -52,6 +52,7 @@
     <assertj.version>3.27.7</assertj.version>
     <awaitility.version>4.3.0</awaitility.version>
     <archunit.version>1.5.0</archunit.version>
+    <jazzer.version>0.30.0</jazzer.version>
     <kerby.version>2.1.2</kerby.version>
     <zookeeper.version>3.9.5</zookeeper.version>
     <zookeeper.metrics.version>4.1.12.1</zookeeper.metrics.version>
@@ -62,6 +63,7 @@
     <testcontainers.version>2.0.5</testcontainers.version>
     <bouncycastle.version>1.86</bouncycastle.version>
     <helm.version>0.0.21</helm.version>
+    <jazzer.version>0.30.0</jazzer.version>
     <kerby.version>2.1.2</kerby.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <!-- -Pimages builds the images. BASE is any base image with glibc, preferably without a shell:

@@ -1,0 +1,35 @@
+package dev.quorate.ensemble.wire;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorate.ensemble.tree.DataTree;
+import dev.quorate.ensemble.tree.FeatureLevels;
+import java.util.Arrays;
+
+/** Reads any bytes as the content of a snapshot. A tree that loads must survive another snapshot. */
+public final class SnapshotFuzzer {
+    private SnapshotFuzzer() {}
+
+    public static void fuzzerTestOneInput(byte[] input) throws MalformedPacketException {
+        DataTree tree;
+        try {
+            tree = load(input);
+        } catch (MalformedPacketException expected) {
+            return;
+        }
+        var writer = new SnapshotCodec.Writer();
+        tree.startSnapshot(writer);
+        boolean done = false;
+        while (!done) {
+            done = tree.continueSnapshot(100);
+        }
+        assertThat(load(writer.take()).digest()).isEqualTo(tree.digest());
+    }
+
+    private static DataTree load(byte[] content) throws MalformedPacketException {
+        var reader = new SnapshotCodec.Reader(event -> {}, FeatureLevels.SUPPORTED);
+        reader.accept(Arrays.copyOfRange(content, 0, content.length / 2));
+        reader.accept(Arrays.copyOfRange(content, content.length / 2, content.length));
+        return reader.finish();
+    }
+}
