@@ -19,6 +19,10 @@ rules:
   - apiGroups: [""]
     resources: [pods]
     verbs: [get, list, watch, create, patch, delete]
+  # Marks a member as not Ready when neither the operator nor the leader can reach it, which removes it from Services.
+  - apiGroups: [""]
+    resources: [pods/status]
+    verbs: [patch]
   # Restarts serving members, if the disruption budget allows it.
   - apiGroups: [""]
     resources: [pods/eviction]

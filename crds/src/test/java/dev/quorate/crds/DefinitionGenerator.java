@@ -1,5 +1,8 @@
 package dev.quorate.crds;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.fabric8.crd.generator.annotation.AdditionalPrinterColumn;
 import io.fabric8.crdv2.generator.CRDGenerator;
 import io.fabric8.kubernetes.api.model.apiextensions.v1.CustomResourceDefinition;
@@ -103,6 +106,8 @@ final class DefinitionGenerator {
                 .setDescription("The state that the operator observes. The operator never bases a decision on it.");
         root.setRequired(new ArrayList<>(List.of("spec")));
 
+        property(root, "status").setDefault(notPickedUp());
+
         JSONSchemaProps conditions = property(root, "status", "conditions");
         conditions.setXKubernetesListType("map");
         conditions.setXKubernetesListMapKeys(List.of("type"));
@@ -164,6 +169,26 @@ final class DefinitionGenerator {
         JSONSchemaProps object = field.getItems() == null ? field : field.getItems().getSchema();
         object.setAdditionalProperties(null);
         object.setXKubernetesPreserveUnknownFields(true);
+    }
+
+    /**
+     * The status until an operator writes one. Tools that use kstatus, such as Flux, take a resource without a status
+     * for healthy, and one whose observedGeneration is not its generation for unfinished.
+     */
+    private static JsonNode notPickedUp() {
+        ObjectNode status = new ObjectMapper().createObjectNode().put("observedGeneration", -1);
+        status.putArray("conditions")
+                .addObject()
+                .put("type", "Ready")
+                .put("status", "Unknown")
+                .put("reason", "NotPickedUp")
+                .put(
+                        "message",
+                        "No operator has picked up this Ensemble yet. If this lasts, check that the operator is "
+                                + "running and watches this namespace (chart value watch.namespaces)")
+                .put("lastTransitionTime", "1970-01-01T00:00:00Z")
+                .put("observedGeneration", 0);
+        return status;
     }
 
     /** Adds descriptions to fields from the Pod API, whose classes have none. */

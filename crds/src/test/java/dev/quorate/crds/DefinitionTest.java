@@ -95,7 +95,7 @@ class DefinitionTest {
                 .isEqualTo(".spec.replicas");
         assertThat(CRD.getSpec().getVersions().getFirst().getAdditionalPrinterColumns())
                 .extracting(column -> column.getName())
-                .isEqualTo(List.of("Ready", "Replicas", "Leader", "Version", "Age"));
+                .isEqualTo(List.of("Ready", "Replicas", "Leader", "Version", "Members", "Available", "Reason", "Age"));
     }
 
     @Test

@@ -2,6 +2,7 @@ package dev.quorate.operator.act;
 
 import dev.quorate.admin.AdminClient;
 import dev.quorate.admin.LevelRequest;
+import dev.quorate.admin.MemberStatus;
 import dev.quorate.admin.ReconfigRequest;
 import dev.quorate.admin.RecoverRequest;
 import dev.quorate.admin.RequestRefusedException;
@@ -22,11 +23,13 @@ import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /**
  * Sends admin commands to members. Each command first checks its precondition against the member's live status. Each
@@ -55,6 +58,23 @@ final class MemberCommands {
             throw new StaleViewException("Member " + leader.id() + " is no longer the leader");
         }
         return report;
+    }
+
+    /**
+     * Fetches the ids of the members that are connected to the leader.
+     *
+     * @throws StaleViewException if the member is no longer the leader or does not respond
+     */
+    Set<Integer> fetchLearners(Contact leader) {
+        try {
+            MemberStatus status = await(leader, admin.status(address(leader)));
+            if (!status.isServing() || status.leader() != leader.id()) {
+                throw new StaleViewException("Member " + leader.id() + " is no longer the leader");
+            }
+            return status.learners().stream().map(MemberStatus.Learner::id).collect(Collectors.toSet());
+        } catch (RequestRefusedException e) {
+            throw noResponse(leader, e);
+        }
     }
 
     /** Returns whether a member reports being in sync. A member that does not respond is not in sync. */

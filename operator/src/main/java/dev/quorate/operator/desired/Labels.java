@@ -45,7 +45,7 @@ public final class Labels {
 
     /**
      * Annotation on PVCs: the member was removed from the configuration and must never start again. The value records
-     * the PVC policy at the time of removal.
+     * the PVC policy at the time of removal. A label with the same key repeats it for selectors.
      */
     public static final String REMOVED = "quorate.dev/removed";
 

@@ -6,27 +6,37 @@ import dev.quorate.operator.plan.state.IdentityResolver;
 import dev.quorate.operator.plan.state.MemberReport;
 import dev.quorate.operator.plan.state.Membership;
 import dev.quorate.operator.plan.state.ObservedPod;
-import dev.quorate.operator.plan.state.ObservedPvc;
 import dev.quorate.operator.plan.state.ObservedPvc.NodeState;
+import dev.quorate.operator.plan.state.ObservedPvc;
 import dev.quorate.operator.plan.state.ObservedState;
-import dev.quorate.operator.plan.state.Problem;
 import dev.quorate.operator.plan.state.Problem.Reason;
+import dev.quorate.operator.plan.state.Problem;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /** Lists the problems of an ensemble, most severe first, and assesses the health of single members. */
 public final class Diagnosis {
     /** How long a member may search for the leader before it is reported. A healthy start takes less. */
-    private static final long CUT_OFF_MS = 30_000;
+    static final long CUT_OFF_MS = 30_000;
 
     private Diagnosis() {}
 
     /** Returns everything that is wrong or unfinished. The list is empty for a healthy, settled ensemble. */
-    public static List<Problem> of(ObservedState requested) {
+    public static List<Problem> of(ObservedState observed) {
+        return problems(observed, true);
+    }
+
+    /** Returns the problem for which the operator waits. It does not wait for a member that it is replacing. */
+    static Optional<Problem> awaited(ObservedState observed) {
+        return problems(observed, false).stream().findFirst();
+    }
+
+    private static List<Problem> problems(ObservedState requested, boolean withReplacedMembers) {
         ObservedState observed = UpgradeGate.apply(requested);
         var problems = new ArrayList<Problem>();
         Planner.blockingProblem(observed).ifPresent(problems::add);
@@ -42,14 +52,26 @@ public final class Diagnosis {
             VolumeRules.lowDiskSpace(observed).ifPresent(problems::add);
             TreeSizeRules.full(observed, membership).ifPresent(problems::add);
             problems.addAll(PendingChanges.of(observed, membership));
+            Set<Integer> replaced = Replacements.of(observed, membership).keySet();
+            int halting = problems.stream().anyMatch(problem -> problem.reason() == Reason.RollHalted)
+                    ? RollingUpdate.haltingPod(observed, membership)
+                            .map(ObservedPod::id)
+                            .orElse(0)
+                    : 0;
             for (int id : membership.all()) {
+                if (!withReplacedMembers && replaced.contains(id)) {
+                    continue;
+                }
                 // If the membership is only a guess, a member without a PVC may have been removed long ago. A lost
                 // quorum is reported above.
                 if (!membership.isGuess() || observed.pvcs().containsKey(id) || !isBootstrapped(observed)) {
                     justRemoved(observed, identity.get(), membership, id)
                             .or(() -> member(observed, identity.get(), id))
-                            .filter(problem -> problem.reason() != Reason.ClaimLost
-                                    || !isCoveredByQuorumLoss(lost, membership, id))
+                            .filter(problem -> !isCoveredByQuorumLoss(problem, lost, membership, id))
+                            // The RollHalted message already gives the cause.
+                            .filter(problem -> problem.reason() != Reason.PodTrouble || id != halting)
+                            .map(problem -> ExpectedDowntime.classify(observed, membership, id, problem))
+                            .map(problem -> ReplacementAdvice.mentionedIn(problem, observed, membership, id))
                             .ifPresent(problems::add);
                 }
             }
@@ -76,8 +98,10 @@ public final class Diagnosis {
     }
 
     /** Whether the QuorumLost message already describes this member. */
-    private static boolean isCoveredByQuorumLoss(SortedMap<Integer, String> lost, Membership membership, int id) {
-        return lost.containsKey(id) && membership.voters().contains(id);
+    private static boolean isCoveredByQuorumLoss(
+            Problem problem, SortedMap<Integer, String> lost, Membership membership, int id) {
+        return (problem.reason() == Reason.ClaimLost || problem.reason() == Reason.MemberStaysOut)
+                && lost.containsKey(id) && membership.voters().contains(id);
     }
 
     /**
@@ -116,9 +140,7 @@ public final class Diagnosis {
                     "PVC " + pvc.name() + " is being deleted. "
                             + "Its data is lost as soon as Pod "
                             + observed.names().pod(id) + " terminates. "
-                            + (serves(observed, id)
-                                    ? "The operator replaces the member as soon as all members are serving"
-                                    : replacementAdvice(observed, id))));
+                            + ReplacementAdvice.of(observed, id)));
         }
         if (pod == null || !pod.ours()) {
             return oldProcess(observed, pvc)
@@ -132,7 +154,7 @@ public final class Diagnosis {
                                                     : "starts as soon as the Pod of the same name, left by an earlier Ensemble, has terminated")));
         }
         if (pod.trouble() != null) {
-            return Optional.of(new Problem(Reason.PodTrouble, pod.name() + ": " + pod.trouble()));
+            return Optional.of(new Problem(Reason.PodTrouble, pod.name() + ": " + PodCauses.trouble(observed, pod)));
         }
         return report(observed, identity, pod);
     }
@@ -142,21 +164,7 @@ public final class Diagnosis {
                 Reason.ClaimLost,
                 "PVC " + observed.names().pvc(id) + " of member " + id
                         + " is gone, so the member can no longer vote. The other members continue without it. "
-                        + replacementAdvice(observed, id));
-    }
-
-    /** Returns the advice on how to replace a member that is permanently lost. */
-    static String replacementAdvice(ObservedState observed, int id) {
-        Integer limitSeconds = observed.spec().heal().replaceAfterSeconds();
-        String command = observed.names().kubectl() + "annotate ensemble "
-                + observed.names().ensemble()
-                + " --overwrite quorate.dev/replace="
-                + id;
-        return limitSeconds == null
-                ? "If the member is permanently lost, replace it: " + command
-                : "The operator replaces the member when it has not served for " + limitSeconds
-                        + " s. To replace it now: "
-                        + command;
+                        + ReplacementAdvice.of(observed, id));
     }
 
     /** Reports that a process of the PVC's member may still be running although its Pod is gone. */
@@ -168,11 +176,11 @@ public final class Diagnosis {
         String state = switch (pvc.nodeState()) {
             case READY -> throw new IllegalStateException("A Ready node is handled above");
             case NOT_READY ->
-                "The node is not Ready. The member starts as soon as it is. " + replacementAdvice(observed, pvc.id());
+                "The node is not Ready. The member starts as soon as it is. " + ReplacementAdvice.of(observed, pvc.id());
             case GONE ->
                 "The node is no longer part of the cluster. If you are sure that it is powered off, remove "
                         + "the annotation quorate.dev/node from PVC " + pvc.name() + ". "
-                        + replacementAdvice(observed, pvc.id());
+                        + ReplacementAdvice.of(observed, pvc.id());
             case UNREADABLE ->
                 "The operator is not allowed to read nodes. Install it with rbac.readNodes=true, or bind it to the "
                         + "ClusterRole quorate-operator-nodes";
@@ -194,8 +202,7 @@ public final class Diagnosis {
         }
         MemberReport report = observed.report(pod.id()).orElse(null);
         if (report == null) {
-            return Optional.of(
-                    notReady(observed, pod.id(), pod.terminating() ? "is terminating" : "is not responding yet"));
+            return Optional.of(notReady(observed, pod.id(), PodCauses.notReady(observed, pod)));
         }
         if (!report.clusterId().isEmpty() && !report.clusterId().equals(identity.clusterId())) {
             return Optional.of(new Problem(
@@ -207,8 +214,9 @@ public final class Diagnosis {
         }
         String exclusion = report.exclusionReason();
         if (exclusion != null) {
-            return Optional.of(
-                    new Problem(Reason.MemberStaysOut, pod.name() + " is excluded from the quorum: " + exclusion));
+            return Optional.of(new Problem(
+                    Reason.MemberStaysOut,
+                    pod.name() + " is excluded from the quorum: " + PodCauses.exclusionCause(exclusion)));
         }
         if (observed.planningInputs().cutOffMs(pod.id()) > CUT_OFF_MS) {
             return Optional.of(notReady(
@@ -216,17 +224,11 @@ public final class Diagnosis {
                     pod.id(),
                     "cannot find the leader, although one exists. Check that it and "
                             + "the other members can reach each other's peer ports. "
-                            + replacementAdvice(observed, pod.id())));
+                            + ReplacementAdvice.of(observed, pod.id())));
         }
         return isReady(observed, pod.id())
                 ? Optional.empty()
-                : Optional.of(notReady(observed, pod.id(), state(report)));
-    }
-
-    private static String state(MemberReport report) {
-        return report.inSync()
-                ? "is in sync, but its Pod is not Ready yet"
-                : "is not in sync yet (role: " + report.role().text() + ")";
+                : Optional.of(notReady(observed, pod.id(), PodCauses.notReady(observed, pod)));
     }
 
     private static Problem notReady(ObservedState observed, int id, String why) {

@@ -159,25 +159,32 @@ final class PendingChanges {
                                         + observed.spec().image()
                                         + ": that release does not support the active feature level "
                                         + membership.level()
-                                        + ". No other member is restarted. Set spec.image back to the image of "
-                                        + names(outdated))
+                                        + ". No other member is restarted. Set spec.image back to "
+                                        + images(outdated) + ", the image of " + names(outdated))
                         : new Problem(
                                 Reason.RollHalted,
                                 pod.name() + " has the new spec and is not becoming Ready: "
                                         + why(observed, pod)
                                         + ". No other member is restarted. Correct the spec, or revert it to the "
-                                        + "one used by " + names(outdated)));
+                                        + "one used by " + names(outdated) + " (image " + images(outdated) + ")"));
     }
 
     private static String why(ObservedState observed, ObservedPod pod) {
-        String trouble = pod.trouble();
+        String trouble = PodCauses.trouble(observed, pod);
         if (pod.crashing()) {
-            return "its container keeps crashing";
+            return "its container keeps crashing" + (trouble == null ? "" : " (" + trouble + ")");
         }
         return trouble != null ? trouble : "timed out after " + observed.spec().readyTimeoutSeconds() + " s";
     }
 
     private static String names(List<ObservedPod> pods) {
         return pods.stream().map(ObservedPod::name).collect(Collectors.joining(", "));
+    }
+
+    private static String images(List<ObservedPod> pods) {
+        return pods.stream()
+                .map(pod -> pod.inputs() == null ? "unknown" : pod.inputs().image())
+                .distinct()
+                .collect(Collectors.joining(" or "));
     }
 }

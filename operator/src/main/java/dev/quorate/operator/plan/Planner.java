@@ -99,7 +99,8 @@ public final class Planner {
     private static final List<Rule<Rule.Input>> UPDATE = List.of(
             rule("restart-next", RollingUpdateRules::restartNext),
             rule("raise-level", FeatureLevelRules::raise),
-            rule("settings", SettingRules::change).dispensable());
+            rule("settings", SettingRules::change).dispensable(),
+            rule("remount-volume", VolumeRules::remount).dispensable());
 
     /** No rule depends on these. Expansion is last because the storage provider may refuse it indefinitely. */
     private static final List<Rule<Rule.Input>> HOUSEKEEPING = List.of(
@@ -190,8 +191,7 @@ public final class Planner {
     }
 
     private static Decision waitOrDone(ObservedState observed) {
-        return Diagnosis.of(observed).stream()
-                .findFirst()
+        return Diagnosis.awaited(observed)
                 .map(problem -> new Decision("wait", new Step.Wait(problem)))
                 .orElseGet(() -> new Decision("done", new Step.Done()));
     }

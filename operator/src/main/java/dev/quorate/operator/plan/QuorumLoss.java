@@ -75,11 +75,12 @@ final class QuorumLoss {
         String exclusion =
                 observed.report(id).map(MemberReport::exclusionReason).orElse(null);
         if (exclusion != null) {
-            return "it is excluded from the quorum: " + exclusion;
+            // The first sentence is the cause. The rest is advice that would compete with the operator's.
+            return "it is excluded from the quorum: " + exclusion.replaceFirst("(?s)\\. .*", "");
         }
         return pod.trouble() == null && !pod.ready() && observed.report(id).isEmpty()
                 ? unresponsiveReason(observed, pvc, pod)
-                : pod.trouble();
+                : PodCauses.trouble(observed, pod);
     }
 
     /** A Pod that does not respond may be starting, or may be on a lost node, where Kubernetes keeps it forever. */

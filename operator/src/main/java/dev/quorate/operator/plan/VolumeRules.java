@@ -2,17 +2,21 @@ package dev.quorate.operator.plan;
 
 import dev.quorate.operator.desired.DesiredState;
 import dev.quorate.operator.plan.state.Membership;
+import dev.quorate.operator.plan.state.ObservedPod;
+import dev.quorate.operator.plan.state.ObservedPvc.StalledExpansion;
 import dev.quorate.operator.plan.state.ObservedPvc;
 import dev.quorate.operator.plan.state.ObservedState;
-import dev.quorate.operator.plan.state.Problem;
 import dev.quorate.operator.plan.state.Problem.Reason;
+import dev.quorate.operator.plan.state.Problem;
 import dev.quorate.operator.plan.step.Step;
 import io.fabric8.kubernetes.api.model.Quantity;
 import java.math.BigDecimal;
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,18 +24,52 @@ import org.jspecify.annotations.Nullable;
  * first PVC shows it and the others stay unchanged. PVCs never shrink.
  */
 final class VolumeRules {
+    /** A kubelet that can grow a mounted file system does so within about two minutes. */
+    private static final Duration ONLINE_RESIZE = Duration.ofMinutes(5);
+
     private VolumeRules() {}
 
-    /** Expands the next PVC that is too small, once no other expansion is in progress. */
+    /** Expands the next PVC that is too small, once no other expansion is in progress. Urgent ones do not wait. */
     static Optional<Step> grow(ObservedState observed, DesiredState desired, Membership membership) {
-        if (observed.spec().paused() || !growing(observed, membership).isEmpty()) {
+        if (observed.spec().paused()) {
             return Optional.empty();
         }
+        boolean idle = growing(observed, membership).isEmpty();
         return due(observed, membership).stream()
+                .filter(pvc -> idle || isUrgent(observed, pvc.id()))
                 .min(Comparator.<ObservedPvc>comparingInt(pvc -> isUrgent(observed, pvc.id()) ? 0 : 1)
                         .thenComparingInt(ObservedPvc::id))
                 .map(pvc -> new Step.ExpandPvc(
                         pvc.name(), pvc.uid(), observed.spec().storage().size()));
+    }
+
+    /** Restarts a member whose file system grows only when it is mounted again. Each expansion gets one restart. */
+    static Optional<Step> remount(ObservedState observed, DesiredState desired, Membership membership) {
+        if (!RollingUpdate.canProceed(observed, membership)) {
+            return Optional.empty();
+        }
+        return growing(observed, membership).stream()
+                .filter(pvc -> MaintenanceWindows.isOpen(observed) || isLowOnSpace(observed, pvc.id()))
+                .flatMap(pvc -> Stream.ofNullable(observed.pods().get(pvc.id()))
+                        .filter(pod -> needsRemount(observed, pvc, pod))
+                        .flatMap(pod -> restart(observed, desired, membership, pvc, pod).stream()))
+                .findFirst();
+    }
+
+    private static boolean needsRemount(ObservedState observed, ObservedPvc pvc, ObservedPod pod) {
+        StalledExpansion stalled = pvc.stalledExpansion();
+        return stalled != null
+                && !stalled.failed()
+                && !pod.createdAt().isAfter(stalled.since())
+                && observed.planningInputs().time().isAfter(stalled.since().plus(ONLINE_RESIZE));
+    }
+
+    private static Optional<Step> restart(
+            ObservedState observed, DesiredState desired, Membership membership, ObservedPvc pvc, ObservedPod pod) {
+        return MemberContacts.isLeader(observed, pod.id()) && membership.voters().size() > 1
+                ? MemberContacts.leader(observed).map(Step.HandOverLeader::new)
+                : Optional.of(new Step.EvictMember(
+                        pod.id(), pod.name(), pod.uid(), desired.pod(pod.id(), pvc.uid(), true, List.of())));
     }
 
     /** Returns the member PVCs that request less than the spec. */
@@ -99,8 +137,16 @@ final class VolumeRules {
         if (growing.isEmpty() && due.isEmpty()) {
             return Optional.empty();
         }
+        Optional<Problem> failure = growing.stream()
+                .flatMap(pvc -> Stream.ofNullable(pvc.stalledExpansion())
+                        .filter(StalledExpansion::failed)
+                        .map(failed -> failure(pvc, failed)))
+                .findFirst();
+        if (failure.isPresent()) {
+            return failure;
+        }
         String now = growing.stream()
-                .map(pvc -> pvc.name() + " from " + pvc.capacity() + " to " + pvc.size())
+                .map(pvc -> pvc.name() + " from " + pvc.capacity() + " to " + pvc.size() + pendingResize(pvc))
                 .collect(Collectors.joining(", "));
         return Optional.of(new Problem(
                 Reason.VolumesGrowing,
@@ -108,6 +154,21 @@ final class VolumeRules {
                         + ", one at a time"
                         + (now.isEmpty() ? "" : ". Waiting for the storage provider to expand " + now)
                         + (due.isEmpty() ? "" : ". Remaining: " + names(due))));
+    }
+
+    private static Problem failure(ObservedPvc pvc, StalledExpansion failed) {
+        return new Problem(
+                Reason.VolumeCannotGrow,
+                "The storage provider failed to expand PVC " + pvc.name() + " from " + pvc.capacity() + " to "
+                        + pvc.size() + " (" + failed.message() + "). Remove the cause, or replace member "
+                        + pvc.id() + " to give it a new volume");
+    }
+
+    private static String pendingResize(ObservedPvc pvc) {
+        return pvc.stalledExpansion() == null
+                ? ""
+                : " (FileSystemResizePending: if that lasts " + ONLINE_RESIZE.toMinutes()
+                        + " minutes, the operator restarts the member once)";
     }
 
     /** Reports PVCs that are larger than the spec. */

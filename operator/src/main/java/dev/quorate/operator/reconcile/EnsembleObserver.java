@@ -99,6 +99,11 @@ final class EnsembleObserver {
                 .orElse(partial);
     }
 
+    /** Returns the PVCs of current and former members. */
+    List<PersistentVolumeClaim> cachedPvcs(Ensemble ensemble) {
+        return caches.all(PersistentVolumeClaim.class, ensemble);
+    }
+
     private PlanningInputs planningInputs(ObservedState observed, Ensemble ensemble, ClusterIdentity identity) {
         return new PlanningInputs(
                 Instant.ofEpochMilli(wallMs.getAsLong()),

@@ -5,9 +5,12 @@ import dev.quorate.crds.Condition.Status;
 import dev.quorate.crds.Ensemble;
 import dev.quorate.crds.EnsembleStatus;
 import dev.quorate.operator.act.Actuator;
+import dev.quorate.operator.act.PodReadiness;
+import dev.quorate.operator.act.RemovedPvcLabels;
 import dev.quorate.operator.act.RoleLabels;
 import dev.quorate.operator.desired.ResourceNames;
 import dev.quorate.operator.plan.RoleLabelPlanner;
+import dev.quorate.operator.plan.UnreachableMembers;
 import dev.quorate.operator.plan.state.ObservedState;
 import dev.quorate.operator.plan.state.Problem;
 import dev.quorate.operator.plan.step.Step;
@@ -64,6 +67,8 @@ public final class EnsembleReconciler implements Reconciler<Ensemble>, AutoClose
 
     private final StepRunner steps;
     private final RoleLabels roles;
+    private final RemovedPvcLabels removedPvcs;
+    private final PodReadiness readiness;
     private final Events events;
     private final OperatorMetrics metrics;
     private final EnsembleMetrics ensembles;
@@ -87,6 +92,8 @@ public final class EnsembleReconciler implements Reconciler<Ensemble>, AutoClose
                 EnsembleReconciler::monotonicMs);
         var admin = new AdminClient();
         this.roles = new RoleLabels(client);
+        this.removedPvcs = new RemovedPvcLabels(client);
+        this.readiness = new PodReadiness(client, admin);
         this.events = new Events(client);
         this.metrics = new OperatorMetrics(registry);
         this.steps = new StepRunner(new Actuator(client, admin), metrics);
@@ -142,6 +149,10 @@ public final class EnsembleReconciler implements Reconciler<Ensemble>, AutoClose
                 forgetIfDeleted(ensemble, context);
                 return UpdateControl.<Ensemble>noUpdate().rescheduleAfter(CACHE_DELAY);
             }
+            UnreachableMembers.of(observed)
+                    .ifPresent(suspects -> readiness.withdraw(
+                            suspects, observed.names(), Instant.now().truncatedTo(ChronoUnit.SECONDS)));
+            removedPvcs.write(Objects.requireNonNull(observer).cachedPvcs(ensemble), observed.names());
             boolean labeled = roles.write(RoleLabelPlanner.changes(observed), observed.names());
             Outcome outcome = steps.runNext(observed);
             Instant now = Instant.now().truncatedTo(ChronoUnit.SECONDS);

@@ -1,11 +1,12 @@
 package dev.quorate.operator.reconcile;
 
-import dev.quorate.crds.Condition;
 import dev.quorate.crds.Condition.Status;
+import dev.quorate.crds.Condition;
 import dev.quorate.crds.Ensemble;
 import dev.quorate.crds.EnsembleStatus;
 import dev.quorate.operator.desired.InputHash;
 import dev.quorate.operator.plan.state.Problem.Reason;
+import dev.quorate.operator.plan.state.Problem.Severity;
 import io.fabric8.kubernetes.api.model.Event;
 import io.fabric8.kubernetes.api.model.EventBuilder;
 import io.fabric8.kubernetes.api.model.HasMetadata;
@@ -27,14 +28,18 @@ import org.slf4j.LoggerFactory;
  */
 final class Events {
     private static final Logger LOG = LoggerFactory.getLogger(Events.class);
-    private static final Set<String> EXPECTED_REASONS = Stream.of(
-                    Reason.Scaling,
-                    Reason.Rolling,
-                    Reason.VolumesGrowing,
-                    Reason.MaintenanceWindow,
-                    Reason.LevelSettling)
+    private static final Set<String> EXPECTED_REASONS = Stream.concat(
+                    Stream.of(Reason.values()).filter(reason -> reason.severity() == Severity.PLANNED),
+                    Stream.of(Reason.MaintenanceWindow, Reason.LevelSettling))
             .map(Reason::name)
             .collect(Collectors.toUnmodifiableSet());
+
+    /** Reasons that also occur in a healthy bootstrap or hand-over. Degraded tells whether they are a fault. */
+    private static final Set<String> AMBIGUOUS_REASONS = Set.of(
+            Reason.MemberNotReady.name(),
+            StatusReason.NoQuorum.name(),
+            StatusReason.NoReadyPod.name(),
+            StatusReason.NoContact.name());
 
     private final KubernetesClient client;
 
@@ -51,7 +56,7 @@ final class Events {
                             .filter(other -> other.type().equals(condition.type()))
                             .findFirst();
             if (shouldPublish(old, condition)) {
-                write(ensemble, condition, type(condition), now);
+                write(ensemble, condition, type(condition, isDegraded(after)), now);
             }
         }
     }
@@ -136,8 +141,15 @@ final class Events {
     }
 
     /** Returns the Event type. Warnings often page someone, so requested changes and expected waits are Normal. */
-    static String type(Condition condition) {
-        return isHealthy(condition) || EXPECTED_REASONS.contains(condition.reason()) ? "Normal" : "Warning";
+    static String type(Condition condition, boolean degraded) {
+        boolean expected = EXPECTED_REASONS.contains(condition.reason())
+                || (!degraded && AMBIGUOUS_REASONS.contains(condition.reason()));
+        return isHealthy(condition) || expected ? "Normal" : "Warning";
+    }
+
+    private static boolean isDegraded(EnsembleStatus status) {
+        return status.conditions().stream()
+                .anyMatch(condition -> condition.type().equals("Degraded") && condition.status() == Status.True);
     }
 
     private static boolean isHealthy(Condition condition) {

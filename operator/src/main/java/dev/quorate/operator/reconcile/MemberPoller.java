@@ -173,6 +173,9 @@ final class MemberPoller extends AbstractEventSource<MemberReport, Ensemble> imp
                     if (report == null && polled.leader().filter(pod::equals).isPresent()) {
                         polled.leaderPolledAtMs = LONG_AGO_MS; // The other members may already know a new leader.
                     }
+                    if (report == null && polled.report(pod.id()) != null) {
+                        polled.polledAtMs = LONG_AGO_MS; // Clients are sent to the member until a second poll fails.
+                    }
                     if (polled.update(pod.id(), report) && ensembles.get(id) == polled && isRunning()) {
                         polled.polledAtMs =
                                 LONG_AGO_MS; // If one member's state has changed, the others' may change too.

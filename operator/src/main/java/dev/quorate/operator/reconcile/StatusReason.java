@@ -10,7 +10,8 @@ enum StatusReason {
     NoReadyPod,
     NoContact,
     AllMembersServe,
-    MembersStarting,
+    /** Written by the API server, as the default of the CRD. */
+    NotPickedUp,
     Settled,
     WaitsForHuman,
     Sound,

@@ -183,7 +183,8 @@ final class StatusWriter {
     private Condition ready(int ready, int members) {
         Problem first = problems.stream().findFirst().orElse(null);
         if (first != null && first.severity() == Severity.DEFERRED && members > 0 && ready == members) {
-            return condition("Ready", Status.True, first.reason().name(), "All members are serving." + first.message());
+            return condition(
+                    "Ready", Status.True, first.reason().name(), "All members are serving. " + first.message());
         }
         if (first != null) {
             return condition(
@@ -203,7 +204,7 @@ final class StatusWriter {
                 : condition(
                         "Ready",
                         Status.False,
-                        StatusReason.MembersStarting.name(),
+                        Problem.Reason.MembersStarting.name(),
                         ready + " of " + members + " members are ready");
     }
 
@@ -219,7 +220,9 @@ final class StatusWriter {
         return names.isEmpty()
                 ? ""
                 : ". However, spec.recovery.lostMembers authorizes giving up " + names
-                        + " as soon as the quorum is lost: remove them from the list";
+                        + " as soon as the quorum is lost. Clear the list: "
+                        + observed.names().kubectl() + "patch ensemble "
+                        + observed.names().ensemble() + " --type=merge -p '{\"spec\":{\"recovery\":null}}'";
     }
 
     private Condition progressing() {

@@ -16,6 +16,7 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * Plans and executes the next step, and chooses the delay until the next reconciliation. A step that the API server
@@ -137,13 +138,14 @@ final class StepRunner {
             return Outcome.of(decision, RESYNC);
         }
         String ensemble = observed.names().namespace() + "/" + observed.names().ensemble();
-        LOG.info("{}: {} ({})", ensemble, step.summary(), decision.rule());
         try {
             boolean changed = actuator.perform(step, observed.names(), observed.owner());
+            // Logged afterward, because a step that stale caches repeat is skipped and should not appear twice.
+            LOG.atLevel(changed ? Level.INFO : Level.DEBUG).log("{}: {} ({})", ensemble, step.summary(), decision.rule());
             metrics.onStepExecuted(decision.rule());
             return Outcome.of(decision, changed ? NEXT_STEP : NO_EFFECT);
         } catch (StaleViewException e) {
-            LOG.info("{}: Step skipped: {}", ensemble, e.getMessage());
+            LOG.debug("{}: Planning again ({}): {}", ensemble, decision.rule(), e.getMessage());
             return Outcome.of(decision, STALE);
         } catch (StepRefusedException e) {
             LOG.info("{}: {}", ensemble, e.getMessage());
@@ -169,7 +171,7 @@ final class StepRunner {
 
     private Outcome failed(String ensemble, Decision decision, KubernetesClientException e) {
         if (e.getCode() == HttpURLConnection.HTTP_CONFLICT) {
-            LOG.info("{}: Step skipped because of a concurrent update: {}", ensemble, e.getMessage());
+            LOG.debug("{}: Planning again after a concurrent update: {}", ensemble, e.getMessage());
             return Outcome.of(decision, STALE);
         }
         metrics.onStepFailed(decision.rule());

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.HttpExchange;
 import dev.quorate.operator.act.StubApiServer.Reply;
-import dev.quorate.operator.plan.step.Step;
 import dev.quorate.operator.plan.step.Step.StartMembers.Start;
+import dev.quorate.operator.plan.step.Step;
 import io.fabric8.kubernetes.api.model.PodBuilder;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -15,6 +15,8 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests when a detached volume proves that the process on a deleted node can no longer write. */
 class DetachedVolumeTest {
@@ -46,6 +48,25 @@ class DetachedVolumeTest {
 
     @Test
     void memberStartsIfItsVolumeIsDetached() throws IOException {
+        start();
+        assertThat(created).hasSize(1);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "awsElasticBlockStore, ebs.csi.aws.com",
+        "gcePersistentDisk, pd.csi.storage.gke.io",
+        "azureDisk, disk.csi.azure.com",
+        "cinder, cinder.csi.openstack.org",
+        "vsphereVolume, csi.vsphere.vmware.com"
+    })
+    void migratedInTreeVolumeCountsOnceItIsDetached(String source, String driver) throws IOException {
+        responses.put(VOLUME, Reply.ok("{\"spec\":{\"" + source + "\":{}}}"));
+        responses.put("/csidrivers/" + driver, Reply.ok("{\"spec\":{\"attachRequired\":true}}"));
+        responses.put(ATTACHMENTS, attachments("v", "n"));
+        assertNotStarted();
+
+        responses.put(ATTACHMENTS, attachments("v", "other"));
         start();
         assertThat(created).hasSize(1);
     }

@@ -63,6 +63,10 @@ final class StubApiServer implements AutoCloseable {
                 .build();
     }
 
+    KubernetesClient client() {
+        return client;
+    }
+
     void perform(Step step) {
         new Actuator(client, new AdminClient()).perform(step, new ResourceNames("ns", "zk"), new Owner("zk", "cr"));
     }

@@ -11,17 +11,23 @@ import org.junit.jupiter.params.provider.CsvSource;
 class EventsTest {
     @ParameterizedTest
     @CsvSource(textBlock = """
-            Ready, True, AllMembersServe, Normal
-            Ready, False, Scaling, Normal
-            Ready, False, Rolling, Normal
-            Progressing, False, MaintenanceWindow, Normal
-            Progressing, False, LevelSettling, Normal
-            Ready, False, Replacing, Warning
-            Progressing, False, RollHalted, Warning
-            Degraded, True, MemberNotReady, Warning
-            Available, Unknown, NoContact, Warning""")
-    void onlyUnexpectedConditionsAreWarnings(String type, Status status, String reason, String expected) {
-        assertThat(Events.type(new Condition(type, status, reason, "", "2026-01-01T12:00:00Z", 1L)))
+            Ready, True, AllMembersServe, false, Normal
+            Ready, False, Scaling, false, Normal
+            Ready, False, Rolling, false, Normal
+            Ready, False, Replacing, false, Normal
+            Ready, False, EvictionRefused, false, Normal
+            Ready, False, MemberNotReady, false, Normal
+            Available, False, NoQuorum, false, Normal
+            Progressing, False, MaintenanceWindow, false, Normal
+            Progressing, False, LevelSettling, false, Normal
+            Ready, False, VolumeCannotGrow, false, Warning
+            Progressing, False, RollHalted, true, Warning
+            Degraded, True, MemberNotReady, true, Warning
+            Available, False, NoQuorum, true, Warning
+            Available, Unknown, NoContact, true, Warning""")
+    void onlyUnexpectedConditionsAreWarnings(
+            String type, Status status, String reason, boolean degraded, String expected) {
+        assertThat(Events.type(new Condition(type, status, reason, "", "2026-01-01T12:00:00Z", 1L), degraded))
                 .isEqualTo(expected);
     }
 }

@@ -55,6 +55,8 @@ public record Problem(Reason reason, String message) {
         StorageDiffers(NEEDS_ACTION),
         VolumeCannotGrow(NEEDS_ACTION),
         MemberNotReady(TRANSIENT),
+        MembersStarting(PLANNED),
+        LeaderChanging(PLANNED),
         EvictionRefused(PLANNED),
         MemberRefused(PLANNED),
         Scaling(PLANNED),

@@ -165,7 +165,7 @@ public sealed interface Step {
                     .map(Waiting::pod)
                     .collect(Collectors.joining(", "));
             return "Recording the members' nodes on their PVCs"
-                    + (waiting.isEmpty() ? "" : ", and allowing " + waiting + " to start");
+                    + (waiting.isEmpty() ? "" : ", so that " + waiting + " can start as the only user of the volume");
         }
     }
 
@@ -318,7 +318,7 @@ public sealed interface Step {
     record RestartBroken(int id, String pod, String uid, boolean newcomer, Pod next) implements Action {
         @Override
         public String summary() {
-            return "Restarting " + pod + ", which is not serving, to apply the spec change";
+            return "Restarting " + pod + ", which is not serving, with the current spec";
         }
     }
 
@@ -331,7 +331,7 @@ public sealed interface Step {
     record RestartUnready(int id, String pod, String uid, Pod next, List<Contact> others) implements Action {
         @Override
         public String summary() {
-            return "Restarting " + pod + ", which is in sync but not Ready, to apply the spec change";
+            return "Restarting " + pod + ", which is in sync but not Ready, with the current spec";
         }
     }
 

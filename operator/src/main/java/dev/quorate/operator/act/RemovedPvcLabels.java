@@ -1,0 +1,58 @@
+package dev.quorate.operator.act;
+
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.quorate.operator.desired.Labels;
+import dev.quorate.operator.desired.ResourceNames;
+import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.KubernetesClientException;
+import java.net.HttpURLConnection;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Copies the removal mark of PVCs into a label, by which people can select them. Only the annotation counts for the
+ * operator, so a failure does not block the reconciliation.
+ */
+public final class RemovedPvcLabels {
+    private static final Logger LOG = LoggerFactory.getLogger(RemovedPvcLabels.class);
+
+    private final ApiCalls api;
+
+    /** The caller owns the client and closes it. */
+    public RemovedPvcLabels(KubernetesClient client) {
+        this.api = new ApiCalls(client);
+    }
+
+    /** Sets or removes the label wherever it differs from the annotation. */
+    public void write(List<PersistentVolumeClaim> pvcs, ResourceNames names) {
+        for (PersistentVolumeClaim pvc : pvcs) {
+            String mark = ApiCalls.annotation(pvc, Labels.REMOVED);
+            String label = mark == null || mark.equals(Labels.TO_DELETE) ? mark : Labels.KEPT;
+            if (!Objects.equals(label, pvc.getMetadata().getLabels().get(Labels.REMOVED))) {
+                write(pvc, label, names);
+            }
+        }
+    }
+
+    private void write(PersistentVolumeClaim pvc, @Nullable String label, ResourceNames names) {
+        String name = pvc.getMetadata().getName();
+        ObjectNode patch = JsonNodeFactory.instance.objectNode();
+        // People delete PVCs by this label, so it must never follow a mark that has been cleared since.
+        ApiCalls.metadata(patch)
+                .put("resourceVersion", pvc.getMetadata().getResourceVersion())
+                .withObjectProperty("labels")
+                .put(Labels.REMOVED, label);
+        try {
+            api.patchPvc(names, name, patch);
+        } catch (KubernetesClientException e) {
+            if (e.getCode() != HttpURLConnection.HTTP_CONFLICT) {
+                LOG.warn("Failed to label PVC {}/{}: {}", names.namespace(), name, e.getMessage());
+            }
+        }
+    }
+}

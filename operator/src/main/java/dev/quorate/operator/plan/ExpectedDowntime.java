@@ -1,0 +1,75 @@
+package dev.quorate.operator.plan;
+
+import dev.quorate.operator.plan.state.Membership;
+import dev.quorate.operator.plan.state.ObservedPod;
+import dev.quorate.operator.plan.state.ObservedPvc;
+import dev.quorate.operator.plan.state.ObservedState;
+import dev.quorate.operator.plan.state.Problem.Reason;
+import dev.quorate.operator.plan.state.Problem;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Recognizes members that are briefly not Ready as part of a healthy start, restart or change of leader. They do not
+ * make the ensemble Degraded. Every case has a time limit, so that a member that hangs is still reported.
+ */
+final class ExpectedDowntime {
+    /** Twice the grace period of a member's Pod. */
+    private static final long STOP_MS = 60_000;
+
+    /** How long a starting member may report that it is excluded from the quorum. */
+    private static final long EXCLUDED_MS = 30_000;
+
+    /** How long a member may look for a leader that the others have already found. */
+    private static final long RECONNECT_MS = 5_000;
+
+    private ExpectedDowntime() {}
+
+    /** Returns a member's problem as a planned one if the member is expected to be down, and unchanged otherwise. */
+    static Problem classify(ObservedState observed, Membership membership, int id, Problem problem) {
+        ObservedPvc pvc = observed.pvcs().get(id);
+        ObservedPod pod = observed.pods().get(id);
+        boolean unready = problem.reason() == Reason.MemberNotReady;
+        boolean starting = problem.reason() == Reason.MemberStaysOut
+                && membership.known()
+                && pod != null
+                && !pod.ready()
+                && pod.unreadyMs() < EXCLUDED_MS;
+        if (pvc == null
+                || !(unready || starting)
+                || !Diagnosis.isBootstrapped(observed)
+                || observed.planningInputs().isNodeNotReady(id)) {
+            return problem;
+        }
+        if (isTakingNewSpec(observed, id, pod)) {
+            return new Problem(pvc.inputs() == null ? Reason.MembersStarting : Reason.Rolling, problem.message());
+        }
+        return unready && pod != null && isReconnecting(observed, pod)
+                ? new Problem(Reason.LeaderChanging, pod.name() + " is reconnecting to the leader")
+                : problem;
+    }
+
+    /** The PVC records the spec with which the member was last Ready, so this ends when it is Ready with the new one. */
+    private static boolean isTakingNewSpec(ObservedState observed, int id, @Nullable ObservedPod pod) {
+        if (StartupSpecSelector.wasReadyWithCurrentSpec(observed, id)) {
+            return false;
+        }
+        long downMs = Diagnosis.serves(observed, id) ? 0 : observed.planningInputs().steadyMs(id);
+        long limitMs = observed.spec().readyTimeoutSeconds() * 1000L;
+        if (pod == null || pod.terminating()) {
+            return downMs < STOP_MS;
+        }
+        return observed.isCurrent(pod)
+                && pod.exitCode() == null
+                && !pod.crashing()
+                && observed.planningInputs().cutOffMs(id) <= Diagnosis.CUT_OFF_MS
+                && Math.max(downMs, pod.unreadyMs()) < limitMs;
+    }
+
+    /** The readiness probe ends this state after three seconds without a leader. */
+    private static boolean isReconnecting(ObservedState observed, ObservedPod pod) {
+        return pod.ready()
+                && !pod.terminating()
+                && observed.report(pod.id()).isPresent()
+                && observed.planningInputs().cutOffMs(pod.id()) < RECONNECT_MS;
+    }
+}

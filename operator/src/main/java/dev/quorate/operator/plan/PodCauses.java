@@ -1,0 +1,55 @@
+package dev.quorate.operator.plan;
+
+import dev.quorate.operator.plan.state.MemberReport;
+import dev.quorate.operator.plan.state.NodeTrouble;
+import dev.quorate.operator.plan.state.ObservedPod;
+import dev.quorate.operator.plan.state.ObservedState;
+import org.jspecify.annotations.Nullable;
+
+/** Explains why a member's Pod is not serving. The node comes first, because its state causes most other symptoms. */
+final class PodCauses {
+    private PodCauses() {}
+
+    /** Returns why Kubernetes does not run the Pod, or null if it reports no cause. */
+    static @Nullable String trouble(ObservedState observed, ObservedPod pod) {
+        NodeTrouble node = observed.planningInputs().nodeTroubles().get(pod.id());
+        if (pod.trouble() == null || node == null || pod.node() != null) {
+            return pod.trouble();
+        }
+        String state = switch (node.kind()) {
+            case NOT_READY -> "is not Ready";
+            case CORDONED -> "is cordoned (to undo that, run kubectl uncordon " + node.node() + ")";
+        };
+        return "its volume belongs to node " + node.node() + ", which " + state + ". The Pod " + pod.trouble();
+    }
+
+    /** Returns the rest of a sentence that starts with the name of a Pod whose member is not Ready. */
+    static String notReady(ObservedState observed, ObservedPod pod) {
+        int id = pod.id();
+        MemberReport report = observed.report(id).orElse(null);
+        if (observed.planningInputs().isNodeNotReady(id)) {
+            return "is on node " + pod.node() + ", which is not Ready. " + ReplacementAdvice.of(observed, id);
+        }
+        if (pod.terminating()) {
+            return "is terminating";
+        }
+        if (!pod.ready() && pod.exitCode() != null) {
+            return "is restarting after exit code " + pod.exitCode();
+        }
+        if (report == null) {
+            return pod.node() == null
+                    ? "is waiting to be scheduled"
+                    : (pod.ready() || pod.started() ? "does not respond on node " : "is starting on node ")
+                            + pod.node();
+        }
+        if (report.inSync()) {
+            return "is in sync, but its Pod is not Ready yet";
+        }
+        return report.leader() == 0 ? "is looking for the leader" : "is catching up with the leader";
+    }
+
+    /** Returns the cause of an exclusion without the member's advice, which is meant for plain hosts. */
+    static String exclusionCause(String exclusionReason) {
+        return exclusionReason.replace(", or a forced recovery (POST /v1/recover)", "");
+    }
+}

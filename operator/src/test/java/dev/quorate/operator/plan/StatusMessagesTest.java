@@ -1,0 +1,145 @@
+package dev.quorate.operator.plan;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorate.operator.desired.Owner;
+import dev.quorate.operator.plan.state.ObservedPod;
+import dev.quorate.operator.plan.state.ObservedState;
+import dev.quorate.operator.plan.state.Problem.Reason;
+import dev.quorate.operator.plan.state.Problem.Severity;
+import dev.quorate.operator.plan.state.Problem;
+import dev.quorate.operator.plan.step.Step;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
+
+/** Tests that healthy changes are not reported as faults, and that faults are reported with their real cause. */
+class StatusMessagesTest {
+    private final ClusterModel cluster = new ClusterModel(3, new Owner("zk", "cr"));
+    private final ModelActuator operator = new ModelActuator(cluster);
+
+    @Test
+    void bootstrapScaleRestartAndReplacementAreNeverDegraded() {
+        assertHealthyUntilDone();
+        cluster.spec = Specs.spec(5, "i:1");
+        assertHealthyUntilDone();
+        cluster.spec = Specs.spec(3, "i:1");
+        assertHealthyUntilDone();
+        cluster.spec = Specs.spec(3, "i:2");
+        assertHealthyUntilDone();
+        cluster.replace.add(cluster.leader);
+        assertHealthyUntilDone();
+    }
+
+    private void assertHealthyUntilDone() {
+        for (int round = 0; !(operator.round() instanceof Step.Done); round++) {
+            assertThat(round).isLessThan(100);
+            assertHealthy();
+            cluster.settle();
+            assertHealthy();
+        }
+    }
+
+    private void assertHealthy() {
+        ObservedState observed = cluster.observe();
+        assertThat(Diagnosis.of(observed))
+                .allMatch(problem -> problem.severity() == Severity.PLANNED
+                        || (problem.severity() == Severity.TRANSIENT && !Diagnosis.isBootstrapped(observed)));
+    }
+
+    @Test
+    void restartedMemberThatDoesNotComeBackIsAFault() {
+        operator.rounds();
+        cluster.spec = Specs.spec(3, ClusterModel.UNREADY);
+        operator.rounds();
+        assertHealthy();
+
+        cluster.nowMs += 601_000;
+        assertThat(first().reason()).isEqualTo(Reason.RollHalted);
+        assertThat(first().message()).contains("(image i:1)");
+    }
+
+    @Test
+    void deletedPodIsAFault() {
+        operator.rounds();
+        cluster.deletePod(2);
+        assertThat(first().reason()).isEqualTo(Reason.MemberNotReady);
+    }
+
+    @Test
+    void haltedUpdateGivesItsCauseOnce() {
+        operator.rounds();
+        cluster.unschedulable.add(3);
+        cluster.spec = Specs.spec(3, "i:2");
+        operator.rounds();
+        assertThat(messages()).containsOnlyOnce("insufficient capacity");
+    }
+
+    @Test
+    void notReadyNodeIsNamed() {
+        operator.rounds();
+        cluster.nodeFails(2);
+        assertThat(first().message()).startsWith("zk-2 is on node node2, which is not Ready");
+    }
+
+    @Test
+    void cordonedNodeIsNamed() {
+        operator.rounds();
+        cluster.cordoned.add("node2");
+        cluster.deletePod(2);
+        operator.rounds();
+        assertThat(first().message()).contains("zk-2", "kubectl uncordon node2");
+    }
+
+    @Test
+    void replacementIsReportedAndNotAskedForAgain() {
+        operator.rounds();
+        cluster.nodeFails(2);
+        assertThat(messages()).contains("quorate.dev/replace=2");
+
+        cluster.replace.add(2);
+        assertThat(messages()).doesNotContain("kubectl");
+        for (int round = 0; round < 20 && !cluster.pods.containsKey(4); round++) {
+            operator.round();
+        }
+        assertThat(messages()).contains("replacing zk-2 with zk-4").doesNotContain("kubectl");
+        assertThat(Diagnosis.awaited(cluster.observe()).map(Problem::reason)).contains(Reason.Replacing);
+    }
+
+    @Test
+    void silentMemberIsSuspectedOnlyWhileOthersRespond() {
+        operator.rounds();
+        assertThat(UnreachableMembers.of(cluster.observe())).isEmpty();
+        assertThat(UnreachableMembers.of(withReportsOf(1, 3)).orElseThrow().pods())
+                .extracting(ObservedPod::id)
+                .containsExactly(2);
+        assertThat(UnreachableMembers.of(withReportsOf(2, 3))).as("no leader").isEmpty();
+        assertThat(UnreachableMembers.of(withReportsOf())).isEmpty();
+    }
+
+    private ObservedState withReportsOf(Integer... ids) {
+        ObservedState all = cluster.observe();
+        var reports = new TreeMap<>(all.reports());
+        reports.keySet().retainAll(List.of(ids));
+        return new ObservedState(
+                all.nowMs(),
+                all.names(),
+                all.owner(),
+                all.spec(),
+                all.bootstrappedClusterId(),
+                null,
+                all.pvcs(),
+                all.pods(),
+                reports,
+                all.objects());
+    }
+
+    private Problem first() {
+        return Diagnosis.of(cluster.observe()).getFirst();
+    }
+
+    private String messages() {
+        return Diagnosis.of(cluster.observe()).stream().map(Problem::message).collect(Collectors.joining(". "));
+    }
+}

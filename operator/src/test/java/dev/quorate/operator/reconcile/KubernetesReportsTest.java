@@ -1,0 +1,45 @@
+package dev.quorate.operator.reconcile;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorate.operator.plan.state.ObservedPvc.StalledExpansion;
+import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
+import io.fabric8.kubernetes.client.utils.Serialization;
+import java.time.Instant;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+/** Tests how the reports of the scheduler and of the volume resizer are read. */
+class KubernetesReportsTest {
+    @Test
+    void schedulersFailedRemediesAreLeftOut() {
+        String message = "0/3 nodes are available: 1 node(s) were unschedulable. no new claims to deallocate, "
+                + "preemption: 0/3 nodes are available: 3 Preemption is not helpful for scheduling.";
+        assertThat(SchedulingFailure.describe(message, 0))
+                .contains("cannot be scheduled: 0/3 nodes are available: 1 node(s) were unschedulable");
+    }
+
+    @Test
+    void waitingForANewVolumeIsTroubleOnlyIfItLasts() {
+        String message = "0/3 nodes are available: pod has unbound immediate PersistentVolumeClaims";
+        assertThat(SchedulingFailure.describe(message, 5_000)).isEmpty();
+        assertThat(SchedulingFailure.describe(message, 60_000)).isPresent();
+    }
+
+    @Test
+    void expansionStateComesFromThePvcStatus() {
+        String since = "2026-01-01T12:00:00Z";
+        assertThat(stalled("conditions: [{type: Resizing, status: 'True'}]")).isEmpty();
+        assertThat(stalled("conditions: [{type: FileSystemResizePending, status: 'True', lastTransitionTime: '" + since
+                        + "'}]"))
+                .contains(new StalledExpansion(false, "FileSystemResizePending", Instant.parse(since)));
+        assertThat(stalled("conditions: [{type: ControllerResizeError, status: 'True', message: quota}]"))
+                .contains(new StalledExpansion(true, "ControllerResizeError: quota", Instant.EPOCH));
+        assertThat(stalled("allocatedResourceStatuses: {storage: NodeResizeInfeasible}"))
+                .contains(new StalledExpansion(true, "NodeResizeInfeasible", Instant.EPOCH));
+    }
+
+    private static Optional<StalledExpansion> stalled(String status) {
+        return PvcExpansion.stalled(Serialization.unmarshal("status: {" + status + "}", PersistentVolumeClaim.class));
+    }
+}
