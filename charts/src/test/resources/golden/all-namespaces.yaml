@@ -48,6 +48,12 @@ rules:
 - apiGroups:
   - ""
   resources:
+  - "pods/status"
+  verbs:
+  - "patch"
+- apiGroups:
+  - ""
+  resources:
   - "pods/eviction"
   verbs:
   - "create"

@@ -298,6 +298,12 @@ rules:
 - apiGroups:
   - ""
   resources:
+  - "pods/status"
+  verbs:
+  - "patch"
+- apiGroups:
+  - ""
+  resources:
   - "pods/eviction"
   verbs:
   - "create"

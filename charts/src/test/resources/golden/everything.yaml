@@ -1345,6 +1345,12 @@ rules:
 - apiGroups:
   - ""
   resources:
+  - "pods/status"
+  verbs:
+  - "patch"
+- apiGroups:
+  - ""
+  resources:
   - "pods/eviction"
   verbs:
   - "create"
@@ -1490,6 +1496,12 @@ rules:
   - "create"
   - "patch"
   - "delete"
+- apiGroups:
+  - ""
+  resources:
+  - "pods/status"
+  verbs:
+  - "patch"
 - apiGroups:
   - ""
   resources:

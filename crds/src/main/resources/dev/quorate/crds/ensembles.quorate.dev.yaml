@@ -34,6 +34,18 @@ spec:
       name: "Version"
       priority: 0
       type: "string"
+    - jsonPath: ".status.readyOfDesired"
+      name: "Members"
+      priority: 0
+      type: "string"
+    - jsonPath: ".status.conditions[?(@.type==\"Available\")].status"
+      name: "Available"
+      priority: 0
+      type: "string"
+    - jsonPath: ".status.conditions[?(@.type==\"Ready\")].reason"
+      name: "Reason"
+      priority: 0
+      type: "string"
     - jsonPath: ".metadata.creationTimestamp"
       name: "Age"
       priority: 0
@@ -1429,6 +1441,17 @@ spec:
             - "image"
             type: "object"
           status:
+            default:
+              observedGeneration: -1
+              conditions:
+              - type: "Ready"
+                status: "Unknown"
+                reason: "NotPickedUp"
+                message: "No operator has picked up this Ensemble yet. If this lasts,\
+                  \ check that the operator is running and watches this namespace\
+                  \ (chart value watch.namespaces)"
+                lastTransitionTime: "1970-01-01T00:00:00Z"
+                observedGeneration: 0
             description: "The state that the operator observes. The operator never\
               \ bases a decision on it."
             properties:

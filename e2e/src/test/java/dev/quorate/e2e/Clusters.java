@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.function.UnaryOperator;
 
 /**
@@ -50,6 +51,16 @@ public final class Clusters {
     /** A spec with volumes of the given size. */
     public static EnsembleSpec spec(Cluster cluster, int replicas, String size) {
         return EnsembleSpec.of(replicas, cluster.image(), StorageSpec.of(size, null, null));
+    }
+
+    /** The Warning events of an Ensemble, each with its count. Every transition to Degraded adds to them. */
+    public static List<String> warnings(Cluster cluster, String name) {
+        return cluster.client().v1().events().inNamespace(cluster.namespace()).list().getItems().stream()
+                .filter(event -> "Warning".equals(event.getType())
+                        && Ensemble.KIND.equals(event.getInvolvedObject().getKind())
+                        && name.equals(event.getInvolvedObject().getName()))
+                .map(event -> event.getCount() + " x " + event.getReason() + ": " + event.getMessage())
+                .toList();
     }
 
     /** Edits a resource, and retries on a conflict. */

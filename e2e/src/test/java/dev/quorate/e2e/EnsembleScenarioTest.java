@@ -111,6 +111,7 @@ class EnsembleScenarioTest {
             zookeeper.create().forPath(KEPT, "data".getBytes(UTF_8));
         }
         assertThat(ensemble().getStatus().members()).hasSize(3);
+        assertThat(Clusters.warnings(cluster, NAME)).isEmpty();
     }
 
     @Test

@@ -366,6 +366,16 @@ final class KubernetesCluster implements Cluster {
     }
 
     @Override
+    public void cutOff(String node) {
+        nodes.cutOff(node);
+    }
+
+    @Override
+    public void reconnect(String node) {
+        nodes.reconnect(node);
+    }
+
+    @Override
     public void switchOff(String node) {
         nodes.switchOff(node);
     }

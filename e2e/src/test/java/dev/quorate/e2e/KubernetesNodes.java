@@ -4,6 +4,8 @@ import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.client.Config;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientBuilder;
+import io.fabric8.kubernetes.client.dsl.base.PatchContext;
+import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
@@ -85,6 +87,7 @@ final class KubernetesNodes {
             nodes.agents.put(name, agent);
         }
         nodes.awaitReady();
+        nodes.assignZones();
         for (var name : List.of("ensemble.tar", "operator.tar", "tools.tar")) {
             nodes.loadBuilt(name);
         }
@@ -125,6 +128,19 @@ final class KubernetesNodes {
                 client.nodes()
                         .withName(name)
                         .waitUntilCondition(KubernetesNodes::isReady, LIMIT_SECONDS, TimeUnit.SECONDS);
+            }
+        }
+    }
+
+    /** Puts each node into a zone of its own. */
+    private void assignZones() {
+        try (var client = newClient()) {
+            char zone = 'a';
+            for (var node : client.nodes().list().getItems()) {
+                client.resource(node)
+                        .patch(
+                                PatchContext.of(PatchType.JSON_MERGE),
+                                "{\"metadata\":{\"labels\":{\"topology.kubernetes.io/zone\":\"" + zone++ + "\"}}}");
             }
         }
     }
@@ -198,9 +214,10 @@ final class KubernetesNodes {
         return List.copyOf(agents.keySet());
     }
 
-    /** Pauses the node's container. */
+    /** Freezes the node and its Pods. Pods have cgroups of their own, which pausing the node's container may miss. */
     void freeze(String node) {
         var agent = agent(node);
+        forEachTask(agent, "RUNNING", "pause");
         agent.getDockerClient().pauseContainerCmd(agent.getContainerId()).exec();
     }
 
@@ -208,6 +225,43 @@ final class KubernetesNodes {
     void thaw(String node) {
         var agent = agent(node);
         agent.getDockerClient().unpauseContainerCmd(agent.getContainerId()).exec();
+        forEachTask(agent, "PAUSED", "resume");
+    }
+
+    /** A task may exit between the listing and the command, which is then no failure. */
+    private static void forEachTask(GenericContainer<?> node, String status, String command) {
+        for (var task : tasks(node, status)) {
+            try {
+                run(node, "ctr", "-n", "k8s.io", "tasks", command, task);
+            } catch (IllegalStateException failed) {
+                if (tasks(node, status).contains(task)) {
+                    throw failed;
+                }
+            }
+        }
+    }
+
+    private static List<String> tasks(GenericContainer<?> node, String status) {
+        return run(node, "ctr", "-n", "k8s.io", "tasks", "ls")
+                .lines()
+                .filter(line -> line.strip().endsWith(status))
+                .map(line -> line.substring(0, line.indexOf(' ')))
+                .toList();
+    }
+
+    /** Drops all packets between the node, including its Pods, and the other nodes. Its processes keep running. */
+    void cutOff(String node) {
+        dropPackets(agent(node), "-I");
+    }
+
+    /** Undoes {@link #cutOff}. */
+    void reconnect(String node) {
+        dropPackets(agent(node), "-D");
+    }
+
+    private static void dropPackets(GenericContainer<?> node, String action) {
+        run(node, "iptables", "-w", "-t", "mangle", action, "PREROUTING", "-i", "eth0", "-j", "DROP");
+        run(node, "iptables", "-w", "-t", "mangle", action, "POSTROUTING", "-o", "eth0", "-j", "DROP");
     }
 
     /** Kills all processes of the node. */
@@ -289,13 +343,15 @@ final class KubernetesNodes {
         return server;
     }
 
-    private static void run(GenericContainer<?> node, String... command) {
+    /** Runs a command in a node and returns its output. */
+    private static String run(GenericContainer<?> node, String... command) {
         try {
             var result = node.execInContainer(command);
             if (result.getExitCode() != 0) {
                 throw new IllegalStateException(
                         String.join(" ", command) + ": " + result.getStdout() + result.getStderr());
             }
+            return result.getStdout();
         } catch (IOException failed) {
             throw new UncheckedIOException(failed);
         } catch (InterruptedException interrupted) {

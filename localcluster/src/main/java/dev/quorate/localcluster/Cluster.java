@@ -93,11 +93,17 @@ public interface Cluster extends AutoCloseable {
     /** The nodes that a scenario may drain or take down. Empty on a single node and on an existing cluster. */
     List<String> spareNodes();
 
-    /** Freezes a spare node until {@link #thaw}. */
+    /** Freezes a spare node and its Pods until {@link #thaw}. */
     void freeze(String node);
 
     /** Resumes a frozen node. */
     void thaw(String node);
+
+    /** Cuts a spare node and its Pods off the network until {@link #reconnect}. */
+    void cutOff(String node);
+
+    /** Reconnects a node that was cut off. */
+    void reconnect(String node);
 
     /** Kills a spare node and everything on it. */
     void switchOff(String node);

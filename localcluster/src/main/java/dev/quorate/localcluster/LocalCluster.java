@@ -213,6 +213,16 @@ public final class LocalCluster implements Cluster {
     }
 
     @Override
+    public void cutOff(String node) {
+        throw notSpare(node);
+    }
+
+    @Override
+    public void reconnect(String node) {
+        throw notSpare(node);
+    }
+
+    @Override
     public void switchOff(String node) {
         throw notSpare(node);
     }

@@ -260,6 +260,23 @@ class DisturbancesUnderLoadTest {
 
     @Test
     @Order(12)
+    void ensembleServesWhileANodeIsCutOff() {
+        String node = nodeOfOneMember();
+        ensemble.fault("a node cut off until it is NotReady, then reconnected", () -> {
+            cluster.cutOff(node);
+            try {
+                ensemble.awaitStatus(status -> status.conditions().stream()
+                        .anyMatch(condition -> condition.message().contains(node + ", which is not Ready")));
+                ensemble.awaitWrites();
+            } finally {
+                cluster.reconnect(node);
+            }
+            ensemble.awaitSettled(3);
+        });
+    }
+
+    @Test
+    @Order(12)
     void memberReturnsWhenItsKilledNodeRestarts() {
         String node = nodeOfOneMember();
         List<Integer> voters = ensemble.voters();

@@ -62,9 +62,9 @@ class LifeCycleUnderLoadTest {
     @Test
     @Order(1)
     void scalesFromThreeToFiveToThree() {
-        ensemble.scenario("scaled from 3 to 5", () -> ensemble.scale(5));
+        ensemble.quietScenario("scaled from 3 to 5", () -> ensemble.scale(5));
         assertThat(ensemble.voters()).hasSize(5);
-        ensemble.scenario("scaled from 5 to 3", () -> ensemble.scale(3));
+        ensemble.quietScenario("scaled from 5 to 3", () -> ensemble.scale(3));
         assertThat(ensemble.voters()).hasSize(3);
     }
 
@@ -72,7 +72,7 @@ class LifeCycleUnderLoadTest {
     @Order(2)
     void changedConfigurationRestartsEveryMember() {
         List<String> before = ensemble.uids();
-        ensemble.scenario("rolling update for a changed configuration", () -> {
+        ensemble.quietScenario("rolling update for a changed configuration", () -> {
             ensemble.change("{\"config\":{\"autopurge.snapRetainCount\":\"4\"}}");
             ensemble.awaitSettled(3);
         });
@@ -83,8 +83,8 @@ class LifeCycleUnderLoadTest {
     @Order(3)
     @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
     void scalesToOneAndToAnEvenNumber() {
-        ensemble.scenario("scaled from 3 to 1", () -> ensemble.scale(1));
-        ensemble.scenario("scaled from 1 to 3", () -> ensemble.scale(3));
+        ensemble.quietScenario("scaled from 3 to 1", () -> ensemble.scale(1));
+        ensemble.quietScenario("scaled from 1 to 3", () -> ensemble.scale(3));
         ensemble.scenario("scaled from 3 to 4", () -> ensemble.scale(4));
         assertThat(ensemble.voters()).hasSize(3);
         int pvcs = ensemble.pvcCount();
@@ -204,7 +204,7 @@ class LifeCycleUnderLoadTest {
     @Order(9)
     @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
     void upgradesAllMembersToTheNextImage() {
-        ensemble.scenario("upgraded to the next image", () -> {
+        ensemble.quietScenario("upgraded to the next image", () -> {
             ensemble.change("{\"image\":\"" + cluster.nextImage() + "\"}");
             ensemble.awaitSettled(3);
         });
@@ -219,7 +219,7 @@ class LifeCycleUnderLoadTest {
         assumeTrue(
                 Boolean.TRUE.equals(StorageClasses.defaultOne(cluster.client()).getAllowVolumeExpansion()),
                 "skipped: volumes of the default StorageClass do not grow");
-        ensemble.scenario("volumes grown", () -> {
+        ensemble.quietScenario("volumes grown", () -> {
             ensemble.change("{\"storage\":{\"size\":\"1500Mi\"}}");
             await().atMost(LoadedEnsemble.LIMIT)
                     .until(() ->

@@ -104,6 +104,16 @@ final class LoadedEnsemble implements AutoCloseable {
         keepingSessions(what, PLANNED_GAP, action);
     }
 
+    /** Like {@link #scenario}, for a change that must neither raise a Warning nor make the Ensemble Degraded. */
+    void quietScenario(String what, Action action) {
+        List<String> before = Clusters.warnings(cluster, name);
+        scenario(what, action);
+        assertThat(Clusters.warnings(cluster, name))
+                .as("warnings: " + what)
+                .filteredOn(warning -> !before.contains(warning))
+                .isEmpty();
+    }
+
     /** Like {@link #scenario}, for a member that dies or freezes without notice. */
     void fault(String what, Action action) {
         keepingSessions(what, FAULT_GAP, action);

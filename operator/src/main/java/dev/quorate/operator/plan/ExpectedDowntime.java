@@ -58,7 +58,11 @@ final class ExpectedDowntime {
         if (pod == null || pod.terminating()) {
             return downMs < STOP_MS;
         }
+        // A member whose Pod is Ready has started, and only its report is outstanding.
+        boolean silent = pod.ready() && observed.planningInputs().steadyMs(id) > ObservedState.REPORT_MAX_AGE_MS;
         return observed.isCurrent(pod)
+                && pod.inputs() != null
+                && !silent
                 && pod.exitCode() == null
                 && !pod.crashing()
                 && observed.planningInputs().cutOffMs(id) <= Diagnosis.CUT_OFF_MS

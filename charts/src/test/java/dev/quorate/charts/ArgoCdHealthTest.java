@@ -1,0 +1,71 @@
+package dev.quorate.charts;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assumptions.assumeThat;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Runs the Argo CD health check under Lua 5.1, the version that Argo CD implements, without its libraries. */
+class ArgoCdHealthTest {
+    private static final String LUA = "lua5.1";
+
+    @BeforeAll
+    static void requireLua() {
+        var requirement = LUA + " (Debian's package of that name) is on the PATH";
+        if (Boolean.getBoolean("quorate.test.requireTools")) {
+            assertThat(AlertsTest.onPath(LUA)).as(requirement).isTrue();
+        } else {
+            assumeThat(AlertsTest.onPath(LUA)).as(requirement).isTrue();
+        }
+    }
+
+    /** The generation of the Ensemble is 2. */
+    @ParameterizedTest
+    @CsvSource(textBlock = """
+             2, True,    AllMembersServe,   Settled,           False, Healthy,     about Ready
+             2, True,    MaintenanceWindow, MaintenanceWindow, False, Healthy,     about Ready
+             1, True,    AllMembersServe,   Settled,           False, Progressing, latest spec
+            -1, Unknown, NotPickedUp,       Settled,           False, Progressing, about Ready
+             2, False,   Rolling,           EvictMember,       False, Progressing, about Ready
+             2, False,   Paused,            WaitsForHuman,     False, Suspended,   about Ready
+             2, False,   Hibernated,        Hibernated,        False, Suspended,   about Ready
+             2, False,   VolumeCannotGrow,  WaitsForHuman,     False, Degraded,    about Ready
+             2, False,   RollHalted,        RollHalted,        True,  Degraded,    about Degraded""")
+    void conditionsDecideTheHealth(
+            int observed, String ready, String reason, String progressing, String degraded, String health, String why)
+            throws Exception {
+        String status = """
+                {observedGeneration = %d, conditions = {
+                  {type = "Ready", status = "%s", reason = "%s", message = "about Ready"},
+                  {type = "Progressing", reason = "%s"},
+                  {type = "Degraded", status = "%s", message = "about Degraded"}}}
+                """.formatted(observed, ready, reason, progressing, degraded);
+        assertThat(health(status)).startsWith(health + ": ").contains(why);
+    }
+
+    @Test
+    void ensembleWithoutAStatusIsProgressing() throws Exception {
+        assertThat(health("nil")).startsWith("Progressing: No operator");
+    }
+
+    private static String health(String status) throws IOException, InterruptedException {
+        String driver = """
+                local check = assert(loadfile("argocd-health.lua"))
+                setfenv(check, {ipairs = ipairs, obj = {metadata = {generation = 2}, status = %s}})
+                local health = check()
+                print(health.status .. ": " .. health.message)
+                """.formatted(status);
+        var lua = new ProcessBuilder(LUA, "-e", driver)
+                .directory(Chart.FOLDER.resolve("files").toFile())
+                .redirectErrorStream(true)
+                .start();
+        String output = new String(lua.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertThat(lua.waitFor()).as(output).isZero();
+        return output;
+    }
+}
