@@ -40,7 +40,7 @@ final class ExpectedDowntime {
                 || observed.planningInputs().isNodeNotReady(id)) {
             return problem;
         }
-        if (isTakingNewSpec(observed, id, pod)) {
+        if (isTakingNewSpec(observed, pvc, pod)) {
             return new Problem(pvc.inputs() == null ? Reason.MembersStarting : Reason.Rolling, problem.message());
         }
         return unready && pod != null && isReconnecting(observed, pod)
@@ -49,14 +49,15 @@ final class ExpectedDowntime {
     }
 
     /** The PVC records the spec with which the member was last Ready, so this ends when it is Ready with the new one. */
-    private static boolean isTakingNewSpec(ObservedState observed, int id, @Nullable ObservedPod pod) {
+    private static boolean isTakingNewSpec(ObservedState observed, ObservedPvc pvc, @Nullable ObservedPod pod) {
+        int id = pvc.id();
         if (StartupSpecSelector.wasReadyWithCurrentSpec(observed, id)) {
             return false;
         }
         long downMs = Diagnosis.serves(observed, id) ? 0 : observed.planningInputs().steadyMs(id);
         long limitMs = observed.spec().readyTimeoutSeconds() * 1000L;
         if (pod == null || pod.terminating()) {
-            return downMs < STOP_MS;
+            return pvc.inputs() != null && downMs < STOP_MS;
         }
         // A member whose Pod is Ready has started, and only its report is outstanding.
         boolean silent = pod.ready() && observed.planningInputs().steadyMs(id) > ObservedState.REPORT_MAX_AGE_MS;
