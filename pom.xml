@@ -41,6 +41,7 @@
     <logback.version>1.6.6</logback.version>
     <jackson.version>2.20.0</jackson.version>
     <fabric8.version>7.6.1</fabric8.version>
+    <certmanager-model.version>7.5.2</certmanager-model.version>
     <josdk.version>5.3.2</josdk.version>
     <picocli.version>4.7.7</picocli.version>
     <awssdk.version>2.59.7</awssdk.version>
@@ -322,6 +323,11 @@
         <groupId>org.testcontainers</groupId>
         <artifactId>testcontainers-k3s</artifactId>
         <version>${testcontainers.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.fabric8</groupId>
+        <artifactId>certmanager-model</artifactId>
+        <version>${certmanager-model.version}</version>
       </dependency>
       <dependency>
         <groupId>org.bouncycastle</groupId>

@@ -270,6 +270,184 @@ spec:
                 - message: "maxVoters must be from 1 to 7, because each write waits\
                     \ for a majority of the voters"
                   rule: "self >= 1 && self <= 7"
+              networkPolicy:
+                description: "Creates a NetworkPolicy that blocks all connections\
+                  \ to the members except the listed ones and those that the ensemble\
+                  \ itself needs. If omitted, there is no policy."
+                properties:
+                  admin:
+                    description: "The sources that may connect to the admin port,\
+                      \ such as Prometheus. The operator and the backup Jobs always\
+                      \ may."
+                    items:
+                      properties:
+                        ipBlock:
+                          description: "Selects source addresses."
+                          properties:
+                            cidr:
+                              description: "An address range, such as 10.0.0.0/8."
+                              type: "string"
+                            except:
+                              description: "Ranges within cidr that are not selected."
+                              items:
+                                type: "string"
+                              type: "array"
+                          type: "object"
+                        namespaceSelector:
+                          description: "Selects namespaces. An empty selector ({})\
+                            \ matches all namespaces."
+                          properties:
+                            matchExpressions:
+                              description: "Requirements on labels, all of which must\
+                                \ match."
+                              items:
+                                properties:
+                                  key:
+                                    description: "The label key."
+                                    type: "string"
+                                  operator:
+                                    description: "The comparison: In, NotIn, Exists\
+                                      \ or DoesNotExist, and for nodes also Gt or\
+                                      \ Lt."
+                                    type: "string"
+                                  values:
+                                    description: "The values to compare with: at least\
+                                      \ one for In and NotIn, none for Exists and\
+                                      \ DoesNotExist, and one integer for Gt and Lt."
+                                    items:
+                                      type: "string"
+                                    type: "array"
+                                type: "object"
+                              type: "array"
+                            matchLabels:
+                              additionalProperties:
+                                type: "string"
+                              description: "Labels that must all be present with these\
+                                \ values."
+                              type: "object"
+                          type: "object"
+                        podSelector:
+                          description: "Selects Pods in the Ensemble's namespace,\
+                            \ or in the namespaces that namespaceSelector selects."
+                          properties:
+                            matchExpressions:
+                              description: "Requirements on labels, all of which must\
+                                \ match."
+                              items:
+                                properties:
+                                  key:
+                                    description: "The label key."
+                                    type: "string"
+                                  operator:
+                                    description: "The comparison: In, NotIn, Exists\
+                                      \ or DoesNotExist, and for nodes also Gt or\
+                                      \ Lt."
+                                    type: "string"
+                                  values:
+                                    description: "The values to compare with: at least\
+                                      \ one for In and NotIn, none for Exists and\
+                                      \ DoesNotExist, and one integer for Gt and Lt."
+                                    items:
+                                      type: "string"
+                                    type: "array"
+                                type: "object"
+                              type: "array"
+                            matchLabels:
+                              additionalProperties:
+                                type: "string"
+                              description: "Labels that must all be present with these\
+                                \ values."
+                              type: "object"
+                          type: "object"
+                      type: "object"
+                    type: "array"
+                  clients:
+                    description: "The sources that may connect to the client port,\
+                      \ as in the from list of a NetworkPolicy. If omitted or empty,\
+                      \ no client can connect."
+                    items:
+                      properties:
+                        ipBlock:
+                          description: "Selects source addresses."
+                          properties:
+                            cidr:
+                              description: "An address range, such as 10.0.0.0/8."
+                              type: "string"
+                            except:
+                              description: "Ranges within cidr that are not selected."
+                              items:
+                                type: "string"
+                              type: "array"
+                          type: "object"
+                        namespaceSelector:
+                          description: "Selects namespaces. An empty selector ({})\
+                            \ matches all namespaces."
+                          properties:
+                            matchExpressions:
+                              description: "Requirements on labels, all of which must\
+                                \ match."
+                              items:
+                                properties:
+                                  key:
+                                    description: "The label key."
+                                    type: "string"
+                                  operator:
+                                    description: "The comparison: In, NotIn, Exists\
+                                      \ or DoesNotExist, and for nodes also Gt or\
+                                      \ Lt."
+                                    type: "string"
+                                  values:
+                                    description: "The values to compare with: at least\
+                                      \ one for In and NotIn, none for Exists and\
+                                      \ DoesNotExist, and one integer for Gt and Lt."
+                                    items:
+                                      type: "string"
+                                    type: "array"
+                                type: "object"
+                              type: "array"
+                            matchLabels:
+                              additionalProperties:
+                                type: "string"
+                              description: "Labels that must all be present with these\
+                                \ values."
+                              type: "object"
+                          type: "object"
+                        podSelector:
+                          description: "Selects Pods in the Ensemble's namespace,\
+                            \ or in the namespaces that namespaceSelector selects."
+                          properties:
+                            matchExpressions:
+                              description: "Requirements on labels, all of which must\
+                                \ match."
+                              items:
+                                properties:
+                                  key:
+                                    description: "The label key."
+                                    type: "string"
+                                  operator:
+                                    description: "The comparison: In, NotIn, Exists\
+                                      \ or DoesNotExist, and for nodes also Gt or\
+                                      \ Lt."
+                                    type: "string"
+                                  values:
+                                    description: "The values to compare with: at least\
+                                      \ one for In and NotIn, none for Exists and\
+                                      \ DoesNotExist, and one integer for Gt and Lt."
+                                    items:
+                                      type: "string"
+                                    type: "array"
+                                type: "object"
+                              type: "array"
+                            matchLabels:
+                              additionalProperties:
+                                type: "string"
+                              description: "Labels that must all be present with these\
+                                \ values."
+                              type: "object"
+                          type: "object"
+                      type: "object"
+                    type: "array"
+                type: "object"
               paused:
                 default: false
                 description: "Stops the operator from adding, removing or restarting\
@@ -1437,6 +1615,128 @@ spec:
                         \ or 10Gi"
                       rule: "self.matches('^[1-9][0-9]*([.][0-9]+)?(k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$')"
                 type: "object"
+              tls:
+                description: "Encrypts the connections of members, clients and the\
+                  \ operator. An empty value ({}) requires TLS on every port, with\
+                  \ certificates from a CA that the operator runs. A running ensemble\
+                  \ switches TLS on or off in up to four rolling updates."
+                properties:
+                  admin:
+                    default: "Required"
+                    description: "HTTPS on the admin port. With Required, only /livez,\
+                      \ /readyz and /metrics still answer plain HTTP. Default: Required."
+                    enum:
+                    - "Disabled"
+                    - "Required"
+                    type: "string"
+                  caOverlapSeconds:
+                    default: 604800
+                    description: "How long a new CA is published before members present\
+                      \ a certificate from it, and how long the old CA stays trusted\
+                      \ afterward. Clients must load the new ca.crt within this time.\
+                      \ Default: 604800 (7 days)."
+                    type: "integer"
+                    x-kubernetes-validations:
+                    - message: "tls.caOverlapSeconds must be from 0 to 31536000 (one\
+                        \ year)"
+                      rule: "self >= 0 && self <= 31536000"
+                  caValidityDays:
+                    default: 1825
+                    description: "How long the operator's CA is valid. It is rotated\
+                      \ after two thirds of that time. Default: 1825."
+                    type: "integer"
+                    x-kubernetes-validations:
+                    - message: "tls.caValidityDays must be from 1 to 7300"
+                      rule: "self >= 1 && self <= 7300"
+                  certificateValidityDays:
+                    default: 90
+                    description: "How long a certificate from the operator's CA or\
+                      \ from issuerRef is valid. It is renewed after two thirds of\
+                      \ that time. Default: 90."
+                    type: "integer"
+                    x-kubernetes-validations:
+                    - message: "tls.certificateValidityDays must be from 1 to 3650"
+                      rule: "self >= 1 && self <= 3650"
+                  clientAuth:
+                    default: "None"
+                    description: "Whether TLS clients present a certificate, which\
+                      \ a CA in ca.crt must have issued. None: they are not asked.\
+                      \ Want: they may. Need: they must. Default: None."
+                    enum:
+                    - "Need"
+                    - "None"
+                    - "Want"
+                    type: "string"
+                  clients:
+                    default: "Required"
+                    description: "TLS on the client port. Required: only TLS. Optional:\
+                      \ TLS and plain text. Disabled: only plain text. A running ensemble\
+                      \ stays at Optional while clients are connected that the new\
+                      \ value would lock out. Default: Required."
+                    enum:
+                    - "Disabled"
+                    - "Optional"
+                    - "Required"
+                    type: "string"
+                  dnsNames:
+                    description: "Additional DNS names for a certificate from the\
+                      \ operator's CA or from issuerRef, such as that of a load balancer.\
+                      \ The names of the ensemble's Services and members are always\
+                      \ included."
+                    items:
+                      maxLength: 253
+                      pattern: "^([*][.])?[a-z0-9]([-a-z0-9.]*[a-z0-9])?$"
+                      type: "string"
+                    maxItems: 64
+                    type: "array"
+                  issuerRef:
+                    description: "The cert-manager issuer from which the operator\
+                      \ requests the certificate. The issuer must provide ca.crt."
+                    properties:
+                      group:
+                        description: "The API group of an external issuer. If omitted,\
+                          \ it is cert-manager.io."
+                        type: "string"
+                      kind:
+                        description: "The issuer's kind, such as ClusterIssuer. If\
+                          \ omitted, it is Issuer."
+                        type: "string"
+                      name:
+                        description: "The issuer's name."
+                        type: "string"
+                    required:
+                    - "name"
+                    type: "object"
+                  peers:
+                    default: "Required"
+                    description: "Mutual TLS between members. Required: members use\
+                      \ only TLS. Disabled: they use only plain text. The operator\
+                      \ passes through the other two values by itself. With both,\
+                      \ members accept TLS and plain text; they connect in plain text\
+                      \ with Optional, and with TLS with Preferred. Default: Required."
+                    enum:
+                    - "Disabled"
+                    - "Optional"
+                    - "Preferred"
+                    - "Required"
+                    type: "string"
+                  secretName:
+                    description: "A Secret with the keys tls.crt, tls.key and ca.crt,\
+                      \ which you keep up to date. If this and issuerRef are omitted,\
+                      \ the operator runs a CA for the ensemble."
+                    maxLength: 253
+                    type: "string"
+                    x-kubernetes-validations:
+                    - message: "tls.secretName must be the name of a Secret in the\
+                        \ Ensemble's namespace"
+                      rule: "self.size() <= 253 && self.matches('^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$')"
+                type: "object"
+                x-kubernetes-validations:
+                - message: "tls must have at most one of secretName and issuerRef"
+                  rule: "!(has(self.secretName) && has(self.issuerRef))"
+                - message: "tls.clientAuth Need must be combined with secretName or\
+                    \ issuerRef, because the operator's CA issues no client certificates"
+                  rule: "self.clientAuth != 'Need' || has(self.secretName) || has(self.issuerRef)"
             required:
             - "image"
             type: "object"
@@ -1571,6 +1871,31 @@ spec:
               selector:
                 description: "The label selector of the member Pods, for autoscalers."
                 type: "string"
+              tls:
+                description: "The state of TLS. Absent if neither the spec nor any\
+                  \ member uses it."
+                properties:
+                  admin:
+                    description: "The same for spec.tls.admin."
+                    type: "string"
+                  certificate:
+                    description: "The state of the certificate. Missing: there is\
+                      \ none yet. TrustingNewCa: members and clients are given a new\
+                      \ CA. Loading: members are loading a new certificate or CA bundle.\
+                      \ RetiringOldCa: the old CA is still trusted. Current: nothing\
+                      \ is left to do."
+                    type: "string"
+                  clients:
+                    description: "The same for spec.tls.clients."
+                    type: "string"
+                  notAfter:
+                    description: "When the members' certificate expires."
+                    type: "string"
+                  peers:
+                    description: "The value of spec.tls.peers that members run with,\
+                      \ or that the current rolling update gives them."
+                    type: "string"
+                type: "object"
               version:
                 description: "The release that the members run. Absent if it is unknown.\
                   \ It lists several releases while the members differ."

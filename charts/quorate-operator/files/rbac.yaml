@@ -39,11 +39,20 @@ rules:
   - apiGroups: [""]
     resources: [configmaps]
     verbs: [get, list, watch, create, patch, delete]
-  # Creates an ensemble's credentials once, and reads the admin token. The operator cannot list Secrets. Their names
-  # are not known in advance, so it can read any Secret in a watched namespace by name.
+  # Creates an ensemble's credentials, reads the admin token, and renews certificates. It deletes only an immutable
+  # binding Secret, to recreate it with the CA. The operator cannot list Secrets. Their names are not known in advance,
+  # so it can read and change any Secret in a watched namespace by name.
   - apiGroups: [""]
     resources: [secrets]
-    verbs: [get, create]
+    verbs: [get, create, update, delete]
+  # Needed only for spec.tls.issuerRef.
+  - apiGroups: [cert-manager.io]
+    resources: [certificates]
+    verbs: [get, create, patch, delete]
+  # Needed only for spec.networkPolicy.
+  - apiGroups: [networking.k8s.io]
+    resources: [networkpolicies]
+    verbs: [get, create, patch, delete]
   # The disruption budget allows the eviction of one voter at a time.
   - apiGroups: [policy]
     resources: [poddisruptionbudgets]

@@ -98,6 +98,26 @@ rules:
   verbs:
   - "get"
   - "create"
+  - "update"
+  - "delete"
+- apiGroups:
+  - "cert-manager.io"
+  resources:
+  - "certificates"
+  verbs:
+  - "get"
+  - "create"
+  - "patch"
+  - "delete"
+- apiGroups:
+  - "networking.k8s.io"
+  resources:
+  - "networkpolicies"
+  verbs:
+  - "get"
+  - "create"
+  - "patch"
+  - "delete"
 - apiGroups:
   - "policy"
   resources:

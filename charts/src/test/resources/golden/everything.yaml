@@ -1395,6 +1395,26 @@ rules:
   verbs:
   - "get"
   - "create"
+  - "update"
+  - "delete"
+- apiGroups:
+  - "cert-manager.io"
+  resources:
+  - "certificates"
+  verbs:
+  - "get"
+  - "create"
+  - "patch"
+  - "delete"
+- apiGroups:
+  - "networking.k8s.io"
+  resources:
+  - "networkpolicies"
+  verbs:
+  - "get"
+  - "create"
+  - "patch"
+  - "delete"
 - apiGroups:
   - "policy"
   resources:
@@ -1549,6 +1569,26 @@ rules:
   verbs:
   - "get"
   - "create"
+  - "update"
+  - "delete"
+- apiGroups:
+  - "cert-manager.io"
+  resources:
+  - "certificates"
+  verbs:
+  - "get"
+  - "create"
+  - "patch"
+  - "delete"
+- apiGroups:
+  - "networking.k8s.io"
+  resources:
+  - "networkpolicies"
+  verbs:
+  - "get"
+  - "create"
+  - "patch"
+  - "delete"
 - apiGroups:
   - "policy"
   resources:

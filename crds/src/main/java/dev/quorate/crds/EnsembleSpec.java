@@ -133,7 +133,25 @@ public record EnsembleSpec(
         @JsonPropertyDescription("Annotations for every object of the ensemble, including Pods and PVCs. A change "
                 + "restarts no member.")
         @Nullable
-        Map<String, String> commonAnnotations) {
+        Map<String, String> commonAnnotations,
+
+        @JsonPropertyDescription("Encrypts the connections of members, clients and the operator. An empty value ({}) "
+                + "requires TLS on every port, with certificates from a CA that the operator runs. A running "
+                + "ensemble switches TLS on or off in up to four rolling updates.")
+        @Nullable
+        @ValidationRule(
+                value = "!(has(self.secretName) && has(self.issuerRef))",
+                message = "tls must have at most one of secretName and issuerRef")
+        @ValidationRule(
+                value = "self.clientAuth != 'Need' || has(self.secretName) || has(self.issuerRef)",
+                message = "tls.clientAuth Need must be combined with secretName or issuerRef, because the "
+                        + "operator's CA issues no client certificates")
+        TlsSpec tls,
+
+        @JsonPropertyDescription("Creates a NetworkPolicy that blocks all connections to the members except the "
+                + "listed ones and those that the ensemble itself needs. If omitted, there is no policy.")
+        @Nullable
+        NetworkPolicySpec networkPolicy) {
 
     /** The default of {@code replicas}. */
     public static final int DEFAULT_REPLICAS = 3;
@@ -187,6 +205,8 @@ public record EnsembleSpec(
                 heal,
                 maintenance,
                 recovery,
+                null,
+                null,
                 null,
                 null,
                 null,

@@ -24,6 +24,8 @@ public final class EnsembleSpecBuilder {
     private @Nullable ServicesSpec services;
     private @Nullable Map<String, String> commonLabels;
     private @Nullable Map<String, String> commonAnnotations;
+    private @Nullable TlsSpec tls;
+    private @Nullable NetworkPolicySpec networkPolicy;
 
     EnsembleSpecBuilder(EnsembleSpec spec) {
         replicas = spec.replicas();
@@ -45,6 +47,8 @@ public final class EnsembleSpecBuilder {
         services = spec.services();
         commonLabels = spec.commonLabels();
         commonAnnotations = spec.commonAnnotations();
+        tls = spec.tls();
+        networkPolicy = spec.networkPolicy();
     }
 
     public EnsembleSpecBuilder replicas(Integer value) {
@@ -142,6 +146,16 @@ public final class EnsembleSpecBuilder {
         return this;
     }
 
+    public EnsembleSpecBuilder tls(@Nullable TlsSpec value) {
+        tls = value;
+        return this;
+    }
+
+    public EnsembleSpecBuilder networkPolicy(@Nullable NetworkPolicySpec value) {
+        networkPolicy = value;
+        return this;
+    }
+
     public EnsembleSpec build() {
         return new EnsembleSpec(
                 replicas,
@@ -162,6 +176,8 @@ public final class EnsembleSpecBuilder {
                 hibernated,
                 services,
                 commonLabels,
-                commonAnnotations);
+                commonAnnotations,
+                tls,
+                networkPolicy);
     }
 }

@@ -49,12 +49,43 @@ public record EnsembleStatus(
         @JsonPropertyDescription("The ensemble's conditions. Available: a quorum is serving clients. Ready: all "
                 + "members are serving and match the spec. Progressing: the operator is applying a change. Degraded: "
                 + "something is broken or a member is missing. Initialized: the ensemble has bootstrapped.")
-        List<Condition> conditions) {
+        List<Condition> conditions,
+
+        @JsonPropertyDescription("The state of TLS. Absent if neither the spec nor any member uses it.") @Nullable
+        TlsStatus tls) {
 
     @SuppressWarnings("NullAway") // the decoder passes null for omitted fields
     public EnsembleStatus {
         clientEndpoints = clientEndpoints == null ? List.of() : List.copyOf(clientEndpoints);
         members = members == null ? List.of() : List.copyOf(members);
         conditions = conditions == null ? List.of() : List.copyOf(conditions);
+    }
+
+    /** Creates a status with the fields of the first release. */
+    public EnsembleStatus(
+            long observedGeneration,
+            @Nullable String clusterId,
+            @Nullable String leader,
+            int readyMembers,
+            int replicas,
+            @Nullable String selector,
+            @Nullable String version,
+            List<String> clientEndpoints,
+            @Nullable BindingStatus binding,
+            List<MemberStatus> members,
+            List<Condition> conditions) {
+        this(
+                observedGeneration,
+                clusterId,
+                leader,
+                readyMembers,
+                replicas,
+                selector,
+                version,
+                clientEndpoints,
+                binding,
+                members,
+                conditions,
+                null);
     }
 }

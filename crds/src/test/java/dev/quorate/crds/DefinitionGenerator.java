@@ -139,6 +139,12 @@ final class DefinitionGenerator {
         property(root, "spec", "restartedAt").setMaxLength(64L);
         UNTYPED_POD_FIELDS.forEach(name -> keepAsGiven(property(root, "spec", "podTemplate", name)));
         describe("podTemplate", property(root, "spec", "podTemplate"), podApi());
+        describe("networkPolicy", property(root, "spec", "networkPolicy"), podApi());
+        property(root, "spec", "tls", "secretName").setMaxLength(253L);
+        JSONSchemaProps dnsNames = property(root, "spec", "tls", "dnsNames");
+        dnsNames.setMaxItems(64L);
+        dnsNames.getItems().getSchema().setMaxLength(253L);
+        dnsNames.getItems().getSchema().setPattern("^([*][.])?[a-z0-9]([-a-z0-9.]*[a-z0-9])?$");
     }
 
     private static void addSettingRules(JSONSchemaProps config) {

@@ -121,7 +121,8 @@ class ReferencePageTest {
         var fields = new ArrayList<Field>();
         new TreeMap<>(schema.getProperties()).forEach((name, property) -> {
             fields.add(new Field(prefix + name, name, property, prefix.isEmpty() && required.contains(name)));
-            if (!POD_API_FIELDS.contains(name)) {
+            // The page also leaves the peers of a NetworkPolicy to the Kubernetes documentation.
+            if (!POD_API_FIELDS.contains(name) && !prefix.equals("networkPolicy.")) {
                 fields.addAll(subfields(prefix + name, property));
             }
         });

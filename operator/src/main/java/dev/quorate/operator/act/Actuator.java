@@ -2,7 +2,6 @@ package dev.quorate.operator.act;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.quorate.admin.AdminClient;
 import dev.quorate.crds.Ensemble;
 import dev.quorate.operator.desired.ClusterIdentity;
 import dev.quorate.operator.desired.Credentials;
@@ -18,13 +17,16 @@ import dev.quorate.operator.plan.state.VoterBudget;
 import dev.quorate.operator.plan.step.Step;
 import dev.quorate.operator.plan.step.Step.SetPvcOwners.Ownership;
 import dev.quorate.operator.plan.step.Step.StartMembers.Start;
+import io.fabric8.certmanager.api.model.v1.Certificate;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicy;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.fabric8.kubernetes.client.dsl.base.PatchContext;
 import io.fabric8.kubernetes.client.dsl.base.PatchType;
+import java.net.HttpURLConnection;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -53,15 +55,17 @@ public final class Actuator {
     private final ApiCalls api;
     private final MemberSteps members;
     private final PvcAnnotations pvcAnnotations;
+    private final SecretWrites secrets;
     private final Nodes nodes;
     private final SecureRandom random = new SecureRandom();
     private final ObjectMapper mapper = new ObjectMapper();
 
     /** The caller owns the clients and closes them. */
-    public Actuator(KubernetesClient client, AdminClient admin) {
+    public Actuator(KubernetesClient client, AdminClients admin) {
         this.client = client;
         this.api = new ApiCalls(client);
         this.pvcAnnotations = new PvcAnnotations(api);
+        this.secrets = new SecretWrites(api);
         this.nodes = new Nodes(client);
         this.members = new MemberSteps(api, new MemberCommands(client, admin));
     }
@@ -84,6 +88,8 @@ public final class Actuator {
             case Step.Bootstrap bootstrap -> bootstrap(bootstrap, names, owner);
             case Step.CreateCredentials credentials ->
                 api.create(Credentials.secret(names, owner, randomSecret(), randomSecret()));
+            case Step.IssueCertificate issue -> secrets.write(CertificateIssuer.issue(issue), names);
+            case Step.WriteSecret write -> secrets.write(write.secret(), names);
             case Step.StartMembers start -> start(start.starts(), names, owner);
             case Step.ApplyObjects apply -> apply(apply.objects());
             case Step.LowerBudget lower -> lowerBudget(lower, names);
@@ -198,6 +204,12 @@ public final class Actuator {
             try {
                 changed |= apply(object, held);
             } catch (KubernetesClientException e) {
+                if (object instanceof Certificate && e.getCode() == HttpURLConnection.HTTP_NOT_FOUND) {
+                    throw new StepRefusedException(
+                            Reason.StepFailed,
+                            "spec.tls.issuerRef needs cert-manager, but the cluster has no Certificate resource. "
+                                    + "Install cert-manager, or remove issuerRef to use the operator's CA");
+                }
                 if (!ApiCalls.isRefusal(e)) {
                     throw e;
                 }
@@ -265,6 +277,16 @@ public final class Actuator {
                         .get();
             case "ConfigMap" ->
                 client.configMaps()
+                        .inNamespace(names.namespace())
+                        .withName(step.name())
+                        .get();
+            case "NetworkPolicy" ->
+                client.resources(NetworkPolicy.class)
+                        .inNamespace(names.namespace())
+                        .withName(step.name())
+                        .get();
+            case "Certificate" ->
+                client.resources(Certificate.class)
                         .inNamespace(names.namespace())
                         .withName(step.name())
                         .get();

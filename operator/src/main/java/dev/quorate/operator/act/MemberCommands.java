@@ -9,7 +9,6 @@ import dev.quorate.admin.RequestRefusedException;
 import dev.quorate.admin.RuntimeSettings;
 import dev.quorate.operator.client.ApiGuard;
 import dev.quorate.operator.desired.Credentials;
-import dev.quorate.operator.desired.DesiredState;
 import dev.quorate.operator.desired.ResourceNames;
 import dev.quorate.operator.plan.state.MemberReport;
 import dev.quorate.operator.plan.state.Problem.Reason;
@@ -40,11 +39,11 @@ final class MemberCommands {
     private static final Pattern HEADER_VALUE = Pattern.compile("[ -~]+");
 
     private final KubernetesClient client;
-    private final AdminClient admin;
+    private final AdminClients admins;
 
-    MemberCommands(KubernetesClient client, AdminClient admin) {
+    MemberCommands(KubernetesClient client, AdminClients admins) {
         this.client = client;
-        this.admin = admin;
+        this.admins = admins;
     }
 
     /**
@@ -67,7 +66,7 @@ final class MemberCommands {
      */
     Set<Integer> fetchLearners(Contact leader) {
         try {
-            MemberStatus status = await(leader, admin.status(address(leader)));
+            MemberStatus status = await(leader, admin(leader).status(address(leader)));
             if (!status.isServing() || status.leader() != leader.id()) {
                 throw new StaleViewException("Member " + leader.id() + " is no longer the leader");
             }
@@ -109,7 +108,7 @@ final class MemberCommands {
             throw new StaleViewException("The configuration has changed");
         }
         var request = ReconfigRequest.incremental(step.add(), step.remove()).onlyFrom(step.fromVersion());
-        awaitCommand(step.leader(), "reconfig", admin.reconfig(address(step.leader()), token(names), request));
+        awaitCommand(step.leader(), "reconfig", admin(step.leader()).reconfig(address(step.leader()), token(names), request));
     }
 
     /** Forces a recovery, unless the member is part of a quorum again. The member checks the other members itself. */
@@ -118,13 +117,13 @@ final class MemberCommands {
         if (fetchReport(member).inSync()) {
             throw new StaleViewException("The ensemble has a quorum again");
         }
-        awaitCommand(member, "recover", admin.recover(address(member), token(names), RecoverRequest.of(step.lost())));
+        awaitCommand(member, "recover", admin(member).recover(address(member), token(names), RecoverRequest.of(step.lost())));
     }
 
     /** Asks a member to hand leadership over, if it is still the leader. */
     void handOver(Contact leader, ResourceNames names) {
         fetchLeaderReport(leader);
-        awaitCommand(leader, "handover", admin.handOver(address(leader), token(names)));
+        awaitCommand(leader, "handover", admin(leader).handOver(address(leader), token(names)));
     }
 
     /**
@@ -137,7 +136,7 @@ final class MemberCommands {
             return false;
         }
         awaitCommand(
-                member, "settings", admin.setSettings(address(member), token(names), new RuntimeSettings(settings)));
+                member, "settings", admin(member).setSettings(address(member), token(names), new RuntimeSettings(settings)));
         return true;
     }
 
@@ -148,12 +147,12 @@ final class MemberCommands {
             throw new StaleViewException(
                     "The feature level is " + now.committed().level() + ", or a reconfiguration is in progress");
         }
-        awaitCommand(leader, "level", admin.raiseLevel(address(leader), token(names), new LevelRequest(level)));
+        awaitCommand(leader, "level", admin(leader).raiseLevel(address(leader), token(names), new LevelRequest(level)));
     }
 
     private MemberReport fetchReport(Contact member) {
         try {
-            return MemberStatusMapper.toReport(await(member, admin.status(address(member))), member.podUid(), 0);
+            return MemberStatusMapper.toReport(await(member, admin(member).status(address(member))), member.podUid(), 0);
         } catch (RequestRefusedException e) {
             throw noResponse(member, e);
         }
@@ -188,8 +187,12 @@ final class MemberCommands {
         return new StaleViewException("No valid response from member " + member.id() + ": " + cause.getMessage());
     }
 
-    private static URI address(Contact member) {
-        return AdminClient.address(member.ip(), DesiredState.adminPort());
+    private AdminClient admin(Contact member) {
+        return admins.of(member.podUid(), member.ip()).client();
+    }
+
+    private URI address(Contact member) {
+        return admins.of(member.podUid(), member.ip()).address();
     }
 
     /** Returns the admin token. Every command needs it, so this is the last check of the Lease before one is sent. */

@@ -1,12 +1,17 @@
 package dev.quorate.operator.act;
 
 import dev.quorate.admin.MemberStatus;
+import dev.quorate.admin.TlsStatus;
 import dev.quorate.operator.plan.state.MemberReport;
 import dev.quorate.operator.plan.state.MemberReport.Committed;
 import dev.quorate.operator.plan.state.MemberReport.Disk;
 import dev.quorate.operator.plan.state.MemberReport.QuarantinedData;
 import dev.quorate.operator.plan.state.MemberReport.Role;
+import dev.quorate.operator.plan.state.TlsReport;
 import java.util.List;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Reduces a member's status to the report that the planner uses. */
@@ -40,7 +45,8 @@ public final class MemberStatusMapper {
                 quarantinedData(status.setAside()),
                 new Disk(status.diskShort(), status.writesRefused()),
                 status.awaitsReadmission(),
-                status.treeSize() != null && status.treeSize().full());
+                status.treeSize() != null && status.treeSize().full(),
+                tls(status.tls()));
     }
 
     private static Committed committed(MemberStatus status) {
@@ -60,6 +66,27 @@ public final class MemberStatusMapper {
 
     private static @Nullable QuarantinedData quarantinedData(MemberStatus.@Nullable Quarantine data) {
         return data == null ? null : new QuarantinedData(data.epoch(), data.lastZxid(), data.damage() != null);
+    }
+
+    private static @Nullable TlsReport tls(@Nullable TlsStatus status) {
+        List<TlsStatus.Loaded> ports = status == null
+                ? List.of()
+                : Stream.concat(Stream.ofNullable(status.quorum()), Stream.ofNullable(status.client()))
+                        .toList();
+        if (status == null || ports.isEmpty()) {
+            return null;
+        }
+        var authorities = new TreeSet<>(ports.getFirst().trustedSha256());
+        ports.forEach(port -> authorities.retainAll(port.trustedSha256()));
+        return new TlsReport(
+                ports.stream().map(TlsStatus.Loaded::sha256).collect(Collectors.toSet()),
+                authorities,
+                ports.stream()
+                        .flatMap(port -> Stream.ofNullable(port.reloadError()))
+                        .findFirst()
+                        .orElse(null),
+                status.plainSessions() > 0,
+                status.tlsSessions() > 0);
     }
 
     private static Role role(MemberStatus.Role role) {

@@ -2,7 +2,6 @@ package dev.quorate.operator.act;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.quorate.admin.AdminClient;
 import dev.quorate.operator.desired.ResourceNames;
 import dev.quorate.operator.plan.UnreachableMembers.Suspects;
 import dev.quorate.operator.plan.state.ObservedPod;
@@ -35,7 +34,7 @@ public final class PodReadiness {
     private final Function<Contact, Set<Integer>> learnersOf;
 
     /** The caller owns the clients and closes them. */
-    public PodReadiness(KubernetesClient client, AdminClient admin) {
+    public PodReadiness(KubernetesClient client, AdminClients admin) {
         this(client, new MemberCommands(client, admin)::fetchLearners);
     }
 

@@ -99,6 +99,9 @@ public final class Labels {
     /** Annotation on Pods: the revision of the operator's own Pod template. A new revision restarts no member. */
     public static final String TEMPLATE_REVISION = "quorate.dev/template-revision";
 
+    /** Annotation on Pods: the version of the last changed Secret. Setting it makes the kubelet refresh the mounts. */
+    public static final String SECRET_VERSION = "quorate.dev/secret-version";
+
     static final String APP = "app.kubernetes.io/name";
     static final String INSTANCE = "app.kubernetes.io/instance";
     static final String COMPONENT = "app.kubernetes.io/component";

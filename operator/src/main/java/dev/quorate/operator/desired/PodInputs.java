@@ -27,15 +27,23 @@ public record PodInputs(
         @Nullable Map<String, String> config,
         @Nullable PodTemplate podTemplate,
         @Nullable JvmSpec jvm,
-        @Nullable String restartedAt) {
+        @Nullable String restartedAt,
+        @Nullable TlsModes tls) {
     private static final ObjectMapper JSON = JsonMapper.builder()
             .enable(SerializationFeature.ORDER_MAP_ENTRIES_BY_KEYS)
             .build();
 
     /** Returns the inputs that the spec asks for. */
     public static PodInputs of(EnsembleSpec spec) {
+        TlsModes tls = TlsModes.of(spec.tls());
         return new PodInputs(
-                spec.image(), spec.resources(), spec.config(), spec.podTemplate(), spec.jvm(), spec.restartedAt());
+                spec.image(),
+                spec.resources(),
+                spec.config(),
+                spec.podTemplate(),
+                spec.jvm(),
+                spec.restartedAt(),
+                tls.usesTls() ? tls : null);
     }
 
     /** Parses the annotation of a Pod or PVC. Returns empty if it is missing or malformed. */
@@ -68,6 +76,7 @@ public record PodInputs(
                 .podTemplate(podTemplate)
                 .jvm(jvm)
                 .restartedAt(restartedAt)
+                .tls(tls == null ? null : tls.into(spec.tls()))
                 .build();
     }
 

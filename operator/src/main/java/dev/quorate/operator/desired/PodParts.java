@@ -15,6 +15,7 @@ final class PodParts {
     /** Lines of zoo.cfg, by key. */
     final SortedMap<String, String> settings = new TreeMap<>();
 
+    final SortedMap<String, String> annotations = new TreeMap<>();
     final List<Volume> volumes = new ArrayList<>();
     final List<VolumeMount> mounts = new ArrayList<>();
     final List<ContainerPort> ports = new ArrayList<>();

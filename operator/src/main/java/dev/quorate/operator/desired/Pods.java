@@ -77,6 +77,7 @@ final class Pods {
                 .withNamespace(names.namespace())
                 .withLabels(labels(names, template, id))
                 .withAnnotations(annotations(spec, template, bootstrapped))
+                .addToAnnotations(parts.annotations)
                 .withOwnerReferences(desired.owner().reference())
                 .endMetadata()
                 .withNewSpec()

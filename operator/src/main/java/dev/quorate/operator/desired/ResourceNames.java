@@ -37,6 +37,25 @@ public record ResourceNames(String namespace, String ensemble) {
         return ensemble + "-credentials";
     }
 
+    /** The Secret with the certificate, its key and the trusted CAs, which members mount. */
+    public String memberCertificates() {
+        return ensemble + "-member-certs";
+    }
+
+    /** The Secret with the operator's CA and the last certificate that it issued. */
+    public String operatorCa() {
+        return ensemble + "-operator-ca";
+    }
+
+    /** The cert-manager Certificate, and the Secret that cert-manager writes for it. */
+    public String issuedCertificate() {
+        return ensemble + "-issued-cert";
+    }
+
+    public String networkPolicy() {
+        return ensemble + "-members";
+    }
+
     public String serviceAccount() {
         return ensemble + "-members";
     }
@@ -71,5 +90,10 @@ public record ResourceNames(String namespace, String ensemble) {
     /** The DNS name of a member, valid from the moment its Pod has an address. */
     public String host(int id) {
         return pod(id) + "." + members() + "." + namespace + ".svc";
+    }
+
+    /** The wildcard that matches the DNS name of every member, including future ones. */
+    public String anyHost() {
+        return "*." + members() + "." + namespace + ".svc";
     }
 }

@@ -37,7 +37,7 @@ public final class Diagnosis {
     }
 
     private static List<Problem> problems(ObservedState requested, boolean withReplacedMembers) {
-        ObservedState observed = UpgradeGate.apply(requested);
+        ObservedState observed = Planner.applicable(requested);
         var problems = new ArrayList<Problem>();
         Planner.blockingProblem(observed).ifPresent(problems::add);
         UpgradeGate.problem(requested).ifPresent(problems::add);
@@ -51,6 +51,8 @@ public final class Diagnosis {
             BootstrapRules.stuckProblem(observed, identity.get()).ifPresent(problems::add);
             VolumeRules.lowDiskSpace(observed).ifPresent(problems::add);
             TreeSizeRules.full(observed, membership).ifPresent(problems::add);
+            OptionalObjects.foreign(requested).ifPresent(problems::add);
+            problems.addAll(TlsProgress.problems(requested));
             problems.addAll(PendingChanges.of(observed, membership));
             Set<Integer> replaced = Replacements.of(observed, membership).keySet();
             int halting = problems.stream().anyMatch(problem -> problem.reason() == Reason.RollHalted)

@@ -10,8 +10,8 @@ import java.util.Set;
 public final class Drift {
     private static final ObjectMapper MAPPER = new ObjectMapper();
 
-    /** Maps that must match exactly, because an additional key changes their meaning. */
-    private static final Set<String> EXACT = Set.of("selector", "data");
+    /** Maps and lists that must match exactly, because an additional entry changes their meaning. */
+    private static final Set<String> EXACT = Set.of("selector", "data", "ingress", "dnsNames");
 
     private Drift() {}
 

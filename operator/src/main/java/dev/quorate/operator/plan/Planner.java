@@ -5,6 +5,7 @@ import static dev.quorate.operator.plan.Rule.rule;
 
 import dev.quorate.operator.desired.DesiredState;
 import dev.quorate.operator.desired.SpecCheck;
+import dev.quorate.operator.plan.state.IdentityResolver;
 import dev.quorate.operator.plan.state.Membership;
 import dev.quorate.operator.plan.state.ObservedState;
 import dev.quorate.operator.plan.state.Problem;
@@ -33,6 +34,18 @@ public final class Planner {
             podRule("note-nodes", MemberRules::recordNodes),
             podRule("admit-pods", MemberRules::admitPods).dispensable(),
             podRule("remove-bereft-pod", MemberRules::removePodWithLostPvc));
+
+    /**
+     * Also runs before the blockers, because certificates expire whatever else is wrong. These rules disrupt no member,
+     * and they see the TLS modes of the user's spec rather than those of the current rolling update. A new CA reaches
+     * the binding Secret before any member presents a certificate from it.
+     */
+    private static final List<Rule<ObservedState>> CERTIFICATES = List.of(
+            podRule("issue-certificate", CertificateSource::issue).dispensable(),
+            podRule("request-certificate", CertificateSource::request).dispensable(),
+            podRule("publish-ca", CertificateUpdate::publish).dispensable(),
+            podRule("update-certificate", CertificateUpdate::next).dispensable(),
+            podRule("await-clients", ClientPortGate::record).dispensable());
 
     /** Comes last among the blockers, so it applies only if the identity is known and the PVCs are the ensemble's. */
     private static final Blocker CREDENTIALS = new Blocker("credentials-incomplete", Blockers::credentialsIncomplete);
@@ -72,6 +85,9 @@ public final class Planner {
             rule("budget", ObjectRules::budget).independent().alsoOnInvalidSpec(),
             rule("objects", ObjectRules::drift).dispensable().independent().alsoOnInvalidSpec(),
             rule("binding", ObjectRules::binding).dispensable().independent(),
+            rule("network-policy", OptionalObjects::networkPolicy)
+                    .dispensable()
+                    .independent(),
             rule("claim-owners", BootstrapRules::ownPvcs)
                     .dispensable()
                     .independent()
@@ -127,17 +143,31 @@ public final class Planner {
      * @param refused the names of the rules whose steps were refused
      */
     public static Decision plan(ObservedState requested, Set<String> refused) {
-        ObservedState observed = UpgradeGate.apply(requested);
+        ObservedState observed = applicable(requested);
         return firstDecision(POD_ADMISSION.stream().filter(rule -> !refused.contains(rule.name())), observed)
+                .or(() -> planCertificates(requested, refused))
                 .or(() -> planWithLastValidSpec(observed, refused))
                 .or(() -> planWhileBlocked(observed, refused))
                 .or(() -> evaluate(observed, refused, rule -> true))
                 .orElseGet(() -> waitOrDone(requested));
     }
 
+    /** Returns the observed state with the spec that members can be given now, on the way to the requested one. */
+    static ObservedState applicable(ObservedState requested) {
+        return TlsRollout.apply(UpgradeGate.apply(requested));
+    }
+
+    /** The observed state has a time only if the identity is known. */
+    private static Optional<Decision> planCertificates(ObservedState requested, Set<String> refused) {
+        return IdentityResolver.of(requested).isEmpty()
+                ? Optional.empty()
+                : firstDecision(CERTIFICATES.stream().filter(rule -> !refused.contains(rule.name())), requested);
+    }
+
     /** Whether all other rules continue when the named rule's step is refused. */
     public static boolean isDispensable(String name) {
-        return Stream.concat(POD_ADMISSION.stream(), RULES.stream())
+        return Stream.of(POD_ADMISSION, CERTIFICATES, RULES)
+                .flatMap(List::stream)
                 .anyMatch(rule -> rule.name().equals(name) && rule.isDispensable());
     }
 

@@ -47,7 +47,7 @@ record Rule<I>(
                 false);
     }
 
-    /** Creates a rule that looks only at Pods and PVCs, and works even if the ensemble's identity is unknown. */
+    /** Creates a rule that needs neither the desired state nor the membership. */
     static Rule<ObservedState> podRule(String name, Function<ObservedState, Optional<? extends Step>> function) {
         return new Rule<>(name, function, false, false, false, false);
     }

@@ -14,8 +14,8 @@ import dev.quorate.operator.plan.state.Membership;
 import dev.quorate.operator.plan.state.NodeTrouble;
 import dev.quorate.operator.plan.state.ObservedPod;
 import dev.quorate.operator.plan.state.ObservedPvc;
-import dev.quorate.operator.plan.state.ObservedState.PlanningInputs;
 import dev.quorate.operator.plan.state.ObservedState;
+import dev.quorate.operator.plan.state.ObservedState.PlanningInputs;
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
@@ -25,6 +25,8 @@ import io.javaoperatorsdk.operator.processing.event.ResourceID;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -39,6 +41,7 @@ final class EnsembleObserver {
     /** A Pod's node is read only when the Pod has not been Ready for this long, which spares most healthy starts. */
     private static final long NODE_CHECK_AFTER_MS = 2_000;
 
+    private final String operatorNamespace;
     private final Nodes nodes;
     private final Caches caches;
     private final SecretCache secrets;
@@ -62,6 +65,7 @@ final class EnsembleObserver {
         this.secrets = secrets;
         this.timers = timers;
         this.wallMs = wallMs;
+        this.operatorNamespace = Objects.requireNonNullElse(client.getNamespace(), "default");
         this.nodes = new Nodes(client);
         this.caches = caches;
         this.poller = poller;
@@ -111,7 +115,9 @@ final class EnsembleObserver {
                 timers.steadyMs(ResourceID.fromResource(ensemble), observed, identity),
                 timers.cutOffMs(ResourceID.fromResource(ensemble), observed),
                 zones(observed),
-                nodeTroubles(observed));
+                nodeTroubles(observed),
+                Objects.requireNonNullElse(ensemble.getMetadata().getAnnotations(), Map.of()),
+                operatorNamespace);
     }
 
     /** Reads the nodes of members that are not Ready. A cordon matters only to a Pod that has no node yet. */

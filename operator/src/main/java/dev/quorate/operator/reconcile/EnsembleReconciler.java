@@ -5,6 +5,7 @@ import dev.quorate.crds.Condition.Status;
 import dev.quorate.crds.Ensemble;
 import dev.quorate.crds.EnsembleStatus;
 import dev.quorate.operator.act.Actuator;
+import dev.quorate.operator.act.AdminClients;
 import dev.quorate.operator.act.PodReadiness;
 import dev.quorate.operator.act.RemovedPvcLabels;
 import dev.quorate.operator.act.RoleLabels;
@@ -76,6 +77,8 @@ public final class EnsembleReconciler implements Reconciler<Ensemble>, AutoClose
     private final MemberPoller poller;
     private final MemberStateTimers timers = new MemberStateTimers();
     private final SecretCache secrets;
+    private final OptionalObjectReader optionalObjects;
+    private final AdminClients admin = new AdminClients(new AdminClient());
     private final KubernetesClient client;
     private @Nullable EnsembleObserver observer;
 
@@ -90,7 +93,7 @@ public final class EnsembleReconciler implements Reconciler<Ensemble>, AutoClose
                 (namespace, name) -> Optional.ofNullable(
                         client.secrets().inNamespace(namespace).withName(name).get()),
                 EnsembleReconciler::monotonicMs);
-        var admin = new AdminClient();
+        this.optionalObjects = new OptionalObjectReader(client);
         this.roles = new RoleLabels(client);
         this.removedPvcs = new RemovedPvcLabels(client);
         this.readiness = new PodReadiness(client, admin);
@@ -113,6 +116,8 @@ public final class EnsembleReconciler implements Reconciler<Ensemble>, AutoClose
         ensembles.forget(names(ensemble));
         timers.forget(ResourceID.fromResource(ensemble));
         secrets.forget(ResourceID.fromResource(ensemble));
+        optionalObjects.forget(ResourceID.fromResource(ensemble));
+        admin.forget(names(ensemble));
     }
 
     private static ResourceNames names(Ensemble ensemble) {
@@ -143,8 +148,11 @@ public final class EnsembleReconciler implements Reconciler<Ensemble>, AutoClose
         Histogram.Timer timer = metrics.startReconciliation();
         try {
             var id = ResourceID.fromResource(ensemble);
-            ObservedState observed = Objects.requireNonNull(observer, "Event sources are not prepared")
-                    .observe(ensemble);
+            ObservedState observed = optionalObjects.addTo(
+                    Objects.requireNonNull(observer, "Event sources are not prepared")
+                            .observe(ensemble),
+                    ensemble);
+            admin.update(observed);
             if (!poller.hasInitialReports(id, observed.pods().values())) {
                 forgetIfDeleted(ensemble, context);
                 return UpdateControl.<Ensemble>noUpdate().rescheduleAfter(CACHE_DELAY);

@@ -1,9 +1,8 @@
 package dev.quorate.operator.reconcile;
 
-import dev.quorate.admin.AdminClient;
 import dev.quorate.crds.Ensemble;
+import dev.quorate.operator.act.AdminClients;
 import dev.quorate.operator.act.MemberStatusMapper;
-import dev.quorate.operator.desired.DesiredState;
 import dev.quorate.operator.plan.state.MemberReport;
 import dev.quorate.operator.plan.state.MemberReport.Role;
 import dev.quorate.operator.plan.state.ObservedPod;
@@ -53,7 +52,7 @@ final class MemberPoller extends AbstractEventSource<MemberReport, Ensemble> imp
 
     private static final Logger LOG = LoggerFactory.getLogger(MemberPoller.class);
 
-    private final AdminClient admin;
+    private final AdminClients admin;
     private final LongSupplier clockMs;
     private final Periods periods;
     private final Consumer<Ensemble> onDeleted;
@@ -62,7 +61,7 @@ final class MemberPoller extends AbstractEventSource<MemberReport, Ensemble> imp
             Thread.ofPlatform().name("member-poller").daemon().factory());
 
     /** @param onDeleted called for each deleted Ensemble */
-    MemberPoller(AdminClient admin, LongSupplier clockMs, Periods periods, Consumer<Ensemble> onDeleted) {
+    MemberPoller(AdminClients admin, LongSupplier clockMs, Periods periods, Consumer<Ensemble> onDeleted) {
         super(MemberReport.class, "member-reports");
         this.onDeleted = onDeleted;
         this.admin = admin;
@@ -163,7 +162,9 @@ final class MemberPoller extends AbstractEventSource<MemberReport, Ensemble> imp
             return;
         }
         long atMs = clockMs.getAsLong();
-        var unused = admin.status(AdminClient.address(ip, DesiredState.adminPort()))
+        AdminClients.Endpoint endpoint = admin.of(pod.uid(), ip);
+        var unused = endpoint.client()
+                .status(endpoint.address())
                 .thenApply(status -> MemberStatusMapper.toReport(status, pod.uid(), atMs))
                 .handle((report, failure) -> {
                     polled.inFlight.remove(pod.uid());

@@ -9,6 +9,7 @@ import dev.quorate.operator.desired.ClusterIdentity;
 import dev.quorate.operator.desired.DesiredState;
 import dev.quorate.operator.desired.Labels;
 import dev.quorate.operator.plan.Diagnosis;
+import dev.quorate.operator.plan.TlsProgress;
 import dev.quorate.operator.plan.state.IdentityResolver;
 import dev.quorate.operator.plan.state.MemberReport;
 import dev.quorate.operator.plan.state.MemberReport.Role;
@@ -91,7 +92,8 @@ final class StatusWriter {
                         .toList(),
                 binding(),
                 members,
-                List.of(available(leader), ready(ready, ids.size()), progressing(), degraded(), initialized()));
+                List.of(available(leader), ready(ready, ids.size()), progressing(), degraded(), initialized()),
+                TlsProgress.status(observed));
     }
 
     private Optional<ClusterIdentity> identity() {

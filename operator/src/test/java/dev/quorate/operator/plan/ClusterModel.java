@@ -83,6 +83,10 @@ final class ClusterModel {
     /** The zone of each node. */
     final SortedMap<String, String> zones = new TreeMap<>();
 
+    /** The annotations of the Ensemble. */
+    final Map<String, String> annotations = new TreeMap<>();
+
+    final ModelTls tls = new ModelTls(this);
     private final ModelObserver observer = new ModelObserver(this);
     int leader;
 
@@ -146,6 +150,7 @@ final class ClusterModel {
             }
         });
         pvcs.values().stream().filter(pvc -> pvc.stalledExpansion == null).forEach(pvc -> pvc.capacity = pvc.size);
+        tls.settle();
         bootstrap();
         learn();
         elect();
@@ -176,7 +181,7 @@ final class ClusterModel {
     }
 
     private void begin(Member member, ModelPvc pvc) {
-        if (member.node != null && !member.started && !downNodes.contains(member.node) && isAdmitted(member)) {
+        if (member.node != null && !member.started && !downNodes.contains(member.node) && isAdmitted(member) && tls.canStart(member)) {
             check(pvc.processNode == null, "Second process on PVC " + pvc.uid);
             check(
                     pvc.uid.equals(DesiredState.pvcUid(member.pod)),
@@ -229,6 +234,7 @@ final class ClusterModel {
         Set<String> living = pods.values().stream().map(member -> member.uid).collect(Collectors.toSet());
         objects.values()
                 .removeIf(object -> !owner.controls(object.getMetadata())
+                        && !object.getMetadata().getOwnerReferences().isEmpty()
                         && object.getMetadata().getOwnerReferences().stream()
                                 .noneMatch(reference -> living.contains(reference.getUid())));
         List.copyOf(pods.entrySet()).stream()

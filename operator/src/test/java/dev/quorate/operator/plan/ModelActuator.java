@@ -1,5 +1,6 @@
 package dev.quorate.operator.plan;
 
+import dev.quorate.operator.act.CertificateIssuer;
 import dev.quorate.operator.desired.ClusterIdentity;
 import dev.quorate.operator.desired.Credentials;
 import dev.quorate.operator.desired.DesiredState;
@@ -86,6 +87,8 @@ final class ModelActuator {
                         .build();
                 put(cluster.credentials);
             }
+            case Step.IssueCertificate issue -> cluster.tls.write(CertificateIssuer.issue(issue));
+            case Step.WriteSecret write -> cluster.tls.write(write.secret());
             case Step.CreateObject create -> put(create.object());
             case Step.StartMembers start -> {
                 if (sameEnsemble) {

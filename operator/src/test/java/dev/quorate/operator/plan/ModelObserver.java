@@ -86,7 +86,9 @@ final class ModelObserver {
                 steadyMs(observed),
                 cutOffMs(observed),
                 cluster.zones,
-                nodeTroubles()));
+                nodeTroubles(),
+                cluster.annotations,
+                "operators"));
     }
 
     private SortedMap<Integer, NodeTrouble> nodeTroubles() {
@@ -218,6 +220,7 @@ final class ModelObserver {
                 null,
                 new MemberReport.Disk(cluster.full.contains(id), cluster.full.size() > cluster.voters.size() / 2),
                 false,
-                cluster.treeFull);
+                cluster.treeFull,
+                cluster.tls.report(member));
     }
 }

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.sun.net.httpserver.HttpServer;
 import dev.quorate.admin.AdminClient;
+import dev.quorate.operator.act.AdminClients;
 import dev.quorate.operator.act.MemberStatuses;
 import dev.quorate.operator.plan.state.MemberReport;
 import dev.quorate.operator.plan.state.MemberReport.Role;
@@ -30,7 +31,7 @@ class MemberPollerTest {
 
     private final AtomicInteger events = new AtomicInteger();
     private final MemberPoller poller = new MemberPoller(
-            new AdminClient(),
+            new AdminClients(new AdminClient()),
             () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()),
             new MemberPoller.Periods(Duration.ofMillis(20), Duration.ofHours(1)),
             ensemble -> {});

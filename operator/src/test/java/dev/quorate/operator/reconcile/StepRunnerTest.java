@@ -8,6 +8,7 @@ import dev.quorate.admin.AdminClient;
 import dev.quorate.crds.EnsembleSpec;
 import dev.quorate.crds.StorageSpec;
 import dev.quorate.operator.act.Actuator;
+import dev.quorate.operator.act.AdminClients;
 import dev.quorate.operator.desired.ClusterIdentity;
 import dev.quorate.operator.desired.Owner;
 import dev.quorate.operator.desired.ResourceNames;
@@ -70,7 +71,7 @@ class StepRunnerTest {
                 .withMasterUrl("http://127.0.0.1:" + api.getAddress().getPort())
                 .build();
         try (var client = new KubernetesClientBuilder().withConfig(config).build()) {
-            return new StepRunner(new Actuator(client, new AdminClient()), new OperatorMetrics(new CollectorRegistry()))
+            return new StepRunner(new Actuator(client, new AdminClients(new AdminClient())), new OperatorMetrics(new CollectorRegistry()))
                     .runNext(observed());
         } finally {
             api.stop(0);

@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
  * @param awaitsReadmission whether it has resynchronized from a leader while its vote is still tied to its previous
  *     disk
  * @param treeFull whether the tree has reached 90% of its size limit; at feature level 1, of the limit of level 2
+ * @param tls what it reports about TLS, or null if it uses none
  */
 public record MemberReport(
         long atMs,
@@ -46,11 +47,56 @@ public record MemberReport(
         @Nullable QuarantinedData quarantined,
         Disk disk,
         boolean awaitsReadmission,
-        boolean treeFull) {
+        boolean treeFull,
+        @Nullable TlsReport tls) {
     /**
      * The admin API version that this operator supports. It never voluntarily disrupts a member with another version.
      */
     public static final String API_VERSION = "v1";
+
+    /** Creates the report of a member without TLS. */
+    public MemberReport(
+            long atMs,
+            String podUid,
+            String apiVersion,
+            String version,
+            String clusterId,
+            Role role,
+            int leader,
+            long epoch,
+            long lastLoggedZxid,
+            Committed committed,
+            boolean bootstrapped,
+            boolean inSync,
+            @Nullable String exclusionReason,
+            int supportedLevel,
+            @Nullable SortedMap<String, String> settings,
+            @Nullable QuarantinedData quarantined,
+            Disk disk,
+            boolean awaitsReadmission,
+            boolean treeFull) {
+        this(
+                atMs,
+                podUid,
+                apiVersion,
+                version,
+                clusterId,
+                role,
+                leader,
+                epoch,
+                lastLoggedZxid,
+                committed,
+                bootstrapped,
+                inSync,
+                exclusionReason,
+                supportedLevel,
+                settings,
+                quarantined,
+                disk,
+                awaitsReadmission,
+                treeFull,
+                null);
+    }
 
     /** Creates the report of a member with no quarantined data and enough disk space. */
     public MemberReport(
@@ -181,6 +227,7 @@ public record MemberReport(
                 quarantined,
                 disk,
                 awaitsReadmission,
-                treeFull);
+                treeFull,
+                tls);
     }
 }

@@ -11,6 +11,7 @@ import java.time.Instant;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -59,6 +60,8 @@ public record ObservedState(
      * @param cutOffMs how long each member has been searching for a leader while one exists, by member id
      * @param zones the zone of each node that runs a member, by node name; nodes without a zone are absent
      * @param nodeTroubles what is wrong with the node of a member that is not Ready, by member id
+     * @param annotations the annotations of the Ensemble
+     * @param operatorNamespace the namespace in which the operator runs
      */
     public record PlanningInputs(
             Instant time,
@@ -66,15 +69,25 @@ public record ObservedState(
             SortedMap<Integer, Long> steadyMs,
             SortedMap<Integer, Long> cutOffMs,
             SortedMap<String, String> zones,
-            SortedMap<Integer, NodeTrouble> nodeTroubles) {
+            SortedMap<Integer, NodeTrouble> nodeTroubles,
+            Map<String, String> annotations,
+            String operatorNamespace) {
         /** No requested replacements and no history. */
         public static final PlanningInputs NONE = new PlanningInputs(
-                Instant.EPOCH, new TreeSet<>(), new TreeMap<>(), new TreeMap<>(), new TreeMap<>(), new TreeMap<>());
+                Instant.EPOCH,
+                new TreeSet<>(),
+                new TreeMap<>(),
+                new TreeMap<>(),
+                new TreeMap<>(),
+                new TreeMap<>(),
+                Map.of(),
+                "default");
 
         public PlanningInputs {
             replace = Collections.unmodifiableSortedSet(new TreeSet<>(replace));
             steadyMs = Collections.unmodifiableSortedMap(new TreeMap<>(steadyMs));
             cutOffMs = Collections.unmodifiableSortedMap(new TreeMap<>(cutOffMs));
+            annotations = Map.copyOf(annotations);
         }
 
         /** Returns how long the member has been continuously serving, or continuously not serving. */
@@ -164,6 +177,22 @@ public record ObservedState(
                 pods,
                 reports,
                 objects,
+                planningInputs);
+    }
+
+    /** Returns a copy with other objects. */
+    public ObservedState withObjects(List<HasMetadata> others) {
+        return new ObservedState(
+                nowMs,
+                names,
+                owner,
+                spec,
+                bootstrappedClusterId,
+                rebootstrapToken,
+                pvcs,
+                pods,
+                reports,
+                others,
                 planningInputs);
     }
 

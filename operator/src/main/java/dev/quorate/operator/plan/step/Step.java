@@ -9,7 +9,10 @@ import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.OwnerReference;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudget;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -30,6 +33,8 @@ public sealed interface Step {
             return switch (this) {
                 case Bootstrap unused -> StepReason.Bootstrap;
                 case CreateCredentials unused -> StepReason.MakeCredentials;
+                case IssueCertificate unused -> StepReason.IssueCertificate;
+                case WriteSecret unused -> StepReason.WriteSecret;
                 case StartMembers unused -> StepReason.StartMembers;
                 case ApplyObjects unused -> StepReason.ApplyObjects;
                 case LowerBudget unused -> StepReason.LowerBudget;
@@ -72,6 +77,34 @@ public sealed interface Step {
         @Override
         public String summary() {
             return "Creating the Secret with the peer key and the admin token";
+        }
+    }
+
+    /**
+     * Issues the members' certificate from the operator's CA.
+     *
+     * @param secret the CA's Secret, which is written as by {@link WriteSecret} once the new keys are in it
+     * @param newCaValidity the validity of a new CA that replaces the one in the Secret, or null to keep that one
+     */
+    record IssueCertificate(
+            Secret secret,
+            @Nullable Duration newCaValidity,
+            Duration validity,
+            List<String> dnsNames,
+            Instant now,
+            String why)
+            implements Action {
+        @Override
+        public String summary() {
+            return (newCaValidity == null ? "Issuing a certificate" : "Creating a CA") + " because " + why;
+        }
+    }
+
+    /** Creates a Secret, or replaces it if it still has the given resource version. */
+    record WriteSecret(Secret secret, String why) implements Action {
+        @Override
+        public String summary() {
+            return "Writing Secret " + secret.getMetadata().getName() + ": " + why;
         }
     }
 

@@ -9,6 +9,10 @@ public enum StepReason {
     Bootstrap,
     /** The operator creates the Secret with the members' key. */
     MakeCredentials,
+    /** The operator's CA issues the members' certificate. */
+    IssueCertificate,
+    /** The operator creates or changes a Secret. */
+    WriteSecret,
     /** The operator creates member Pods. */
     StartMembers,
     /** The operator applies Services, ConfigMaps and other supporting objects. */
@@ -17,7 +21,7 @@ public enum StepReason {
     LowerBudget,
     /** The operator creates an immutable object. */
     CreateObject,
-    /** The operator deletes a Pod or a ConfigMap. */
+    /** The operator deletes a Pod, or an object that is no longer needed. */
     DeleteObject,
     /** The operator records that the ensemble has bootstrapped. */
     MarkFounded,

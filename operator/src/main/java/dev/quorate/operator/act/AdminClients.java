@@ -1,0 +1,110 @@
+package dev.quorate.operator.act;
+
+import dev.quorate.admin.AdminClient;
+import dev.quorate.admin.tls.AdminTls;
+import dev.quorate.crds.TlsSpec.AdminMode;
+import dev.quorate.operator.desired.DesiredState;
+import dev.quorate.operator.desired.ResourceNames;
+import dev.quorate.operator.desired.TlsModes;
+import dev.quorate.operator.desired.TlsObjects;
+import dev.quorate.operator.plan.state.CertificateBundle;
+import dev.quorate.operator.plan.state.ObservedPod;
+import dev.quorate.operator.plan.state.ObservedState;
+import dev.quorate.operator.plan.state.ObservedTls;
+import io.fabric8.kubernetes.api.model.Secret;
+import java.net.URI;
+import java.security.GeneralSecurityException;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * Selects HTTP or HTTPS for each member, according to the settings with which its Pod was created. HTTPS never falls
+ * back to HTTP, and trusts only the CAs of the member's own ensemble.
+ */
+public final class AdminClients implements AutoCloseable {
+    private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(2);
+    private static final Duration COMMAND_TIMEOUT = Duration.ofSeconds(10);
+
+    /** The client and the base URI for one member. */
+    public record Endpoint(AdminClient client, URI address) {}
+
+    private record Https(ResourceNames ensemble, List<X509Certificate> authorities, AdminClient client) {}
+
+    private final AdminClient plain;
+    private final Map<ResourceNames, Https> byEnsemble = new ConcurrentHashMap<>();
+    private final Map<String, Https> byPodUid = new ConcurrentHashMap<>();
+
+    /** @param plain the client for members without HTTPS; this object closes it */
+    public AdminClients(AdminClient plain) {
+        this.plain = plain;
+    }
+
+    /** Returns how to reach a Pod of the last {@link #update}. */
+    public Endpoint of(String podUid, String ip) {
+        Https https = byPodUid.get(podUid);
+        return https == null
+                ? new Endpoint(plain, AdminClient.address(ip, DesiredState.adminPort()))
+                : new Endpoint(https.client(), AdminClient.httpsAddress(ip, DesiredState.adminPort()));
+    }
+
+    /** Takes note of an ensemble's Pods and CAs. It must precede every call to those Pods. */
+    public void update(ObservedState observed) {
+        ResourceNames names = observed.names();
+        List<String> podUids = observed.pods().values().stream()
+                .filter(pod -> TlsModes.startedWith(pod.inputs()).admin() == AdminMode.Required)
+                .map(ObservedPod::uid)
+                .toList();
+        if (podUids.isEmpty()) {
+            forget(names);
+            return;
+        }
+        Https before = byEnsemble.get(names);
+        // Members keep their certificate if the Secret is deleted or damaged, so the CAs are kept too.
+        List<X509Certificate> authorities = ObservedTls.mounted(observed)
+                .flatMap(AdminClients::authorities)
+                .orElse(before == null ? List.of() : before.authorities());
+        Https https = before != null && before.authorities().equals(authorities) ? before : https(names, authorities);
+        byEnsemble.put(names, https);
+        podUids.forEach(uid -> byPodUid.put(uid, https));
+        byPodUid.entrySet().removeIf(pod -> pod.getValue().ensemble().equals(names) && !podUids.contains(pod.getKey()));
+        if (before != null && !before.equals(https)) {
+            before.client().close();
+        }
+    }
+
+    private static Optional<List<X509Certificate>> authorities(Secret secret) {
+        try {
+            return Optional.of(CertificateBundle.certificates(secret, TlsObjects.CA));
+        } catch (GeneralSecurityException damaged) {
+            return Optional.empty();
+        }
+    }
+
+    private static Https https(ResourceNames names, List<X509Certificate> authorities) {
+        try {
+            var context = AdminTls.context(authorities, names.anyHost(), null);
+            return new Https(names, authorities, new AdminClient(STATUS_TIMEOUT, COMMAND_TIMEOUT, context));
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException("Cannot create a TLS context", e);
+        }
+    }
+
+    /** Releases the HTTPS client of an ensemble. */
+    public void forget(ResourceNames names) {
+        Https https = byEnsemble.remove(names);
+        if (https != null) {
+            byPodUid.values().removeIf(https::equals);
+            https.client().close();
+        }
+    }
+
+    @Override
+    public void close() {
+        byEnsemble.values().forEach(https -> https.client().close());
+        plain.close();
+    }
+}

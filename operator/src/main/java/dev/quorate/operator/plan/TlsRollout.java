@@ -1,0 +1,70 @@
+package dev.quorate.operator.plan;
+
+import dev.quorate.crds.TlsSpec.AdminMode;
+import dev.quorate.crds.TlsSpec.ClientMode;
+import dev.quorate.crds.TlsSpec.PeerMode;
+import dev.quorate.operator.desired.TlsModes;
+import dev.quorate.operator.plan.state.CertificateBundle;
+import dev.quorate.operator.plan.state.ObservedState;
+import dev.quorate.operator.plan.state.ObservedTls;
+import java.util.IntSummaryStatistics;
+import java.util.List;
+import java.util.function.Function;
+
+/**
+ * Switches TLS on and off by giving the planner one intermediate spec after another, each an ordinary rolling update.
+ *
+ * <p>Invariant: on each port, all {@link ObservedTls#modes modes that are in use} are equal or adjacent, so any two
+ * members can talk to each other. The next mode is the one closest to the spec that keeps this true. It follows from the
+ * Pods and PVCs alone, so the operator may be killed and the spec may be reverted at any point.
+ */
+final class TlsRollout {
+    private TlsRollout() {}
+
+    /** Returns the observed state with the TLS modes that members can be given now. */
+    static ObservedState apply(ObservedState observed) {
+        if (!ObservedTls.needsCertificate(observed)) {
+            return observed;
+        }
+        return observed.with(observed.spec().toBuilder()
+                .tls(next(observed).into(observed.spec().tls()))
+                .build());
+    }
+
+    /** Returns the modes of the current rolling update. A new ensemble starts in the modes of its spec. */
+    static TlsModes next(ObservedState observed) {
+        TlsModes wanted = TlsModes.of(observed.spec().tls());
+        List<TlsModes> used = ObservedTls.modes(observed);
+        if (used.isEmpty() || used.equals(List.of(wanted))) {
+            return wanted;
+        }
+        boolean mayRaise = hasCertificateFor(observed, wanted);
+        ClientMode clients = ClientPortGate.isClosed(observed) ? ClientMode.Optional : wanted.clients();
+        return new TlsModes(
+                PeerMode.values()[toward(wanted.peers().ordinal(), range(used, TlsModes::peers), mayRaise)],
+                AdminMode.values()[toward(wanted.admin().ordinal(), range(used, TlsModes::admin), mayRaise)],
+                ClientMode.values()[toward(clients.ordinal(), range(used, TlsModes::clients), mayRaise)],
+                // Clients that are identified by their certificates keep their identity until TLS is off.
+                wanted.clients() == ClientMode.Disabled
+                        ? used.stream().map(TlsModes::clientAuth).max(Enum::compareTo).orElseThrow()
+                        : wanted.clientAuth());
+    }
+
+    private static IntSummaryStatistics range(List<TlsModes> used, Function<TlsModes, Enum<?>> port) {
+        return used.stream().mapToInt(modes -> port.apply(modes).ordinal()).summaryStatistics();
+    }
+
+    private static int toward(int wanted, IntSummaryStatistics used, boolean mayRaise) {
+        int highest = Math.min(used.getMin() + 1, mayRaise ? Integer.MAX_VALUE : used.getMax());
+        return Math.min(Math.max(wanted, used.getMax() - 1), highest);
+    }
+
+    private static boolean hasCertificateFor(ObservedState observed, TlsModes wanted) {
+        return ObservedTls.mounted(observed)
+                .flatMap(CertificateBundle::of)
+                .filter(bundle -> bundle.defect(
+                                observed.names(), wanted, observed.planningInputs().time())
+                        .isEmpty())
+                .isPresent();
+    }
+}

@@ -1,0 +1,74 @@
+package dev.quorate.operator.plan.state;
+
+import dev.quorate.crds.TlsSpec;
+import dev.quorate.operator.desired.TlsAnnotations;
+import dev.quorate.operator.desired.TlsModes;
+import dev.quorate.operator.desired.TlsObjects;
+import io.fabric8.kubernetes.api.model.Secret;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Answers questions about the TLS state of an ensemble, all of which is recorded on its Pods, PVCs and Secrets. */
+public final class ObservedTls {
+    private ObservedTls() {}
+
+    /**
+     * Returns every mode in which a member runs or may come back: those of the Pods, and those with which the members
+     * were last Ready. The list is empty for a new ensemble.
+     */
+    public static List<TlsModes> modes(ObservedState observed) {
+        return observed.memberPvcs().stream()
+                .flatMap(pvc -> Stream.concat(
+                        Stream.ofNullable(pvc.inputs()).map(TlsModes::startedWith),
+                        Stream.ofNullable(observed.pods().get(pvc.id()))
+                                .filter(ObservedPod::ours)
+                                .map(pod -> TlsModes.startedWith(pod.inputs()))))
+                .distinct()
+                .toList();
+    }
+
+    /** Whether any member uses TLS. */
+    public static boolean isUsedByMembers(ObservedState observed) {
+        return modes(observed).stream().anyMatch(TlsModes::usesTls);
+    }
+
+    /** Whether the spec asks for TLS, or a member still uses it. */
+    public static boolean needsCertificate(ObservedState observed) {
+        return observed.spec().tls() != null || isUsedByMembers(observed);
+    }
+
+    /** Returns {@code spec.tls}, or the defaults while members still use TLS after it was removed. */
+    public static TlsSpec spec(ObservedState observed) {
+        return Objects.requireNonNullElseGet(observed.spec().tls(), TlsSpec::defaults);
+    }
+
+    /** Returns the Secret that members mount, unless it is missing or has another owner. */
+    public static Optional<Secret> mounted(ObservedState observed) {
+        return secret(observed, observed.names().memberCertificates())
+                .filter(secret -> observed.owner().controls(secret.getMetadata()));
+    }
+
+    /** Returns the name of the Secret from which the members' Secret is filled. */
+    public static String sourceName(ObservedState observed) {
+        return mounted(observed)
+                .filter(secret -> observed.spec().tls() == null)
+                .map(secret -> annotation(secret, TlsAnnotations.SOURCE))
+                .orElseGet(() -> TlsObjects.source(observed.names(), spec(observed)));
+    }
+
+    public static Optional<Secret> secret(ObservedState observed, String name) {
+        return observed.live("Secret", name).map(Secret.class::cast);
+    }
+
+    public static Map<String, String> annotations(Secret secret) {
+        return Objects.requireNonNullElse(secret.getMetadata().getAnnotations(), Map.of());
+    }
+
+    public static @Nullable String annotation(Secret secret, String key) {
+        return annotations(secret).get(key);
+    }
+}

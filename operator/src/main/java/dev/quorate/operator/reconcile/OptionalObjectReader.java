@@ -1,0 +1,100 @@
+package dev.quorate.operator.reconcile;
+
+import dev.quorate.crds.Ensemble;
+import dev.quorate.operator.desired.ResourceNames;
+import dev.quorate.operator.desired.TlsObjects;
+import dev.quorate.operator.plan.state.ObservedState;
+import dev.quorate.operator.plan.state.ObservedTls;
+import io.fabric8.certmanager.api.model.v1.Certificate;
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.Secret;
+import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicy;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.KubernetesClientException;
+import io.javaoperatorsdk.operator.processing.event.ResourceID;
+import java.net.HttpURLConnection;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * Reads the objects of TLS and the NetworkPolicy by name, in every reconciliation of an ensemble that uses them. They are
+ * not watched, because the operator must run without cert-manager and cannot list Secrets.
+ */
+final class OptionalObjectReader {
+    private final KubernetesClient client;
+
+    /** The uid and generation of the spec for which an ensemble is known to have no NetworkPolicy or Certificate. */
+    private final Map<ResourceID, String> clean = new ConcurrentHashMap<>();
+
+    OptionalObjectReader(KubernetesClient client) {
+        this.client = client;
+    }
+
+    /** Returns the state with these objects added. */
+    ObservedState addTo(ObservedState observed, Ensemble ensemble) {
+        ResourceNames names = observed.names();
+        ObservedState all = withPolicyAndCertificate(observed, ensemble);
+        boolean needsCertificate = ObservedTls.needsCertificate(observed);
+        if (needsCertificate) {
+            all = withSecret(all, names.memberCertificates());
+            all = withSecret(all, ObservedTls.sourceName(all));
+        }
+        // The cached binding Secret may be minutes old.
+        boolean publishesCa = ObservedTls.secret(observed, names.binding())
+                .filter(binding -> binding.getData().containsKey(TlsObjects.CA))
+                .isPresent();
+        return needsCertificate || publishesCa ? withSecret(all, names.binding()) : all;
+    }
+
+    private ObservedState withPolicyAndCertificate(ObservedState observed, Ensemble ensemble) {
+        var id = ResourceID.fromResource(ensemble);
+        String spec = ensemble.getMetadata().getUid() + "/" + ensemble.getMetadata().getGeneration();
+        if (spec.equals(clean.get(id))) {
+            return observed;
+        }
+        ResourceNames names = observed.names();
+        var found = new ArrayList<HasMetadata>();
+        readIfAllowed(NetworkPolicy.class, names, names.networkPolicy()).ifPresent(found::add);
+        readIfAllowed(Certificate.class, names, names.issuedCertificate()).ifPresent(found::add);
+        if (observed.spec().networkPolicy() == null
+                && ObservedTls.spec(observed).issuerRef() == null
+                && found.stream().noneMatch(object -> observed.owner().controls(object.getMetadata()))) {
+            clean.put(id, spec);
+        }
+        found.addAll(observed.objects());
+        return observed.withObjects(found);
+    }
+
+    /** A Role from before these features lacks the permission. It is missed only when the spec uses them. */
+    private <T extends HasMetadata> Optional<T> readIfAllowed(Class<T> kind, ResourceNames names, String name) {
+        try {
+            return read(kind, names, name);
+        } catch (KubernetesClientException e) {
+            if (e.getCode() != HttpURLConnection.HTTP_FORBIDDEN) {
+                throw e;
+            }
+            return Optional.empty();
+        }
+    }
+
+    private ObservedState withSecret(ObservedState observed, String name) {
+        List<HasMetadata> objects = new ArrayList<>(observed.objects());
+        observed.live("Secret", name).ifPresent(objects::remove);
+        read(Secret.class, observed.names(), name).ifPresent(objects::add);
+        return observed.withObjects(objects);
+    }
+
+    private <T extends HasMetadata> Optional<T> read(Class<T> kind, ResourceNames names, String name) {
+        return Optional.ofNullable(client.resources(kind)
+                .inNamespace(names.namespace())
+                .withName(name)
+                .get());
+    }
+
+    void forget(ResourceID ensemble) {
+        clean.remove(ensemble);
+    }
+}

@@ -1,0 +1,356 @@
+package dev.quorate.operator.plan;
+
+import static dev.quorate.operator.plan.ClusterModel.NAMES;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorate.admin.tls.Certificates;
+import dev.quorate.crds.NetworkPolicySpec;
+import dev.quorate.crds.TlsSpec;
+import dev.quorate.crds.TlsSpec.ClientMode;
+import dev.quorate.crds.TlsSpec.PeerMode;
+import dev.quorate.operator.desired.Owner;
+import dev.quorate.operator.desired.TlsAnnotations;
+import dev.quorate.operator.desired.TlsModes;
+import dev.quorate.operator.plan.state.CertificateBundle;
+import dev.quorate.operator.plan.state.Problem;
+import dev.quorate.operator.plan.state.Problem.Reason;
+import dev.quorate.operator.plan.step.Step;
+import dev.quorate.testca.Credential;
+import dev.quorate.testca.TestCa;
+import io.fabric8.kubernetes.api.model.Secret;
+import io.fabric8.kubernetes.api.model.SecretBuilder;
+import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicy;
+import io.fabric8.kubernetes.client.utils.Serialization;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+/** Switching TLS, certificates from each source, and the NetworkPolicy, on the model of a cluster. */
+class TlsRulesTest {
+    private static final String OWN = "{secretName: own, caOverlapSeconds: 0}";
+
+    static TlsSpec tls(String yaml) {
+        return Serialization.unmarshal("---\n" + yaml, TlsSpec.class);
+    }
+
+    static ClusterModel running(int replicas, @Nullable TlsSpec tls) {
+        var cluster = new ClusterModel(replicas, new Owner("zk", "first"));
+        cluster.spec = cluster.spec.toBuilder()
+                .image(ClusterModel.LATER)
+                .levelSettleSeconds(0)
+                .tls(tls)
+                .build();
+        new ModelActuator(cluster).rounds();
+        return cluster;
+    }
+
+    private static List<Step> change(ClusterModel cluster, @Nullable String yaml) {
+        cluster.spec =
+                cluster.spec.toBuilder().tls(yaml == null ? null : tls(yaml)).build();
+        return after(cluster, Duration.ZERO);
+    }
+
+    private static List<Step> after(ClusterModel cluster, Duration time) {
+        cluster.nowMs += time.toMillis();
+        var steps = new ArrayList<>(new ModelActuator(cluster).rounds());
+        if (steps.getLast() instanceof Step.Wait wait && wait.until().reason() == Reason.SwitchingTls) {
+            cluster.nowMs += ClientPortGate.QUIET_PERIOD.toMillis();
+            steps.addAll(new ModelActuator(cluster).rounds());
+        }
+        return steps;
+    }
+
+    private static Problem problem(List<Step> steps) {
+        assertThat(steps.getLast()).isInstanceOf(Step.Wait.class);
+        return ((Step.Wait) steps.getLast()).until();
+    }
+
+    private static Map<String, String> binding(ClusterModel cluster) {
+        return Objects.requireNonNull(cluster.tls.secret(NAMES.binding())).getData();
+    }
+
+    private static String phase(ClusterModel cluster) {
+        return Objects.requireNonNull(TlsProgress.status(cluster.observe())).certificate();
+    }
+
+    private static TestCa.Request request(TestCa ca) {
+        return ca.request("CN=zk")
+                .hosts(NAMES.anyHost(), NAMES.clientHost())
+                .valid(Instant.EPOCH, Instant.EPOCH.plus(Duration.ofDays(60)));
+    }
+
+    private static Secret secret(String name, String certificate, String key, String ca) {
+        var secret = new SecretBuilder().withNewMetadata().withName(name).endMetadata();
+        Map.of("tls.crt", certificate, "tls.key", key, "ca.crt", ca)
+                .forEach((file, text) -> secret.addToData(
+                        file, Base64.getEncoder().encodeToString(text.getBytes(StandardCharsets.UTF_8))));
+        return secret.build();
+    }
+
+    private static Secret secret(String name, Credential credential) {
+        return secret(name, credential.certificatePem(), credential.keyPem(), credential.issuer().pem());
+    }
+
+    @Test
+    void newEnsembleNeverRunsInPlainText() {
+        var cluster = new ClusterModel(3, new Owner("zk", "first"));
+        cluster.spec = cluster.spec.toBuilder().image(ClusterModel.LATER).build();
+
+        assertThat(change(cluster, "{}")).noneMatch(Step.EvictMember.class::isInstance);
+
+        assertThat(cluster.serving()).hasSize(3);
+        assertThat(cluster.tls.modes()).containsExactly(TlsModes.of(TlsSpec.defaults()));
+        assertThat(binding(cluster)).containsKeys("ca.crt", "secure-port");
+        assertThat(Objects.requireNonNull(cluster.tls.secret(NAMES.memberCertificates()))
+                        .getData())
+                .containsOnlyKeys("ca.crt", "tls.crt", "tls.key");
+    }
+
+    @Test
+    void clientPortStaysOpenForConnectedClients() {
+        var cluster = running(3, null);
+        Map<String, String> plainBinding = binding(cluster);
+        cluster.tls.plaintextClients = true;
+
+        assertThat(problem(change(cluster, "{}")).reason()).isEqualTo(Reason.WaitingForClients);
+        assertThat(problem(after(cluster, Duration.ofDays(1))).message()).contains("in plain text");
+        assertThat(cluster.tls.modes()).containsExactly(TlsModes.of(tls("{clients: Optional}")));
+        assertThat(binding(cluster)).containsKeys("ca.crt", "secure-port");
+
+        cluster.tls.plaintextClients = false;
+        cluster.tls.tlsClients = true;
+        assertThat(after(cluster, Duration.ZERO).getLast()).isInstanceOf(Step.Done.class);
+        assertThat(cluster.tls.modes()).containsExactly(TlsModes.of(TlsSpec.defaults()));
+
+        assertThat(problem(change(cluster, null)).message()).contains("with TLS");
+        assertThat(cluster.tls.modes())
+                .containsExactly(TlsModes.of(tls("{peers: Disabled, admin: Disabled, clients: Optional}")));
+        assertThat(binding(cluster)).containsKey("ca.crt").doesNotContainKey("secure-port");
+
+        cluster.annotations.put(TlsAnnotations.DISCONNECT_CLIENTS, "true");
+        assertThat(after(cluster, Duration.ZERO).getLast()).isInstanceOf(Step.Done.class);
+        assertThat(cluster.tls.modes()).containsExactly(TlsModes.OFF);
+        assertThat(binding(cluster)).isEqualTo(plainBinding);
+        assertThat(TlsProgress.status(cluster.observe())).isNull();
+    }
+
+    @Test
+    void clientThatIsBrieflyDisconnectedKeepsThePortOpen() {
+        var cluster = running(1, tls("{clients: Optional}"));
+        cluster.spec = cluster.spec.toBuilder().tls(TlsSpec.defaults()).build();
+        new ModelActuator(cluster).rounds();
+
+        cluster.tls.plaintextClients = true;
+        after(cluster, ClientPortGate.QUIET_PERIOD);
+        cluster.tls.plaintextClients = false;
+        new ModelActuator(cluster).rounds();
+
+        assertThat(cluster.tls.modes()).extracting(TlsModes::clients).containsExactly(ClientMode.Optional);
+    }
+
+    @Test
+    void membersOfTheFirstReleaseAreUpgradedBeforeTheyGetTls() {
+        var cluster = new ClusterModel(3, new Owner("zk", "first"));
+        new ModelActuator(cluster).rounds();
+
+        List<Step> steps = change(cluster, "{peers: Optional, clients: Optional}");
+        assertThat(steps).noneMatch(Step.EvictMember.class::isInstance);
+        assertThat(problem(steps).reason()).isEqualTo(Reason.UpgradeRequired);
+
+        cluster.spec = cluster.spec.toBuilder().image(ClusterModel.LATER).build();
+        after(cluster, Duration.ZERO);
+        assertThat(cluster.tls.modes()).extracting(TlsModes::peers).containsExactly(PeerMode.Optional);
+    }
+
+    @Test
+    void certificateIsRenewedByAgeAndOnRequestWithoutRestarts() {
+        var cluster = running(3, TlsSpec.defaults());
+        CertificateBundle first = cluster.tls.loaded(1);
+
+        assertThat(after(cluster, Duration.ofDays(59))).allMatch(Step.Done.class::isInstance);
+        assertThat(after(cluster, Duration.ofDays(1))).noneMatch(Step.EvictMember.class::isInstance);
+        CertificateBundle second = cluster.tls.loaded(1);
+        assertThat(second.notAfter()).isAfter(first.notAfter());
+        assertThat(second.issuer()).isEqualTo(first.issuer());
+
+        cluster.annotations.put(TlsAnnotations.RENEW, "now");
+        assertThat(after(cluster, Duration.ZERO))
+                .filteredOn(Step.IssueCertificate.class::isInstance)
+                .hasSize(1);
+        assertThat(cluster.tls.loaded(1).certificate()).isNotEqualTo(second.certificate());
+
+        change(cluster, "{dnsNames: [zk.example.com]}");
+        assertThat(Certificates.isValidFor(cluster.tls.loaded(1).certificate(), "zk.example.com"))
+                .isTrue();
+    }
+
+    @Test
+    void certificateIsRenewedWhileTheSpecIsInvalid() {
+        var cluster = running(3, TlsSpec.defaults());
+        CertificateBundle first = cluster.tls.loaded(1);
+        cluster.spec = Specs.with(cluster.spec, Map.of("no", "setting"));
+
+        assertThat(problem(after(cluster, Duration.ofDays(61))).reason()).isEqualTo(Reason.InvalidSpec);
+        assertThat(cluster.tls.loaded(1).notAfter()).isAfter(first.notAfter());
+    }
+
+    @Test
+    void caIsRotatedByAgeWithAnOverlapAndWaitsForEveryMember() {
+        var cluster = running(3, tls("{caValidityDays: 90, caOverlapSeconds: 3600}"));
+        CertificateBundle first = cluster.tls.loaded(1);
+        String published = binding(cluster).get("ca.crt");
+
+        assertThat(problem(after(cluster, Duration.ofDays(60))).reason()).isEqualTo(Reason.CaOverlap);
+        assertThat(phase(cluster)).isEqualTo("TrustingNewCa");
+        assertThat(cluster.tls.loaded(1).authorities()).hasSize(2);
+        assertThat(cluster.tls.loaded(1).certificate()).isEqualTo(first.certificate());
+        assertThat(binding(cluster).get("ca.crt")).isNotEqualTo(published);
+
+        cluster.tls.stale.add(2);
+        after(cluster, Duration.ofHours(1));
+        assertThat(problem(after(cluster, Duration.ofHours(1))).message()).contains("Not loaded by zk-2");
+        assertThat(cluster.tls.mounted().authorities()).hasSize(2);
+
+        cluster.tls.stale.clear();
+        assertThat(after(cluster, Duration.ZERO).getLast()).isInstanceOf(Step.Done.class);
+        assertThat(cluster.tls.loaded(2).authorities()).hasSize(1).doesNotContain(first.issuer());
+        assertThat(phase(cluster)).isEqualTo("Current");
+    }
+
+    @Test
+    void overlapIsCutShortBeforeTheCertificateExpires() {
+        var cluster = running(3, tls("{certificateValidityDays: 3}"));
+        CertificateBundle first = cluster.tls.loaded(1);
+        cluster.annotations.put(TlsAnnotations.ROTATE_CA, "now");
+        after(cluster, Duration.ZERO);
+
+        after(cluster, Duration.ofHours(61));
+
+        assertThat(cluster.tls.loaded(1).issuer()).isNotEqualTo(first.issuer());
+        assertThat(cluster.tls.loaded(1).authorities()).contains(first.issuer());
+    }
+
+    @Test
+    void expiredCaIsReplacedWithoutReports() {
+        var cluster = running(1, tls("{caValidityDays: 30}"));
+        cluster.tls.stale.add(1);
+
+        after(cluster, Duration.ofDays(40));
+
+        assertThat(cluster.tls.mounted().notAfter()).isAfter(Instant.ofEpochMilli(cluster.nowMs));
+    }
+
+    @Test
+    void unusableSecretReachesNoMember() {
+        var ca = new TestCa("ca");
+        Credential good = request(ca).issue();
+        var defects = Map.of(
+                "the private key does not belong",
+                secret("own", good.certificatePem(), request(ca).issue().keyPem(), ca.pem()),
+                "does not lead to a CA in ca.crt",
+                secret("own", good.certificatePem(), good.keyPem(), new TestCa("ca").pem()),
+                "ca.crt is unusable",
+                secret("own", good.certificatePem(), good.keyPem(), ""),
+                "the key ca.crt is missing",
+                new SecretBuilder(secret("own", good)).removeFromData("ca.crt").build(),
+                "alternative name *.zk-members.ns.svc",
+                secret("own", ca.request("CN=zk").hosts(NAMES.host(1)).valid(Instant.EPOCH, Instant.now()).issue()),
+                "expired at",
+                secret("own", request(ca).valid(Instant.EPOCH, Instant.EPOCH.plusSeconds(1)).issue()));
+        var plain = running(3, null);
+        assertThat(problem(change(plain, OWN)).message()).contains("Secret own", "it does not exist");
+        var encrypted = running(3, TlsSpec.defaults());
+        CertificateBundle before = encrypted.tls.mounted();
+
+        defects.forEach((message, secret) -> {
+            for (ClusterModel cluster : List.of(plain, encrypted)) {
+                cluster.tls.put(secret);
+                List<Step> steps = change(cluster, OWN);
+                assertThat(steps).allMatch(Step.Wait.class::isInstance);
+                assertThat(problem(steps).reason()).isEqualTo(Reason.CertificateUnusable);
+                assertThat(problem(steps).message()).contains(message);
+            }
+        });
+        assertThat(encrypted.tls.mounted()).isEqualTo(before);
+    }
+
+    @Test
+    void sourceChangesWithoutRestarts() {
+        var cluster = running(3, TlsSpec.defaults());
+        Credential own = request(new TestCa("ca")).key("RSA").issue();
+        cluster.tls.put(secret(
+                "own",
+                "\uFEFF" + own.certificatePem().replace("\n", "\r\n"),
+                own.traditionalKeyPem(),
+                own.issuer().pem()));
+
+        assertThat(change(cluster, OWN)).noneMatch(Step.EvictMember.class::isInstance);
+        assertThat(cluster.tls.loaded(1).certificate()).isEqualTo(own.certificate());
+        assertThat(cluster.tls.loaded(1).authorities()).containsExactly(own.issuer().certificate());
+
+        assertThat(problem(after(cluster, Duration.ofDays(51))).reason()).isEqualTo(Reason.CertificateExpiring);
+    }
+
+    @Test
+    void certManagerCertificateExistsWhileMembersDependOnIt() {
+        var cluster = running(3, null);
+        String key = "Certificate/" + NAMES.issuedCertificate();
+
+        assertThat(problem(change(cluster, "{issuerRef: {name: ca}}")).reason()).isEqualTo(Reason.CertificatePending);
+        assertThat(cluster.tls.modes()).containsExactly(TlsModes.OFF);
+
+        Credential issued = request(new TestCa("ca")).issue();
+        cluster.tls.put(secret(NAMES.issuedCertificate(), issued));
+        assertThat(after(cluster, Duration.ZERO).getLast()).isInstanceOf(Step.Done.class);
+
+        cluster.tls.tlsClients = true;
+        change(cluster, null);
+        assertThat(cluster.objects).containsKey(key).doesNotContainKey("Secret/" + NAMES.operatorCa());
+        assertThat(cluster.tls.loaded(1).certificate()).isEqualTo(issued.certificate());
+
+        cluster.tls.tlsClients = false;
+        after(cluster, Duration.ZERO);
+        assertThat(cluster.objects).doesNotContainKey(key);
+    }
+
+    @Test
+    void secretOfAnotherOwnerIsNotOverwritten() {
+        var cluster = running(3, null);
+        cluster.tls.put(secret(NAMES.operatorCa(), "", "", ""));
+
+        List<Step> steps = change(cluster, "{}");
+
+        assertThat(steps).allMatch(Step.Wait.class::isInstance);
+        assertThat(problem(steps).reason()).isEqualTo(Reason.ForeignObject);
+    }
+
+    @Test
+    void networkPolicyFollowsTheSpec() {
+        var cluster = running(3, null);
+        String key = "NetworkPolicy/" + NAMES.networkPolicy();
+        for (String clients : List.of("[{podSelector: {}}, {namespaceSelector: {}}]", "[{podSelector: {}}]", "[]")) {
+            var policy = Serialization.unmarshal("clients: " + clients, NetworkPolicySpec.class);
+            cluster.spec = cluster.spec.toBuilder().networkPolicy(policy).build();
+
+            assertThat(after(cluster, Duration.ZERO)).noneMatch(Step.EvictMember.class::isInstance);
+            assertThat(((NetworkPolicy) Objects.requireNonNull(cluster.objects.get(key)))
+                            .getSpec()
+                            .getIngress())
+                    .filteredOn(rule -> rule.getPorts().getFirst().getPort().getIntVal() == 2181)
+                    .flatExtracting(rule -> rule.getFrom())
+                    .as("the members and the clients")
+                    .hasSize(1 + Objects.requireNonNull(policy.clients()).size());
+        }
+
+        cluster.spec = cluster.spec.toBuilder().networkPolicy(null).build();
+        after(cluster, Duration.ZERO);
+        assertThat(cluster.objects).doesNotContainKey(key);
+    }
+}
