@@ -244,7 +244,7 @@ public final class SimClient implements SimClientConnection.Inbound {
         if (!user.equals(AclEntry.ANYONE)) {
             history.setUser(id, user);
             if (!from.process().skipsAcl()) {
-                from.send(AUTH_XID, DigestUsers.authRequest(user));
+                from.sendAuth(AUTH_XID, Users.authRequests(user));
             }
         }
         if (!dataWatches.isEmpty() || !existWatches.isEmpty() || !childWatches.isEmpty() || watchesPersistently()) {

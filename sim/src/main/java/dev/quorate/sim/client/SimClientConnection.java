@@ -82,6 +82,13 @@ final class SimClientConnection implements ClientConnection {
         toMember("request", xid, () -> process.clients().onRequests(this, List.of(new ClientRequest(xid, request))));
     }
 
+    /** Sends the requests that authenticate the client, as one batch. */
+    void sendAuth(int xid, List<Request> requests) {
+        List<ClientRequest> batch =
+                requests.stream().map(each -> new ClientRequest(xid, each)).toList();
+        toMember("request", xid, () -> process.clients().onRequests(this, batch));
+    }
+
     /** Closes the connection from the client side. Requests in flight may still arrive. */
     void hangUp() {
         if (!closed) {

@@ -182,7 +182,7 @@ public final class UnknownWriteResolver {
 
     private static Call.Write call(Command command) {
         if (command instanceof Command.SetAcl set) {
-            return new Call.SetAcl(set.path(), DigestUsers.grants(set.acl()));
+            return new Call.SetAcl(set.path(), Users.grants(set.acl()));
         }
         if (command instanceof Command.Multi multi) {
             List<Call.Step> steps = new ArrayList<>();

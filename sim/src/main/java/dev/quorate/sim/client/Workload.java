@@ -28,6 +28,7 @@ final class Workload {
     private @Nullable KeeperWorkload keeperExtensions;
     private int values;
     private int rootsAsked;
+    private int aclsAsked;
 
     Workload(SimRandom random, ClientOptions options, int client) {
         this.random = random;
@@ -109,14 +110,16 @@ final class Workload {
                     random.pick(ROOTS),
                     List.of(new AclEntry(AclEntry.ANYONE, AclEntry.ADMIN | random.below(AclEntry.ALL + 1))));
         }
-        AclEntry owner = new AclEntry(user(1 + random.below(options.clients())), AclEntry.ALL);
+        AclEntry.Scheme scheme = ++aclsAsked % 2 == 0 ? AclEntry.Scheme.SASL : AclEntry.Scheme.DIGEST;
+        AclEntry owner = new AclEntry(user(1 + random.below(options.clients())), AclEntry.ALL, scheme);
+        AclEntry certificate = new AclEntry(user(client), AclEntry.ALL, AclEntry.Scheme.X509);
         return new Call.SetAcl(
                 key(),
                 switch (random.below(4)) {
                     case 0 -> AclEntry.OPEN;
                     case 1 -> List.of(new AclEntry(AclEntry.ANYONE, AclEntry.READ), owner);
                     case 2 -> List.of(new AclEntry(AclEntry.ANYONE, 1 + random.below(AclEntry.ALL)), owner);
-                    default -> List.of(owner);
+                    default -> aclsAsked % 3 == 0 ? List.of(certificate, owner) : List.of(owner);
                 });
     }
 

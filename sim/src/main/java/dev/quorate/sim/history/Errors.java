@@ -14,6 +14,7 @@ public final class Errors {
     public static final int NO_CHILDREN_FOR_EPHEMERALS = -108;
     public static final int NODE_EXISTS = -110;
     public static final int NOT_EMPTY = -111;
+    public static final int INVALID_ACL = -114;
     public static final int QUOTA_EXCEEDED = -125;
 
     private Errors() {}
@@ -28,6 +29,7 @@ public final class Errors {
                     NO_CHILDREN_FOR_EPHEMERALS,
                     NODE_EXISTS,
                     NOT_EMPTY,
+                    INVALID_ACL,
                     QUOTA_EXCEEDED -> true;
             default -> false;
         };

@@ -39,8 +39,14 @@ final class SizeModel {
     }
 
     private static int idLength(AclEntry grant) {
-        return grant.user().equals(AclEntry.ANYONE)
-                ? "anyone".length()
-                : grant.user().length() + DIGEST_CHARS;
+        if (grant.user().equals(AclEntry.ANYONE)) {
+            return "anyone".length();
+        }
+        return grant.user().length()
+                + switch (grant.scheme()) {
+                    case DIGEST -> DIGEST_CHARS;
+                    case SASL -> 0;
+                    case X509 -> "CN=".length();
+                };
     }
 }

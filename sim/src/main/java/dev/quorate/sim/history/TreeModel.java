@@ -133,7 +133,7 @@ final class TreeModel {
             case Call.Expire expire -> expire(expire.path(), zxid);
             case Call.Step step -> applyStep(step, session, zxid);
             case Call.Multi multi -> applyMulti(multi, session, zxid);
-            case Call.SetAcl set -> setAcl(set, session);
+            case Call.SetAcl set -> setAcl(set, session, zxid);
             case Call.CloseSession unused -> {
                 for (String path : new ArrayList<>(ephemerals(session))) {
                     remove(path);
@@ -253,7 +253,11 @@ final class TreeModel {
         return stated(set.path());
     }
 
-    private Outcome setAcl(Call.SetAcl set, long session) {
+    private Outcome setAcl(Call.SetAcl set, long session, long zxid) {
+        if (set.acl().stream().anyMatch(grant -> grant.scheme() != AclEntry.Scheme.DIGEST)
+                && context(zxid).featureLevel() < 2) {
+            return Outcome.failed(Errors.INVALID_ACL);
+        }
         int error = error(set.path(), -1, session, AclEntry.ADMIN);
         Node node = nodes.get(set.path());
         if (error != Errors.OK || node == null) {

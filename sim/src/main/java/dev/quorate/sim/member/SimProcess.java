@@ -3,8 +3,10 @@ package dev.quorate.sim.member;
 import dev.quorate.ensemble.member.Member;
 import dev.quorate.ensemble.member.Status;
 import dev.quorate.ensemble.member.port.ClientListener;
+import dev.quorate.ensemble.member.port.ClientSecurity;
 import dev.quorate.ensemble.member.port.MemberSettings;
 import dev.quorate.ensemble.member.port.RandomSource;
+import dev.quorate.ensemble.member.port.SaslAuthenticator;
 import dev.quorate.ensemble.member.port.Storage;
 import dev.quorate.ensemble.member.rollback.DiskRollbackDetector;
 import dev.quorate.ensemble.member.rollback.DiskWatermark;
@@ -15,6 +17,7 @@ import dev.quorate.ensemble.settings.Settings;
 import dev.quorate.ensemble.storage.FileStorage;
 import dev.quorate.ensemble.storage.io.StorageSettings;
 import dev.quorate.ensemble.storage.meta.PeerWatermarkFile;
+import dev.quorate.ensemble.tree.model.Bytes;
 import dev.quorate.ensemble.tree.model.Command;
 import dev.quorate.ensemble.tree.model.Outcome;
 import dev.quorate.ensemble.tree.model.UnknownFeatureLevelException;
@@ -170,9 +173,15 @@ public final class SimProcess implements NetworkHost {
                 .servers(owner.serverLines())
                 .clusterId(settings.clusterId())
                 .heartbeatMs(200)
+                .security(new ClientSecurity(() -> SimProcess::acceptSaslUser, () -> "", null))
                 .maxUnappliedBytes(1 << 30)
                 .levels(SimBuilds.levels(owner.build()))
                 .build();
+    }
+
+    /** The simulated SASL mechanism has one token, which is the user's name. */
+    private static void acceptSaslUser(Bytes token, Consumer<SaslAuthenticator.Result> onResult) {
+        onResult.accept(new SaslAuthenticator.Authenticated(token.text(), false, null));
     }
 
     private PeerSettings peerSettings(long incarnation) {

@@ -4,6 +4,7 @@ import dev.quorate.ensemble.logging.RecordingLogger;
 import dev.quorate.ensemble.member.ManualClock;
 import dev.quorate.ensemble.member.health.DiskPressure;
 import dev.quorate.ensemble.member.port.ClientListener.ClientRequest;
+import dev.quorate.ensemble.member.port.ClientSecurity;
 import dev.quorate.ensemble.member.port.MemberSettings;
 import dev.quorate.ensemble.member.replica.Forwarder;
 import dev.quorate.ensemble.member.replica.Replica;
@@ -51,6 +52,15 @@ abstract class ClientRig {
         return values;
     }
 
+    /** Subclasses may add SASL or an audit log. This is called before their fields are initialized. */
+    ClientSecurity security() {
+        return ClientSecurity.NONE;
+    }
+
+    int featureLevel() {
+        return 1;
+    }
+
     MemberSettings settings(boolean reconfigEnabled) {
         SettingValues values = SettingValues.DEFAULTS
                 .with(Settings.MIN_SESSION_TIMEOUT_MS, 4000)
@@ -62,6 +72,7 @@ abstract class ClientRig {
                 .with(Settings.RECONFIG_ENABLED, reconfigEnabled);
         return MemberSettings.builder(1, "127.0.0.1:2181", () -> adjust(values))
                 .maxUnappliedBytes(MAX_BYTES)
+                .security(security())
                 .build();
     }
 
@@ -76,7 +87,7 @@ abstract class ClientRig {
                 0,
                 Caller.ENSEMBLE,
                 new Command.Bootstrap(
-                        1,
+                        featureLevel(),
                         "test",
                         new Bytes(new byte[32]),
                         List.of(new ConfigMember(1, 1, true, "127.0.0.1:2888:3888:participant"))));
@@ -101,8 +112,18 @@ abstract class ClientRig {
         commit(submitted.remove());
     }
 
+    /** Commits all writes, including those that the commits release. */
+    void commitAll() {
+        while (forwarder.size() > 0) {
+            commitNext();
+        }
+    }
+
     RecordedConnection connect(long sessionId, byte[] password) {
-        RecordedConnection connection = new RecordedConnection();
+        return connect(new RecordedConnection(), sessionId, password);
+    }
+
+    RecordedConnection connect(RecordedConnection connection, long sessionId, byte[] password) {
         clients.onConnect(connection, 0, TIMEOUT_MS, sessionId, password);
         commitNext();
         return connection;

@@ -3,6 +3,7 @@ package dev.quorate.ensemble.member.client;
 import dev.quorate.ensemble.member.port.ClientConnection;
 import dev.quorate.ensemble.tree.model.Response;
 import dev.quorate.ensemble.tree.model.WatchEvent;
+import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -19,6 +20,8 @@ public final class RecordedConnection implements ClientConnection {
     boolean readOnly;
     boolean full;
     int credit;
+    String address = "127.0.0.1";
+    List<X509Certificate> certificates = List.of();
 
     List<Reply> replies() {
         return sent.stream()
@@ -29,7 +32,12 @@ public final class RecordedConnection implements ClientConnection {
 
     @Override
     public String remoteAddress() {
-        return "127.0.0.1";
+        return address;
+    }
+
+    @Override
+    public List<X509Certificate> certificateChain() {
+        return certificates;
     }
 
     @Override

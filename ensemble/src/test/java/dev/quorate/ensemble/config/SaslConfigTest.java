@@ -1,0 +1,97 @@
+package dev.quorate.ensemble.config;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.quorate.ensemble.auth.SaslSettings;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Properties;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests how a JAAS file is read. */
+class SaslConfigTest {
+    private static final String MODULE = "org.apache.zookeeper.server.auth.DigestLoginModule";
+
+    @TempDir
+    Path folder;
+
+    @ParameterizedTest
+    @ValueSource(strings = {"UTF-8", "UTF-16LE"})
+    void fileFromAWindowsEditorIsRead(String charset) throws Exception {
+        String text = """
+                \uFEFF/* Users,
+                   by team. */
+                QuorumServer { com.example.Other required user_eve="no"; };
+                Server {
+                    // user_retired="old"
+                    org.apache.kafka.common.security.plain.PlainLoginModule REQUIRED
+                    user_alice = "a \\"b\\" // c;"
+                    user_kafka-1.x=unquoted
+                    user_bob="${java.version}";
+                };""".replace("\n", "\r\n");
+        var passwords = Objects.requireNonNull(
+                sasl(load(text.getBytes(Charset.forName(charset)), "")).passwords());
+
+        assertThat(passwords.find("alice")).isEqualTo("a \"b\" // c;");
+        assertThat(passwords.find("kafka-1.x")).isEqualTo("unquoted");
+        assertThat(passwords.find("bob")).isEqualTo(System.getProperty("java.version"));
+        assertThat(passwords.find("retired")).isNull();
+        assertThat(passwords.find("eve")).isNull();
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            Server { MODULE required user_a "hunter2"; };                   | line 1: expected =
+            Server { MODULE required user_a="hunter2" };                    | line 1: expected an option or ;
+            Server { MODULE required user_a="${hunter2}"; };                | the name of a system property
+            Server { MODULE user_a="hunter2"; };                            | expected required
+            Server { MODULE required; }; Server { MODULE required; };       | not used before
+            Server { com.example.Ldap required; };                          | com.example.Ldap is not supported: use
+            Server { com.sun.security.auth.module.Krb5LoginModule required; }; | the options keyTab and principal
+            Server { com.sun.security.auth.module.Krb5LoginModule required keyTab="missing" principal="*"; }; \
+            | Cannot read the keytab missing: the file does not exist
+            """)
+    void unusableFileIsRefusedWithoutQuotingAPassword(String text, String message) {
+        assertThatThrownBy(() -> load(text.replace("MODULE", MODULE), ""))
+                .hasMessageContaining(message)
+                .hasMessageNotContaining("hunter2");
+    }
+
+    @Test
+    void sectionIsSelectedByName() throws Exception {
+        String text = "Other { " + MODULE + " required user_a=\"b\"; };";
+        var withoutSection = load(text, "");
+
+        assertThat(withoutSection.sasl()).isNull();
+        assertThat(withoutSection.warnings()).anyMatch(warning -> warning.contains("has no section Server"));
+        assertThat(sasl(load(text, "sasl.serverconfig=Other\nsuperUser=a")).superusers())
+                .containsExactlyInAnyOrder("a", "by flag");
+    }
+
+    private static SaslSettings sasl(Config config) {
+        return Objects.requireNonNull(config.sasl());
+    }
+
+    private Config load(String jaas, String settings) throws Exception {
+        return load(jaas.getBytes(StandardCharsets.UTF_8), settings);
+    }
+
+    private Config load(byte[] jaas, String settings) throws Exception {
+        var flags = new Properties();
+        flags.setProperty(
+                "java.security.auth.login.config",
+                Files.write(folder.resolve("my jaas.conf"), jaas).toString());
+        flags.setProperty("zookeeper.superUser.2", "by flag");
+        String text = "clientPort=1\ndataDir=" + folder + "\n" + settings;
+        return Config.load(Files.writeString(folder.resolve("zoo.cfg"), text), Map.of(), null, flags);
+    }
+}
