@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.ensemble.member.port.ClientSecurity;
 import dev.quorate.ensemble.member.port.SaslAuthenticator;
+import dev.quorate.ensemble.settings.SettingValues;
+import dev.quorate.ensemble.settings.Settings;
 import dev.quorate.ensemble.tree.model.Acl;
 import dev.quorate.ensemble.tree.model.AddWatchMode;
 import dev.quorate.ensemble.tree.model.AuthIdentity;
@@ -90,6 +92,11 @@ class AccessTableTest extends ClientRig {
 
     private RecordedConnection admin = new RecordedConnection();
     private int znodes;
+
+    @Override
+    SettingValues adjust(SettingValues values) {
+        return values.with(Settings.WATCH_BYTES, 1L << 20);
+    }
 
     @Override
     int featureLevel() {
