@@ -309,10 +309,9 @@ class ZooKeeperCveTest {
         String deepest = creates.getLast().getPath();
         assertThatThrownBy(() -> client.create(deepest + "/d", DATA, OPEN_ACL_UNSAFE, PERSISTENT))
                 .isInstanceOf(KeeperException.BadArgumentsException.class);
-        long deepZxid = client.exists(deepest, false).getCzxid();
         await().atMost(LIMIT).pollInterval(Duration.ofMillis(1)).until(() -> {
             client.setData("/d", DATA, -1);
-            return SNAPSHOT_ZXID >= deepZxid;
+            return log.messages().stream().anyMatch(line -> line.matches("Snapshot taken .*: 5\\d\\d znodes.*"));
         });
         client.close();
         servers.stop(member);

@@ -4,9 +4,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.e2e.process.EnsembleProcesses;
+import dev.quorate.e2e.process.ServerKind;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
@@ -20,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 class OtherLanguagesTest {
     private static final int LIMIT_SECONDS = 180;
     private static final String KAZOO = "kazoo==2.11.0";
+    private static final String PURE_SASL = "pure-sasl==0.6.2";
     private static final String GO_CLIENT = "github.com/go-zookeeper/zk@v1.0.4";
     /** A virtual environment that is created once and reused. */
     private static final Path PYTHON = Path.of("target", "kazoo").toAbsolutePath();
@@ -38,6 +41,25 @@ class OtherLanguagesTest {
                         + " -m pip install --quiet " + KAZOO + ")");
         program("kazoo_check.py");
         assertPasses("kazoo", python + " kazoo_check.py " + ensemble.connectString());
+    }
+
+    @Test
+    void kazooAuthenticatesBySasl() throws Exception {
+        var environment = Path.of("target", "kazoo-sasl").toAbsolutePath();
+        var python = environment.resolve("bin/python");
+        require(
+                "python3 with venv, " + KAZOO + " and " + PURE_SASL,
+                python + " -c 'import kazoo, puresasl' || (python3 -m venv " + environment + " && " + python
+                        + " -m pip install --quiet " + KAZOO + " " + PURE_SASL + ")");
+        program("kazoo_sasl_check.py");
+        var users = Files.createDirectory(folder.resolve("users"));
+        Files.writeString(users.resolve("alice"), "secret of alice");
+        Files.writeString(users.resolve("bob"), "secret of bob");
+        var options = new EnsembleProcesses.Options(ServerKind.QUORATE, folder.resolve("ensemble"), 1)
+                .with(Map.of("quorate.saslUsersDir", users.toString(), "sessionRequireClientSASLAuth", "true"));
+        try (var ensemble = EnsembleProcesses.start(options)) {
+            assertPasses("kazoo", python + " kazoo_sasl_check.py " + ensemble.connectString());
+        }
     }
 
     @Test
