@@ -48,7 +48,7 @@ class AuditTest {
                         .isInstanceOf(KeeperException.ReconfigDisabledException.class);
                 session = "0x" + Long.toHexString(client.getSessionId());
             }
-            member.post("/v1/settings", "{\"settings\": {}}");
+            member.post("/v1/settings", "{}");
         }
 
         List<JsonNode> lines = new ObjectMapper()

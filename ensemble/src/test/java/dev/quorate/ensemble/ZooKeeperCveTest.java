@@ -22,9 +22,11 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.MessageDigest;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Base64;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
@@ -49,7 +51,6 @@ import org.apache.zookeeper.proto.AuthPacket;
 import org.apache.zookeeper.proto.DeleteRequest;
 import org.apache.zookeeper.proto.RequestHeader;
 import org.apache.zookeeper.proto.SetWatches;
-import org.apache.zookeeper.server.auth.DigestAuthenticationProvider;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -143,7 +144,7 @@ class ZooKeeperCveTest {
         var request = admin(member, Routes.SETTINGS)
                 .header("X-Forwarded-For", "127.0.0.1")
                 .header("Authorization", "ip 127.0.0.1")
-                .POST(HttpRequest.BodyPublishers.ofString("{\"settings\": {}}"));
+                .POST(HttpRequest.BodyPublishers.ofString("{}"));
 
         assertThat(status(request)).isEqualTo(401);
     }
@@ -203,7 +204,8 @@ class ZooKeeperCveTest {
         output.add(Files.readString(folder.resolve("audit.log")));
         output.addAll(log.messages());
 
-        String hash = DigestAuthenticationProvider.generateDigest("b:canary9").substring(2);
+        String hash = Base64.getEncoder()
+                .encodeToString(MessageDigest.getInstance("SHA-1").digest("b:canary9".getBytes(UTF_8)));
         assertThat(output).noneMatch(text -> text.contains("canary") || text.contains(hash));
     }
 
