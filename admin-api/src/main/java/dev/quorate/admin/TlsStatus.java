@@ -4,10 +4,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a member uses TLS now. The mode of a port is {@link #PLAIN}, {@link #BOTH}, {@link #TLS} or {@link #CLOSED}.
+ * How a member uses TLS now. The mode of a port is {@link #PLAIN}, {@link #BOTH} or {@link #TLS}.
  *
  * @param secureClientPort the number of the client port that accepts only TLS, or 0 if there is none
- * @param clientPort the mode of the ordinary client port
+ * @param clientPort the mode of the client port; {@link #TLS} if the secure port is the only one
  * @param peerPort the mode of the peer port
  * @param adminPort the mode of the admin port; probes and metrics are served in plain text in every mode
  * @param dialsWithTls whether the member uses TLS when it connects to a peer
@@ -29,7 +29,6 @@ public record TlsStatus(
     public static final String PLAIN = "plain";
     public static final String BOTH = "both";
     public static final String TLS = "tls";
-    public static final String CLOSED = "closed";
 
     /**
      * The certificates that new connections use. Fingerprints are SHA-256 in lower-case hexadecimal.

@@ -1,6 +1,7 @@
 package dev.quorate.ensemble;
 
 import dev.quorate.admin.Routes;
+import dev.quorate.admin.TlsStatus;
 import dev.quorate.ensemble.admin.AdminCommands;
 import dev.quorate.ensemble.admin.AdminPages;
 import dev.quorate.ensemble.admin.CommandPages;
@@ -36,7 +37,10 @@ import dev.quorate.ensemble.metrics.Latencies;
 import dev.quorate.ensemble.net.Network;
 import dev.quorate.ensemble.net.client.ClientServer;
 import dev.quorate.ensemble.net.http.HttpServer;
+import dev.quorate.ensemble.net.peer.PeerTls;
 import dev.quorate.ensemble.net.peer.PeerTransport;
+import dev.quorate.ensemble.net.tls.MemberTls;
+import dev.quorate.ensemble.net.tls.PortMode;
 import dev.quorate.ensemble.settings.SettingValues;
 import dev.quorate.ensemble.settings.Settings;
 import dev.quorate.ensemble.storage.FileStorage;
@@ -53,6 +57,7 @@ import dev.quorate.ensemble.zab.PeerView;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -71,6 +76,7 @@ public final class Server implements AutoCloseable {
     private final BuildInfo build;
     private final Latencies latencies = new Latencies();
     private final Network network;
+    private final MemberTls tls;
     private final PeerTransport transport;
     private final FileStorage storage;
     private final Member member;
@@ -118,8 +124,14 @@ public final class Server implements AutoCloseable {
                 reason -> restart.complete(current -> quarantine(current, reason)));
         network = new Network(config.get(Settings.NETWORK_THREADS));
         long maxQueuedBytes = HeapBudget.queueBytes(Storage.MAX_QUEUED_BYTES);
+        tls = new MemberTls(config.tls());
         transport = new PeerTransport(
-                network, config.peers(), rollbackDetector, loopExecutor, () -> storage.queuedBytes() > maxQueuedBytes);
+                network,
+                config.peers(),
+                PeerTls.of(tls, config.peers().key() != null),
+                rollbackDetector,
+                loopExecutor,
+                () -> storage.queuedBytes() > maxQueuedBytes);
         watermarkThread = new WatermarkThread(rollbackDetector, transport, loopExecutor);
         security = new SecurityServices(config, transport, loopExecutor);
         live = new LiveSettings(config.live(), this::onSettingsChanged);
@@ -151,19 +163,24 @@ public final class Server implements AutoCloseable {
                 member.inspector(),
                 metrics,
                 live::values,
-                () -> config.conf(live.values(), clientPort()),
+                () -> config.conf(live.values(), clientPort(), secureClientPort()),
                 build.zooKeeperText());
         var words = new FourLetterWords(diagnostics);
         clients = new ClientServer(
                 network,
                 config.clients(),
+                tls.clientPort(),
                 loopExecutor,
                 member.clients(),
                 words::answer,
                 latencies.request,
                 metrics.clients());
         var pages = pages(ask, metrics);
-        http = new HttpServer(network, adminRoutes(ask, pages, new CommandPages(diagnostics), config.secrets()));
+        http = new HttpServer(
+                network,
+                adminRoutes(ask, pages, new CommandPages(diagnostics), config.secrets()),
+                tls.adminPort(),
+                Set.of(Routes.LIVENESS, Routes.READINESS, Routes.METRICS));
         metricsHttp = new HttpServer(network, new MetricsRoutes(pages));
     }
 
@@ -187,6 +204,7 @@ public final class Server implements AutoCloseable {
         var server = new Server(config, disk, fatal);
         server.listen(config);
         server.security.start();
+        server.tls.start();
         server.loop.start();
         server.loop.post(server.member::start);
         server.watermarkThread.start();
@@ -221,6 +239,7 @@ public final class Server implements AutoCloseable {
             metricsHttp.close();
             clients.close();
             transport.close();
+            tls.close();
             watermarkThread.close();
             security.close();
             storage.close();
@@ -233,7 +252,13 @@ public final class Server implements AutoCloseable {
     private void listen(Config config) throws BindFailedException {
         try {
             transport.listen();
-            clients.listen(config.ports().client());
+            if (config.tls().clientPort() != PortMode.TLS) {
+                clients.listen(config.ports().client());
+            }
+            var secure = config.tls().secureClientPort();
+            if (secure != null) {
+                clients.listenSecurely(secure);
+            }
             var admin = config.ports().admin();
             if (admin != null) {
                 http.listen(admin);
@@ -261,6 +286,15 @@ public final class Server implements AutoCloseable {
         return clients.port();
     }
 
+    private int secureClientPort() {
+        return clients.securePort();
+    }
+
+    private TlsStatus tlsStatus() {
+        var traffic = clients.traffic();
+        return tls.status(clients.securePort(), traffic.plainSessions(), traffic.tlsSessions());
+    }
+
     private void clientPort(int port) {
         clients.moveTo(port);
     }
@@ -280,7 +314,9 @@ public final class Server implements AutoCloseable {
                 "audit_events_dropped",
                 "Audit events that were not written, because the output was too slow or failed.",
                 security::droppedAuditEvents);
-        return new AdminPages(ask, metrics, live::overrides, build.version(), FeatureLevels.SUPPORTED.highest());
+        TlsMetrics.addTo(metrics, tls.contexts());
+        return new AdminPages(
+                ask, metrics, live::overrides, this::tlsStatus, build.version(), FeatureLevels.SUPPORTED.highest());
     }
 
     private HttpServer.Handler adminRoutes(

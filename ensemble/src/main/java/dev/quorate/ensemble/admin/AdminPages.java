@@ -1,6 +1,7 @@
 package dev.quorate.ensemble.admin;
 
 import dev.quorate.admin.Routes;
+import dev.quorate.admin.TlsStatus;
 import java.util.SortedMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -22,6 +23,7 @@ public final class AdminPages {
 
     /**
      * @param settings the runtime settings that are set, by zoo.cfg key; called from any thread
+     * @param tls called from any thread
      * @param version the release that this member runs
      * @param supportedLevel the highest feature level that this release supports
      */
@@ -29,11 +31,12 @@ public final class AdminPages {
             LoopGateway loop,
             MetricsPage metricsPage,
             Supplier<SortedMap<String, String>> settings,
+            Supplier<TlsStatus> tls,
             String version,
             int supportedLevel) {
         this.loop = loop;
         this.metricsPage = metricsPage;
-        this.statusPage = new StatusPage(version, supportedLevel, settings);
+        this.statusPage = new StatusPage(version, supportedLevel, settings, tls);
     }
 
     /** Handles one request. The reply may be sent later and from another thread. */

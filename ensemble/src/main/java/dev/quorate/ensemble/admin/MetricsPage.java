@@ -19,7 +19,9 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,6 +38,7 @@ public final class MetricsPage {
     private final Latencies latencies;
     private final ZooKeeperMetrics zooKeeperMetrics;
     private final Map<String, Counter> counters = new LinkedHashMap<>();
+    private final List<Labeled> labeled = new ArrayList<>();
     private @Nullable CollectorRegistry jvm;
 
     public MetricsPage(ZooKeeperMetrics zooKeeperMetrics) {
@@ -52,6 +55,31 @@ public final class MetricsPage {
      */
     public void addCounter(String name, String help, LongSupplier value) {
         counters.put(name, new Counter(help, value));
+    }
+
+    /** One sample of a metric with labels. */
+    public record LabeledValue(Map<String, String> labels, long value) {}
+
+    private record Labeled(String name, Collector.Type type, String help, Supplier<List<LabeledValue>> values) {
+        MetricFamilySamples collect() {
+            var samples = new ArrayList<Sample>();
+            for (var each : values.get()) {
+                var labels = new TreeMap<>(each.labels());
+                samples.add(new Sample(
+                        name, List.copyOf(labels.keySet()), List.copyOf(labels.values()), (double) each.value()));
+            }
+            return new MetricFamilySamples(name, type, help, samples);
+        }
+    }
+
+    /** Adds a gauge with labels. {@code values} is called from any thread. */
+    public void addGauge(String name, String help, Supplier<List<LabeledValue>> values) {
+        labeled.add(new Labeled(name, Collector.Type.GAUGE, help, values));
+    }
+
+    /** Like {@link #addGauge}, for totals since the start of the process. */
+    public void addLabeledCounter(String name, String help, Supplier<List<LabeledValue>> values) {
+        labeled.add(new Labeled(name, Collector.Type.UNKNOWN, help, values));
     }
 
     String render(MemberView view) {
@@ -94,6 +122,7 @@ public final class MetricsPage {
         }
         counters.forEach((name, added) ->
                 families.add(counter(name, added.help(), added.value().getAsLong())));
+        labeled.forEach(added -> families.add(added.collect()));
         return families;
     }
 

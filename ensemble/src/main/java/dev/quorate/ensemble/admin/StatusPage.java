@@ -2,6 +2,7 @@ package dev.quorate.ensemble.admin;
 
 import dev.quorate.admin.AdminJson;
 import dev.quorate.admin.MemberStatus;
+import dev.quorate.admin.TlsStatus;
 import dev.quorate.ensemble.member.ExclusionReason;
 import dev.quorate.ensemble.member.port.DataLoss;
 import dev.quorate.ensemble.member.port.QuarantinedData;
@@ -18,8 +19,11 @@ final class StatusPage {
     private final String version;
     private final int supportedLevel;
     private final Supplier<SortedMap<String, String>> settings;
+    private final Supplier<TlsStatus> tls;
 
-    StatusPage(String version, int supportedLevel, Supplier<SortedMap<String, String>> settings) {
+    StatusPage(
+            String version, int supportedLevel, Supplier<SortedMap<String, String>> settings, Supplier<TlsStatus> tls) {
+        this.tls = tls;
         this.version = version;
         this.supportedLevel = supportedLevel;
         this.settings = settings;
@@ -79,7 +83,7 @@ final class StatusPage {
                         tree.size().bytes(),
                         tree.size().limitBytes(),
                         tree.size().isFull()),
-                null,
+                tls.get(),
                 settings.get());
     }
 

@@ -3,6 +3,7 @@ package dev.quorate.ensemble.config;
 import dev.quorate.ensemble.auth.SaslSettings;
 import dev.quorate.ensemble.net.client.ClientLimits;
 import dev.quorate.ensemble.net.peer.TransportSettings;
+import dev.quorate.ensemble.net.tls.TlsSettings;
 import dev.quorate.ensemble.settings.Setting;
 import dev.quorate.ensemble.settings.SettingValues;
 import dev.quorate.ensemble.settings.Settings;
@@ -33,6 +34,7 @@ public record Config(
         Ports ports,
         ClientLimits clients,
         TransportSettings peers,
+        TlsSettings tls,
         SecretFiles secrets,
         @Nullable SaslSettings sasl,
         List<String> warnings,
@@ -51,6 +53,7 @@ public record Config(
     /**
      * The listen addresses. The peer port is in {@link TransportSettings}.
      *
+     * @param client the secure client port if there is no other
      * @param admin null if the admin port is disabled
      * @param metrics null if only the admin port serves the metrics
      * @param advertisedHost the host at which clients reach the client port
@@ -103,11 +106,12 @@ public record Config(
      *
      * @param current the values now in effect
      * @param clientPort the current client port, which a reconfig can change
+     * @param secureClientPort 0 if there is none
      */
-    public Map<String, String> conf(SettingValues current, int clientPort) {
+    public Map<String, String> conf(SettingValues current, int clientPort, int secureClientPort) {
         var lines = new LinkedHashMap<String, String>();
         lines.put(Settings.CLIENT_PORT.key(), Integer.toString(clientPort));
-        lines.put("secureClientPort", "-1");
+        lines.put(Settings.SECURE_CLIENT_PORT.key(), Integer.toString(secureClientPort == 0 ? -1 : secureClientPort));
         for (var setting : Settings.all(Setting.Trait.IN_CONF)) {
             lines.putIfAbsent(setting.key(), String.valueOf(current.get(setting)));
         }

@@ -270,11 +270,8 @@ final class ConfigFile {
      */
     private void classify(String key, String value, String source, Function<String, @Nullable String> others) {
         var rejection = UnsupportedSettings.rejection(key, value, others);
-        var missingFeature = UnsupportedSettings.missingFeature(key, value);
         if (rejection != null) {
             problem(source + ": " + rejection);
-        } else if (missingFeature != null) {
-            warning(source + " has no effect: " + missingFeature);
         } else if (ZooKeeperKeys.contains(key)) {
             ignoredKeys.add(key);
         } else {

@@ -2,6 +2,7 @@ package dev.quorate.ensemble.config;
 
 import dev.quorate.ensemble.net.client.ClientLimits;
 import dev.quorate.ensemble.net.peer.TransportSettings;
+import dev.quorate.ensemble.net.tls.TlsSettings;
 import dev.quorate.ensemble.settings.Setting;
 import dev.quorate.ensemble.settings.SettingValues;
 import dev.quorate.ensemble.settings.Settings;
@@ -57,13 +58,17 @@ final class ConfigReader {
         checkDirectoriesExist();
         var sasl = new SaslConfigReader(file, values).read(secrets::superPassword);
         ClientAuthChecks.check(file, values, sasl != null);
+        var secure = secureClientAddress();
+        boolean secureOnly = secure != null && hasNoPlainPort(own, secure.getPort());
+        var tls = new TlsConfigReader(file, values).read(secure, secureOnly);
         var config = new Config(
                 identity,
                 new Config.Live(values, file.liveTexts()),
                 members,
-                ports(own, standalone),
+                ports(own, standalone, secureOnly ? secure : null),
                 clients(),
-                peers(members, standalone ? null : own),
+                peers(members, standalone ? null : own, tls),
+                tls,
                 secrets,
                 sasl,
                 file.warnings(),
@@ -249,10 +254,24 @@ final class ConfigReader {
         }
     }
 
-    private Config.Ports ports(@Nullable ServerLine own, boolean standalone) {
+    private @Nullable InetSocketAddress secureClientAddress() {
+        int port = values.get(Settings.SECURE_CLIENT_PORT);
+        return port < 0 ? null : address(file.text(Settings.SECURE_CLIENT_PORT_ADDRESS), port);
+    }
+
+    /** The secure port may take the place of the client port, whose number the ensemble's configuration publishes. */
+    private boolean hasNoPlainPort(@Nullable ServerLine own, int securePort) {
+        if (own != null && own.clientPort() != 0) {
+            return own.clientPort() == securePort;
+        }
+        return !file.has(Settings.CLIENT_PORT) || (securePort != 0 && values.get(Settings.CLIENT_PORT) == securePort);
+    }
+
+    /** @param onlySecure the secure client port if there is no other; otherwise null */
+    private Config.Ports ports(@Nullable ServerLine own, boolean standalone, @Nullable InetSocketAddress onlySecure) {
         int linePort = own == null ? 0 : own.clientPort();
         int keyPort = file.has(Settings.CLIENT_PORT) ? values.get(Settings.CLIENT_PORT) : -1;
-        if (linePort == 0 && keyPort < 0) {
+        if (linePort == 0 && keyPort < 0 && onlySecure == null) {
             file.problem("clientPort is missing: set the port that clients connect to, usually 2181");
         }
         if (linePort != 0 && keyPort >= 0 && keyPort != linePort) {
@@ -261,7 +280,9 @@ final class ConfigReader {
         }
         var lineHost = own == null || own.clientHost().isEmpty() ? null : own.clientHost();
         var clientHost = lineHost == null ? file.text(Settings.CLIENT_PORT_ADDRESS) : lineHost;
-        var client = address(clientHost, linePort == 0 ? Math.max(0, keyPort) : linePort);
+        var client = onlySecure != null
+                ? onlySecure
+                : address(clientHost, linePort == 0 ? Math.max(0, keyPort) : linePort);
         var admin = values.get(Settings.ADMIN_ENABLED)
                 ? address(file.text(Settings.ADMIN_ADDRESS), values.get(Settings.ADMIN_PORT))
                 : null;
@@ -310,18 +331,18 @@ final class ConfigReader {
                         values.get(Settings.OUTSTANDING_BYTES)));
     }
 
-    private TransportSettings peers(List<ServerLine> members, @Nullable ServerLine own) {
+    private TransportSettings peers(List<ServerLine> members, @Nullable ServerLine own, TlsSettings tls) {
         // A member with a loopback address listens only there, unless a bind address overrides that.
         var listen = own == null ? null : address(own.isLoopback() ? own.host() : null, own.peerPort());
         return new TransportSettings(
                 listen,
                 bind,
-                peerKey(members, own),
+                peerKey(members, own, tls),
                 values.get(Settings.PEER_TIMEOUT_MS),
                 values.get(Settings.PEER_QUEUE_BYTES));
     }
 
-    private byte @Nullable [] peerKey(List<ServerLine> members, @Nullable ServerLine own) {
+    private byte @Nullable [] peerKey(List<ServerLine> members, @Nullable ServerLine own, TlsSettings tls) {
         boolean authDisabled = file.has(Settings.PEER_AUTH);
         if (file.has(Settings.PEER_KEY_FILE)) {
             if (authDisabled) {
@@ -329,9 +350,13 @@ final class ConfigReader {
             }
             return secrets.peerKeys().getFirst();
         }
+        if (tls.authenticatesPeers()) {
+            return null;
+        }
         if (!authDisabled && !members.stream().allMatch(ServerLine::isLoopback)) {
             file.problem("Peer authentication is not configured: give all members the same secret (head -c 32"
-                    + " /dev/urandom | base64 > peer.key) and set quorate.peerKeyFile to that file, or set"
+                    + " /dev/urandom | base64 > peer.key) and set quorate.peerKeyFile to that file, use mutual TLS"
+                    + " (sslQuorum=true without portUnification), or set"
                     + " quorate.peerAuth=none if only members can reach the peer ports");
         } else if (members.size() > 1 || (own == null && !members.isEmpty())) {
             file.warning("MEMBERS DO NOT AUTHENTICATE EACH OTHER"

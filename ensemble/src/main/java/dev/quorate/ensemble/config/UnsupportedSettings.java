@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
 final class UnsupportedSettings {
     private static final String NOT_A_ZOOKEEPER_SETTING = "ZooKeeper ignores this setting and admits every client."
             + " Remove it, and set sessionRequireClientSASLAuth=true to require SASL";
-    private static final String NO_TLS = "TLS is not supported: restrict access to the port or terminate TLS in a"
-            + " proxy, and remove this setting";
+    private static final String NO_TLS_PLUG_IN =
+            "no class is loaded: configure the certificates with a key store and a trust store, and remove this setting";
     private static final String USE_PEER_KEY =
             "members authenticate with a shared key: set quorate.peerKeyFile and" + " remove this setting";
 
@@ -37,19 +37,9 @@ final class UnsupportedSettings {
 
     private static final List<SecuritySetting> SECURITY_SETTINGS = List.of(
             new SecuritySetting("requireClientAuthScheme", "", NOT_A_ZOOKEEPER_SETTING),
-            new SecuritySetting("secureClientPort", "secureClientPort", NO_TLS),
-            new SecuritySetting("ssl.clientAuth", "", NO_TLS),
-            new SecuritySetting("admin.forceHttps", "", NO_TLS),
-            new SecuritySetting("admin.needClientAuth", "", NO_TLS),
-            new SecuritySetting("sslQuorum", "sslQuorum", USE_PEER_KEY + "; peer traffic is not encrypted"),
-            new SecuritySetting("ssl.quorum.clientAuth", "sslQuorum", USE_PEER_KEY),
+            new SecuritySetting("ssl.context.supplier.class", "", NO_TLS_PLUG_IN),
+            new SecuritySetting("ssl.quorum.context.supplier.class", "", NO_TLS_PLUG_IN),
             new SecuritySetting("quorum.auth.", "quorum.auth.enableSasl", USE_PEER_KEY));
-
-    /** Settings that offer a feature without demanding it, so that a member can start. By the start of their keys. */
-    private static final Map<String, String> MISSING_FEATURES = Map.of(
-            "client.portUnification", "TLS is not supported, so clients must connect in plain text",
-            "admin.portUnification", "TLS is not supported, so the admin port serves only HTTP",
-            "portUnification", "TLS is not supported, so peer traffic is not encrypted");
 
     /**
      * Settings that name a plug-in. No class is loaded, so only the names of what is built in are accepted.
@@ -75,18 +65,6 @@ final class UnsupportedSettings {
                             + " output or from quorate.auditFile"));
 
     private UnsupportedSettings() {}
-
-    /** Returns which feature the administrator expects from this setting and does not get, or null. */
-    static @Nullable String missingFeature(String key, String value) {
-        if (isOff(value)) {
-            return null;
-        }
-        return MISSING_FEATURES.entrySet().stream()
-                .filter(feature -> key.startsWith(feature.getKey()))
-                .map(Map.Entry::getValue)
-                .findFirst()
-                .orElse(null);
-    }
 
     /**
      * Returns why the setting is rejected and what to do instead, or null if it is acceptable.

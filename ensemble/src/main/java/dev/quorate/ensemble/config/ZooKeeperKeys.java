@@ -25,7 +25,7 @@ final class ZooKeeperKeys {
             "follower.nodelay");
 
     /** Families whose keys end in a name that the administrator or a plug-in chooses. */
-    private static final List<String> FAMILIES = List.of("authProvider.", "metricsProvider.", "ssl.");
+    private static final List<String> FAMILIES = List.of("authProvider.", "metricsProvider.");
 
     private static final String SESSIONS_AND_CLIENTS = """
             localSessionsEnabled localSessionsUpgradingEnabled clientPortListenBacklog clientTcpKeepAlive
@@ -73,8 +73,9 @@ final class ZooKeeperKeys {
             log.dir log.file log.threshold root.logger
             """;
     private static final String SECURITY = """
-            secureClientPort secureClientPortAddress sslQuorum sslQuorumReloadCertFiles portUnification
-            client.portUnification client.certReload admin.portUnification admin.forceHttps admin.needClientAuth
+            sslQuorumReloadCertFiles client.certReload ssl.allowReverseDnsLookup ssl.quorum.allowReverseDnsLookup
+            ssl.handshakeDetectionTimeoutMillis ssl.quorum.handshakeDetectionTimeoutMillis ssl.sslProvider
+            ssl.context.supplier.class ssl.quorum.context.supplier.class ssl.authProvider
             fips-mode IPAuthenticationProvider.usexforwardedfor requireClientAuthScheme jaasLoginRenew kinit
             requireKerberosConfig kerberos.canonicalizeHostNames kerberos.minReLoginTimeMs
             quorum.auth.enableSasl quorum.auth.learnerRequireSasl

@@ -23,7 +23,7 @@ import java.util.Objects;
 import java.util.Set;
 
 /**
- * Declares every key of zoo.cfg except {@code server.N}.
+ * Declares every key of zoo.cfg except {@code server.N}. {@link TlsKeys} holds those that exist with two prefixes.
  *
  * <p>To add a setting, declare it here and read it with {@code get} on {@code Config}, {@code MemberSettings} or
  * {@code LiveSettings}. Parsing, validation, {@code conf}, {@code POST /v1/settings} and the table in
@@ -375,6 +375,33 @@ public final class Settings {
             "Data queued for one peer. Above the limit, it is disconnected and resynchronized. The default is "
                     + "capped at 1/4 of the heap.");
 
+    // TLS.
+    public static final Setting<Integer> SECURE_CLIENT_PORT = optional(
+            "secureClientPort",
+            integer(-1, 65_535, "port"),
+            -1,
+            "A client port that accepts only TLS. If `clientPort` is equal or unset, there is no plaintext port.");
+    public static final Setting<String> SECURE_CLIENT_PORT_ADDRESS = optional(
+            "secureClientPortAddress", HOST, "", "Listen address of the secure client port; all addresses if unset.");
+    public static final Setting<Boolean> CLIENT_PORT_UNIFICATION =
+            define("client.portUnification", BOOLEAN, "false", "Accepts both TLS and plain text on `clientPort`.");
+    public static final TlsKeys CLIENT_TLS = TlsKeys.declare("ssl.", "the client ports", "clients", false);
+    public static final Setting<Boolean> SSL_QUORUM = define(
+            "sslQuorum", BOOLEAN, "false", "Connects to peers with TLS. Without `portUnification`, also accepts only TLS.");
+    public static final Setting<Boolean> PEER_PORT_UNIFICATION =
+            define("portUnification", BOOLEAN, "false", "Accepts both TLS and plain text on the peer port.");
+    public static final TlsKeys QUORUM_TLS =
+            TlsKeys.declare("ssl.quorum.", "the peer port and the admin port", "peers", true);
+    public static final Setting<Boolean> ADMIN_PORT_UNIFICATION =
+            define("admin.portUnification", BOOLEAN, "false", "Accepts both HTTPS and HTTP on the admin port.");
+    public static final Setting<Boolean> ADMIN_FORCE_HTTPS = define(
+            "admin.forceHttps",
+            BOOLEAN,
+            "false",
+            "Requires HTTPS on the admin port, except for `/livez`, `/readyz` and `/metrics`.");
+    public static final Setting<Boolean> ADMIN_NEED_CLIENT_AUTH = define(
+            "admin.needClientAuth", BOOLEAN, "false", "Requires a certificate from a CA of the peers for HTTPS.");
+
     // Administration and the process.
     public static final Setting<Set<String>> WORDS = define(
             "4lw.commands.whitelist",
@@ -466,14 +493,14 @@ public final class Settings {
         return ALL.stream().anyMatch(setting -> setting.key().equals(key));
     }
 
-    private static <T> Setting<T> define(
+    static <T> Setting<T> define(
             String key, SettingType<T> type, String defaultText, String description, Setting.Trait... traits) {
         T defaultValue = Objects.requireNonNull(type.parser().apply(defaultText), key);
         return add(new Setting<>(ALL.size(), key, type, defaultText, defaultValue, description, Set.of(traits)));
     }
 
     /** Declares a setting without a default. Its value is {@code whenUnset} if the key is absent. */
-    private static <T> Setting<T> optional(
+    static <T> Setting<T> optional(
             String key, SettingType<T> type, T whenUnset, String description, Setting.Trait... traits) {
         return add(new Setting<>(ALL.size(), key, type, "", whenUnset, description, Set.of(traits)));
     }

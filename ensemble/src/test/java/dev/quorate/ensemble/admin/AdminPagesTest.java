@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonToken;
+import dev.quorate.admin.TlsStatus;
 import dev.quorate.ensemble.member.Status;
 import dev.quorate.ensemble.member.port.QuarantinedData;
 import dev.quorate.ensemble.metrics.ClientMetrics;
@@ -237,6 +238,7 @@ class AdminPagesTest {
                         new LoopGateway(loop, () -> memberView(status), 50),
                         metrics,
                         () -> new TreeMap<>(Map.of("snapCount", "500")),
+                        () -> new TlsStatus(0, "plain", "plain", "plain", false, 1, 0, null, null),
                         "1.2.3",
                         2)
                 .get(path, (code, type, body) -> response.complete(code + " " + type + " " + body));

@@ -2,7 +2,6 @@ package dev.quorate.ensemble.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-
 import dev.quorate.ensemble.logging.Logging;
 import dev.quorate.ensemble.net.client.ClientLimits;
 import dev.quorate.ensemble.settings.Setting;
@@ -151,7 +150,7 @@ class ConfigTest {
     @Test
     void confReportsSettingsInZooKeepersOrder() throws Exception {
         var config = load("clientPort=2181\n");
-        assertThat(config.conf(config.live().effective(), 2182))
+        assertThat(config.conf(config.live().effective(), 2182, 0))
                 .hasToString("{clientPort=2182, secureClientPort=-1, "
                         + "dataDir=" + folder + ", dataLogDir=" + folder + ", tickTime=3000, maxClientCnxns=60, "
                         + "minSessionTimeout=6000, maxSessionTimeout=60000, maxCnxns=10000, snapCount=100000, "
@@ -287,10 +286,10 @@ class ConfigTest {
             clientPort=1\\naudit.impl.class=com.example.Audit => quorate.auditFile
             clientPort=1\\naudit.enable=true\\nquorate.auditFile=missing/audit => Cannot write quorate.auditFile
             clientPort=1\\nrequireClientAuthScheme=sasl => set sessionRequireClientSASLAuth=true
-            clientPort=1\\nsecureClientPort=2281 => secureClientPort: TLS is not supported
-            clientPort=1\\nssl.clientAuth=need => ssl.clientAuth: TLS is not supported
-            clientPort=1\\nadmin.forceHttps=true => admin.forceHttps: TLS is not supported
-            clientPort=1\\nsslQuorum=true => sslQuorum: members authenticate with a shared key
+            clientPort=1\\nsecureClientPort=2281 => secureClientPort needs a TLS certificate
+            clientPort=1\\nssl.clientAuth=always => expected one of need, want, none
+            clientPort=1\\nadmin.forceHttps=true => admin.forceHttps needs a TLS certificate
+            clientPort=1\\nsslQuorum=true => sslQuorum needs a TLS certificate
             clientPort=1\\nquorum.auth.enableSasl=true => set quorate.peerKeyFile
             clientPort=1\\nquorum.auth.serverRequireSasl=true => set quorate.peerKeyFile
             clientPort=1\\nserver.1=0.0.0.0:1:2\\nserver.2=a:1:2:observer => server.1: peers cannot connect to 0.0.0.0
@@ -334,7 +333,7 @@ class ConfigTest {
                 sslQuorum=false
                 quorum.auth.enableSasl=false
                 quorum.auth.learner.saslLoginContext=QuorumLearner
-                """).ignoredKeys()).hasSize(5);
+                """).ignoredKeys()).hasSize(2);
     }
 
     @Test

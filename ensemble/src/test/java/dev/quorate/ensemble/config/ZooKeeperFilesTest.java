@@ -2,7 +2,6 @@ package dev.quorate.ensemble.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-
 import dev.quorate.ensemble.settings.Settings;
 import dev.quorate.ensemble.tree.model.ServerLine;
 import dev.quorate.ensemble.zab.MemberIds;
@@ -150,7 +149,7 @@ class ZooKeeperFilesTest {
         var config = load(TWO);
         assertThat(config.identity().id()).isEqualTo(MemberIds.SERVER_ZERO);
         assertThat(config.summary()).startsWith("members=[0, 1],");
-        assertThat(config.conf(config.live().effective(), 2180)).containsEntry("serverId", "0");
+        assertThat(config.conf(config.live().effective(), 2180, 0)).containsEntry("serverId", "0");
     }
 
     @Test
@@ -184,7 +183,7 @@ class ZooKeeperFilesTest {
                 "leaderServes",
                 "quorumListenOnAllIPs",
                 "snapshot.trust.empty",
-                "ssl.keyStore.location",
+                "client.certReload",
                 "metricsProvider.exportJvmInfo"
             })
     void keyWithoutEffectIsListedFromFileAndFlag(String key) throws Exception {
@@ -207,7 +206,7 @@ class ZooKeeperFilesTest {
                 audit.enable=false
                 """).warnings())
                 .satisfiesExactly(
-                        warning -> assertThat(warning).startsWith("client.portUnification has no effect: TLS"));
+                        warning -> assertThat(warning).startsWith("client.portUnification has no effect without a TLS certificate"));
     }
 
     private Config load(String lines) throws Exception {

@@ -4,6 +4,7 @@ import dev.quorate.ensemble.logging.LogText;
 import dev.quorate.ensemble.member.port.ClientListener.ClientRequest;
 import dev.quorate.ensemble.metrics.ConnectionStats;
 import dev.quorate.ensemble.net.client.ClientPortLog.Cause;
+import dev.quorate.ensemble.net.tls.PortTls;
 import dev.quorate.ensemble.tree.model.Bytes;
 import dev.quorate.ensemble.wire.ClientCodec;
 import dev.quorate.ensemble.wire.ConnectResponse;
@@ -257,6 +258,7 @@ final class ClientHandler extends ChannelInboundHandlerAdapter {
         phase = Phase.CONNECTING;
         withReadOnly = request.hasReadOnly();
         connection.setAcceptsReadOnly(request.readOnly());
+        connection.setCertificateChain(PortTls.certificateChain(channel));
         knownToLoop = true;
         server.loop()
                 .execute(() -> server.clients()
@@ -375,7 +377,8 @@ final class ClientHandler extends ChannelInboundHandlerAdapter {
                 if (connected.timeoutMs() > 0) {
                     phase = Phase.CONNECTED;
                     sessionId = connected.sessionId();
-                    meter.onSessionEstablished(connected.sessionId(), connected.timeoutMs());
+                    meter.onSessionEstablished(
+                            connected.sessionId(), connected.timeoutMs(), PortTls.isEncrypted(channel));
                     submit();
                 }
             }

@@ -8,6 +8,8 @@ import java.util.concurrent.atomic.LongAdder;
 /** The counters of the client port, for metrics and four-letter words. Any thread may read them. */
 public final class ClientPortCounters {
     final AtomicInteger connections = new AtomicInteger();
+    final AtomicInteger plainSessions = new AtomicInteger();
+    final AtomicInteger tlsSessions = new AtomicInteger();
     final LongAdder packetsReceived = new LongAdder();
     final LongAdder packetsSent = new LongAdder();
     final LongAdder rejected = new LongAdder();
@@ -25,6 +27,16 @@ public final class ClientPortCounters {
     /** Open client connections, including those without a session. */
     public int connections() {
         return connections.get();
+    }
+
+    /** Open connections in plain text that have a session. */
+    public int plainSessions() {
+        return plainSessions.get();
+    }
+
+    /** Open TLS connections that have a session. */
+    public int tlsSessions() {
+        return tlsSessions.get();
     }
 
     /** Requests that arrived. */

@@ -25,6 +25,7 @@ final class ClientPortLog {
         CONNECT_REQUEST_SIZE(DISCONNECTED, "fixed limit"),
         REQUEST_SIZE(DISCONNECTED, "jute.maxbuffer"),
         MALFORMED_PACKET(DISCONNECTED, "protocol error"),
+        TLS_HANDSHAKE(REFUSED, "TLS"),
         WRONG_PROTOCOL(DISCONNECTED, "wrong protocol"),
         QUEUED_OUTPUT(DISCONNECTED, "quorate.clientQueueLimit"),
         SLOW_READER(DISCONNECTED, "quorate.slowClientTimeoutMs"),

@@ -6,6 +6,8 @@ import dev.quorate.ensemble.metrics.Histogram;
 import dev.quorate.ensemble.net.ListeningPort;
 import dev.quorate.ensemble.net.Network;
 import dev.quorate.ensemble.net.client.ClientPortLog.Cause;
+import dev.quorate.ensemble.net.tls.PortMode;
+import dev.quorate.ensemble.net.tls.PortTls;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
@@ -41,6 +43,7 @@ public final class ClientServer implements AutoCloseable {
     private final Map<InetAddress, Integer> perAddress = new ConcurrentHashMap<>();
     private volatile int connectionsPerAddress;
     private final ListeningPort port;
+    private final ListeningPort securePort;
 
     /** Answers four-letter words. */
     public interface FourLetterWordHandler {
@@ -49,6 +52,7 @@ public final class ClientServer implements AutoCloseable {
     }
 
     /**
+     * @param tls what the client port accepts; the secure port uses its certificates
      * @param loop runs tasks on the member's loop, in order
      * @param clients receives client events on the loop
      * @param requestLatencyNs receives the latency of each request
@@ -56,6 +60,7 @@ public final class ClientServer implements AutoCloseable {
     public ClientServer(
             Network network,
             ClientLimits limits,
+            PortTls tls,
             Executor loop,
             ClientListener clients,
             FourLetterWordHandler words,
@@ -64,6 +69,7 @@ public final class ClientServer implements AutoCloseable {
         this(
                 network,
                 limits,
+                tls,
                 loop,
                 clients,
                 words,
@@ -75,6 +81,7 @@ public final class ClientServer implements AutoCloseable {
     ClientServer(
             Network network,
             ClientLimits limits,
+            PortTls tls,
             Executor loop,
             ClientListener clients,
             FourLetterWordHandler words,
@@ -92,8 +99,13 @@ public final class ClientServer implements AutoCloseable {
         this.words = words;
         this.admission = new RequestAdmission(limits.requests());
         this.outputBudget = new OutboundBufferBudget(limits.connections().maxTotalUnreadBytes());
-        this.port = new ListeningPort(
-                "clients",
+        this.port = newPort(network, "clients", tls);
+        this.securePort = newPort(network, "TLS clients", tls.withMode(PortMode.TLS));
+    }
+
+    private ListeningPort newPort(Network network, String audience, PortTls tls) {
+        return new ListeningPort(
+                audience,
                 new ServerBootstrap()
                         .group(network.clients())
                         .channel(network.serverChannel())
@@ -102,7 +114,7 @@ public final class ClientServer implements AutoCloseable {
                         .childOption(ChannelOption.SO_KEEPALIVE, true)
                         .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, WATER_MARKS)
                         .childOption(ChannelOption.ALLOW_HALF_CLOSURE, true)
-                        .childHandler(new Acceptor()),
+                        .childHandler(new Acceptor(tls)),
                 loop);
     }
 
@@ -117,9 +129,19 @@ public final class ClientServer implements AutoCloseable {
         return port.listen(address);
     }
 
-    /** Returns the current port number. */
+    /** Like {@link #listen}, for the port that accepts only TLS. The limits apply to both ports together. */
+    public InetSocketAddress listenSecurely(InetSocketAddress address) throws IOException {
+        return securePort.listen(address);
+    }
+
+    /** Returns the current number of the client port, or that of the secure port if there is no other. */
     public int port() {
-        return port.number();
+        return port.number() == 0 ? securePort() : port.number();
+    }
+
+    /** Returns the number of the secure port, or 0 if there is none. */
+    public int securePort() {
+        return securePort.number();
     }
 
     /** Moves to another port of the same address. Open connections stay open. Runs on the loop. */
@@ -149,6 +171,7 @@ public final class ClientServer implements AutoCloseable {
     @Override
     public void close() {
         port.close();
+        securePort.close();
     }
 
     ClientLimits limits() {
@@ -186,6 +209,12 @@ public final class ClientServer implements AutoCloseable {
     /** Sets up an accepted connection, or closes it if a connection limit is reached. */
     @SuppressWarnings("FutureReturnValueIgnored") // nothing waits for the close to complete
     private final class Acceptor extends ChannelInitializer<SocketChannel> {
+        private final PortTls tls;
+
+        Acceptor(PortTls tls) {
+            this.tls = tls;
+        }
+
         @Override
         protected void initChannel(SocketChannel channel) {
             var from = channel.remoteAddress().getAddress();
@@ -195,6 +224,7 @@ public final class ClientServer implements AutoCloseable {
                 return;
             }
             channel.closeFuture().addListener(closed -> release(from));
+            tls.accept(channel, reason -> log.warn(Cause.TLS_HANDSHAKE, withoutZone(from), 0, reason));
             var handler = new ClientHandler(ClientServer.this, channel, withoutZone(from));
             channel.pipeline().addLast(new ClientFrames(limits.requests().maxPacketBytes()), handler);
             handler.onOpened();

@@ -5,6 +5,8 @@ import dev.quorate.ensemble.metrics.ConnectionStats;
 import dev.quorate.ensemble.tree.model.ErrorCode;
 import dev.quorate.ensemble.tree.model.Request;
 import java.util.ArrayDeque;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
 
 /** Records the traffic of one connection, in its own statistics and in the port's. Runs on the channel's thread. */
 final class ConnectionMeter {
@@ -18,7 +20,10 @@ final class ConnectionMeter {
     private final ArrayDeque<Operation> unanswered = new ArrayDeque<>(4);
 
     private int unansweredPings;
-    private boolean hasSession;
+    /** The counter that includes this connection's session; null without a session. */
+    private @Nullable AtomicInteger sessions;
+
+    private boolean closed;
 
     ConnectionMeter(ClientPortCounters port, ConnectionStats stats) {
         this.port = port;
@@ -32,7 +37,9 @@ final class ConnectionMeter {
 
     void onClosed() {
         metrics.connections.remove(stats);
-        if (hasSession) {
+        closed = true;
+        if (sessions != null) {
+            sessions.decrementAndGet();
             metrics.droppedConnections.increment();
         }
     }
@@ -49,8 +56,11 @@ final class ConnectionMeter {
         }
     }
 
-    void onSessionEstablished(long sessionId, int timeoutMs) {
-        hasSession = true;
+    void onSessionEstablished(long sessionId, int timeoutMs, boolean encrypted) {
+        if (sessions == null && !closed) {
+            sessions = encrypted ? port.tlsSessions : port.plainSessions;
+            sessions.incrementAndGet();
+        }
         stats.onSessionEstablished(sessionId, timeoutMs);
     }
 

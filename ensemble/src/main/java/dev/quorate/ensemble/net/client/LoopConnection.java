@@ -3,6 +3,7 @@ package dev.quorate.ensemble.net.client;
 import dev.quorate.ensemble.member.port.ClientConnection;
 import dev.quorate.ensemble.tree.model.Response;
 import dev.quorate.ensemble.tree.model.WatchEvent;
+import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
@@ -31,6 +32,7 @@ final class LoopConnection implements ClientConnection {
     private volatile boolean evicted;
     private volatile boolean closed;
     private volatile boolean acceptsReadOnly;
+    private volatile List<X509Certificate> certificateChain = List.of();
 
     LoopConnection(ClientHandler handler, OutboundBufferBudget budget, String remoteAddress) {
         this.handler = handler;
@@ -41,6 +43,16 @@ final class LoopConnection implements ClientConnection {
     @Override
     public String remoteAddress() {
         return remoteAddress;
+    }
+
+    @Override
+    public List<X509Certificate> certificateChain() {
+        return certificateChain;
+    }
+
+    /** Runs on the channel's thread, before the loop learns of the connection. */
+    void setCertificateChain(List<X509Certificate> chain) {
+        certificateChain = chain;
     }
 
     @Override

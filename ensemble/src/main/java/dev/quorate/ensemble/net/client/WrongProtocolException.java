@@ -1,6 +1,7 @@
 package dev.quorate.ensemble.net.client;
 
 import dev.quorate.ensemble.logging.LogText;
+import dev.quorate.ensemble.net.tls.PortTls;
 import io.netty.buffer.ByteBuf;
 import java.nio.charset.StandardCharsets;
 import java.util.Set;
@@ -8,9 +9,6 @@ import java.util.Set;
 /** A connection starts with another protocol than ZooKeeper's. The message names it, and is safe to log. */
 final class WrongProtocolException extends Exception {
     private static final long serialVersionUID = 1;
-
-    /** The content type of a handshake record, followed by the major version of every TLS release. */
-    private static final int TLS_HANDSHAKE = 0x1603;
 
     private static final Set<String> HTTP_STARTS =
             Set.of("GET ", "HEAD", "POST", "PUT ", "DELE", "OPTI", "PATC", "CONN", "TRAC", "PRI ");
@@ -23,8 +21,10 @@ final class WrongProtocolException extends Exception {
 
     /** Throws if the first four readable bytes belong to another protocol. None of them is a valid packet length. */
     static void check(ByteBuf in) throws WrongProtocolException {
-        if (in.getUnsignedShort(in.readerIndex()) == TLS_HANDSHAKE) {
-            throw new WrongProtocolException("it started a TLS handshake, but this port is plaintext");
+        if (in.getUnsignedShort(in.readerIndex()) == PortTls.HANDSHAKE_START) {
+            throw new WrongProtocolException(
+                    "it started a TLS handshake, but this port is plaintext. Use secureClientPort or"
+                            + " client.portUnification");
         }
         String start = in.toString(in.readerIndex(), Integer.BYTES, StandardCharsets.ISO_8859_1);
         if (HTTP_STARTS.contains(start)) {

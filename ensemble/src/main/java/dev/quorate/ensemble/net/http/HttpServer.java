@@ -3,6 +3,8 @@ package dev.quorate.ensemble.net.http;
 import dev.quorate.ensemble.logging.RateLimitedLog;
 import dev.quorate.ensemble.net.EvictingConnectionLimit;
 import dev.quorate.ensemble.net.Network;
+import dev.quorate.ensemble.net.tls.PortMode;
+import dev.quorate.ensemble.net.tls.PortTls;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
@@ -33,6 +35,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -73,6 +76,9 @@ public final class HttpServer implements AutoCloseable {
     private final RateLimitedLog warnings;
     private final Network network;
     private final Handler handler;
+    private final PortTls tls;
+    private final boolean requiresTls;
+    private final Set<String> plainPaths;
     private final EvictingConnectionLimit connections = new EvictingConnectionLimit(MAX_CONNECTIONS);
     private @Nullable Channel listening;
 
@@ -113,11 +119,20 @@ public final class HttpServer implements AutoCloseable {
         }
     }
 
+    /** Creates a server for plain HTTP. */
     public HttpServer(Network network, Handler handler) {
-        this(network, handler, LOG);
+        this(network, handler, PortTls.PLAIN, Set.of());
     }
 
-    HttpServer(Network network, Handler handler, Logger log) {
+    /** @param plainPaths the paths that can be read over plain HTTP even if the port requires TLS */
+    public HttpServer(Network network, Handler handler, PortTls tls, Set<String> plainPaths) {
+        this(network, handler, tls, plainPaths, LOG);
+    }
+
+    HttpServer(Network network, Handler handler, PortTls tls, Set<String> plainPaths, Logger log) {
+        this.requiresTls = tls.mode() == PortMode.TLS;
+        this.tls = requiresTls ? tls.withMode(PortMode.BOTH) : tls;
+        this.plainPaths = plainPaths;
         this.warnings = new RateLimitedLog(log);
         this.network = network;
         this.handler = handler;
@@ -164,6 +179,10 @@ public final class HttpServer implements AutoCloseable {
                 limit.reason);
     }
 
+    private void warnOfTls(Object client, String reason) {
+        warnings.warn(System.nanoTime() / 1_000_000, tls, "Refused admin client {}: {} (TLS)", client, reason);
+    }
+
     /** Collects the request body, and logs when it refuses one that is too large. */
     private final class BodyAggregator extends HttpObjectAggregator {
         BodyAggregator() {
@@ -194,6 +213,7 @@ public final class HttpServer implements AutoCloseable {
             if (evicted != null) {
                 warn(Limit.CONNECTIONS, evicted);
             }
+            tls.accept(channel, reason -> warnOfTls(channel.remoteAddress(), reason));
             var limits = new HttpDecoderConfig()
                     .setMaxInitialLineLength(MAX_LINE_BYTES)
                     .setMaxHeaderSize(MAX_HEADER_BYTES);
@@ -230,7 +250,10 @@ public final class HttpServer implements AutoCloseable {
             }
             var path = request.uri().split("\\?", 2)[0];
             Consumer<Answer> answer = page -> context.executor().execute(() -> write(context, page, head));
-            if (head || request.method().equals(HttpMethod.GET)) {
+            boolean reads = head || request.method().equals(HttpMethod.GET);
+            if (requiresTls && !PortTls.isEncrypted(context.channel()) && !(reads && plainPaths.contains(path))) {
+                answer.accept(Answer.line(403, "This request needs HTTPS, because admin.forceHttps is set"));
+            } else if (reads) {
                 handler.get(path, answer);
             } else if (request.method().equals(HttpMethod.POST)) {
                 var channel = context.channel();

@@ -26,6 +26,8 @@ final class PeerAdmission {
         BAD_FRAME,
         INCOMPATIBLE_HELLO,
         WRONG_KEY,
+        TLS_HANDSHAKE,
+        WRONG_CERTIFICATE,
         LOCAL_DISK_ROLLBACK,
         PEER_DISK_ROLLBACK,
         REFUSED_BY_PEER

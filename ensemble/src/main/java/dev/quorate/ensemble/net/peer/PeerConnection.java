@@ -2,6 +2,7 @@ package dev.quorate.ensemble.net.peer;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.quorate.ensemble.logging.LogText;
 import dev.quorate.ensemble.member.port.Transport.LocalInfo;
 import dev.quorate.ensemble.member.rollback.DiskWatermark;
 import dev.quorate.ensemble.net.peer.PeerAdmission.Refusal;
@@ -28,6 +29,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -98,6 +100,7 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
     private final int dialedId;
     private final int timeoutMs;
     private final PeerAdmission admission;
+    private final PeerTls tls;
     private final Executor loop;
     private final Listener listener;
     /** Bytes that were passed to the loop and that it has not processed yet. */
@@ -124,6 +127,7 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
             int dialedId,
             int timeoutMs,
             PeerAdmission admission,
+            PeerTls tls,
             Executor loop,
             Listener listener) {
         this.channel = channel;
@@ -131,6 +135,7 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
         this.dialedId = dialedId;
         this.timeoutMs = timeoutMs;
         this.admission = admission;
+        this.tls = tls;
         this.loop = loop;
         this.listener = listener;
         var body = Unpooled.buffer();
@@ -251,8 +256,28 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
         if (reason instanceof DecoderException || reason instanceof MalformedPacketException) {
             refuse(Refusal.BAD_FRAME, "received a bad frame: " + reason.getMessage());
         } else {
+            // In TLS 1.3, the dialer learns only after its own handshake that its certificate was refused.
+            if (reason instanceof SSLException && phase == Phase.AWAITING_HELLO) {
+                onTlsFailure("the TLS handshake failed: " + LogText.quote(reason.getMessage()));
+            }
             close(String.valueOf(reason.getMessage()));
         }
+    }
+
+    /** Logs why the TLS handshake failed. The caller closes the connection. */
+    void onTlsFailure(String reason) {
+        var address = String.valueOf(channel.remoteAddress());
+        admission.onRefused(
+                Refusal.TLS_HANDSHAKE,
+                dialedId,
+                dialedId == ACCEPTED ? address : "member " + MemberIds.number(dialedId) + " at " + address,
+                reason);
+    }
+
+    /** Returns why the peer's certificate does not fit its member id, or null if it does. Any thread may call this. */
+    @Nullable
+    String checkCertificate() {
+        return tls.checkMember(channel, peer().id(), dialedId != ACCEPTED);
     }
 
     /** Sends the messages in order. {@code bytes} is their estimated size. Runs on the loop. */
@@ -367,8 +392,13 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
             refuse(Refusal.INCOMPATIBLE_HELLO, mismatch);
             return;
         }
-        phase = Phase.AWAITING_PROOF;
         peerHello = hello;
+        var wrongCertificate = checkCertificate();
+        if (wrongCertificate != null) {
+            refuse(Refusal.WRONG_CERTIFICATE, wrongCertificate);
+            return;
+        }
+        phase = Phase.AWAITING_PROOF;
         evidence = admission.rollbackDetector().evidenceAgainst(hello.start());
         sendProof(evidence == null ? new byte[0] : evidence.getBytes(UTF_8));
     }

@@ -17,8 +17,8 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
-import java.util.function.IntFunction;
 import java.util.function.IntPredicate;
+import javax.net.ssl.SSLException;
 import org.slf4j.Logger;
 
 /**
@@ -30,10 +30,15 @@ final class PeerConnector implements PeerDialer.Connector {
 
     private record LogKey(int peerId, boolean resolved) {}
 
+    /** Creates the handler for a connection to a member. Runs on a resolver thread, because TLS generates keys. */
+    interface Handlers {
+        ChannelHandler create(int peerId) throws SSLException;
+    }
+
     private final Network network;
     private final Executor loop;
     private final int timeoutMs;
-    private final IntFunction<ChannelHandler> handlers;
+    private final Handlers handlers;
     private final IntPredicate isLinked;
     private final RateLimitedLog warnings;
     /** One thread per lookup, so that a slow DNS server delays neither a channel nor the lookup of another peer. */
@@ -43,14 +48,13 @@ final class PeerConnector implements PeerDialer.Connector {
     private volatile boolean closed;
 
     /**
-     * @param handlers creates the handler for a connection to the given member id
      * @param isLinked whether a link to the given member is up; called on the loop
      */
     PeerConnector(
             Network network,
             Executor loop,
             int timeoutMs,
-            IntFunction<ChannelHandler> handlers,
+            Handlers handlers,
             IntPredicate isLinked,
             Logger log) {
         this.network = network;
@@ -70,7 +74,10 @@ final class PeerConnector implements PeerDialer.Connector {
             try {
                 var addresses = InetAddress.getAllByName(peer.host());
                 var address = addresses[ThreadLocalRandom.current().nextInt(addresses.length)];
-                loop.execute(() -> connect(peer, new InetSocketAddress(address, peer.port()), onFailure));
+                var handler = handlers.create(peer.id());
+                loop.execute(() -> connect(peer, new InetSocketAddress(address, peer.port()), handler, onFailure));
+            } catch (SSLException e) {
+                loop.execute(() -> fail(peer, true, "TLS cannot start: " + e.getMessage(), onFailure));
             } catch (UnknownHostException e) {
                 loop.execute(() -> fail(peer, false, "the host name cannot be resolved", onFailure));
             }
@@ -87,7 +94,7 @@ final class PeerConnector implements PeerDialer.Connector {
         resolver.shutdownNow();
     }
 
-    private void connect(PeerAddress peer, InetSocketAddress address, Runnable onFailure) {
+    private void connect(PeerAddress peer, InetSocketAddress address, ChannelHandler handler, Runnable onFailure) {
         // A link may have come up during the lookup, and a new connection would replace it.
         if (closed || isLinked.test(peer.id())) {
             return;
@@ -98,7 +105,7 @@ final class PeerConnector implements PeerDialer.Connector {
                 .option(ChannelOption.TCP_NODELAY, true)
                 .option(ChannelOption.SO_KEEPALIVE, true)
                 .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, timeoutMs)
-                .handler(handlers.apply(peer.id()))
+                .handler(handler)
                 .connect(address)
                 .addListener(done -> {
                     if (!done.isSuccess()) {

@@ -1,5 +1,6 @@
 package dev.quorate.ensemble.net.peer;
 
+import dev.quorate.ensemble.net.tls.PortTls;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.CorruptedFrameException;
@@ -60,6 +61,10 @@ final class PeerFrames extends LengthFieldBasedFrameDecoder {
         if (!authenticated
                 && in.readableBytes() >= LENGTH_BYTES
                 && in.getUnsignedInt(in.readerIndex()) > MAX_HANDSHAKE_BYTES) {
+            if (in.getUnsignedShort(in.readerIndex()) == PortTls.HANDSHAKE_START) {
+                throw new CorruptedFrameException(
+                        "The peer uses TLS, but this member does not. Set portUnification or sslQuorum here");
+            }
             throw new TooLongFrameException("Frame exceeds the handshake limit of " + MAX_HANDSHAKE_BYTES + " bytes");
         }
         var frame = (ByteBuf) super.decode(context, in);

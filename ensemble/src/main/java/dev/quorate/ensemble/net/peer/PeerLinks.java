@@ -75,6 +75,19 @@ final class PeerLinks implements PeerConnection.Listener {
         broadcastDirectory();
     }
 
+    /** Closes the links whose certificates do not fit the current addresses of their members. */
+    void recheckCertificates() {
+        links.values().forEach(link -> closeIfWrongCertificate(link.connection()));
+    }
+
+    private static boolean closeIfWrongCertificate(PeerConnection connection) {
+        var mismatch = connection.checkCertificate();
+        if (mismatch != null) {
+            connection.close(mismatch);
+        }
+        return mismatch != null;
+    }
+
     void broadcastWatermark(long zxid) {
         links.values().forEach(link -> link.connection().sendDurableZxid(zxid));
     }
@@ -212,6 +225,9 @@ final class PeerLinks implements PeerConnection.Listener {
     }
 
     private void addLink(PeerConnection connection, long order) {
+        if (closeIfWrongCertificate(connection)) {
+            return; // the member's address became known during the handshake
+        }
         var link = new PeerLink(++lastLinkNumber, connection.peer(), connection, order);
         var previous = links.get(link.peerId());
         if (previous != null && link.isOlderThan(previous)) {

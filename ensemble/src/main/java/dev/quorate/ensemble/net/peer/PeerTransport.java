@@ -5,6 +5,7 @@ import dev.quorate.ensemble.member.rollback.DiskRollbackDetector;
 import dev.quorate.ensemble.member.rollback.WatermarkSender;
 import dev.quorate.ensemble.net.ListeningPort;
 import dev.quorate.ensemble.net.Network;
+import dev.quorate.ensemble.net.tls.PortTls;
 import dev.quorate.ensemble.tree.model.ServerLine;
 import dev.quorate.ensemble.zab.Message;
 import io.netty.bootstrap.ServerBootstrap;
@@ -18,6 +19,7 @@ import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import javax.net.ssl.SSLException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -26,10 +28,12 @@ import org.slf4j.LoggerFactory;
  * dial, {@link PeerConnector} opens the socket, {@link PeerConnection} runs the handshake under the rules of
  * {@link PeerAdmission}, and {@link PeerLinks} keeps one link per peer.
  *
- * <p>A peer is identified by its member id and its proof of the shared key, never by its address.
+ * <p>A peer is identified by its member id and its proof of the shared key or its certificate, never by its
+ * address.
  */
 public final class PeerTransport implements Transport, WatermarkSender, AutoCloseable {
     private final TransportSettings settings;
+    private final PeerTls tls;
     private final Executor loop;
     private final PeerCounters counters = new PeerCounters();
     private final PeerAdmission admission;
@@ -45,23 +49,26 @@ public final class PeerTransport implements Transport, WatermarkSender, AutoClos
     public PeerTransport(
             Network network,
             TransportSettings settings,
+            PeerTls tls,
             DiskRollbackDetector rollbackDetector,
             Executor loop,
             BooleanSupplier diskIsFull) {
-        this(network, settings, rollbackDetector, loop, diskIsFull, LoggerFactory.getLogger(PeerTransport.class));
+        this(network, settings, tls, rollbackDetector, loop, diskIsFull, LoggerFactory.getLogger(PeerTransport.class));
     }
 
     PeerTransport(
             Network network,
             TransportSettings settings,
+            PeerTls tls,
             DiskRollbackDetector rollbackDetector,
             Executor loop,
             BooleanSupplier diskIsFull,
             Logger log) {
         this.settings = settings;
+        this.tls = tls;
         this.loop = loop;
         this.admission = new PeerAdmission(settings.key(), rollbackDetector, counters, log);
-        this.connector = new PeerConnector(network, loop, settings.timeoutMs(), Initializer::new, this::isLinked, log);
+        this.connector = new PeerConnector(network, loop, settings.timeoutMs(), this::prepareDial, this::isLinked, log);
         this.dialers = new PeerDialers(connector, admission::selfId, this::isLinked, settings.timeoutMs());
         this.links = new PeerLinks(settings, dialers, rollbackDetector, diskIsFull, counters, log);
         this.port = new ListeningPort(
@@ -71,7 +78,7 @@ public final class PeerTransport implements Transport, WatermarkSender, AutoClos
                         .channel(network.serverChannel())
                         .childOption(ChannelOption.TCP_NODELAY, true)
                         .childOption(ChannelOption.SO_KEEPALIVE, true)
-                        .childHandler(new Initializer(PeerConnection.ACCEPTED)),
+                        .childHandler(new Initializer(PeerConnection.ACCEPTED, tls.forAccepting())),
                 loop);
     }
 
@@ -119,6 +126,8 @@ public final class PeerTransport implements Transport, WatermarkSender, AutoClos
             }
         }
         links.setDirectory(own);
+        tls.setMembers(peers);
+        links.recheckCertificates();
         dialers.setPeers(peers);
     }
 
@@ -165,6 +174,10 @@ public final class PeerTransport implements Transport, WatermarkSender, AutoClos
         return connector;
     }
 
+    private Initializer prepareDial(int peer) throws SSLException {
+        return new Initializer(peer, tls.forDialing());
+    }
+
     private boolean isLinked(int peer) {
         return links.isLinked(peer);
     }
@@ -179,9 +192,11 @@ public final class PeerTransport implements Transport, WatermarkSender, AutoClos
     @SuppressWarnings("FutureReturnValueIgnored") // nothing waits for the close to complete
     private final class Initializer extends ChannelInitializer<Channel> {
         private final int dialedId;
+        private final PortTls.Setup setup;
 
-        Initializer(int dialedId) {
+        Initializer(int dialedId, PortTls.Setup setup) {
             this.dialedId = dialedId;
+            this.setup = setup;
         }
 
         @Override
@@ -195,11 +210,12 @@ public final class PeerTransport implements Transport, WatermarkSender, AutoClos
             }
             var frames = new PeerFrames();
             int timeoutMs = settings.timeoutMs();
+            var connection = new PeerConnection(channel, frames, dialedId, timeoutMs, admission, tls, loop, links);
+            // In front of TLS, so that a part of a record counts as activity.
             channel.pipeline()
-                    .addLast(
-                            new IdleStateHandler(2L * timeoutMs, Math.max(1, timeoutMs / 3), 0, TimeUnit.MILLISECONDS),
-                            frames,
-                            new PeerConnection(channel, frames, dialedId, timeoutMs, admission, loop, links));
+                    .addLast(new IdleStateHandler(2L * timeoutMs, Math.max(1, timeoutMs / 3), 0, TimeUnit.MILLISECONDS));
+            setup.addTo(channel, connection::onTlsFailure);
+            channel.pipeline().addLast(frames, connection);
         }
     }
 }

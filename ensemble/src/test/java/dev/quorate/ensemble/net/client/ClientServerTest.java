@@ -8,6 +8,7 @@ import dev.quorate.ensemble.member.port.ClientConnection;
 import dev.quorate.ensemble.metrics.ClientMetrics;
 import dev.quorate.ensemble.metrics.Histogram;
 import dev.quorate.ensemble.net.Network;
+import dev.quorate.ensemble.net.tls.PortTls;
 import dev.quorate.ensemble.tree.model.Bytes;
 import dev.quorate.ensemble.tree.model.EventType;
 import dev.quorate.ensemble.tree.model.Response;
@@ -533,7 +534,7 @@ class ClientServerTest {
                 new ClientLimits.Connections(perAddress, total, 300, slowTimeoutMs, 2000, 16 << 20, TOTAL_UNREAD_BYTES),
                 new ClientLimits.Requests(1_048_575, PER_CONNECTION, GLOBAL_LIMIT, 1 << 20));
         server = new ClientServer(
-                network, limits, loop, clients, this::answerWord, new Histogram(), new ClientMetrics(), log);
+                network, limits, PortTls.PLAIN, loop, clients, this::answerWord, new Histogram(), new ClientMetrics(), log);
         address = server.listen(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
     }
 

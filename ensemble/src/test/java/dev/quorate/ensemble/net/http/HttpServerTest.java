@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.quorate.ensemble.logging.RecordingLogger;
 import dev.quorate.ensemble.net.Network;
+import dev.quorate.ensemble.net.tls.PortTls;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -20,6 +21,7 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
@@ -30,7 +32,7 @@ import org.junit.jupiter.api.Test;
 class HttpServerTest {
     private final RecordingLogger log = new RecordingLogger();
     private final Network network = new Network(1);
-    private final HttpServer server = new HttpServer(network, new TestHandler(), log);
+    private final HttpServer server = new HttpServer(network, new TestHandler(), PortTls.PLAIN, Set.of(), log);
     private final List<Consumer<HttpServer.Answer>> held = new CopyOnWriteArrayList<>();
     private final HttpClient client = HttpClient.newHttpClient();
     private InetSocketAddress address = new InetSocketAddress(0);

@@ -92,6 +92,7 @@ public final class TestPeer implements Listener, AutoCloseable {
                 network,
                 new TransportSettings(
                         id <= addresses.size() ? addresses.get(id - 1) : null, null, key, TIMEOUT_MS, maxQueuedBytes),
+                PeerTls.NONE,
                 rollbackDetector,
                 loop,
                 () -> diskIsFull,

@@ -1,0 +1,111 @@
+package dev.quorate.ensemble.net.tls;
+
+import dev.quorate.admin.TlsStatus;
+import dev.quorate.admin.tls.Certificates;
+import dev.quorate.ensemble.settings.ClientAuth;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The TLS of one member. It supplies each port's {@link PortTls}, and reloads the certificate files. */
+public final class MemberTls implements AutoCloseable {
+    private static final int RELOAD_INTERVAL_MS = 1000;
+
+    private final TlsSettings settings;
+    private final @Nullable TlsContext client;
+    private final @Nullable TlsContext quorum;
+    /** Compares contents and does not watch directories, which misses changes behind links and on network mounts. */
+    private final ScheduledExecutorService reloader = Executors.newSingleThreadScheduledExecutor(
+            Thread.ofPlatform().daemon().name("tls-reload").factory());
+
+    public MemberTls(TlsSettings settings) {
+        this.settings = settings;
+        this.client = settings.client() == null ? null : new TlsContext("client", settings.client());
+        this.quorum = settings.quorum() == null ? null : new TlsContext("quorum", settings.quorum());
+    }
+
+    /** Starts to reload the files. Without TLS, no thread is created. */
+    public void start() {
+        for (var context : contexts()) {
+            var unused = reloader.scheduleWithFixedDelay(context::reload, 0, RELOAD_INTERVAL_MS, TimeUnit.MILLISECONDS);
+        }
+    }
+
+    public List<TlsContext> contexts() {
+        return Stream.of(client, quorum).filter(Objects::nonNull).toList();
+    }
+
+    public PortTls clientPort() {
+        if (client == null) {
+            return PortTls.PLAIN;
+        }
+        var options = client.options();
+        return port(settings.clientPort(), client, options.clientAuth())
+                .withHostCheck(options.verifiesConnectingHost() ? HostCheck::requireAddress : HostCheck.NONE);
+    }
+
+    public PortTls peerPort() {
+        return quorum == null
+                ? PortTls.PLAIN
+                : port(settings.peerPort(), quorum, quorum.options().clientAuth());
+    }
+
+    public PortTls adminPort() {
+        return quorum == null
+                ? PortTls.PLAIN
+                : port(settings.adminPort(), quorum, settings.adminNeedsCertificate() ? ClientAuth.NEED : ClientAuth.NONE);
+    }
+
+    public TlsSettings settings() {
+        return settings;
+    }
+
+    private PortTls port(PortMode mode, TlsContext context, ClientAuth clientAuth) {
+        return new PortTls(mode, context, clientAuth, HostCheck.NONE, settings.handshakeTimeoutMs());
+    }
+
+    /** Any thread may call this. The arguments are those of {@link TlsStatus}. */
+    public TlsStatus status(int secureClientPort, int plainSessions, int tlsSessions) {
+        return new TlsStatus(
+                secureClientPort,
+                text(settings.clientPort()),
+                text(settings.peerPort()),
+                text(settings.adminPort()),
+                settings.dialsWithTls(),
+                plainSessions,
+                tlsSessions,
+                loaded(client),
+                loaded(quorum));
+    }
+
+    private static String text(PortMode mode) {
+        return switch (mode) {
+            case PLAIN -> TlsStatus.PLAIN;
+            case BOTH -> TlsStatus.BOTH;
+            case TLS -> TlsStatus.TLS;
+        };
+    }
+
+    private static TlsStatus.@Nullable Loaded loaded(@Nullable TlsContext context) {
+        if (context == null) {
+            return null;
+        }
+        var material = context.material();
+        var certificate = material.certificate();
+        return new TlsStatus.Loaded(
+                Certificates.sha256(certificate),
+                certificate.getSubjectX500Principal().getName(),
+                certificate.getNotAfter().toInstant().toString(),
+                material.trusted().stream().map(Certificates::sha256).toList(),
+                context.reloadError());
+    }
+
+    @Override
+    public void close() {
+        reloader.shutdown();
+    }
+}

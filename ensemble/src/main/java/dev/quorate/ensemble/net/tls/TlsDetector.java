@@ -1,0 +1,37 @@
+package dev.quorate.ensemble.net.tls;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.handler.codec.ByteToMessageDecoder;
+import java.util.List;
+import java.util.function.Supplier;
+import javax.net.ssl.SSLEngine;
+
+/** Tells from the first bytes of an accepted connection whether it uses TLS, then leaves the pipeline. */
+final class TlsDetector extends ByteToMessageDecoder {
+    private final TlsGate gate;
+    private final PortMode mode;
+    private final Supplier<SSLEngine> engines;
+
+    TlsDetector(TlsGate gate, PortMode mode, Supplier<SSLEngine> engines) {
+        this.gate = gate;
+        this.mode = mode;
+        this.engines = engines;
+    }
+
+    @Override
+    protected void decode(ChannelHandlerContext context, ByteBuf in, List<Object> out) {
+        if (in.readableBytes() < Short.BYTES) {
+            return;
+        }
+        if (in.getUnsignedShort(in.readerIndex()) == PortTls.HANDSHAKE_START) {
+            gate.startHandshake(engines.get());
+        } else if (mode == PortMode.BOTH) {
+            gate.open();
+        } else {
+            in.skipBytes(in.readableBytes());
+            gate.fail("it sent plain text, but this port accepts only TLS");
+        }
+        context.pipeline().remove(this);
+    }
+}

@@ -1,0 +1,82 @@
+package dev.quorate.ensemble.net.tls;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The files from which a member loads one certificate and the CAs that it trusts.
+ *
+ * @param key a key store, or a PEM file with the private key
+ * @param certificate a PEM file with the chain; null if {@code key} contains it
+ * @param trust a trust store or a PEM file; null if no certificate of another party is verified
+ */
+public record TlsFiles(
+        Store key,
+        @Nullable Path certificate,
+        @Nullable Store trust,
+        @Nullable Path revocationLists) {
+
+    /** A file that may need a password. {@code passwordFile} takes precedence over {@code password}. */
+    public record Store(Path file, String password, @Nullable Path passwordFile) {
+        /** Omits the password. */
+        @Override
+        public String toString() {
+            return file.toString();
+        }
+    }
+
+    /** The content of all files at one moment. */
+    record Contents(Map<Path, ByteBuffer> byPath) {
+        byte[] of(Path file) {
+            return Objects.requireNonNull(byPath.get(file)).array();
+        }
+
+        char[] password(Store store) {
+            var file = store.passwordFile();
+            var password = file == null
+                    ? store.password()
+                    : new String(of(file), StandardCharsets.UTF_8).replaceAll("^\\uFEFF|[\\r\\n]+\\z", "");
+            return password.toCharArray();
+        }
+    }
+
+    /** Opens the files by name, so that it follows a symbolic link that Kubernetes has replaced. */
+    Contents read() throws TlsFileException {
+        var contents = new HashMap<Path, ByteBuffer>();
+        for (var file : paths()) {
+            try {
+                contents.put(file, ByteBuffer.wrap(Files.readAllBytes(file)));
+            } catch (NoSuchFileException missing) {
+                throw new TlsFileException(file + " does not exist", missing);
+            } catch (AccessDeniedException denied) {
+                throw new TlsFileException(file + " cannot be read: permission denied", denied);
+            } catch (IOException unreadable) {
+                throw new TlsFileException(file + " cannot be read: " + unreadable.getMessage(), unreadable);
+            }
+        }
+        return new Contents(contents);
+    }
+
+    private List<Path> paths() {
+        return Stream.of(
+                        certificate,
+                        key.file(),
+                        key.passwordFile(),
+                        trust == null ? null : trust.file(),
+                        trust == null ? null : trust.passwordFile(),
+                        revocationLists)
+                .filter(Objects::nonNull)
+                .toList();
+    }
+}

@@ -1,0 +1,355 @@
+package dev.quorate.ensemble;
+
+import static dev.quorate.ensemble.TlsTests.HOST;
+import static dev.quorate.ensemble.TlsTests.LIMIT;
+import static dev.quorate.ensemble.TlsTests.exchange;
+import static dev.quorate.ensemble.TlsTests.pemLines;
+import static dev.quorate.ensemble.TlsTests.plain;
+import static dev.quorate.ensemble.TlsTests.secure;
+import static dev.quorate.ensemble.TlsTests.stallHandshake;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.sun.net.httpserver.HttpServer;
+import dev.quorate.admin.AdminJson;
+import dev.quorate.admin.MemberStatus;
+import dev.quorate.admin.Routes;
+import dev.quorate.admin.TlsStatus;
+import dev.quorate.admin.tls.Certificates;
+import dev.quorate.ensemble.ConfiguredServers.Running;
+import dev.quorate.ensemble.net.client.RawClient;
+import dev.quorate.testca.Credential;
+import dev.quorate.testca.TestCa;
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.net.URI;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.security.SecureRandom;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import javax.net.ssl.SSLContext;
+import org.apache.zookeeper.ClientCnxnSocketNetty;
+import org.apache.zookeeper.CreateMode;
+import org.apache.zookeeper.ZooDefs;
+import org.apache.zookeeper.ZooKeeper;
+import org.apache.zookeeper.client.ZKClientConfig;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests TLS on the client ports of a running member. */
+class ClientTlsTest {
+    private final TestCa ca = new TestCa("ca");
+    private final TlsTests log = new TlsTests();
+    private final Path folder;
+    private final ConfiguredServers servers;
+    private final Credential alice = ca.issue("CN=alice");
+    private final int securePort;
+
+    ClientTlsTest(@TempDir Path folder) {
+        this.folder = folder;
+        this.servers = new ConfiguredServers(folder);
+        this.securePort = servers.freePort();
+    }
+
+    @AfterEach
+    void stop() {
+        servers.close();
+        log.close();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"PEM", "PKCS12", "JKS"})
+    void javaClientWorksWithEveryStoreFormat(String type) throws Exception {
+        var own = ca.request("CN=member").hosts("localhost").key("RSA").issue();
+        var keys = folder.resolve("my keys");
+        var trust = folder.resolve("my trust");
+        if (type.equals("PEM")) {
+            Files.writeString(keys, own.keyPem() + own.certificatePem());
+            Files.writeString(trust, ca.pem());
+        } else {
+            own.writeKeyStore(keys, type, "key secret");
+            ca.writeTrustStore(trust, type, "trust secret");
+        }
+        var member = servers.start(
+                        "member",
+                        "secureClientPort=" + securePort,
+                        "ssl.keyStore.location=" + keys,
+                        "ssl.keyStore.passwordPath=" + Files.writeString(folder.resolve("password"), "key secret\r\n"),
+                        "ssl.trustStore.location=" + trust,
+                        "ssl.trustStore.password=trust secret")
+                .awaitServing();
+
+        try (var client = connect()) {
+            byte[] large = new byte[900_000];
+            new SecureRandom().nextBytes(large);
+            client.create("/large", large, ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
+            assertThat(client.getData("/large", false, null)).isEqualTo(large);
+            assertThat(status(member).tlsSessions()).isEqualTo(1);
+            assertThat(status(member).plainSessions()).isZero();
+        }
+        await().atMost(LIMIT).until(() -> status(member).tlsSessions() == 0);
+        assertThat(exchange(secure(alice.context(), securePort), "conf"))
+                .contains("secureClientPort=" + securePort)
+                .doesNotContain("secret");
+        assertThat(member.config().tls().toString()).doesNotContain("secret");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "wrong CA, no trusted CA has issued the certificate",
+        "expired, the certificate has expired",
+        "no certificate, Empty client certificate chain",
+        "wrong host, none of these has the address 127.0.0.1",
+        "revoked, is revoked"
+    })
+    void clientWithBadCertificateIsRefusedOnBothPorts(String fault, String warning) throws Exception {
+        var revoked = ca.issue("CN=revoked", HOST);
+        int unifiedPort = servers.freePort();
+        var member = start(
+                "clientPort=" + unifiedPort,
+                "client.portUnification=true",
+                "ssl.clientHostnameVerification=true",
+                "quorate.ssl.crlFile=" + Files.writeString(folder.resolve("crl"), ca.revocationList(revoked)));
+        var context = ca.context(
+                switch (fault) {
+                    case "wrong CA" -> new TestCa("other").issue("CN=alice", HOST);
+                    case "expired" -> ca.request("CN=alice").hosts(HOST).expired().issue();
+                    case "wrong host" -> ca.issue("CN=" + HOST, "127.0.0.2");
+                    case "revoked" -> revoked;
+                    default -> null;
+                });
+
+        for (int port : List.of(securePort, unifiedPort)) {
+            assertThat(ruok(context, port)).isEmpty();
+            assertThat(ruok(ca.issue("CN=good", "localhost").context(), port)).isEqualTo("imok");
+        }
+        log.awaitWarning("Refused a connection from client 127.0.0.1", warning);
+        assertThat(member.get("/metrics")).contains("quorate_tls_handshake_failures_total{use=\"client\",} 2.0");
+    }
+
+    @Test
+    void plainTextIsAcceptedOnlyOnTheUnifiedPort() throws Exception {
+        int unifiedPort = servers.freePort();
+        start("clientPort=" + unifiedPort, "client.portUnification=true");
+        assertThat(exchange(plain(unifiedPort), "ruok")).isEqualTo("imok");
+        assertThat(exchange(plain(securePort), "ruok")).isEmpty();
+        log.awaitWarning("it sent plain text, but this port accepts only TLS");
+    }
+
+    @Test
+    void securePortReplacesTheClientPortOfTheServerLine() throws Exception {
+        servers.writeMyId("member", 1);
+        var member = start(
+                "standaloneEnabled=false", "server.1=%s:%d:1;%d".formatted(HOST, servers.freePort(), securePort));
+        assertThat(ruok(alice.context(), securePort)).isEqualTo("imok");
+        assertThat(exchange(plain(securePort), "ruok")).isEmpty();
+        assertThat(status(member).clientPort()).isEqualTo(TlsStatus.TLS);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"want, ''", "none, imok"})
+    void certificateIsOptionalIfSoConfigured(String clientAuth, String answerToUntrusted) throws Exception {
+        start("ssl.clientAuth=" + clientAuth);
+        assertThat(ruok(ca.anonymousContext(), securePort)).isEqualTo("imok");
+        assertThat(ruok(ca.context(new TestCa("other").issue("CN=alice")), securePort))
+                .isEqualTo(answerToUntrusted);
+    }
+
+    @Test
+    void stalledHandshakeIsClosed() throws Exception {
+        start("quorate.handshakeTimeoutMs=500");
+        stallHandshake(securePort);
+        log.awaitWarning("the TLS handshake did not complete within 500 ms");
+    }
+
+    @Test
+    void wordIsAnsweredAfterAHalfClose() throws Exception {
+        start();
+        try (var socket = secure(alice.context(), securePort)) {
+            socket.getOutputStream().write("ruok".getBytes(StandardCharsets.UTF_8));
+            socket.shutdownOutput();
+            assertThat(socket.getInputStream()).hasContent("imok");
+        }
+    }
+
+    @Test
+    void onlyConfiguredProtocolsAndCipherSuitesAreAccepted() throws Exception {
+        var suite = "TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256";
+        start("ssl.enabledProtocols=TLSv1.2", "ssl.ciphersuites=TLS_AES_128_GCM_SHA256, " + suite);
+        var accepted = secure(alice.context(), securePort);
+        assertThat(accepted.getSession().getCipherSuite()).isEqualTo(suite);
+        assertThat(exchange(accepted, "ruok")).isEqualTo("imok");
+        var newer = secure(alice.context(), securePort);
+        newer.setEnabledProtocols(new String[] {"TLSv1.3"});
+        assertThat(exchange(newer, "ruok")).isEmpty();
+    }
+
+    @Test
+    void revocationListIsFetchedFromTheDistributionPoint() throws Exception {
+        var http = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        var address = URI.create("http://" + HOST + ":" + http.getAddress().getPort() + "/ca.crl");
+        var revoked = ca.request("CN=revoked").crlAt(address).issue();
+        byte[] list = ca.revocationList(revoked).getBytes(StandardCharsets.UTF_8);
+        http.createContext("/", request -> {
+            try (request) {
+                request.sendResponseHeaders(200, list.length);
+                request.getResponseBody().write(list);
+            }
+        });
+        http.start();
+        try {
+            start("ssl.crl=true");
+            assertThat(ruok(ca.request("CN=good").crlAt(address).issue().context(), securePort))
+                    .isEqualTo("imok");
+            assertThat(ruok(revoked.context(), securePort)).isEmpty();
+            log.awaitWarning("has been revoked");
+        } finally {
+            http.stop(0);
+        }
+    }
+
+    @Test
+    void secretVolumeIsReloadedWithoutDroppingConnections() throws Exception {
+        var volume = new SecretVolume(folder.resolve("volume"));
+        var first = ca.issue("CN=first", HOST);
+        volume.replace(first::writePem);
+        var member = servers.start("member", "secureClientPort=" + securePort, pemLines("ssl.", volume.directory()))
+                .awaitServing();
+        var resumable = alice.context();
+        assertThat(ruok(resumable, securePort)).isEqualTo("imok");
+        try (var session = secure(alice.context(), securePort)) {
+            send(session, RawClient.connectRequest());
+            assertThat(receive(session)).isNotEmpty();
+
+            var nextCa = new TestCa("next");
+            var second = nextCa.issue("CN=second", HOST);
+            var nextClient = nextCa.issue("CN=bob");
+            volume.replace(files -> Files.writeString(second.writePem(files).resolve("tls.key"), first.keyPem()));
+            log.awaitWarning("Keeping the previous client TLS certificates", "does not belong to the first certificate");
+            await().atMost(LIMIT).until(() -> loaded(member).reloadError() != null);
+            assertThat(member.get("/metrics")).contains("quorate_tls_reload_failed{use=\"client\",} 1.0");
+
+            volume.replace(nextCa.request("CN=old").hosts(HOST).expired().issue()::writePem);
+            log.awaitWarning("Keeping the previous client TLS certificates", "the certificate expired at");
+            assertThat(ruok(alice.context(), securePort)).isEqualTo("imok");
+
+            volume.replace(second::writePem);
+            await().atMost(LIMIT).until(() -> loaded(member).reloadError() == null);
+            assertThat(loaded(member).sha256()).isEqualTo(Certificates.sha256(second.certificate()));
+            assertThat(loaded(member).trustedSha256()).containsExactly(Certificates.sha256(nextCa.certificate()));
+            assertThat(member.get("/metrics"))
+                    .contains("quorate_tls_reload_failed{use=\"client\",} 0.0")
+                    .contains("{kind=\"issuer\",sha256=\"" + Certificates.sha256(nextCa.certificate()))
+                    .contains("subject=\"CN=second\",use=\"client\",} "
+                            + (double) second.certificate().getNotAfter().toInstant().getEpochSecond());
+            assertThat(ruok(nextClient.context(), securePort)).isEqualTo("imok");
+            assertThat(ruok(nextCa.context(alice), securePort)).isEmpty();
+            assertThat(ruok(resumable, securePort)).isEmpty();
+
+            send(session, ByteBuffer.allocate(8).putInt(RawClient.PING_XID).putInt(11).array());
+            assertThat(ByteBuffer.wrap(receive(session)).getInt()).isEqualTo(RawClient.PING_XID);
+        }
+    }
+
+    /** Netty's SNI handler allocated the 16 MiB that nine bytes announced. The same kind: CVE-2026-45416. */
+    @Test
+    void cve202334462HugeClientHelloIsRefusedAtOnce() throws Exception {
+        start("quorate.handshakeTimeoutMs=600000");
+        try (var socket = plain(securePort)) {
+            socket.getOutputStream().write(new byte[] {0x16, 0x03, 0x01, 0x00, 0x04, 0x01, -1, -1, -1});
+            socket.getInputStream().readAllBytes();
+        }
+        log.awaitWarning("exceeds the maximum allowed size");
+    }
+
+    /** A fragmented ClientHello made Netty's SNI handler skip client authentication. See also CVE-2026-75596. */
+    @Test
+    void cve202675595FragmentedClientHelloStillNeedsACertificate() throws Exception {
+        start("quorate.handshakeTimeoutMs=60000");
+        assertThat(ruokInFragments(alice.context())).isEqualTo("imok");
+        assertThat(ruokInFragments(ca.anonymousContext())).isEmpty();
+    }
+
+    private String ruokInFragments(SSLContext context) throws IOException {
+        var socket = secure(context, securePort);
+        var parameters = socket.getSSLParameters();
+        parameters.setMaximumPacketSize(150);
+        socket.setSSLParameters(parameters);
+        return exchange(socket, "ruok");
+    }
+
+    private Running start(String... lines) throws Exception {
+        var files = ca.issue("CN=member", HOST).writePem(folder.resolve("tls"));
+        return servers.start("member", "secureClientPort=" + securePort, pemLines("ssl.", files), String.join("\n", lines))
+                .awaitServing();
+    }
+
+    private ZooKeeper connect() throws Exception {
+        var config = new ZKClientConfig();
+        config.setProperty(ZKClientConfig.SECURE_CLIENT, "true");
+        config.setProperty(ZKClientConfig.ZOOKEEPER_CLIENT_CNXN_SOCKET, ClientCnxnSocketNetty.class.getName());
+        var keys = Files.writeString(folder.resolve("alice.pem"), alice.keyPem() + alice.certificatePem());
+        config.setProperty("zookeeper.ssl.keyStore.location", keys.toString());
+        config.setProperty(
+                "zookeeper.ssl.trustStore.location",
+                Files.writeString(folder.resolve("ca.pem"), ca.pem()).toString());
+        var connected = new CountDownLatch(1);
+        var client = new ZooKeeper("localhost:" + securePort, 40_000, event -> connected.countDown(), config);
+        assertThat(connected.await(LIMIT.toSeconds(), TimeUnit.SECONDS)).isTrue();
+        return client;
+    }
+
+    private static String ruok(SSLContext context, int port) throws IOException {
+        return exchange(secure(context, port), "ruok");
+    }
+
+    private static void send(Socket socket, byte[] packet) throws IOException {
+        socket.getOutputStream()
+                .write(ByteBuffer.allocate(4 + packet.length).putInt(packet.length).put(packet).array());
+    }
+
+    private static byte[] receive(Socket socket) throws IOException {
+        var in = new DataInputStream(socket.getInputStream());
+        return in.readNBytes(in.readInt());
+    }
+
+    private static TlsStatus status(Running member) throws Exception {
+        return Objects.requireNonNull(AdminJson.readResponse(member.get(Routes.STATUS), MemberStatus.class).tls());
+    }
+
+    private static TlsStatus.Loaded loaded(Running member) throws Exception {
+        return Objects.requireNonNull(status(member).client());
+    }
+
+    /** A directory that changes as a mounted Secret does: all files at once, through the link {@code ..data}. */
+    private record SecretVolume(Path directory) {
+        interface Content {
+            void writeTo(Path files) throws IOException;
+        }
+
+        void replace(Content content) throws IOException {
+            var files = Files.createTempDirectory(Files.createDirectories(directory), "..version");
+            content.writeTo(files);
+            var next = Files.createSymbolicLink(directory.resolve("..data_tmp"), files.getFileName());
+            Files.move(next, directory.resolve("..data"), StandardCopyOption.ATOMIC_MOVE);
+            for (var name : List.of("tls.crt", "tls.key", "ca.crt")) {
+                if (!Files.isSymbolicLink(directory.resolve(name))) {
+                    Files.createSymbolicLink(directory.resolve(name), Path.of("..data", name));
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,233 @@
+package dev.quorate.ensemble;
+
+import static dev.quorate.ensemble.TlsTests.HOST;
+import static dev.quorate.ensemble.TlsTests.LIMIT;
+import static dev.quorate.ensemble.TlsTests.exchange;
+import static dev.quorate.ensemble.TlsTests.pemLines;
+import static dev.quorate.ensemble.TlsTests.secure;
+import static dev.quorate.ensemble.TlsTests.stallHandshake;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.quorate.ensemble.ConfiguredServers.Running;
+import dev.quorate.testca.Credential;
+import dev.quorate.testca.TestCa;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import jdk.jfr.Recording;
+import jdk.jfr.consumer.RecordingFile;
+import org.apache.zookeeper.CreateMode;
+import org.apache.zookeeper.ZooDefs;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests TLS between running members. */
+class PeerTlsTest {
+    private static final String TLS_ONLY = "sslQuorum=true";
+    private static final String DIALS_PLAIN = "portUnification=true";
+    private static final String DIALS_TLS = TLS_ONLY + "\n" + DIALS_PLAIN;
+
+    private final TestCa ca = new TestCa("ca");
+    private final TlsTests log = new TlsTests();
+    private final Path folder;
+    private final ConfiguredServers servers;
+    private final List<Integer> peerPorts = new ArrayList<>();
+    private final List<String> serverLines = new ArrayList<>();
+
+    PeerTlsTest(@TempDir Path folder) {
+        this.folder = folder;
+        this.servers = new ConfiguredServers(folder);
+    }
+
+    @AfterEach
+    void stop() {
+        servers.close();
+        log.close();
+    }
+
+    @Test
+    void rollingRestartsSwitchTlsOnAndOffWithoutLosingASession() throws Exception {
+        addServerLines(HOST, HOST, HOST);
+        var credential = ca.issue("CN=member", HOST);
+        var members = new ArrayList<Running>();
+        for (int id = 1; id <= 3; id++) {
+            members.add(start(id, credential, ""));
+        }
+        members.forEach(Running::awaitServing);
+        var addresses = members.stream().map(member -> member.config().clientAddress()).toList();
+        try (var clients = new TestClients()) {
+            var client = clients.connect(String.join(",", addresses));
+            client.create("/session", new byte[0], ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.EPHEMERAL);
+            for (var mode : List.of(DIALS_PLAIN, DIALS_TLS, TLS_ONLY, DIALS_TLS, DIALS_PLAIN, "")) {
+                for (int id = 1; id <= 3; id++) {
+                    servers.stop(members.get(id - 1));
+                    members.set(id - 1, start(id, credential, mode));
+                    members.forEach(Running::awaitServing);
+                }
+            }
+            await().atMost(LIMIT).ignoreExceptions().until(() -> client.exists("/session", false) != null);
+        }
+    }
+
+    @Test
+    void joinerWithItsOwnCertificateReceivesALargeTreeAndVotes() throws Exception {
+        addServerLines(HOST);
+        var first = start(1, ca.issue("CN=first", HOST), TLS_ONLY + "\nstandaloneEnabled=false").awaitServing();
+        try (var clients = new TestClients()) {
+            var client = clients.connect(first.config().clientAddress());
+            for (int i = 0; i < 8; i++) {
+                client.create("/" + i, new byte[1_000_000], ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
+            }
+            addServerLines("localhost");
+            var joiner = start(2, ca.issue("CN=second", "localhost"), TLS_ONLY);
+            first.reconfig("{\"add\": [\"" + serverLines.getLast() + "\"]}");
+            client.setData("/0", new byte[1], -1);
+            assertThat(joiner.awaitServing().observe().status().tree().dataBytes()).isGreaterThan(7_000_000);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "wrong CA, no trusted CA has issued the certificate",
+        "expired, the certificate has expired",
+        "wrong host, has no subject alternative name for",
+        "plain text, 'it sent plain text, but this port accepts only TLS'"
+    })
+    void memberWithBadCertificateGetsNoLink(String fault, String warning) throws Exception {
+        addServerLines(HOST, "localhost");
+        var credential =
+                switch (fault) {
+                    case "wrong CA" -> {
+                        var other = new TestCa("other").issue("CN=member", "localhost");
+                        yield new Credential(other.certificate(), other.key(), ca);
+                    }
+                    case "expired" -> ca.request("CN=member").hosts("localhost").expired().issue();
+                    default -> ca.issue("CN=localhost", HOST); // member 1's host, and its own only as common name
+                };
+        var good = start(1, ca.issue("CN=member", HOST), TLS_ONLY);
+        var bad = start(2, credential, fault.equals("plain text") ? "" : TLS_ONLY);
+        log.awaitWarning("Closed the peer connection", warning);
+        assertThat(good.observe().isServing()).isFalse();
+
+        servers.stop(bad);
+        start(2, ca.issue("CN=member", "localhost"), TLS_ONLY).awaitServing();
+    }
+
+    /** The address of member 2 is 127.0.0.1, whose reverse lookup gives the name in its certificate. */
+    @Test
+    void cve202624281ReverseLookupDoesNotMakeACertificateValid() throws Exception {
+        assertHostIsChecked(TLS_ONLY + "\nssl.quorum.allowReverseDnsLookup=true", ca.issue("CN=member", "localhost"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {TLS_ONLY + "\nfips-mode=true", TLS_ONLY + "\nfips-mode=false", DIALS_TLS})
+    void cve202659969HostIsCheckedInEveryMode(String mode) throws Exception {
+        assertHostIsChecked(mode, ca.issue("CN=member", "localhost"));
+    }
+
+    /** ZooKeeper skipped its check of a peer whose identity had no host. The same kind: CVE-2018-8012. */
+    @Test
+    void cve202344981CertificateWithoutAnyHostIsRefused() throws Exception {
+        assertHostIsChecked(TLS_ONLY + "\n" + peerKey(), ca.issue("CN=" + HOST));
+    }
+
+    @Test
+    void hostCheckCanBeTurnedOff() throws Exception {
+        addServerLines(HOST, HOST);
+        var settings = TLS_ONLY + "\nssl.quorum.hostnameVerification=false";
+        start(1, ca.issue("CN=member"), settings);
+        start(2, ca.issue("CN=member"), settings).awaitServing();
+    }
+
+    @Test
+    void connectionWithoutAFittingCertificateReceivesNothing() throws Exception {
+        addServerLines(HOST, HOST);
+        start(1, ca.issue("CN=member", HOST), TLS_ONLY);
+        int port = peerPorts.getFirst();
+        await().atMost(LIMIT).until(() -> !exchange(secure(ca.issue("CN=member", HOST).context(), port), "hello").isEmpty());
+        assertThat(exchange(secure(ca.issue("CN=other", "127.0.0.9").context(), port), "hello"))
+                .isEmpty();
+        log.awaitWarning("none of these has the address");
+        assertThat(exchange(secure(ca.anonymousContext(), port), "hello")).isEmpty();
+    }
+
+    @Test
+    void stalledHandshakesAreClosedInBothDirections() throws Exception {
+        addServerLines(HOST, HOST);
+        try (var silentPeer = new ServerSocket(peerPorts.getLast(), 50, InetAddress.getLoopbackAddress())) {
+            start(1, ca.issue("CN=member", HOST), TLS_ONLY + "\nquorate.handshakeTimeoutMs=500");
+            log.awaitWarning("member 2 at", ":" + silentPeer.getLocalPort(), "did not complete within 500 ms");
+            stallHandshake(peerPorts.getFirst());
+            log.awaitWarning("connection with /" + HOST, "did not complete within 500 ms");
+        }
+    }
+
+    /** The JDK reports each completed handshake and each certificate validation on the thread that performs it. */
+    @Test
+    void noHandshakeRunsOnTheLoop() throws Exception {
+        addServerLines(HOST, HOST);
+        var credential = ca.issue("CN=member", HOST);
+        var settings = String.join(
+                "\n",
+                TLS_ONLY,
+                "quorate.networkThreads=1",
+                "client.portUnification=true",
+                pemLines("ssl.", credential.writePem(folder.resolve("client"))));
+        var events = folder.resolve("events.jfr");
+        try (var recording = new Recording()) {
+            recording.enable("jdk.TLSHandshake");
+            recording.enable("jdk.X509Validation");
+            recording.start();
+            start(1, credential, settings);
+            var member = start(2, credential, settings).awaitServing();
+            assertThat(exchange(secure(credential.context(), member.config().ports().client().getPort()), "ruok"))
+                    .isEqualTo("imok");
+            recording.dump(events);
+        }
+        assertThat(RecordingFile.readAllEvents(events))
+                .extracting(event -> event.getThread().getJavaName().replaceAll("[-\\d]+$", ""))
+                .contains("tls-quorum", "tls-client")
+                .doesNotContain("loop");
+    }
+
+    /** Both directions must refuse: the members dial each other, and one link would give them a quorum. */
+    private void assertHostIsChecked(String settings, Credential wrong) throws Exception {
+        addServerLines(HOST, HOST);
+        var good = start(1, ca.issue("CN=member", HOST), settings);
+        start(2, wrong, settings);
+        log.awaitWarning("Closed the peer connection with member 2", ":" + peerPorts.getLast() + ":", "no subject alternative");
+        log.awaitWarning("Member 1 refused the connection", "has no subject alternative name for");
+        assertThat(good.observe().isServing()).isFalse();
+    }
+
+    private String peerKey() throws IOException {
+        return "quorate.peerKeyFile=" + Files.writeString(folder.resolve("peer.key"), "sixteen bytes or more");
+    }
+
+    private void addServerLines(String... hosts) {
+        for (var host : hosts) {
+            peerPorts.add(servers.freePort());
+            serverLines.add(
+                    "server.%d=%s:%d:1;%d".formatted(peerPorts.size(), host, peerPorts.getLast(), servers.freePort()));
+        }
+    }
+
+    private Running start(int id, Credential credential, String settings) throws Exception {
+        var name = "member" + id;
+        servers.writeMyId(name, id);
+        return servers.start(
+                name,
+                String.join("\n", serverLines),
+                pemLines("ssl.quorum.", credential.writePem(folder.resolve("tls" + id))),
+                settings);
+    }
+}
