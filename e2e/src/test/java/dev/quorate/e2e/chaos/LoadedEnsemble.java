@@ -36,6 +36,8 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import javax.net.ssl.SSLContext;
+import org.jspecify.annotations.Nullable;
 
 /** An Ensemble resource under continuous client load, with the actions and checks that scenarios share. */
 final class LoadedEnsemble implements AutoCloseable {
@@ -92,6 +94,11 @@ final class LoadedEnsemble implements AutoCloseable {
         }
         unchecked = true;
         awaitWrites();
+    }
+
+    /** Makes the clients use TLS, or plain text with null. They keep their sessions. */
+    void useTls(@Nullable SSLContext context) {
+        clients.forEach(load -> load.useTls(context));
     }
 
     /** The body of a scenario. */

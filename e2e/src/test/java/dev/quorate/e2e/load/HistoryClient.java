@@ -14,6 +14,7 @@ import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
+import javax.net.ssl.SSLContext;
 import org.apache.jute.Record;
 import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.data.Stat;
@@ -62,6 +63,7 @@ public final class HistoryClient implements AutoCloseable {
     private int values;
     private boolean ephemeralExists;
     private volatile boolean stopped;
+    private volatile @Nullable SSLContext tls;
     private final AtomicInteger expired = new AtomicInteger();
     private volatile long lastWriteNs = System.nanoTime();
     private long lastAnsweredNs;
@@ -77,6 +79,11 @@ public final class HistoryClient implements AutoCloseable {
 
     public void start() {
         thread.start();
+    }
+
+    /** Selects TLS, or plain text with null, from its next connection on. It reconnects every few seconds. */
+    public void useTls(@Nullable SSLContext context) {
+        tls = context;
     }
 
     /** When the last write was acknowledged, as {@link System#nanoTime()}. */
@@ -233,7 +240,7 @@ public final class HistoryClient implements AutoCloseable {
             return false;
         }
         try {
-            if (session.connect(known.get(turn % known.size()))) {
+            if (session.connect(known.get(turn % known.size()), tls)) {
                 turn = random.nextInt(known.size());
                 session.call(ZooDefs.OpCode.setWatches, watches.restoreRequest(session.seenZxid()));
                 return true;

@@ -7,6 +7,7 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import javax.net.ssl.SSLContext;
 import org.apache.jute.BinaryInputArchive;
 import org.apache.jute.BinaryOutputArchive;
 import org.apache.jute.Record;
@@ -71,12 +72,13 @@ final class RawSession implements AutoCloseable {
     /**
      * Creates the session, or resumes it on another member.
      *
+     * @param tls null for plain text
      * @return false if the session has expired
      * @throws IOException if the member is unreachable or does not serve
      */
-    boolean connect(InetSocketAddress member) throws IOException {
+    boolean connect(InetSocketAddress member, @Nullable SSLContext tls) throws IOException {
         disconnect();
-        var connection = new Socket();
+        Socket connection = tls == null ? new Socket() : tls.getSocketFactory().createSocket();
         boolean valid = false;
         try {
             connection.connect(member, CONNECT_TIMEOUT_MS);

@@ -1,0 +1,104 @@
+package dev.quorate.e2e.chaos;
+
+import static org.awaitility.Awaitility.await;
+
+import dev.quorate.admin.tls.AdminTls;
+import dev.quorate.admin.tls.Pem;
+import dev.quorate.crds.Condition;
+import dev.quorate.crds.EnsembleStatus;
+import dev.quorate.localcluster.Cluster;
+import io.fabric8.kubernetes.api.model.Secret;
+import java.io.IOException;
+import java.security.GeneralSecurityException;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.util.Base64;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLSocket;
+
+/** The TLS of the Ensemble {@code zk} as a client sees it: through the binding Secret and the client port. */
+final class EnsembleTls {
+    private static final int HANDSHAKE_TIMEOUT_MS = 10_000;
+
+    private final Cluster cluster;
+    private final LoadedEnsemble ensemble;
+
+    EnsembleTls(Cluster cluster, LoadedEnsemble ensemble) {
+        this.cluster = cluster;
+        this.ensemble = ensemble;
+    }
+
+    Secret binding() {
+        return cluster.client()
+                .secrets()
+                .inNamespace(cluster.namespace())
+                .withName("zk-binding")
+                .require();
+    }
+
+    List<X509Certificate> publishedCas() throws GeneralSecurityException {
+        return Pem.certificates(Base64.getDecoder()
+                .decode(Objects.requireNonNull(binding().getData().get("ca.crt"))));
+    }
+
+    /** Trusts what the binding Secret publishes now, and verifies the name of the client Service. */
+    SSLContext context() throws GeneralSecurityException {
+        return AdminTls.context(publishedCas(), "zk-client." + cluster.namespace() + ".svc", null);
+    }
+
+    /** Returns the certificates that the members present. */
+    Set<X509Certificate> presented() throws GeneralSecurityException, IOException {
+        var certificates = new HashSet<X509Certificate>();
+        for (var pod : ensemble.pods()) {
+            String[] address =
+                    cluster.connectString(List.of(pod.getMetadata().getName())).split(":", -1);
+            try (var socket =
+                    (SSLSocket) context().getSocketFactory().createSocket(address[0], Integer.parseInt(address[1]))) {
+                socket.setSoTimeout(HANDSHAKE_TIMEOUT_MS);
+                socket.startHandshake();
+                certificates.add((X509Certificate) socket.getSession().getPeerCertificates()[0]);
+            }
+        }
+        return certificates;
+    }
+
+    /** Waits until all members present one certificate, which is none of the given ones. */
+    Set<X509Certificate> awaitOtherThan(Set<X509Certificate> before) {
+        return await().atMost(LoadedEnsemble.LIMIT)
+                .pollInterval(Duration.ofSeconds(1))
+                .ignoreExceptionsInstanceOf(IOException.class)
+                .until(this::presented, now -> now.size() == 1 && !before.containsAll(now));
+    }
+
+    /** Waits for a status, and prints each step on the way. */
+    void awaitStatus(Predicate<EnsembleStatus> reached) {
+        var last = new AtomicReference<>("");
+        ensemble.awaitStatus(status -> {
+            String now = status.tls() + " "
+                    + status.conditions().stream()
+                            .filter(condition -> condition.type().equals("Ready"))
+                            .map(condition -> condition.reason() + ": " + condition.message())
+                            .collect(Collectors.joining());
+            if (!now.equals(last.getAndSet(now))) {
+                System.out.println(now);
+            }
+            return reached.test(status);
+        });
+    }
+
+    /** Waits until the Ensemble is not Ready for this reason. */
+    void awaitProblem(String reason) {
+        awaitStatus(status -> LoadedEnsemble.is(status, "Ready", Condition.Status.False, reason));
+    }
+
+    void awaitSettled(int replicas) {
+        awaitStatus(status -> ensemble.isSettled(status, replicas));
+    }
+}
