@@ -231,3 +231,26 @@ tests:
             exp_annotations:
               summary: Ensemble a/zk is not ready or does not match its spec
               description: Check the Ensemble's Ready condition to see what it is waiting for.
+  - name: a certificate that expires, and files that cannot be loaded
+    interval: 1m
+    input_series:
+      - {series: 'quorate_tls_certificate_expiry_timestamp_seconds{namespace="a", pod="zk-1", use="client", kind="own"}', values: '605400x40'}
+      - {series: 'quorate_tls_certificate_expiry_timestamp_seconds{namespace="a", pod="zk-2", use="client", kind="trusted"}', values: '0x40'}
+      - {series: 'quorate_tls_reload_failed{namespace="a", pod="zk-1", use="quorum"}', values: '0x4 1x30'}
+    alert_rule_test:
+      - {eval_time: 20m, alertname: QuorateCertificateExpiring}
+      - eval_time: 30m
+        alertname: QuorateCertificateExpiring
+        exp_alerts:
+          - exp_labels: {severity: warning, namespace: a, pod: zk-1, use: client}
+            exp_annotations:
+              summary: The client certificate of a/zk-1 or its CA expires within 7 days
+              description: New connections fail once it has expired. Renew the certificate, or rotate the CA.
+      - {eval_time: 9m, alertname: QuorateCertificateReloadFailed}
+      - eval_time: 11m
+        alertname: QuorateCertificateReloadFailed
+        exp_alerts:
+          - exp_labels: {severity: warning, namespace: a, pod: zk-1, use: quorum}
+            exp_annotations:
+              summary: Member a/zk-1 cannot load its new quorum certificate files
+              description: The member keeps its previous certificates. Its log names the file and the cause.
