@@ -32,5 +32,8 @@ public final class Routes {
     /** POST a {@link HistoryRequest}: a binary stream of a snapshot and the committed log after it. */
     public static final String HISTORY = "/v1/history";
 
+    /** POST a {@link TopRequest}: a {@link TopResponse}, when the sample is complete. */
+    public static final String TOP = "/v1/top";
+
     private Routes() {}
 }

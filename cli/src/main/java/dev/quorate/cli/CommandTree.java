@@ -4,9 +4,12 @@ import dev.quorate.cli.command.CliCommand;
 import dev.quorate.cli.command.Connects;
 import dev.quorate.cli.command.Examples;
 import dev.quorate.cli.connect.DirectTarget;
+import dev.quorate.cli.connect.Target;
+import dev.quorate.cli.kube.KubeTarget;
 import dev.quorate.cli.terminal.Terminal;
 import dev.quorate.ensemble.BuildInfo;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -14,6 +17,7 @@ import picocli.AutoComplete;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.Model.PositionalParamSpec;
 
 /** Builds picocli's model of {@code quorate} or {@code kubectl quorate}: commands, connection options and help. */
 public final class CommandTree {
@@ -27,7 +31,7 @@ public final class CommandTree {
         root.getCommandSpec()
                 .versionProvider(() -> new String[] {"quorate " + BuildInfo.load().version()});
         for (CliCommand command : plugin ? Commands.plugin() : Commands.standalone()) {
-            root.addSubcommand(standalone(command, terminal));
+            root.addSubcommand(plugin ? forPlugin(command, terminal) : standalone(command, terminal));
         }
         if (!plugin) {
             root.addSubcommand(new AutoComplete.GenerateCompletion());
@@ -43,21 +47,52 @@ public final class CommandTree {
         var target = new DirectTarget(terminal);
         command.bind(terminal, target);
         CommandSpec spec = CommandSpec.forAnnotatedObject(command);
-        Connects connects = command.getClass().getAnnotation(Connects.class);
-        if (connects != null) {
-            var ports = List.of(connects.value());
-            addConnectionOptions(
-                    spec,
-                    target.options(ports.contains(Connects.Port.CLIENT), ports.contains(Connects.Port.ADMIN)),
-                    terminal);
-        }
+        addConnectionOptions(spec, command, target, terminal);
         return withHelp(spec, examples(command));
     }
 
+    private static CommandSpec forPlugin(CliCommand command, Terminal terminal) {
+        var target = new KubeTarget(terminal);
+        command.bind(terminal, target);
+        CommandSpec spec = CommandSpec.forAnnotatedObject(command);
+        if (!command.getClass().isAnnotationPresent(Connects.class)) {
+            return withHelp(spec, pluginExamples(command, spec, ""));
+        }
+        // The Ensemble's name comes first, so the command's own parameters move one place to the right.
+        List<PositionalParamSpec> own = List.copyOf(spec.positionalParameters());
+        own.forEach(spec::remove);
+        for (Object mixin : target.ensembleOptions()) {
+            spec.addMixin(mixin.getClass().getSimpleName(), CommandSpec.forAnnotatedObject(mixin));
+        }
+        for (PositionalParamSpec parameter : own) {
+            spec.addPositional(parameter.toBuilder()
+                    .index(Integer.toString(parameter.index().min() + 1))
+                    .build());
+        }
+        addConnectionOptions(spec, command, target, terminal);
+        return withHelp(spec, pluginExamples(command, spec, " zk"));
+    }
+
+    private static List<String> pluginExamples(CliCommand command, CommandSpec spec, String ensemble) {
+        String start = "quorate " + spec.name();
+        return examples(command).stream()
+                .filter(example -> Arrays.stream(example.split(" "))
+                        .allMatch(word -> !word.matches("--?[a-z].*") || spec.findOption(word) != null))
+                .map(example -> example.startsWith(start)
+                        ? "kubectl " + start + ensemble + example.substring(start.length())
+                        : example)
+                .toList();
+    }
+
     /** A connection option that is not given takes its value from the environment, as QUORATE_SERVER for --server. */
-    private static void addConnectionOptions(CommandSpec spec, List<Object> mixins, Terminal terminal) {
+    private static void addConnectionOptions(CommandSpec spec, CliCommand command, Target target, Terminal terminal) {
+        Connects connects = command.getClass().getAnnotation(Connects.class);
+        if (connects == null) {
+            return;
+        }
+        var ports = List.of(connects.value());
         var variables = new HashMap<String, String>();
-        for (Object mixin : mixins) {
+        for (Object mixin : target.options(ports.contains(Connects.Port.CLIENT), ports.contains(Connects.Port.ADMIN))) {
             CommandSpec options = CommandSpec.forAnnotatedObject(mixin);
             spec.addMixin(mixin.getClass().getSimpleName(), options);
             options.options().forEach(option -> variables.put(option.longestName(), variable(option)));

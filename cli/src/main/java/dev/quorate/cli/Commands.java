@@ -1,6 +1,29 @@
 package dev.quorate.cli;
 
 import dev.quorate.cli.command.CliCommand;
+import dev.quorate.cli.kube.AuthorizeRecoveryCommand;
+import dev.quorate.cli.kube.EnsembleStatusCommand;
+import dev.quorate.cli.kube.ReplaceCommand;
+import dev.quorate.cli.kube.RestartCommand;
+import dev.quorate.cli.operate.ChangeMembersCommand;
+import dev.quorate.cli.operate.HandOverCommand;
+import dev.quorate.cli.operate.LevelCommand;
+import dev.quorate.cli.operate.MembersCommand;
+import dev.quorate.cli.operate.RaiseLevelCommand;
+import dev.quorate.cli.operate.RecoverCommand;
+import dev.quorate.cli.operate.StatusCommand;
+import dev.quorate.cli.operate.TopCommand;
+import dev.quorate.cli.znode.AclCommand;
+import dev.quorate.cli.znode.CreateCommand;
+import dev.quorate.cli.znode.DeleteCommand;
+import dev.quorate.cli.znode.DiskUsageCommand;
+import dev.quorate.cli.znode.GetCommand;
+import dev.quorate.cli.znode.ListCommand;
+import dev.quorate.cli.znode.QuotaCommand;
+import dev.quorate.cli.znode.SetCommand;
+import dev.quorate.cli.znode.StatCommand;
+import dev.quorate.cli.znode.TreeCommand;
+import dev.quorate.cli.znode.WatchCommand;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -10,13 +33,42 @@ final class Commands {
 
     /** Returns the commands of {@code quorate}. */
     static List<CliCommand> standalone() {
-        var commands = new ArrayList<CliCommand>();
+        var commands = new ArrayList<>(znodeCommands());
+        commands.add(new StatusCommand());
+        commands.add(new TopCommand());
+        commands.add(new ChangeMembersCommand());
+        commands.add(new HandOverCommand());
+        commands.add(new RaiseLevelCommand());
+        commands.add(new RecoverCommand());
         return commands;
     }
 
     /** Returns the commands of {@code kubectl quorate}. */
     static List<CliCommand> plugin() {
-        var commands = new ArrayList<CliCommand>();
+        var commands = new ArrayList<>(znodeCommands());
+        commands.add(new EnsembleStatusCommand());
+        commands.add(new TopCommand());
+        commands.add(new MembersCommand());
+        commands.add(new HandOverCommand());
+        commands.add(new LevelCommand());
+        commands.add(new RestartCommand());
+        commands.add(new ReplaceCommand());
+        commands.add(new AuthorizeRecoveryCommand());
         return commands;
+    }
+
+    private static List<CliCommand> znodeCommands() {
+        return List.of(
+                new ListCommand(),
+                new TreeCommand(),
+                new GetCommand(),
+                new SetCommand(),
+                new CreateCommand(),
+                new DeleteCommand(),
+                new StatCommand(),
+                new AclCommand(),
+                new QuotaCommand(),
+                new WatchCommand(),
+                new DiskUsageCommand());
     }
 }

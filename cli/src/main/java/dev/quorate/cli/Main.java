@@ -1,10 +1,12 @@
 package dev.quorate.cli;
 
 import dev.quorate.cli.connect.ZooKeeperErrors;
+import dev.quorate.cli.kube.KubernetesErrors;
 import dev.quorate.cli.terminal.CliException;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.Terminal;
 import dev.quorate.ensemble.logging.Logging;
+import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -67,6 +69,7 @@ public final class Main {
                 switch (failure) {
                     case CliException expected -> expected;
                     case KeeperException refused -> ZooKeeperErrors.explain(refused);
+                    case KubernetesClientException refused -> KubernetesErrors.explain(refused);
                     case IOException io -> new CliException(ExitCode.FAILED, CliException.describe(io));
                     case UncheckedIOException io -> new CliException(ExitCode.FAILED, CliException.describe(io));
                     case InterruptedException stopped -> new CliException(ExitCode.FAILED, "Interrupted");

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -37,7 +38,7 @@ public final class InProcessEnsemble implements AutoCloseable {
     private final Path folder;
     private final String sharedLines;
     private final Map<Integer, Ports> ports = new TreeMap<>();
-    private final Map<Integer, Server> servers = new TreeMap<>();
+    private final Map<Integer, Server> servers = new ConcurrentSkipListMap<>();
     private final List<String> fatalFailures = new CopyOnWriteArrayList<>();
     private final AdminClient admin = new AdminClient();
 
@@ -81,13 +82,31 @@ public final class InProcessEnsemble implements AutoCloseable {
 
     /** Starts a member. One with a new id becomes a learner. */
     public void start(int id) throws Exception {
+        start(id, "volume-" + id);
+    }
+
+    /** Starts a member. With another volume id than before, it takes its data for a copy. */
+    public void start(int id, String volumeId) throws Exception {
         Path file = Files.writeString(
                 folder.resolve("zoo-" + id + ".cfg"),
                 sharedLines
                         + "dataDir=%s\nclientPort=%d\nadmin.serverPort=%d\n"
                                 .formatted(dataDir(id), ports(id).client(), ports(id).admin()));
-        Config config = Config.load(file, Map.of("QUORATE_ID", Integer.toString(id)), "127.0.0.1");
-        servers.put(id, Server.start(config, (code, what, cause) -> fatalFailures.add(what + ": " + cause)));
+        var environment = Map.of("QUORATE_ID", Integer.toString(id), "QUORATE_CLAIM_UID", volumeId);
+        run(id, Config.load(file, environment, "127.0.0.1"));
+    }
+
+    private void run(int id, Config config) throws IOException, Server.BindFailedException {
+        Server server = Server.start(config, (code, what, cause) -> fatalFailures.add(what + ": " + cause));
+        servers.put(id, server);
+        server.onRestartRequired(restart -> {
+            try {
+                restart.prepare(config);
+                run(id, config);
+            } catch (IOException | Server.BindFailedException e) {
+                fatalFailures.add("restart: " + e);
+            }
+        });
     }
 
     public void stop(int id) {

@@ -14,6 +14,7 @@ import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -48,9 +49,11 @@ public final class Admin implements AutoCloseable {
         this.endpoints = endpoints;
         this.discover = discover;
         this.token = token;
-        this.sslContext = tls == null ? null : tls.context();
+        this.sslContext = tls == null ? null : tls.adminContext();
         this.timeout = timeout;
-        this.client = new AdminClient(timeout, timeout.plus(COMMAND_TIMEOUT));
+        this.client = sslContext == null
+                ? new AdminClient(timeout, timeout.plus(COMMAND_TIMEOUT))
+                : new AdminClient(timeout, timeout.plus(COMMAND_TIMEOUT), sslContext);
     }
 
     public AdminClient client() {
@@ -88,14 +91,24 @@ public final class Admin implements AutoCloseable {
         List<MemberReport> reports = poll();
         requireResponse(reports);
         List<Member> members = responding(reports);
-        var clusters = members.stream()
-                .map(member -> member.status().clusterId())
-                .filter(id -> !id.isEmpty())
-                .collect(Collectors.toCollection(TreeSet::new));
+        Set<String> clusters = clusterIds(members);
         if (clusters.size() > 1) {
             throw CliException.usage("The endpoints belong to different ensembles, with the cluster ids " + clusters);
         }
         return members;
+    }
+
+    /** Returns the cluster ids of the members that have one. */
+    public static Set<String> clusterIds(List<Member> members) {
+        return members.stream()
+                .map(member -> member.status().clusterId())
+                .filter(id -> !id.isEmpty())
+                .collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    /** Returns the status of one member, or null if it does not respond. */
+    public @Nullable MemberStatus statusOrNull(Endpoint endpoint) {
+        return ask(endpoint).join().status();
     }
 
     /** Returns the members that are part of a quorum, the leader first. It fails if there is none. */
@@ -149,6 +162,10 @@ public final class Admin implements AutoCloseable {
             return response.join();
         } catch (CompletionException e) {
             if (e.getCause() instanceof RequestRefusedException refused) {
+                if (refused.status() == 404) {
+                    throw new CliException(
+                            ExitCode.CONFLICT, endpoint.name() + " runs a release without this command: upgrade it", e);
+                }
                 String code = refused.response().code();
                 throw new CliException(
                         exitCode(refused.status()),

@@ -30,7 +30,7 @@ public final class DirectTarget implements Target {
         this.terminal = terminal;
     }
 
-    /** Returns the mixins of a command that uses these ports. */
+    @Override
     public List<Object> options(boolean clientPort, boolean adminPort) {
         var mixins = new ArrayList<Object>();
         if (clientPort) {

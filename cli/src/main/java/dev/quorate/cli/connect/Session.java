@@ -9,10 +9,12 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.URIParameter;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -34,6 +36,9 @@ public final class Session implements AutoCloseable {
 
     /** The client's default of 1 MiB is too small for the names of some ten thousand children. */
     private static final int MAX_RESPONSE_BYTES = 1 << 30;
+
+    /** Exists only in this process, so a key store that is left in a temporary file is of no use. */
+    private static final String STORE_PASSWORD = UUID.randomUUID().toString();
 
     private final ZooKeeper zooKeeper;
     private final List<Path> temporaryFiles;
@@ -159,16 +164,30 @@ public final class Session implements AutoCloseable {
         config.setProperty(ZKClientConfig.SECURE_CLIENT, "true");
         config.setProperty(ZKClientConfig.ZOOKEEPER_CLIENT_CNXN_SOCKET, "org.apache.zookeeper.ClientCnxnSocketNetty");
         try (var keys = new ClientX509Util()) {
-            config.setProperty(keys.getSslHostnameVerificationEnabledProperty(), Boolean.toString(tls.verifyHost()));
-            if (tls.trusted() != null) {
-                config.setProperty(keys.getSslTruststoreLocationProperty(), store(tls.trusted(), temporaryFiles));
-                config.setProperty(keys.getSslTruststorePasswdProperty(), Tls.STORE_PASSWORD);
+            // The client cannot check another name than the host. The API server has chosen the Pod of a forward.
+            config.setProperty(
+                    keys.getSslHostnameVerificationEnabledProperty(), Boolean.toString(tls.serverName() == null));
+            if (!tls.authorities().isEmpty()) {
+                KeyStore trusted = emptyStore();
+                for (X509Certificate authority : tls.authorities()) {
+                    trusted.setCertificateEntry("ca-" + trusted.size(), authority);
+                }
+                config.setProperty(keys.getSslTruststoreLocationProperty(), store(trusted, temporaryFiles));
+                config.setProperty(keys.getSslTruststorePasswdProperty(), STORE_PASSWORD);
             }
             if (tls.identity() != null) {
-                config.setProperty(keys.getSslKeystoreLocationProperty(), store(tls.identity(), temporaryFiles));
-                config.setProperty(keys.getSslKeystorePasswdProperty(), Tls.STORE_PASSWORD);
+                KeyStore own = emptyStore();
+                own.setEntry("client", tls.identity(), new KeyStore.PasswordProtection(STORE_PASSWORD.toCharArray()));
+                config.setProperty(keys.getSslKeystoreLocationProperty(), store(own, temporaryFiles));
+                config.setProperty(keys.getSslKeystorePasswdProperty(), STORE_PASSWORD);
             }
         }
+    }
+
+    private static KeyStore emptyStore() throws IOException, GeneralSecurityException {
+        KeyStore store = KeyStore.getInstance("PKCS12");
+        store.load(null, null);
+        return store;
     }
 
     private static String store(KeyStore store, List<Path> temporaryFiles)
@@ -177,7 +196,7 @@ public final class Session implements AutoCloseable {
         file.toFile().deleteOnExit(); // Ctrl-C does not close the session
         temporaryFiles.add(file);
         try (var out = Files.newOutputStream(file)) {
-            store.store(out, Tls.STORE_PASSWORD.toCharArray());
+            store.store(out, STORE_PASSWORD.toCharArray());
         }
         return file.toString();
     }

@@ -1,9 +1,13 @@
 package dev.quorate.cli.connect;
 
+import java.util.List;
 import org.apache.zookeeper.ZooKeeper;
 
 /** The ensemble that a command works on. Each connection is opened on first use and lasts until {@link #close}. */
 public interface Target extends AutoCloseable {
+    /** Returns the picocli mixins for the connection options of a command that uses these ports. */
+    List<Object> options(boolean clientPort, boolean adminPort);
+
     /** Returns a connected and authenticated session. */
     ZooKeeper zooKeeper() throws InterruptedException;
 

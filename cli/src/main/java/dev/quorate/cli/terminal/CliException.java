@@ -1,6 +1,7 @@
 package dev.quorate.cli.terminal;
 
 import java.net.ConnectException;
+import java.nio.channels.UnresolvedAddressException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.NoSuchFileException;
 import java.util.Objects;
@@ -33,7 +34,7 @@ public final class CliException extends RuntimeException {
                 return "no such file " + cause.getMessage();
             } else if (cause instanceof AccessDeniedException) {
                 return "permission denied for " + cause.getMessage();
-            } else if (cause instanceof java.nio.channels.UnresolvedAddressException) {
+            } else if (cause instanceof UnresolvedAddressException) {
                 return "unknown host";
             } else if (cause.getMessage() != null) {
                 description = cause.getMessage();

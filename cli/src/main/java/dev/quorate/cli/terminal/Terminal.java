@@ -18,8 +18,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The standard streams and the environment of one run. Every method but {@link #rawOutput} escapes its text, so a
- * command can print names and data as they are. Results go to standard output, and all else to standard error.
+ * The standard streams and the environment of one run. Every method but the raw ones escapes its text, so a command
+ * can print names and data as they are. Results go to standard output, and all else to standard error.
  */
 public final class Terminal {
     private static final int FILE_TYPE_MASK = 0xf000;
@@ -156,8 +156,13 @@ public final class Terminal {
     }
 
     private void write(String text) {
+        writeRaw(text.getBytes(StandardCharsets.UTF_8));
+    }
+
+    /** Writes to standard output without escaping. */
+    public void writeRaw(byte[] bytes) {
         try {
-            out.write(text.getBytes(StandardCharsets.UTF_8));
+            out.write(bytes);
         } catch (IOException e) {
             throw new OutputException(e);
         }

@@ -6,6 +6,7 @@ import dev.quorate.ensemble.member.catchup.LogRepairSource;
 import dev.quorate.ensemble.member.catchup.SnapshotReceiver;
 import dev.quorate.ensemble.member.catchup.SnapshotTaker;
 import dev.quorate.ensemble.member.client.ClientTable;
+import dev.quorate.ensemble.member.client.RequestSampler;
 import dev.quorate.ensemble.member.client.SyncRequests;
 import dev.quorate.ensemble.member.health.DiskPressure;
 import dev.quorate.ensemble.member.health.SlowDiskDetector;
@@ -231,6 +232,11 @@ public final class Member implements Loop.Handler {
     /** Returns the listener for client connections. */
     public ClientListener clients() {
         return clients;
+    }
+
+    /** Returns the sampler of this member's client requests. */
+    public RequestSampler sampler() {
+        return clients.sampler();
     }
 
     /** Returns the listener for the results of storage operations. */

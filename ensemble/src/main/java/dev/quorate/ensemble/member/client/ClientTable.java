@@ -40,6 +40,7 @@ public final class ClientTable implements ClientListener {
     private final Authentication authentication;
     private final AuthGate authGate;
     private final SessionMetrics metrics = new SessionMetrics();
+    private final RequestSampler sampler = new RequestSampler();
     private final WatchMeter watchMeter = new WatchMeter(metrics);
     private final RefusalLog refusals;
     private final ServingState serving;
@@ -115,6 +116,7 @@ public final class ClientTable implements ClientListener {
             return;
         }
         liveness.touch(client);
+        sampler.onRequests(client, requests);
         process(client, requests);
     }
 
@@ -326,6 +328,10 @@ public final class ClientTable implements ClientListener {
             return false;
         }
         return true;
+    }
+
+    public RequestSampler sampler() {
+        return sampler;
     }
 
     public SessionMetrics metrics() {

@@ -1,0 +1,140 @@
+package dev.quorate.cli;
+
+import dev.quorate.cli.command.Connects;
+import dev.quorate.cli.connect.DirectTarget;
+import dev.quorate.cli.kube.KubeTarget;
+import dev.quorate.cli.terminal.ExitCode;
+import dev.quorate.cli.terminal.Terminal;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import picocli.CommandLine;
+import picocli.CommandLine.Model.ArgSpec;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+
+/** Describes picocli's model of the tool: as Markdown for the manual, and as lines of {@code public-surface.txt}. */
+public final class CliReference {
+    private final Terminal terminal = Terminal.system();
+    private final CommandLine standalone = CommandTree.build(terminal, false);
+    private final CommandLine plugin = CommandTree.build(terminal, true);
+
+    /** Returns the commands, options, environment variables and exit codes. */
+    public SortedSet<String> publicNames() {
+        var names = new TreeSet<String>();
+        for (CommandLine root : List.of(standalone, plugin)) {
+            root.getCommandSpec().options().forEach(option -> names.add("cli-flag " + root.getCommandName() + " " + flags(option)));
+            for (CommandSpec command : commands(root)) {
+                names.add("cli-command " + command.qualifiedName());
+                for (OptionSpec option : own(command)) {
+                    names.add("cli-flag " + command.qualifiedName() + " " + flags(option));
+                }
+            }
+        }
+        for (OptionSpec option : connectionOptions()) {
+            names.add("cli-connection-flag " + flags(option));
+            names.add("cli-environment " + CommandTree.variable(option));
+        }
+        clusterOptions().forEach(option -> names.add("cli-connection-flag " + flags(option)));
+        for (ExitCode code : ExitCode.values()) {
+            names.add("cli-exit-code " + code + "(" + code.code() + ")");
+        }
+        return names;
+    }
+
+    /** Returns the generated part of docs/reference/cli.md. */
+    String markdown() {
+        var text = new StringBuilder("## Exit codes\n\n| Code | Meaning |\n|---|---|\n");
+        for (ExitCode code : ExitCode.values()) {
+            text.append("| " + code.code() + " | " + code.meaning() + " |\n");
+        }
+        text.append("\n## Connection options\n\n| Option | Variable | Meaning |\n|---|---|---|\n");
+        for (OptionSpec option : connectionOptions()) {
+            text.append("| " + label(option) + " | `" + CommandTree.variable(option) + "` | " + meaning(option) + " |\n");
+        }
+        text.append("\nThe plugin has these instead of `--server`, `--endpoints` and `--token-file`:\n");
+        text.append(table(clusterOptions()));
+        text.append("\n## Commands\n");
+        commands(standalone).forEach(command -> text.append(section(command)));
+        text.append("\n## Commands of the plugin\n\nThese take the Ensemble's name first, and are otherwise as above: ");
+        var same = commands(plugin).stream().collect(Collectors.partitioningBy(this::isAlsoStandalone));
+        text.append(Objects.requireNonNull(same.get(true)).stream()
+                .map(command -> "`" + command.name() + "`")
+                .collect(Collectors.joining(", ", "\n", ".\n")));
+        Objects.requireNonNull(same.get(false)).forEach(command -> text.append(section(command)));
+        return text.toString().replace(": \n", ":\n");
+    }
+
+    private boolean isAlsoStandalone(CommandSpec command) {
+        CommandLine other = standalone.getSubcommands().get(command.name());
+        return other != null && other.getCommand().getClass() == command.userObject().getClass();
+    }
+
+    private String section(CommandSpec command) {
+        var arguments = new ArrayList<ArgSpec>(command.positionalParameters());
+        arguments.addAll(own(command));
+        String examples = Arrays.stream(command.usageMessage().footer())
+                .map(line -> line.strip().replace("%%", "%") + "\n")
+                .collect(Collectors.joining());
+        return "\n### " + command.qualifiedName() + "\n\n"
+                + String.join("\n", command.usageMessage().description()).replace("%n", "\n") + "\n"
+                + (examples.isEmpty() ? "" : "\n```sh\n" + examples + "```\n")
+                + (arguments.isEmpty() ? "" : table(arguments));
+    }
+
+    private static String table(List<? extends ArgSpec> arguments) {
+        return arguments.stream()
+                .map(argument -> "| " + label(argument) + " | " + meaning(argument) + " |\n")
+                .collect(Collectors.joining("", "\n| Argument | Meaning |\n|---|---|\n", ""));
+    }
+
+    private static String label(ArgSpec argument) {
+        String label = argument instanceof OptionSpec option
+                ? String.join(", ", option.names()) + (option.arity().max() == 0 ? "" : " " + option.paramLabel())
+                : argument.required() ? argument.paramLabel() : "[" + argument.paramLabel() + "]";
+        return "`" + label.replace("|", "\\|") + "`";
+    }
+
+    private static String meaning(ArgSpec argument) {
+        return String.join(" ", argument.description()).replace("|", "\\|");
+    }
+
+    private static String flags(OptionSpec option) {
+        return String.join(" ", option.names());
+    }
+
+    private static List<CommandSpec> commands(CommandLine root) {
+        return root.getSubcommands().values().stream().map(CommandLine::getCommandSpec).toList();
+    }
+
+    /** Returns the options that are not shared by all commands or by all connections. */
+    private List<OptionSpec> own(CommandSpec command) {
+        var shared = Stream.concat(connectionOptions().stream(), clusterOptions().stream())
+                .map(OptionSpec::longestName)
+                .toList();
+        boolean connects = command.userObject().getClass().isAnnotationPresent(Connects.class);
+        return command.options().stream()
+                .filter(option -> !option.inherited() && !option.usageHelp() && !option.versionHelp())
+                .filter(option -> !connects || !shared.contains(option.longestName()))
+                .toList();
+    }
+
+    private List<OptionSpec> connectionOptions() {
+        return options(new DirectTarget(terminal).options(true, true));
+    }
+
+    private List<OptionSpec> clusterOptions() {
+        return options(new KubeTarget(terminal).ensembleOptions());
+    }
+
+    private static List<OptionSpec> options(List<Object> mixins) {
+        return mixins.stream()
+                .flatMap(mixin -> CommandSpec.forAnnotatedObject(mixin).options().stream())
+                .toList();
+    }
+}

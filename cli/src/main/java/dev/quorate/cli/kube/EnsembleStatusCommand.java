@@ -1,0 +1,131 @@
+package dev.quorate.cli.kube;
+
+import dev.quorate.cli.command.Connects;
+import dev.quorate.cli.command.Examples;
+import dev.quorate.cli.command.OutputOption;
+import dev.quorate.cli.command.WatchOptions;
+import dev.quorate.cli.operate.EnsembleReport;
+import dev.quorate.cli.operate.StatusCommand;
+import dev.quorate.cli.terminal.CliException;
+import dev.quorate.cli.terminal.ExitCode;
+import dev.quorate.cli.terminal.Table;
+import dev.quorate.crds.Condition;
+import dev.quorate.crds.Ensemble;
+import io.fabric8.kubernetes.client.KubernetesClientException;
+import java.util.List;
+import java.util.Objects;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+/** {@code kubectl quorate status}. */
+@Command(
+        name = "status",
+        description = {
+            "Show the conditions, the members and the next step.",
+            "It exits with 8 unless the Ensemble is Ready and its members report no problem."
+        })
+@Connects(Connects.Port.ADMIN)
+@Examples({"quorate status", "quorate status -n prod --watch"})
+public final class EnsembleStatusCommand extends KubeCommand {
+    @Mixin
+    private WatchOptions watch = new WatchOptions();
+
+    @Mixin
+    private OutputOption output = new OutputOption();
+
+    /** The JSON output. It has the fields of {@code quorate status}, and what the operator reports. */
+    record Result(
+            String namespace,
+            String name,
+            boolean healthy,
+            List<Condition> conditions,
+            List<EnsembleReport.Row> members,
+            List<String> problems,
+            String nextStep) {}
+
+    @Override
+    protected void run() throws InterruptedException {
+        watch.repeat(terminal(), output, StatusCommand.INTERVAL, () -> {
+            Ensemble ensemble = kube().ensemble();
+            EnsembleReport members = askMembers();
+            return () -> print(ensemble, members);
+        });
+    }
+
+    /** The conditions matter most when the members cannot be asked, so that is a problem and not a failure. */
+    private EnsembleReport askMembers() {
+        CliException failure;
+        try {
+            return EnsembleReport.fetch(kube().admin());
+        } catch (CliException e) {
+            failure = e;
+        } catch (KubernetesClientException e) {
+            failure = KubernetesErrors.explain(e);
+        }
+        return new EnsembleReport(false, List.of(), List.of(failure.getMessage()));
+    }
+
+    private void print(Ensemble ensemble, EnsembleReport members) {
+        boolean ready = isObserved(ensemble)
+                && condition(ensemble, "Ready", Condition.Status.True).isPresent();
+        var result = new Result(
+                ensemble.getMetadata().getNamespace(),
+                ensemble.getMetadata().getName(),
+                ready && members.healthy(),
+                conditions(ensemble),
+                members.members(),
+                members.problems(),
+                nextStep(ensemble, members.healthy()));
+        if (output.isJson()) {
+            terminal().printJson(result);
+        } else {
+            printScreen(ensemble, members, result.nextStep());
+        }
+        if (!result.healthy()) {
+            throw new CliException(
+                    ExitCode.UNHEALTHY, result.name() + (ready ? " is Ready, but has a problem" : " is not Ready"));
+        }
+    }
+
+    private void printScreen(Ensemble ensemble, EnsembleReport members, String nextStep) {
+        var status = ensemble.getStatus();
+        terminal()
+                .println("Ensemble " + ensemble.getMetadata().getNamespace() + "/" + kube().name()
+                        + (status == null ? "" : ": " + status.readyMembers() + " of " + status.replicas() + " ready")
+                        + (status == null || status.version() == null ? "" : ", version " + status.version()));
+        terminal().println("");
+        var table = new Table("CONDITION", "STATUS", "REASON", "SINCE");
+        conditions(ensemble).forEach(c -> table.row(c.type(), c.status(), c.reason(), c.lastTransitionTime()));
+        terminal().print(table);
+        terminal().println("");
+        if (members.members().isEmpty() && status != null) {
+            var reported = new Table("ID", "POD", "ROLE", "READY");
+            status.members().forEach(member -> reported.row(member.id(), member.pod(), member.role(), member.ready()));
+            terminal().print(reported);
+            terminal().println("");
+            members.problems().forEach(terminal()::println);
+        } else {
+            members.print(terminal());
+        }
+        terminal().println("");
+        terminal().println("Next step: " + nextStep);
+    }
+
+    private static boolean isObserved(Ensemble ensemble) {
+        return ensemble.getStatus() != null
+                && Objects.equals(ensemble.getMetadata().getGeneration(), ensemble.getStatus().observedGeneration());
+    }
+
+    /** The message of a condition names its cause and the action, so this selects the most urgent condition. */
+    static String nextStep(Ensemble ensemble, boolean membersHealthy) {
+        if (!isObserved(ensemble)) {
+            return "The operator has not seen the current spec yet. If this lasts, check that the operator runs.";
+        }
+        return condition(ensemble, "Degraded", Condition.Status.True)
+                .or(() -> condition(ensemble, "Progressing", Condition.Status.True))
+                .or(() -> condition(ensemble, "Ready", Condition.Status.False))
+                .or(() -> condition(ensemble, "Ready", Condition.Status.Unknown))
+                .map(Condition::message)
+                .orElse(membersHealthy ? "None." : "The operator plans none. Look into the problems above.");
+    }
+}

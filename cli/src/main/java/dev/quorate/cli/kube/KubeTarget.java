@@ -1,0 +1,265 @@
+package dev.quorate.cli.kube;
+
+import dev.quorate.admin.tls.Pem;
+import dev.quorate.cli.connect.Admin;
+import dev.quorate.cli.connect.Endpoint;
+import dev.quorate.cli.connect.Login;
+import dev.quorate.cli.connect.LoginOptions;
+import dev.quorate.cli.connect.Session;
+import dev.quorate.cli.connect.Target;
+import dev.quorate.cli.connect.TimeoutOption;
+import dev.quorate.cli.connect.Tls;
+import dev.quorate.cli.connect.TlsOptions;
+import dev.quorate.cli.terminal.CliException;
+import dev.quorate.cli.terminal.ExitCode;
+import dev.quorate.cli.terminal.Terminal;
+import dev.quorate.crds.Ensemble;
+import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.Secret;
+import io.fabric8.kubernetes.api.model.authorization.v1.SelfSubjectAccessReviewBuilder;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.LocalPortForward;
+import io.fabric8.kubernetes.client.dsl.base.PatchContext;
+import io.fabric8.kubernetes.client.dsl.base.PatchType;
+import io.fabric8.kubernetes.client.dsl.base.ResourceDefinitionContext;
+import io.fabric8.kubernetes.client.readiness.Readiness;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.security.GeneralSecurityException;
+import java.util.Base64;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Collectors;
+import org.apache.zookeeper.ZooKeeper;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Parameters;
+
+/** An Ensemble, reached through port-forwards to its Pods with the credentials from its Secrets. */
+public final class KubeTarget implements Target {
+    private static final int CLIENT_PORT = 2181;
+    private static final int ADMIN_PORT = 8080;
+    private static final String ADMIN_SCHEME = "quorate.dev/admin-scheme";
+
+    private final EnsembleName ensemble = new EnsembleName();
+    private final KubeOptions kube = new KubeOptions();
+    private final LoginOptions login = new LoginOptions();
+    private final TlsOptions tls = new TlsOptions();
+    private final TimeoutOption timeout = new TimeoutOption();
+    private final Map<String, LocalPortForward> forwards = new HashMap<>();
+    private final Terminal terminal;
+    private @Nullable KubernetesClient client;
+    private @Nullable Session session;
+    private @Nullable Admin admin;
+    private List<Endpoint> endpoints = List.of();
+
+    static final class EnsembleName {
+        @Parameters(index = "0", paramLabel = "ENSEMBLE", description = "The name of the Ensemble.")
+        String name = "";
+    }
+
+    public KubeTarget(Terminal terminal) {
+        this.terminal = terminal;
+    }
+
+    /** Returns the mixins for the Ensemble's name, which is the first parameter, and for the cluster. */
+    public List<Object> ensembleOptions() {
+        return List.of(ensemble, kube);
+    }
+
+    @Override
+    public List<Object> options(boolean clientPort, boolean adminPort) {
+        return clientPort ? List.of(login, tls, timeout) : adminPort ? List.of(tls, timeout) : List.of(timeout);
+    }
+
+    /** Returns the Ensemble's name. */
+    public String name() {
+        if (!ensemble.name.matches("[a-z0-9]([-.a-z0-9]*[a-z0-9])?")) {
+            throw CliException.usage("'" + ensemble.name + "' is not the name of an Ensemble, which must come first");
+        }
+        return ensemble.name;
+    }
+
+    /** Returns a client whose default namespace is the Ensemble's. */
+    public KubernetesClient client() {
+        if (client == null) {
+            client = kube.connect(timeout.timeout());
+        }
+        return client;
+    }
+
+    /** Reads the Ensemble's current state. */
+    public Ensemble ensemble() {
+        String name = name();
+        Ensemble found = client().resources(Ensemble.class).withName(name).get();
+        if (found == null) {
+            throw new CliException(
+                    ExitCode.NOT_FOUND, "The namespace " + client().getNamespace() + " has no Ensemble " + name);
+        }
+        return found;
+    }
+
+    /** Applies a JSON merge patch, which leaves fields alone that this release does not know. */
+    GenericKubernetesResource patch(Map<String, ?> changes) {
+        return client().genericKubernetesResources(ResourceDefinitionContext.fromResourceType(Ensemble.class))
+                .withName(name())
+                .patch(
+                        PatchContext.of(PatchType.JSON_MERGE),
+                        client().getKubernetesSerialization().asJson(changes));
+    }
+
+    @Override
+    public ZooKeeper zooKeeper() throws InterruptedException {
+        if (session == null) {
+            Ensemble current = ensemble();
+            List<Pod> ready = runningPods().stream().filter(Readiness::isPodReady).toList();
+            if (ready.isEmpty()) {
+                throw new CliException(
+                        ExitCode.UNREACHABLE,
+                        "No member of " + name() + " is Ready: see 'kubectl quorate status " + name() + "'");
+            }
+            String servers = ready.stream().map(pod -> forward(pod, CLIENT_PORT)).collect(Collectors.joining(","));
+            boolean secure = tls.tls() != null || (ready.stream().anyMatch(KubeTarget::usesHttps) && hasSecurePort());
+            session = Session.open(servers, secure ? certificates() : null, login(current), timeout.timeout());
+        }
+        return session.zooKeeper();
+    }
+
+    private Login login(Ensemble current) {
+        return login.login(terminal);
+    }
+
+    /** Lists the Pods again at each call, so that a command that repeats follows a scaling or a replacement. */
+    @Override
+    public Admin admin() {
+        if (admin == null) {
+            ensemble();
+        }
+        List<Pod> pods = runningPods();
+        if (pods.isEmpty()) {
+            throw new CliException(ExitCode.UNREACHABLE, "No Pod of " + name() + " is running");
+        }
+        List<Endpoint> current = pods.stream()
+                .map(pod -> new Endpoint(
+                        pod.getMetadata().getName(),
+                        URI.create((usesHttps(pod) ? "https://" : "http://") + forward(pod, ADMIN_PORT))))
+                .toList();
+        if (admin == null || !current.equals(endpoints)) {
+            if (admin != null) {
+                admin.close();
+            }
+            Tls security = pods.stream().anyMatch(KubeTarget::usesHttps) ? certificates() : null;
+            admin = new Admin(current, false, this::token, security, timeout.timeout());
+            endpoints = current;
+        }
+        return admin;
+    }
+
+    private List<Pod> runningPods() {
+        return client()
+                .pods()
+                .withLabels(Map.of("quorate.dev/ensemble", name(), "app.kubernetes.io/component", "member"))
+                .list()
+                .getItems()
+                .stream()
+                .filter(pod -> pod.getStatus() != null && "Running".equals(pod.getStatus().getPhase()))
+                .toList();
+    }
+
+    private static boolean usesHttps(Pod pod) {
+        return "https".equals(pod.getMetadata().getAnnotations().get(ADMIN_SCHEME));
+    }
+
+    /** Returns the loopback address that leads to a port of the Pod. */
+    private String forward(Pod pod, int port) {
+        if (forwards.isEmpty()) {
+            requirePortForward();
+        }
+        String name = pod.getMetadata().getName();
+        var forward = forwards.computeIfAbsent(
+                name + ":" + port,
+                unused -> client().pods().withName(name).portForward(port, InetAddress.ofLiteral("127.0.0.1"), 0));
+        return "127.0.0.1:" + forward.getLocalPort();
+    }
+
+    /** A forward that the API server refuses would look like a member that is down. */
+    private void requirePortForward() {
+        var review = new SelfSubjectAccessReviewBuilder()
+                .withNewSpec()
+                .withNewResourceAttributes()
+                .withNamespace(client().getNamespace())
+                .withResource("pods")
+                .withSubresource("portforward")
+                .withVerb("get")
+                .endResourceAttributes()
+                .endSpec()
+                .build();
+        var answer = client().authorization().v1().selfSubjectAccessReview().create(review);
+        if (!answer.getStatus().getAllowed()) {
+            throw new CliException(
+                    ExitCode.DENIED,
+                    "You need the verbs get and create on pods/portforward in the namespace " + client().getNamespace());
+        }
+    }
+
+    private String token() {
+        return new String(secretValue(name() + "-credentials", "admin.token"), StandardCharsets.UTF_8).strip();
+    }
+
+    private boolean hasSecurePort() {
+        return secretData(name() + "-binding").containsKey("secure-port");
+    }
+
+    /** Returns the certificates of the options, with the CAs of the binding Secret unless --cacert is given. */
+    private Tls certificates() {
+        Tls given = Objects.requireNonNullElse(tls.tls(), new Tls(List.of(), null, null));
+        String binding = name() + "-binding";
+        try {
+            return new Tls(
+                    given.authorities().isEmpty()
+                            ? Pem.certificates(secretValue(binding, "ca.crt"))
+                            : given.authorities(),
+                    given.identity(),
+                    name() + "-client." + client().getNamespace() + ".svc");
+        } catch (GeneralSecurityException e) {
+            throw new CliException(ExitCode.FAILED, "Cannot use ca.crt of " + binding + ": " + e.getMessage(), e);
+        }
+    }
+
+    private byte[] secretValue(String secret, String key) {
+        String value = secretData(secret).get(key);
+        if (value == null) {
+            throw new CliException(ExitCode.NOT_FOUND, "The Secret " + secret + " is missing, or has no key " + key);
+        }
+        return Base64.getDecoder().decode(value);
+    }
+
+    private Map<String, String> secretData(String name) {
+        Secret secret = client().secrets().withName(name).get();
+        return secret == null || secret.getData() == null ? Map.of() : secret.getData();
+    }
+
+    @Override
+    public void close() {
+        if (session != null) {
+            session.close();
+        }
+        if (admin != null) {
+            admin.close();
+        }
+        for (LocalPortForward forward : forwards.values()) {
+            try {
+                forward.close();
+            } catch (IOException alreadyBroken) {
+                // The command has its result, and the process is about to exit.
+            }
+        }
+        if (client != null) {
+            client.close();
+        }
+    }
+}

@@ -1,0 +1,65 @@
+package dev.quorate.cli.operate;
+
+import dev.quorate.admin.ReconfigRequest;
+import dev.quorate.admin.ReconfigResponse;
+import dev.quorate.cli.command.ConfirmOption;
+import dev.quorate.cli.command.Examples;
+import dev.quorate.cli.connect.Admin;
+import dev.quorate.cli.terminal.CliException;
+import dev.quorate.cli.terminal.ExitCode;
+import java.util.ArrayList;
+import java.util.List;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code quorate members}. */
+@Command(
+        name = "members",
+        description = {
+            "List, add and remove members.",
+            "All changes of one command take effect in one step. Start a new voter as a learner first."
+        })
+@Examples({"quorate members", "quorate members --add 'server.4=zk4:2888:3888;2181' --remove 2"})
+public final class ChangeMembersCommand extends MembersCommand {
+    @Option(
+            names = "--add",
+            paramLabel = "LINE",
+            description = "The server.N line of a new member, or the new role or address of an existing one.")
+    private List<String> add = new ArrayList<>();
+
+    @Option(names = "--remove", paramLabel = "ID", split = ",", description = "The ids of the members to remove.")
+    private List<Integer> remove = new ArrayList<>();
+
+    @Mixin
+    private ConfirmOption confirm = new ConfirmOption();
+
+    @Override
+    protected void run() throws InterruptedException {
+        if (add.isEmpty() && remove.isEmpty()) {
+            super.run();
+            return;
+        }
+        Admin admin = target().admin();
+        String token = admin.token();
+        Admin.Member member = admin.serving().getFirst();
+        for (int id : remove) {
+            if (member.status().members().stream().noneMatch(configured -> configured.id() == id)) {
+                throw new CliException(ExitCode.NOT_FOUND, "The ensemble has no member " + id);
+            }
+        }
+        if (!remove.isEmpty()) {
+            confirm.require(terminal(), "Remove the members " + remove + "? Their ids cannot be used again.");
+        }
+        // The version makes sure that the change applies to the configuration that the user has confirmed it for.
+        var request = ReconfigRequest.incremental(add, remove)
+                .onlyFrom(member.status().configVersion());
+        ReconfigResponse response = Admin.change(
+                member.endpoint(), admin.client().reconfig(member.endpoint().uri(), token, request));
+        if (output().isJson()) {
+            terminal().printJson(response);
+        } else {
+            response.config().lines().forEach(terminal()::println);
+        }
+    }
+}

@@ -1,0 +1,143 @@
+package dev.quorate.cli.operate;
+
+import dev.quorate.admin.MemberStatus;
+import dev.quorate.cli.connect.Admin;
+import dev.quorate.cli.connect.MemberReport;
+import dev.quorate.cli.terminal.Table;
+import dev.quorate.cli.terminal.Terminal;
+import dev.quorate.cli.terminal.Units;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The state of all members at one moment, and what is wrong with it. This record is the JSON of {@code status}.
+ *
+ * @param problems sentences for people; empty if the ensemble is healthy
+ */
+public record EnsembleReport(boolean healthy, List<Row> members, List<String> problems) {
+    /**
+     * One member.
+     *
+     * @param lag the transactions that it has not acknowledged, or null if no leader reports on it
+     * @param digest {@code match}, {@code mismatch} or {@code unknown}
+     * @param status the member's {@code /v1/status}, or null with an {@code error}
+     */
+    public record Row(
+            @Nullable Integer id,
+            @Nullable String endpoint,
+            @Nullable Long lag,
+            String digest,
+            @Nullable String error,
+            @Nullable MemberStatus status) {}
+
+    /** Asks all members. It fails if none responds. */
+    public static EnsembleReport fetch(Admin admin) {
+        List<MemberReport> reports = admin.poll();
+        Admin.requireResponse(reports);
+        List<Admin.Member> responding = Admin.responding(reports);
+        var problems = new ArrayList<String>();
+        boolean oneCluster = Admin.clusterIds(responding).size() <= 1;
+        if (!oneCluster) {
+            problems.add("The members belong to different ensembles: " + Admin.clusterIds(responding));
+        }
+        var digests = DigestComparison.of(admin, oneCluster ? responding : List.of());
+        MemberStatus leader = responding.stream()
+                .map(Admin.Member::status)
+                .filter(status -> status.role() == MemberStatus.Role.LEADER && status.isServing())
+                .max(Comparator.comparingLong(MemberStatus::epoch))
+                .orElse(null);
+        if (responding.stream().noneMatch(member -> member.status().isServing())) {
+            problems.add("No member that responds is part of a quorum");
+        }
+        if (responding.stream().anyMatch(member -> member.status().writesRefused())) {
+            problems.add("Writes that add data are refused, because no quorum has free disk space");
+        }
+        var rows = new ArrayList<Row>();
+        for (MemberReport report : reports) {
+            var digest = report.id() == null
+                    ? DigestComparison.Result.UNKNOWN
+                    : digests.getOrDefault(report.id(), DigestComparison.Result.UNKNOWN);
+            rows.add(new Row(
+                    report.id(),
+                    report.endpoint() == null ? null : report.endpoint().name(),
+                    leader == null ? null : lag(leader, report.id()),
+                    digest.name().toLowerCase(Locale.ROOT),
+                    report.error(),
+                    report.status()));
+            addProblems(report, digest, problems);
+        }
+        return new EnsembleReport(problems.isEmpty(), rows, problems);
+    }
+
+    private static @Nullable Long lag(MemberStatus leader, @Nullable Integer id) {
+        if (Objects.equals(id, leader.id())) {
+            return 0L;
+        }
+        return leader.learners().stream()
+                .filter(learner -> Objects.equals(id, learner.id()))
+                .map(MemberStatus.Learner::lag)
+                .findFirst()
+                .orElse(null);
+    }
+
+    private static void addProblems(MemberReport report, DigestComparison.Result digest, List<String> problems) {
+        String member = report.id() == null
+                ? Objects.requireNonNull(report.endpoint()).name()
+                : "Member " + report.id();
+        MemberStatus status = report.status();
+        if (status == null) {
+            problems.add(member + " does not respond: " + report.error());
+            return;
+        }
+        if (status.stayOutReason() != null) {
+            problems.add(member + " is excluded from the quorum: " + status.stayOutReason());
+        } else if (!status.inSync()) {
+            problems.add(member + " is not in sync with a quorum");
+        }
+        if (status.diskShort()) {
+            problems.add(member + " is low on disk space");
+        }
+        if (status.treeSize() != null && status.treeSize().full()) {
+            problems.add(member + " reports that the tree has reached 90% of its size limit");
+        }
+        if (digest == DigestComparison.Result.MISMATCH) {
+            problems.add(member + " has a different tree than the leader at the same zxid");
+        }
+    }
+
+    /** Prints the table of members and the problems. */
+    public void print(Terminal terminal) {
+        var table = new Table(
+                "ID", "ENDPOINT", "ROLE", "ZXID", "LAG", "DIGEST", "CLIENTS", "ZNODES", "TREE", "HEAP", "DISK FREE");
+        for (Row row : members) {
+            MemberStatus status = row.status();
+            if (status == null) {
+                table.row(row.id(), row.endpoint(), "unreachable");
+                continue;
+            }
+            var tree = status.treeSize();
+            var heap = status.heap();
+            table.row(
+                    row.id(),
+                    row.endpoint(),
+                    status.role().name().toLowerCase(Locale.ROOT),
+                    Units.hex(status.appliedZxid()),
+                    row.lag(),
+                    row.digest().equals("unknown") ? null : row.digest(),
+                    status.connections(),
+                    status.znodes(),
+                    tree == null ? null : Units.bytes(tree.bytes()),
+                    heap == null ? null : 100 * heap.usedBytes() / heap.maxBytes() + "% of " + Units.bytes(heap.maxBytes()),
+                    Units.bytes(status.diskUsableBytes()));
+        }
+        terminal.print(table);
+        if (!problems.isEmpty()) {
+            terminal.println("");
+            problems.forEach(terminal::println);
+        }
+    }
+}

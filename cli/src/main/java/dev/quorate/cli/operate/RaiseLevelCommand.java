@@ -1,0 +1,47 @@
+package dev.quorate.cli.operate;
+
+import dev.quorate.admin.LevelRequest;
+import dev.quorate.cli.command.ConfirmOption;
+import dev.quorate.cli.command.Examples;
+import dev.quorate.cli.command.Positive;
+import dev.quorate.cli.connect.Admin;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code quorate level}. */
+@Command(name = "level", description = "Show the feature level and each member's release, or raise the level.")
+@Examples({"quorate level", "quorate level --raise 2 --token-file /etc/quorate/admin.token"})
+public final class RaiseLevelCommand extends LevelCommand {
+    @Option(
+            names = "--raise",
+            paramLabel = "LEVEL",
+            converter = Positive.class,
+            description = "Activate this level, which must be the next one. It cannot be undone.")
+    private @Nullable Integer level;
+
+    @Mixin
+    private ConfirmOption confirm = new ConfirmOption();
+
+    record Raised(int level, boolean changed) {}
+
+    @Override
+    protected void run() throws InterruptedException {
+        if (level == null) {
+            super.run();
+            return;
+        }
+        Admin admin = target().admin();
+        String token = admin.token();
+        Admin.Member member = admin.serving().getFirst();
+        if (member.status().level() == level) {
+            output().print(terminal(), new Raised(level, false), "The feature level is already " + level);
+            return;
+        }
+        confirm.require(terminal(), "Raise the feature level to " + level + "? Older releases can then no longer run.");
+        Admin.change(
+                member.endpoint(), admin.client().raiseLevel(member.endpoint().uri(), token, new LevelRequest(level)));
+        output().print(terminal(), new Raised(level, true), "Raised the feature level to " + level);
+    }
+}

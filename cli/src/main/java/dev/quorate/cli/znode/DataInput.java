@@ -1,0 +1,56 @@
+package dev.quorate.cli.znode;
+
+import dev.quorate.cli.terminal.CliException;
+import dev.quorate.cli.terminal.ExitCode;
+import dev.quorate.cli.terminal.Terminal;
+import dev.quorate.cli.terminal.Units;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** The mixin for {@code --file}. It chooses between that file and a command's parameter DATA. */
+final class DataInput {
+    /** Far above any sensible jute.maxbuffer. It stops an endless input from filling the heap. */
+    private static final int MAX_BYTES = 128 << 20;
+
+    @Option(
+            names = {"-f", "--file"},
+            paramLabel = "FILE",
+            description = "Read the exact bytes from a file, or from standard input for -.")
+    private @Nullable Path file;
+
+    boolean isGiven(@Nullable String text) {
+        return text != null || file != null;
+    }
+
+    /** Returns no bytes if no data is given. */
+    byte[] read(@Nullable String text, Terminal terminal) {
+        if (file == null) {
+            return text == null ? new byte[0] : encode(text);
+        }
+        if (text != null) {
+            throw CliException.usage("Give either DATA or --file, not both");
+        }
+        try (InputStream in = file.toString().equals("-") ? terminal.input() : Files.newInputStream(file)) {
+            byte[] data = in.readNBytes(MAX_BYTES + 1);
+            if (data.length > MAX_BYTES) {
+                throw CliException.usage("--file " + file + " is larger than " + Units.bytes(MAX_BYTES));
+            }
+            return data;
+        } catch (IOException e) {
+            throw new CliException(ExitCode.USAGE, "Cannot read --file: " + CliException.describe(e), e);
+        }
+    }
+
+    /** The JVM replaces the bytes of an argument that it cannot decode, and writing that would corrupt the data. */
+    private static byte[] encode(String text) {
+        if (text.indexOf(0xfffd) >= 0) {
+            throw CliException.usage("DATA is not valid text in this locale: use --file");
+        }
+        return text.getBytes(StandardCharsets.UTF_8);
+    }
+}

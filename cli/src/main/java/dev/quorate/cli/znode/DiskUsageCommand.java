@@ -1,0 +1,103 @@
+package dev.quorate.cli.znode;
+
+import dev.quorate.cli.command.CliCommand;
+import dev.quorate.cli.command.Connects;
+import dev.quorate.cli.command.Examples;
+import dev.quorate.cli.command.OutputOption;
+import dev.quorate.cli.command.Positive;
+import dev.quorate.cli.terminal.Table;
+import dev.quorate.cli.terminal.Units;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import org.apache.zookeeper.KeeperException;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code quorate du}. */
+@Command(name = "du", description = "Show which subtrees hold the most znodes and bytes of data.")
+@Connects(Connects.Port.CLIENT)
+@Examples({"quorate du /", "quorate du /app --depth 2 --sort znodes --limit 10"})
+public final class DiskUsageCommand extends CliCommand {
+    @Parameters(
+            index = "0",
+            arity = "0..1",
+            paramLabel = "PATH",
+            converter = ZnodePath.class,
+            description = "The subtree to measure. Default: /.")
+    private String path = ZnodePath.ROOT;
+
+    @Option(
+            names = {"-d", "--depth"},
+            paramLabel = "N",
+            converter = Positive.class,
+            description = "List the subtrees down to N levels below PATH. Default: 1.")
+    private int depth = 1;
+
+    @Option(names = "--sort", paramLabel = "KEY", description = "Sort by bytes or by znodes. Default: bytes.")
+    private SortKey sort = SortKey.BYTES;
+
+    @Option(
+            names = "--limit",
+            paramLabel = "N",
+            converter = Positive.class,
+            description = "List PATH and its N largest subtrees. Default: 20.")
+    private int limit = 20;
+
+    @Mixin
+    private OutputOption output = new OutputOption();
+
+    enum SortKey {
+        BYTES,
+        ZNODES
+    }
+
+    /** The size of a subtree, including its top. */
+    record Usage(String path, long znodes, long bytes) {
+        Usage plus(Usage other) {
+            return new Usage(path, znodes + other.znodes, bytes + other.bytes);
+        }
+    }
+
+    @Override
+    protected void run() throws KeeperException, InterruptedException {
+        var subtrees = new HashMap<String, Usage>();
+        var walk = new TreeWalk(target().zooKeeper(), terminal());
+        walk.run(path, TreeWalk.ALL_LEVELS, visit -> {
+            long bytes = visit.stat() == null ? 0 : visit.stat().getDataLength();
+            String subtree = visit.path();
+            for (int level = visit.depth(); level >= 0; level--) {
+                if (level <= depth) {
+                    subtrees.merge(subtree, new Usage(subtree, 1, bytes), Usage::plus);
+                }
+                subtree = ZnodePath.parent(subtree);
+            }
+        });
+        print(subtrees.values().stream().sorted(largestFirst()).limit(limit + 1L).toList());
+        if (subtrees.size() > limit + 1) {
+            terminal().flush();
+            terminal().note("Not listed: " + Units.count(subtrees.size() - limit - 1L, "smaller subtree"));
+        }
+        walk.requireComplete("the totals are too low");
+    }
+
+    private Comparator<Usage> largestFirst() {
+        Comparator<Usage> bytes = Comparator.comparingLong(Usage::bytes);
+        Comparator<Usage> znodes = Comparator.comparingLong(Usage::znodes);
+        return (sort == SortKey.BYTES ? bytes.thenComparing(znodes) : znodes.thenComparing(bytes))
+                .reversed()
+                .thenComparing(Usage::path);
+    }
+
+    private void print(List<Usage> largest) {
+        if (output.isJson()) {
+            terminal().printJson(largest);
+            return;
+        }
+        var table = new Table("ZNODES", "DATA", "PATH");
+        largest.forEach(usage -> table.row(usage.znodes(), Units.bytes(usage.bytes()), usage.path()));
+        terminal().print(table);
+    }
+}

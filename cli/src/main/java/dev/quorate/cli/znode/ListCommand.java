@@ -1,0 +1,76 @@
+package dev.quorate.cli.znode;
+
+import dev.quorate.cli.command.CliCommand;
+import dev.quorate.cli.command.Connects;
+import dev.quorate.cli.command.Examples;
+import dev.quorate.cli.command.OutputOption;
+import dev.quorate.cli.terminal.Table;
+import dev.quorate.cli.terminal.Units;
+import java.util.List;
+import java.util.TreeMap;
+import org.apache.zookeeper.KeeperException;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code quorate ls}. */
+@Command(name = "ls", description = "List the children of a znode, sorted by name.")
+@Connects(Connects.Port.CLIENT)
+@Examples({"quorate ls /", "quorate ls /app --long", "quorate ls /app --server zk1:2181,zk2:2181 -o json"})
+public final class ListCommand extends CliCommand {
+    @Parameters(
+            index = "0",
+            arity = "0..1",
+            paramLabel = "PATH",
+            converter = ZnodePath.class,
+            description = "The parent. Default: /.")
+    private String path = ZnodePath.ROOT;
+
+    @Option(
+            names = {"-l", "--long"},
+            description = "Also show each child's size, children, time of change and owner.")
+    private boolean details;
+
+    @Mixin
+    private OutputOption output = new OutputOption();
+
+    @Override
+    protected void run() throws KeeperException, InterruptedException {
+        if (details) {
+            listDetails();
+            return;
+        }
+        List<String> names =
+                target().zooKeeper().getChildren(path, false).stream().sorted().toList();
+        if (output.isJson()) {
+            terminal().printJson(names);
+        } else {
+            names.forEach(terminal()::println);
+        }
+    }
+
+    private void listDetails() throws KeeperException, InterruptedException {
+        var children = new TreeMap<String, ZnodeStat.Entry>();
+        new TreeWalk(target().zooKeeper(), terminal()).run(path, 1, visit -> {
+            if (visit.depth() == 1) {
+                children.put(ZnodePath.name(visit.path()), ZnodeStat.Entry.of(visit.path(), visit.stat()));
+            }
+        });
+        if (output.isJson()) {
+            terminal().printJson(children.values());
+            return;
+        }
+        var table = new Table("NAME", "SIZE", "CHILDREN", "MODIFIED", "EPHEMERAL OWNER");
+        children.forEach((name, child) -> {
+            ZnodeStat stat = child.stat();
+            if (stat == null) {
+                table.row(name, "(denied)");
+            } else {
+                String owner = stat.ephemeralOwner().equals(Units.hex(0)) ? null : stat.ephemeralOwner();
+                table.row(name, Units.bytes(stat.dataLength()), stat.numChildren(), stat.mtime(), owner);
+            }
+        });
+        terminal().print(table);
+    }
+}

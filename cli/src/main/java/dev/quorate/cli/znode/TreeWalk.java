@@ -1,0 +1,97 @@
+package dev.quorate.cli.znode;
+
+import dev.quorate.cli.terminal.CliException;
+import dev.quorate.cli.terminal.ExitCode;
+import dev.quorate.cli.terminal.Progress;
+import dev.quorate.cli.terminal.Terminal;
+import dev.quorate.cli.terminal.Units;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.function.Consumer;
+import org.apache.zookeeper.KeeperException;
+import org.apache.zookeeper.ZooKeeper;
+import org.apache.zookeeper.data.Stat;
+import org.jspecify.annotations.Nullable;
+
+/** Visits a subtree, each znode after its parent. It is not a snapshot: concurrent changes may or may not be seen. */
+final class TreeWalk {
+    static final int ALL_LEVELS = Integer.MAX_VALUE;
+
+    private final ZooKeeper zooKeeper;
+    private final Terminal terminal;
+    private final List<String> denied = new ArrayList<>();
+
+    /**
+     * A visited znode.
+     *
+     * @param depth 0 for the top of the walk
+     * @param stat null if the znode's ACL denies reading it
+     */
+    record Visit(String path, int depth, @Nullable Stat stat) {}
+
+    TreeWalk(ZooKeeper zooKeeper, Terminal terminal) {
+        this.zooKeeper = zooKeeper;
+        this.terminal = terminal;
+    }
+
+    void run(String top, int maxDepth, Consumer<Visit> visitor) throws KeeperException, InterruptedException {
+        // A stack holds only the siblings along a few branches, where a queue would hold a whole level.
+        var unread = new ArrayDeque<>(List.of(new Visit(top, 0, null)));
+        var pipeline = new Pipeline();
+        try (var progress = terminal.progress("Reading znodes", Progress.UNKNOWN, Progress.Unit.ITEMS)) {
+            while (!unread.isEmpty() || !pipeline.isIdle()) {
+                Visit next = unread.poll();
+                if (next == null) {
+                    pipeline.handleNext();
+                    continue;
+                }
+                Reply reply = (code, children, stat) -> {
+                    if (next.depth() > 0 && Pipeline.isDenied(code)) {
+                        denied.add(next.path());
+                        visitor.accept(next);
+                    } else if (next.depth() == 0 || !Pipeline.isGone(code)) {
+                        Pipeline.check(code, next.path());
+                        visitor.accept(new Visit(next.path(), next.depth(), stat));
+                        for (String name : children) {
+                            unread.push(new Visit(ZnodePath.child(next.path(), name), next.depth() + 1, null));
+                        }
+                    }
+                    progress.advance(1);
+                };
+                pipeline.send(done -> read(next.path(), next.depth() < maxDepth, reply, done));
+            }
+        }
+    }
+
+    private interface Reply {
+        void accept(int resultCode, List<String> children, Stat stat) throws KeeperException;
+    }
+
+    private void read(String path, boolean withChildren, Reply reply, Consumer<Pipeline.Handler> done) {
+        if (withChildren) {
+            zooKeeper.getChildren(
+                    path,
+                    false,
+                    (code, same, context, children, stat) -> done.accept(() -> reply.accept(code, children, stat)),
+                    null);
+        } else {
+            zooKeeper.exists(
+                    path,
+                    false,
+                    (code, same, context, stat) -> done.accept(() -> reply.accept(code, List.of(), stat)),
+                    null);
+        }
+    }
+
+    /** Fails if an ACL has hidden a part of the subtree. */
+    void requireComplete(String consequence) {
+        if (!denied.isEmpty()) {
+            throw new CliException(
+                    ExitCode.DENIED,
+                    "ACLs deny reading " + Units.count(denied.size(), "znode") + ", such as "
+                            + Collections.min(denied) + ", so " + consequence);
+        }
+    }
+}

@@ -1,0 +1,45 @@
+package dev.quorate.cli.znode;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.apache.zookeeper.common.PathUtils;
+import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.TypeConversionException;
+
+/** Reads a path argument, and takes paths apart. */
+final class ZnodePath implements ITypeConverter<String> {
+    static final String ROOT = "/";
+
+    /** Drops a trailing slash, which people type out of habit. */
+    @Override
+    public String convert(String text) {
+        String path = text.length() > 2 && text.endsWith("/") ? text.substring(0, text.length() - 1) : text;
+        try {
+            PathUtils.validatePath(path);
+            return path;
+        } catch (IllegalArgumentException e) {
+            throw new TypeConversionException("'" + text + "' is not a znode path: " + e.getMessage());
+        }
+    }
+
+    static String child(String parent, String name) {
+        return parent.equals(ROOT) ? ROOT + name : parent + "/" + name;
+    }
+
+    static String parent(String path) {
+        return path.substring(0, Math.max(1, path.lastIndexOf('/')));
+    }
+
+    static String name(String path) {
+        return path.substring(path.lastIndexOf('/') + 1);
+    }
+
+    /** Returns the ancestors of a path from the top down, without the root. */
+    static List<String> ancestors(String path) {
+        var ancestors = new ArrayList<String>();
+        for (int slash = path.indexOf('/', 1); slash > 0; slash = path.indexOf('/', slash + 1)) {
+            ancestors.add(path.substring(0, slash));
+        }
+        return ancestors;
+    }
+}

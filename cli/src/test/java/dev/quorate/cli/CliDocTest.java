@@ -1,0 +1,109 @@
+package dev.quorate.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
+
+import dev.quorate.cli.command.CliCommand;
+import dev.quorate.cli.terminal.Terminal;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import picocli.CommandLine;
+
+/** The manual and the list of public names follow picocli's model. {@code -Dquorate.update=true} rewrites both. */
+class CliDocTest {
+    private static final Path DOCS = Path.of("..", "docs");
+    private static final Path PAGE = DOCS.resolve("reference/cli.md");
+    private static final Path SURFACE = Path.of("..", "public-surface.txt");
+    private static final String MARKER = "<!-- CliDocTest generates the rest of this page. -->\n\n";
+    private static final boolean UPDATE = Boolean.getBoolean("quorate.update");
+
+    /** A command line of the tool, up to a comment, a pipe or a redirection. */
+    private static final Pattern COMMAND_LINE =
+            Pattern.compile("(?m)^ *(?:\\$ |sudo (?:-u \\w+ )?)?(?:bin/)?(kubectl )?quorate ([a-z](?:'[^'\n]*'|[^\n#|<>&;'])*)");
+
+    @Test
+    void referencePageIsCurrent() throws IOException {
+        String page = Files.readString(PAGE);
+        String expected = page.substring(0, page.indexOf(MARKER)) + MARKER + new CliReference().markdown();
+        if (UPDATE) {
+            Files.writeString(PAGE, expected);
+        }
+        assertThat(Files.readString(PAGE)).as("Run this test with -Dquorate.update=true").isEqualTo(expected);
+    }
+
+    @Test
+    void publicNamesAreListed() throws IOException {
+        SortedSet<String> names = new CliReference().publicNames();
+        if (UPDATE) {
+            addToSurface(names);
+        }
+        assertThat(Files.readAllLines(SURFACE).stream().filter(line -> line.startsWith("cli-")))
+                .containsExactlyInAnyOrderElementsOf(names);
+    }
+
+    /** Only adds lines, so that an update cannot hide that a released name is gone. */
+    private static void addToSurface(SortedSet<String> names) throws IOException {
+        var lines = new ArrayList<>(Files.readAllLines(SURFACE));
+        var all = new TreeSet<>(names);
+        lines.stream().filter(line -> line.startsWith("cli-")).forEach(all::add);
+        int start = IntStream.range(0, lines.size())
+                .filter(i -> lines.get(i).startsWith("cli-"))
+                .findFirst()
+                .orElseThrow();
+        lines.removeAll(all);
+        lines.addAll(start, all);
+        Files.write(SURFACE, lines);
+    }
+
+    @Test
+    void everyCommandHasHelpWithExamples() {
+        for (boolean plugin : List.of(false, true)) {
+            Cli cli = plugin ? new Cli().asPlugin() : new Cli();
+            CommandTree.build(Terminal.system(), plugin).getSubcommands().forEach((name, command) -> {
+                if (command.getCommand() instanceof CliCommand) {
+                    assertThat(cli.ok(name, "--help").out())
+                            .contains("Examples:\n", "  " + command.getCommandSpec().qualifiedName());
+                    parseCommandLines(String.join("\n", command.getCommandSpec().usageMessage().footer()), name);
+                }
+            });
+        }
+    }
+
+    @Test
+    void everyCommandLineInTheDocsParses() throws IOException {
+        int parsed = 0;
+        try (var files = Files.walk(DOCS)) {
+            for (Path page : files.filter(file -> file.toString().endsWith(".md") && !file.equals(PAGE)).toList()) {
+                String[] parts = Files.readString(page).split("```", -1);
+                for (int code = 1; code < parts.length; code += 2) {
+                    parsed += parseCommandLines(parts[code], page.toString());
+                }
+            }
+        }
+        assertThat(parsed).isPositive();
+    }
+
+    private static int parseCommandLines(String text, String source) {
+        var lines = COMMAND_LINE.matcher(text.replace("\\\n", " ")).results().toList();
+        for (var line : lines) {
+            String[] words = Pattern.compile("(?:'[^']*'|\"[^\"]*\"|\\S)+")
+                    .matcher(line.group(2))
+                    .results()
+                    .map(word -> word.group().replaceAll("['\"]", ""))
+                    .toArray(String[]::new);
+            CommandLine parser = CommandTree.build(Terminal.system(), line.group(1) != null);
+            assertThatCode(() -> parser.parseArgs(words))
+                    .as("%s: %s", source, line.group())
+                    .doesNotThrowAnyException();
+        }
+        return lines.size();
+    }
+}

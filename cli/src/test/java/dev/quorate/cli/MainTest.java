@@ -1,0 +1,87 @@
+package dev.quorate.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorate.cli.terminal.ExitCode;
+import dev.quorate.ensemble.InProcessEnsemble;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class MainTest {
+    private final Cli cli = new Cli();
+
+    @Test
+    void printsHelpVersionAndCompletion() {
+        assertThat(cli.ok().out()).contains("Usage: quorate", "status", "du");
+        assertThat(cli.asPlugin().ok("--help").out()).contains("Usage: kubectl quorate", "restart");
+        assertThat(cli.ok("--version").out()).matches("quorate \\d\\S+\n");
+        assertThat(cli.ok("generate-completion").out()).contains("--recursive", "complete -F");
+    }
+
+    @Test
+    void badArgumentsGetOneLineBeforeAnyConnection(@TempDir Path folder) throws IOException {
+        Cli unconnected = unreachable();
+        String empty = Files.writeString(folder.resolve("empty"), "\n").toString();
+        Map<String, List<String>> cases = Map.ofEntries(
+                Map.entry("Did you mean", List.of("staus")),
+                Map.entry("not a znode path", List.of("get", "app")),
+                Map.entry("\\x1b", List.of("get", "/\033[2J")),
+                Map.entry("not a duration", List.of("ls", "--timeout", "5")),
+                Map.entry("not a number from 1", List.of("du", "--depth", "0")),
+                Map.entry("not a connect string", List.of("ls", "--server", "127.0.0.1:port")),
+                Map.entry("expected HOST", List.of("status", "--endpoints", "ftp://127.0.0.1")),
+                Map.entry("Give DATA", List.of("set", "/a")),
+                Map.entry("no such file", List.of("set", "/a", "-f", folder.resolve("absent").toString())),
+                Map.entry("expected one entry", List.of("acl", "/a", "--set", "world:anyone:r,ip:10.0.0.1:w")),
+                Map.entry("cannot be deleted", List.of("delete", "-r", "-y", "/")),
+                Map.entry("needs the admin token", List.of("handover")),
+                Map.entry("is empty", List.of("handover", "--token-file", empty)),
+                Map.entry("no PEM block", List.of("ls", "--cacert", empty)),
+                Map.entry("No password", List.of("ls", "--sasl-user", "alice")),
+                Map.entry("no section Client", List.of("ls", "--jaas-config", empty)));
+
+        cases.forEach((message, args) -> assertThat(unconnected.fails(ExitCode.USAGE, args.toArray(String[]::new)))
+                .startsWith("Error: ")
+                .contains(message)
+                .hasLineCount(1));
+    }
+
+    @Test
+    void serverThatIsDownIsNamed() {
+        assertThat(unreachable().fails(ExitCode.UNREACHABLE, "ls", "--timeout", "200ms"))
+                .contains("No session with 127.0.0.1:");
+        assertThat(unreachable().fails(ExitCode.UNREACHABLE, "status")).contains("127.0.0.1:", "connection refused");
+    }
+
+    @Test
+    void invalidTokenIsNotQuoted() {
+        assertThat(unreachable().env("QUORATE_TOKEN", "hunter2\nmore").fails(ExitCode.USAGE, "handover"))
+                .doesNotContain("hunter2");
+    }
+
+    @Test
+    void pluginDoesNotFallBackToAnotherContext(@TempDir Path folder) throws IOException {
+        Path kubeconfig = Files.writeString(folder.resolve("kubeconfig"), """
+                current-context: test
+                contexts: [{name: test, context: {cluster: test}}]
+                clusters: [{name: test, cluster: {server: "http://127.0.0.1:%d"}}]
+                """.formatted(InProcessEnsemble.freePort()));
+        String option = "--kubeconfig=" + kubeconfig;
+
+        assertThat(cli.asPlugin().fails(ExitCode.USAGE, "restart", "zk", "-y", option, "--context=tset"))
+                .contains("no context tset");
+        assertThat(cli.asPlugin().fails(ExitCode.USAGE, "ls", "/app", option)).contains("name of an Ensemble");
+        assertThat(cli.asPlugin().fails(ExitCode.UNREACHABLE, "status", "zk", option))
+                .contains("Kubernetes API server");
+    }
+
+    private Cli unreachable() {
+        String address = "127.0.0.1:" + InProcessEnsemble.freePort();
+        return cli.env("QUORATE_SERVER", address).env("QUORATE_ENDPOINTS", address);
+    }
+}

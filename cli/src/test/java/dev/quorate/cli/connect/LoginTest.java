@@ -1,0 +1,35 @@
+package dev.quorate.cli.connect;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorate.cli.Cli;
+import dev.quorate.cli.terminal.ExitCode;
+import dev.quorate.ensemble.InProcessEnsemble;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class LoginTest {
+    @Test
+    void saslUserFromOptionsOrFromAJaasFile(@TempDir Path folder) throws Exception {
+        Path users = Files.createDirectory(folder.resolve("users"));
+        Files.writeString(users.resolve("alice"), "secret");
+        Path jaas = Files.writeString(folder.resolve("client jaas.conf"), """
+                Client {
+                  org.apache.zookeeper.server.auth.DigestLoginModule required username="alice" password="secret";
+                };
+                """);
+        try (var ensemble = new InProcessEnsemble(folder, 1, "quorate.saslUsersDir=" + users)) {
+            Cli alice = ensemble.cli().env("QUORATE_SASL_USER", "alice");
+
+            alice.env("QUORATE_PASSWORD", "secret").ok("create", "/own", "data", "--acl", "sasl:alice:r");
+
+            assertThat(ensemble.cli().ok("get", "/own", "--jaas-config=" + jaas).out()).isEqualTo("data");
+            ensemble.cli().fails(ExitCode.DENIED, "get", "/own");
+            assertThat(alice.env("QUORATE_PASSWORD", "hunter2").fails(ExitCode.DENIED, "ls"))
+                    .contains("Authentication")
+                    .doesNotContain("hunter2");
+        }
+    }
+}

@@ -1,0 +1,3 @@
+/** Tests of the output. */
+@org.jspecify.annotations.NullMarked
+package dev.quorate.cli.terminal;

@@ -1,0 +1,28 @@
+package dev.quorate.cli.znode;
+
+import dev.quorate.ensemble.InProcessEnsemble;
+import java.nio.file.Path;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.io.TempDir;
+
+class QuorateZnodeCommandsTest extends ZnodeCommandsContract {
+    private @Nullable InProcessEnsemble ensemble;
+
+    @BeforeAll
+    void start(@TempDir Path folder) throws Exception {
+        ensemble = new InProcessEnsemble(folder, 1, "enforceQuota=true");
+    }
+
+    @AfterAll
+    void stop() {
+        Objects.requireNonNull(ensemble).close();
+    }
+
+    @Override
+    String address() {
+        return Objects.requireNonNull(ensemble).clientAddress(1);
+    }
+}

@@ -1,0 +1,206 @@
+package dev.quorate.cli.znode;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.quorate.cli.Cli;
+import dev.quorate.cli.connect.Login;
+import dev.quorate.cli.connect.Session;
+import dev.quorate.cli.terminal.ExitCode;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Base64;
+import java.util.Collections;
+import java.util.List;
+import java.util.Random;
+import org.apache.zookeeper.CreateMode;
+import org.apache.zookeeper.Op;
+import org.apache.zookeeper.ZooDefs;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What the znode commands do. A subclass runs these tests against one kind of server. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+abstract class ZnodeCommandsContract {
+    private static final String ESCAPE = "\033";
+
+    abstract String address();
+
+    private Cli cli() {
+        return new Cli().env("QUORATE_SERVER", address()).env("QUORATE_TIMEOUT", "60s");
+    }
+
+    @Test
+    void createsReadsChangesAndDeletesAZnode() {
+        Cli cli = cli();
+        assertThat(cli.fails(ExitCode.NOT_FOUND, "create", "/basic/a", "x")).contains("/basic does not", "--parents");
+        assertThat(cli.ok("create", "/basic/a", "@grüße 100%", "-p").out()).isEqualTo("/basic/a\n");
+        assertThat(cli.fails(ExitCode.CONFLICT, "create", "/basic/a")).isEqualTo("Error: /basic/a already exists\n");
+        assertThat(cli.ok("get", "/basic/a").out()).isEqualTo("@grüße 100%");
+        assertThat(cli.ok("create", "/basic/", "--sequential").out()).isEqualTo("/basic/0000000001\n");
+        assertThat(cli.ok("ls", "/basic/").out()).isEqualTo("0000000001\na\n");
+
+        cli.fails(ExitCode.CONFLICT, "set", "/basic/a", "new", "--if-version", "3");
+        cli.ok("set", "/basic/a", "new", "--if-version", "0");
+        JsonNode stat = cli.ok("stat", "/basic/a", "-o", "json").json().get("stat");
+        assertThat(stat.get("version").asInt()).isEqualTo(1);
+        assertThat(stat.get("mzxid").asText()).startsWith("0x");
+        assertThat(cli.ok("ls", "-l", "/basic").out()).containsPattern("\na +3 B +0 ");
+
+        assertThat(cli.fails(ExitCode.CONFLICT, "delete", "/basic", "-y")).contains("--recursive");
+        cli.ok("delete", "/basic/a", "-y");
+        assertThat(cli.fails(ExitCode.NOT_FOUND, "stat", "/basic/a")).isEqualTo("Error: /basic/a does not exist\n");
+    }
+
+    @Test
+    void binaryDataSurvivesARoundTrip() {
+        byte[] data = new byte[70_000];
+        new Random(1).nextBytes(data);
+        cli().input(data).ok("create", "/binary", "--file", "-");
+
+        assertThat(cli().ok("get", "/binary", "--raw").bytes()).isEqualTo(data);
+        assertThat(cli().redirectedToFile().ok("get", "/binary").bytes()).isEqualTo(data);
+        JsonNode json = cli().ok("get", "/binary", "-o", "json").json();
+        assertThat(json.get("data").isNull()).isTrue();
+        assertThat(Base64.getDecoder().decode(json.get("dataBase64").asText())).isEqualTo(data);
+    }
+
+    @Test
+    void dataAndNamesCannotControlTheTerminal() {
+        String override = Character.toString(0x202e);
+        cli().ok("create", "/escapes/a" + override, ESCAPE + "[2J\r" + Character.toString(0x9b), "-p");
+
+        for (Cli cli : List.of(cli(), cli().onTerminal(""))) {
+            assertThat(cli.ok("get", "/escapes/a" + override).out()).isEqualTo("\\x1b[2J\\x0d\\u009b\n");
+        }
+        assertThat(cli().onTerminal("").ok("get", "/escapes/a" + override, "--raw").out())
+                .doesNotContain(ESCAPE);
+        assertThat(cli().ok("get", "/escapes/a" + override, "-o", "json").out()).matches("[ -~]+\n");
+        for (String command : List.of("ls", "tree", "du")) {
+            assertThat(cli().ok(command, "/escapes").out()).contains("a\\u202e").doesNotContain(override);
+        }
+    }
+
+    @Test
+    void treeIsSortedAndCanBeCutOff() {
+        List.of("/shape/b/y", "/shape/a/x", "/shape/a-b").forEach(path -> cli().ok("create", "-p", path));
+
+        assertThat(cli().ok("tree", "/shape").out()).isEqualTo("""
+                /shape
+                ├── a
+                │   └── x
+                ├── a-b
+                └── b
+                    └── y
+                """);
+        assertThat(cli().ok("tree", "/shape", "-d", "1", "-o", "json").out())
+                .isEqualTo("[\"/shape\",\"/shape/a\",\"/shape/a-b\",\"/shape/b\"]\n");
+    }
+
+    /** The names of the wide znode's children exceed the 1 MiB that ZooKeeper's client accepts by default. */
+    @Test
+    void largeTreeIsMeasuredAndDeleted() throws Exception {
+        cli().ok("create", "-p", "/large/heavy/a", "x".repeat(5000));
+        cli().ok("create", "/large/wide");
+        try (var session = Session.open(address(), null, new Login.Anonymous(), Duration.ofSeconds(60))) {
+            for (int batch = 0; batch < 3; batch++) {
+                var create = Op.create(
+                        "/large/wide/" + "n".repeat(800),
+                        new byte[1],
+                        ZooDefs.Ids.OPEN_ACL_UNSAFE,
+                        CreateMode.PERSISTENT_SEQUENTIAL);
+                session.zooKeeper().multi(Collections.nCopies(500, create));
+            }
+        }
+
+        assertThat(cli().ok("du", "/large").out()).isEqualTo("""
+                ZNODES   DATA      PATH
+                1504     6.3 KiB   /large
+                2        4.9 KiB   /large/heavy
+                1501     1.5 KiB   /large/wide
+                """);
+        assertThat(cli().ok("du", "/large", "--sort", "znodes", "--limit", "1", "-o", "json").json())
+                .extracting(usage -> usage.get("path").asText())
+                .containsExactly("/large", "/large/wide");
+        assertThat(cli().ok("delete", "-r", "-y", "/large").out()).isEqualTo("Deleted 1,504 znodes\n");
+        cli().fails(ExitCode.NOT_FOUND, "du", "/large");
+    }
+
+    @Test
+    void deleteNeedsConfirmation() {
+        cli().ok("create", "-p", "/asked/a");
+
+        assertThat(cli().fails(ExitCode.NOT_CONFIRMED, "delete", "-r", "/asked")).contains("--yes");
+        cli().fails(ExitCode.NOT_CONFIRMED, "delete", "/asked/a");
+        cli().onTerminal("\n").fails(ExitCode.NOT_CONFIRMED, "delete", "-r", "/asked");
+        assertThat(cli().onTerminal("y\n").ok("delete", "-r", "/asked").err())
+                .contains("Delete /asked and 1 znode below it? [y/N]");
+    }
+
+    @Test
+    void aclHidesASubtreeFromOtherUsers(@TempDir Path folder) throws IOException {
+        Path password = Files.writeString(folder.resolve("alice password"), "\uFEFFsecret\r\n");
+        Cli alice = cli().env("QUORATE_DIGEST_USER", "alice").env("QUORATE_PASSWORD", "secret");
+        cli().ok("create", "-p", "/acl/private/a");
+        cli().ok("create", "/acl/public");
+        alice.ok("acl", "/acl/private", "--set", "auth::cdrwa", "--set", "ip:10.0.0.0/8:r", "-r", "-y");
+
+        assertThat(cli().ok("acl", "/acl/private/a", "--digest-user=alice", "--password-file=" + password).out())
+                .containsPattern("digest +alice:\\S+ +cdrwa\nip +10.0.0.0/8 +r\n");
+        cli().fails(ExitCode.DENIED, "get", "/acl/private");
+        assertThat(cli().start("du", "/acl").exits(ExitCode.DENIED).out()).contains("/acl/public");
+        assertThat(cli().fails(ExitCode.DENIED, "delete", "-r", "-y", "/acl")).contains("nothing was deleted");
+        assertThat(alice.ok("delete", "-r", "-y", "/acl").out()).isEqualTo("Deleted 4 znodes\n");
+    }
+
+    @Test
+    void recursiveDeleteSaysHowFarItGot() {
+        cli().ok("create", "-p", "/partial/locked/a");
+        cli().ok("acl", "/partial/locked", "--set", "world:anyone:r", "-y");
+
+        assertThat(cli().fails(ExitCode.DENIED, "delete", "-r", "-y", "/partial"))
+                .contains("Stopped after 0 of 3 znodes", "/partial/locked/a");
+    }
+
+    @Test
+    void quotaIsCountedEnforcedAndDeleted() {
+        cli().ok("create", "-p", "/quota/app/a", "12345");
+        cli().fails(ExitCode.NOT_FOUND, "quota", "/quota/app");
+        cli().ok("quota", "/quota/app", "--bytes", "100");
+
+        assertThat(cli().ok("quota", "/quota/app", "--hard-znodes", "2").out()).isEqualTo("""
+                RESOURCE   USED   SOFT LIMIT   HARD LIMIT
+                znodes     2      -            2
+                bytes      5      100          -
+                """);
+        assertThat(cli().fails(ExitCode.CONFLICT, "create", "/quota/app/b")).contains("quota");
+        cli().fails(ExitCode.CONFLICT, "quota", "/quota", "--bytes", "1");
+        cli().fails(ExitCode.CONFLICT, "quota", "/quota/app/a", "--bytes", "1");
+        cli().ok("quota", "/quota/app", "--delete", "-y");
+        cli().ok("create", "/quota/app/b");
+        assertThat(cli().ok("ls", "/zookeeper/quota").out()).isEmpty();
+    }
+
+    @Test
+    void watchPrintsChangesAsTheyHappen() {
+        Cli.Run watch = cli().start("watch", "/watched", "-r", "--count", "3");
+        await().atMost(Duration.ofSeconds(60)).until(() -> watch.err().contains("Watching"));
+
+        cli().ok("create", "-p", "/watched/a");
+        await().atMost(Duration.ofSeconds(60)).until(() -> watch.out().contains("/watched/a"));
+        cli().ok("set", "/watched/a", "x");
+
+        assertThat(watch.exits(ExitCode.OK).out().lines().map(line -> line.replaceAll("^\\S+ +| +(?= )", "")))
+                .containsExactly("NodeCreated /watched", "NodeCreated /watched/a", "NodeDataChanged /watched/a");
+    }
+
+    @Test
+    void oversizedWriteNamesTheLimit() {
+        assertThat(cli().input(new byte[1_100_000]).fails(ExitCode.OUTCOME_UNKNOWN, "create", "/huge", "-f", "-"))
+                .contains("jute.maxbuffer");
+    }
+}

@@ -1,0 +1,38 @@
+package dev.quorate.ensemble.member.client;
+
+import dev.quorate.ensemble.member.port.ClientListener.ClientRequest;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** The samples that administrators are taking. Without one, a batch of requests costs one check. Runs on the loop. */
+public final class RequestSampler {
+    public static final int MAX_SAMPLES = 4;
+
+    private final List<RequestSample> running = new ArrayList<>();
+
+    /** Starts a sample, or returns null if {@link #MAX_SAMPLES} are running. */
+    public @Nullable RequestSample start() {
+        if (running.size() == MAX_SAMPLES) {
+            return null;
+        }
+        var sample = new RequestSample();
+        running.add(sample);
+        return sample;
+    }
+
+    public void stop(RequestSample sample) {
+        running.remove(sample);
+    }
+
+    void onRequests(Client client, List<ClientRequest> requests) {
+        if (running.isEmpty()) {
+            return;
+        }
+        var sender =
+                new RequestSample.Sender(client.sessionId(), client.connection().remoteAddress());
+        for (RequestSample sample : running) {
+            requests.forEach(next -> sample.add(sender, next.request()));
+        }
+    }
+}
