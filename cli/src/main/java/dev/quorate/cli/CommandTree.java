@@ -115,6 +115,10 @@ public final class CommandTree {
     }
 
     private static CommandSpec withHelp(CommandSpec spec, List<String> examples) {
+        spec.addOption(OptionSpec.builder("-h", "--help")
+                .usageHelp(true)
+                .description("Show this help.")
+                .build());
         spec.usageMessage()
                 .abbreviateSynopsis(true)
                 .sortOptions(false)

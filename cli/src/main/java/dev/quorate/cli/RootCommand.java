@@ -4,7 +4,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ScopeType;
 
-/** The options that every command has. */
+/** The options that come before a command. */
 @Command(
         description = "Reads and writes znodes, and operates Quorate ensembles.",
         synopsisSubcommandLabel = "COMMAND",
@@ -15,7 +15,6 @@ final class RootCommand {
     @Option(
             names = {"-h", "--help"},
             usageHelp = true,
-            scope = ScopeType.INHERIT,
             description = "Show this help.")
     boolean help;
 

@@ -13,7 +13,12 @@ public final class SecretFiles {
 
     private SecretFiles() {}
 
-    /** Returns the text of the file that an option names, without a byte order mark or line ends at the end. */
+    /** Removes what editors add to a secret: a byte order mark, and line ends at the end. */
+    public static String trim(String text) {
+        return text.replaceFirst("^\\uFEFF", "").replaceFirst("[\\r\\n]+\\z", "");
+    }
+
+    /** Returns the trimmed text of the file that an option names. */
     public static String read(String option, Path file) {
         try (var in = Files.newInputStream(file)) {
             byte[] bytes = in.readNBytes(MAX_BYTES + 1);
@@ -21,7 +26,7 @@ public final class SecretFiles {
             if (text == null) {
                 throw CliException.usage(option + " " + file + " is not a UTF-8 text file of at most 1 MiB");
             }
-            text = text.replaceFirst("^\\uFEFF", "").replaceFirst("[\\r\\n]+\\z", "");
+            text = trim(text);
             if (text.isBlank()) {
                 throw CliException.usage(option + " " + file + " is empty");
             }

@@ -5,6 +5,7 @@ import dev.quorate.cli.connect.Admin;
 import dev.quorate.cli.connect.Endpoint;
 import dev.quorate.cli.connect.Login;
 import dev.quorate.cli.connect.LoginOptions;
+import dev.quorate.cli.connect.SecretFiles;
 import dev.quorate.cli.connect.Session;
 import dev.quorate.cli.connect.Target;
 import dev.quorate.cli.connect.TimeoutOption;
@@ -20,6 +21,7 @@ import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.api.model.authorization.v1.SelfSubjectAccessReviewBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.LocalPortForward;
+import io.fabric8.kubernetes.client.dsl.Resource;
 import io.fabric8.kubernetes.client.dsl.base.PatchContext;
 import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import io.fabric8.kubernetes.client.dsl.base.ResourceDefinitionContext;
@@ -105,17 +107,19 @@ public final class KubeTarget implements Target {
 
     /** Applies a JSON merge patch, which leaves fields alone that this release does not know. */
     GenericKubernetesResource patch(Map<String, ?> changes) {
+        String json = client().getKubernetesSerialization().asJson(changes);
+        return untyped().patch(PatchContext.of(PatchType.JSON_MERGE), json);
+    }
+
+    private Resource<GenericKubernetesResource> untyped() {
         return client().genericKubernetesResources(ResourceDefinitionContext.fromResourceType(Ensemble.class))
-                .withName(name())
-                .patch(
-                        PatchContext.of(PatchType.JSON_MERGE),
-                        client().getKubernetesSerialization().asJson(changes));
+                .withName(name());
     }
 
     @Override
     public ZooKeeper zooKeeper() throws InterruptedException {
         if (session == null) {
-            Ensemble current = ensemble();
+            ensemble();
             List<Pod> ready = runningPods().stream().filter(Readiness::isPodReady).toList();
             if (ready.isEmpty()) {
                 throw new CliException(
@@ -124,13 +128,23 @@ public final class KubeTarget implements Target {
             }
             String servers = ready.stream().map(pod -> forward(pod, CLIENT_PORT)).collect(Collectors.joining(","));
             boolean secure = tls.tls() != null || (ready.stream().anyMatch(KubeTarget::usesHttps) && hasSecurePort());
-            session = Session.open(servers, secure ? certificates() : null, login(current), timeout.timeout());
+            session = Session.open(servers, secure ? certificates() : null, login(), timeout.timeout());
         }
         return session.zooKeeper();
     }
 
-    private Login login(Ensemble current) {
-        return login.login(terminal);
+    /** Without login options, this is the super user if the Ensemble has one. */
+    private Login login() {
+        Login given = login.login(terminal);
+        if (!(given instanceof Login.Anonymous)) {
+            return given;
+        }
+        Object secret = untyped().require().get("spec", "auth", "superUserSecret");
+        if (secret == null) {
+            return given;
+        }
+        String password = new String(secretValue(secret.toString(), "password"), StandardCharsets.UTF_8);
+        return new Login.Password("super", SecretFiles.trim(password), true);
     }
 
     /** Lists the Pods again at each call, so that a command that repeats follows a scaling or a replacement. */
