@@ -120,7 +120,6 @@ public record EnsembleReport(boolean healthy, List<Row> members, List<String> pr
                 continue;
             }
             var tree = status.treeSize();
-            var heap = status.heap();
             table.row(
                     row.id(),
                     row.endpoint(),
@@ -131,7 +130,7 @@ public record EnsembleReport(boolean healthy, List<Row> members, List<String> pr
                     status.connections(),
                     status.znodes(),
                     tree == null ? null : Units.bytes(tree.bytes()),
-                    heap == null ? null : 100 * heap.usedBytes() / heap.maxBytes() + "% of " + Units.bytes(heap.maxBytes()),
+                    null,
                     Units.bytes(status.diskUsableBytes()));
         }
         terminal.print(table);
