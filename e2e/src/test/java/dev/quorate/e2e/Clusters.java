@@ -1,15 +1,16 @@
 package dev.quorate.e2e;
 
 import static org.awaitility.Awaitility.await;
-
 import dev.quorate.crds.Ensemble;
 import dev.quorate.crds.EnsembleSpec;
 import dev.quorate.crds.StorageSpec;
 import dev.quorate.localcluster.Cluster;
 import dev.quorate.localcluster.LocalCluster;
 import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
+import io.fabric8.kubernetes.api.model.apiextensions.v1.CustomResourceDefinition;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.fabric8.kubernetes.client.dsl.Resource;
+import io.fabric8.kubernetes.client.utils.Serialization;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -61,6 +62,12 @@ public final class Clusters {
                         && name.equals(event.getInvolvedObject().getName()))
                 .map(event -> event.getCount() + " x " + event.getReason() + ": " + event.getMessage())
                 .toList();
+    }
+
+    /** The CRD without upper bounds on numbers, as the first release had it. */
+    public static CustomResourceDefinition definitionWithoutBounds() {
+        return Serialization.unmarshal(
+                Ensemble.definitionYaml().replaceAll("(?m)^ +maximum: \\d+\n", ""), CustomResourceDefinition.class);
     }
 
     /** Edits a resource, and retries on a conflict. */

@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -144,6 +145,7 @@ final class FaultInjectingProxy implements AutoCloseable {
     private final AtomicInteger failures = new AtomicInteger();
     private final Map<String, Long> failed = new ConcurrentHashMap<>();
     private final AtomicLong slowestStatusRetryNs = new AtomicLong();
+    private volatile boolean leaseCallsHang;
 
     private FaultInjectingProxy(String server, Rules rules, HttpServer http) {
         this.server = server;
@@ -198,6 +200,11 @@ final class FaultInjectingProxy implements AutoCloseable {
         return failures.get();
     }
 
+    /** From now on, calls for a Lease neither reach the server nor get a response. */
+    void hangLeaseCalls() {
+        leaseCallsHang = true;
+    }
+
     /** Makes every call fail once more. */
     void resetFailures() {
         failed.clear();
@@ -220,6 +227,9 @@ final class FaultInjectingProxy implements AutoCloseable {
             if ("websocket".equalsIgnoreCase(exchange.getRequestHeaders().getFirst("Upgrade"))) {
                 exchange.sendResponseHeaders(200, -1); // Makes the client watch over plain HTTP.
                 return;
+            }
+            if (leaseCallsHang && exchange.getRequestURI().getPath().contains("/leases")) {
+                new CountDownLatch(1).await(); // Closing the proxy interrupts this thread.
             }
             if (isChange(exchange)) {
                 cutOffAfterCommand();

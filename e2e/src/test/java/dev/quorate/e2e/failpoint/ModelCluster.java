@@ -72,6 +72,7 @@ final class ModelCluster implements AutoCloseable {
     static KubernetesClient connect(String url) {
         return new KubernetesClientBuilder()
                 .withKubernetesSerialization(SERIALIZATION)
+                .withHttpClientFactory(new ClosingHttpClientFactory())
                 .withConfig(new ConfigBuilder()
                         .withAutoConfigure(false)
                         .withMasterUrl(url)

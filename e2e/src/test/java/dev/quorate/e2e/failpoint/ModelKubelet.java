@@ -102,7 +102,10 @@ final class ModelKubelet implements AutoCloseable {
 
     private void sync() {
         try {
-            List<Pod> pods = client.pods().list().getItems();
+            List<Pod> pods = client.pods().list().getItems().stream()
+                    .filter(pod -> pod.getSpec().getNodeName() == null
+                            || pod.getSpec().getNodeName().equals(NODE))
+                    .toList();
             client.persistentVolumeClaims().list().getItems().forEach(this::provision);
             pods.forEach(this::run);
             bootstrap(pods);
